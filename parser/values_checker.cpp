@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+#include <cctype>
 #include <span>
 
 #include "parser/atoms.hpp"
@@ -112,8 +112,9 @@ bool read_span(std::string_view text, GroupEntry &entry) {
 }
 
 std::optional<int> hex_digit(char c) {
-  int digit = 0;
-  return std::from_chars(&c, &c + 1, digit, 16).ec == std::errc{} ? std::optional{digit} : std::nullopt;
+  const auto byte = static_cast<unsigned char>(c);
+  if (std::isxdigit(byte) == 0) return std::nullopt;
+  return std::isdigit(byte) != 0 ? byte - '0' : std::tolower(byte) - 'a' + 10;
 }
 
 }  // namespace
