@@ -19,7 +19,7 @@ base::Instant slot_of(base::Instant when, base::Duration interval) {
 
 Checker::Checker(const ProbeTools &tools, std::shared_ptr<const CheckPlan> plan, const Assumption &assumed,
                  CheckListener &listener, CheckId id)
-    : Deadline{tools.loop}, tools_{tools}, plan_{std::move(plan)}, listener_{&listener}, verdict_{assumed} {
+    : Deadline{timers_of(tools.loop)}, tools_{tools}, plan_{std::move(plan)}, listener_{&listener}, verdict_{assumed} {
   take(id);
 }
 
@@ -31,7 +31,7 @@ void Checker::take(CheckId id) {
 void Checker::start(base::Duration delay) {
   if (!is_probed(plan_->probe)) return;
   running_ = true;
-  set(slot_of(base::Clock::now() + delay, plan_->verdict.delay_loop));
+  arm(slot_of(base::Clock::now() + delay, plan_->verdict.delay_loop));
 }
 
 void Checker::suspend() {
@@ -83,7 +83,7 @@ void Checker::finish(const Outcome &outcome, base::Instant now) {
       failure_.made() = outcome.why;
     next = decision.next_check;
   }
-  set(next_due(next, now));
+  arm(next_due(next, now));
   listener_->hear(id(), report);
 }
 

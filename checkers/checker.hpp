@@ -51,7 +51,7 @@ class CheckListener {
   ~CheckListener() = default;
 };
 
-class Checker final : private Asker, private Deadline {
+class Checker final : private Asker, private event::Deadline {
  public:
   /// `id` is for the listener. Both `tools` and the listener have to outlive it.
   Checker(const ProbeTools &tools, std::shared_ptr<const CheckPlan> plan, const Assumption &assumed,

@@ -30,13 +30,19 @@ std::string http_request(const HttpPage &page, parser::HttpProtocol protocol) {
 
 PlainFetch::PlainFetch(boost::asio::io_context &loop, const HttpProbe &plan, const HttpPage &page, HttpReply &reply,
                        base::Instant end, Done done)
-    : Waiter{loop}, Deadline{loop}, plan_{plan}, page_{page}, reply_{reply}, done_{std::move(done)}, end_{end} {}
+    : Waiter{loop},
+      Deadline{timers_of(loop)},
+      plan_{plan},
+      page_{page},
+      reply_{reply},
+      done_{std::move(done)},
+      end_{end} {}
 
 std::optional<Outcome> PlainFetch::begin(base::Instant now) {
   auto attempt = request_connection(plan_.target, FirstWord::ours);
   if (attempt.ended && attempt.ended->kind != Outcome::Kind::good) return std::move(attempt.ended);
   socket_ = std::move(attempt.fd);
-  set(std::min(now + plan_.target.timeout, end_));
+  arm(std::min(now + plan_.target.timeout, end_));
   Waiter::begin(socket_.borrow(), now);
   return std::nullopt;
 }
@@ -56,7 +62,7 @@ std::optional<Outcome> PlainFetch::ask(base::Instant now) {
 
 std::optional<Outcome> PlainFetch::await(Step step, base::Instant now) {
   step_ = step;
-  set(std::min(now + plan_.target.timeout, end_));
+  arm(std::min(now + plan_.target.timeout, end_));
   const auto waiting = wait(step == Step::hear ? EPOLLIN : EPOLLOUT);
   if (!waiting) return untried(waiting.error().message());
   return std::nullopt;

@@ -26,7 +26,7 @@ namespace sempervivum::checkers {
 /// keepalived's request, byte for byte: servers and their logs know it.
 std::string http_request(const HttpPage &page, parser::HttpProtocol protocol);
 
-class PlainFetch final : private Waiter, private Deadline {
+class PlainFetch final : private Waiter, private event::Deadline {
  public:
   /// Gets nothing once `reply` is complete or the other side has said all, else why
   /// it came to nothing; may end the fetch.

@@ -79,8 +79,8 @@ base::SystemResult<void> SocketPoller::open() {
 }
 
 void SocketPoller::Round::expect(base::Instant when) {
-  if (marks_.size() >= most_in_a_round) return set({});
-  if (!is_set()) set(when);
+  if (marks_.size() >= most_in_a_round) return arm({});
+  if (!is_armed()) arm(when);
 }
 
 void SocketPoller::Round::pass(base::Instant now) {

@@ -69,9 +69,9 @@ class SocketPoller : public boost::asio::execution_context::service {
   friend class Waiter;
 
   /// Those that are looked at together.
-  class Round final : public Deadline {
+  class Round final : public event::Deadline {
    public:
-    explicit Round(SocketPoller &owner) : Deadline{owner.context()}, owner_{owner} {}
+    explicit Round(SocketPoller &owner) : Deadline{timers_of(owner.context())}, owner_{owner} {}
 
     bool is_empty() const { return marks_.empty(); }
     void add(std::uint64_t mark) { marks_.push_back(mark); }

@@ -8,13 +8,14 @@
 
 namespace sempervivum::checkers {
 
-TcpAttempt::TcpAttempt(boost::asio::io_context &loop, Asker &asker) : Waiter{loop}, Deadline{loop}, asker_{asker} {}
+TcpAttempt::TcpAttempt(boost::asio::io_context &loop, Asker &asker)
+    : Waiter{loop}, Deadline{timers_of(loop)}, asker_{asker} {}
 
 std::optional<Outcome> TcpAttempt::begin(const Target &target, base::Instant now) {
   auto attempt = request_connection(target);
   if (attempt.ended) return std::move(attempt.ended);
   socket_ = std::move(attempt.fd);
-  set(now + target.timeout);
+  arm(now + target.timeout);
   Waiter::begin(socket_.borrow(), now);
   return std::nullopt;
 }

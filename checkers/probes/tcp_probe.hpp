@@ -14,7 +14,7 @@
 
 namespace sempervivum::checkers {
 
-class TcpAttempt final : public Underway, private Waiter, private Deadline {
+class TcpAttempt final : public Underway, private Waiter, private event::Deadline {
  public:
   TcpAttempt(boost::asio::io_context &loop, Asker &asker);
 

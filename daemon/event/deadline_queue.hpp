@@ -27,6 +27,8 @@ class DeadlineQueue {
   void cancel(Key key);
 
   bool is_armed(Key key) const { return key < slots_.size() && slots_[key].place != nowhere; }
+  /// What `key` was armed for last.
+  base::Instant deadline(Key key) const { return key < slots_.size() ? slots_[key].deadline : base::Instant{}; }
   std::size_t size() const { return heap_.size(); }
   /// The earliest deadline.
   std::optional<base::Instant> next();

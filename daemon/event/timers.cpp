@@ -18,28 +18,31 @@ base::Instant between_ticks(base::Instant deadline) {
   return late == base::Duration{0} ? deadline : deadline + grid - late;
 }
 
-Alarm::Alarm(Timers &timers, Callback callback, Urgency urgency)
-    : timers_{timers}, urgency_{urgency}, slot_{timers.add(std::move(callback))} {}
+Deadline::Deadline(Timers &timers, Urgency urgency) : timers_{timers}, urgency_{urgency}, slot_{timers.add(*this)} {}
 
-Alarm::~Alarm() {
+Deadline::~Deadline() {
   cancel();
-  timers_.remove(slot_);
+  timers_.free_slots_.push_back(slot_);
 }
 
-void Alarm::arm(base::Instant deadline) { timers_.arm(slot_, deadline, urgency_); }
+void Deadline::arm(base::Instant deadline) { timers_.arm(slot_, deadline, urgency_); }
 
-void Alarm::cancel() { timers_.queue(urgency_).cancel(slot_); }
+void Deadline::cancel() { timers_.queue(urgency_).cancel(slot_); }
 
-Timers::Timers(boost::asio::io_context &io) : timer_{io} {}
+bool Deadline::is_armed() const { return timers_.queue(urgency_).is_armed(slot_); }
 
-DeadlineQueue::Key Timers::add(Alarm::Callback callback) {
+base::Instant Deadline::when() const { return timers_.queue(urgency_).deadline(slot_); }
+
+Timers::Timers(boost::asio::io_context &io, std::size_t most_in_a_turn) : timer_{io}, most_in_a_turn_{most_in_a_turn} {}
+
+DeadlineQueue::Key Timers::add(Deadline &deadline) {
   if (free_slots_.empty()) {
-    callbacks_.push_back(std::move(callback));
-    return static_cast<DeadlineQueue::Key>(callbacks_.size() - 1);
+    deadlines_.push_back(&deadline);
+    return static_cast<DeadlineQueue::Key>(deadlines_.size() - 1);
   }
   const auto slot = free_slots_.back();
   free_slots_.pop_back();
-  callbacks_[slot] = std::move(callback);
+  deadlines_[slot] = &deadline;
   return slot;
 }
 
@@ -47,11 +50,6 @@ DeadlineQueue::Key Timers::add(Alarm::Callback callback) {
 void Timers::arm(DeadlineQueue::Key slot, base::Instant deadline, Urgency urgency) {
   queue(urgency).arm(slot, deadline);
   if (!armed_for_ || deadline - head_start < *armed_for_) schedule();
-}
-
-void Timers::remove(DeadlineQueue::Key slot) {
-  callbacks_[slot] = nullptr;
-  free_slots_.push_back(slot);
 }
 
 std::optional<base::Instant> Timers::next_wake_up() {
@@ -88,10 +86,10 @@ std::optional<DeadlineQueue::Key> Timers::pop_due(base::Instant now) {
 void Timers::fire() {
   armed_for_ = base::Instant::min();
   const auto now = base::Clock::now();
-  while (const auto slot = pop_due(now)) {
-    // A copy, because the callback may destroy its own alarm.
-    const auto callback = callbacks_[*slot];
-    callback(now);
+  for (std::size_t served = 0; served < most_in_a_turn_; ++served) {
+    const auto slot = pop_due(now);
+    if (!slot) break;
+    deadlines_[*slot]->pass(now);
   }
   armed_for_.reset();
   schedule();

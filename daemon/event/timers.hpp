@@ -12,7 +12,7 @@
 /// in, until it is due. It does not go round for longer: the scheduler would let
 /// others run first just when there is something to send.
 ///
-/// Thread: the protocol thread only.
+/// Thread: that of the io_context.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -37,30 +37,53 @@ enum class Urgency : std::uint8_t { usual, urgent };
 /// tenth), and its work then delays others by up to 0.3 ms. For what is to be regular.
 base::Instant between_ticks(base::Instant deadline);
 
-/// One deadline and what to do then. Must not outlive its Timers.
-class Alarm {
+/// What has to happen at a time, as a base of what there are thousands of. Must not outlive its Timers.
+class Deadline {
  public:
-  /// Called with the time of the wake-up, which is at or after the deadline.
-  using Callback = std::function<void(base::Instant now)>;
-
-  Alarm(Timers &timers, Callback callback, Urgency urgency = Urgency::usual);
-  Alarm(const Alarm &) = delete;
-  Alarm &operator=(const Alarm &) = delete;
-  ~Alarm();
+  explicit Deadline(Timers &timers, Urgency urgency = Urgency::usual);
+  Deadline(const Deadline &) = delete;
+  Deadline &operator=(const Deadline &) = delete;
 
   /// Replaces an earlier deadline.
   [[gnu::hot]] void arm(base::Instant deadline);
   void cancel();
+  bool is_armed() const;
+  /// What it was armed for last, also when that has passed; only of one that ever was.
+  base::Instant when() const;
+
+ protected:
+  virtual ~Deadline();
 
  private:
+  friend class Timers;
+
+  /// Called with the time of the wake-up, which is at or after the deadline; it is no longer armed then.
+  virtual void pass(base::Instant now) = 0;
+
   Timers &timers_;
   Urgency urgency_;
   DeadlineQueue::Key slot_;
 };
 
+/// A deadline as a member, with what to do then.
+class Alarm final : public Deadline {
+ public:
+  using Callback = std::function<void(base::Instant now)>;
+
+  Alarm(Timers &timers, Callback callback, Urgency urgency = Urgency::usual)
+      : Deadline{timers, urgency}, callback_{std::move(callback)} {}
+
+ private:
+  /// A copy, because the callback may destroy its own alarm.
+  void pass(base::Instant now) override { Callback{callback_}(now); }
+
+  Callback callback_;
+};
+
 class Timers {
  public:
-  explicit Timers(boost::asio::io_context &io);
+  /// Of more than `most_in_a_turn` that are due, the rest wait until the loop's other work has had a turn.
+  explicit Timers(boost::asio::io_context &io, std::size_t most_in_a_turn = SIZE_MAX);
   Timers(const Timers &) = delete;
   Timers &operator=(const Timers &) = delete;
 
@@ -68,10 +91,9 @@ class Timers {
   void when_served(std::function<void()> callback) { served_ = std::move(callback); }
 
  private:
-  friend class Alarm;
+  friend class Deadline;
 
-  DeadlineQueue::Key add(Alarm::Callback callback);
-  void remove(DeadlineQueue::Key slot);
+  DeadlineQueue::Key add(Deadline &deadline);
   DeadlineQueue &queue(Urgency urgency) { return urgency == Urgency::urgent ? urgent_ : usual_; }
   [[gnu::hot]] void arm(DeadlineQueue::Key slot, base::Instant deadline, Urgency urgency);
   void schedule();
@@ -85,9 +107,11 @@ class Timers {
                                                       boost::asio::io_context::executor_type>;
 
   LoopTimer timer_;
+  std::size_t most_in_a_turn_;
   DeadlineQueue usual_;
   DeadlineQueue urgent_;
-  std::vector<Alarm::Callback> callbacks_;
+  /// By slot.
+  std::vector<Deadline *> deadlines_;
   std::vector<DeadlineQueue::Key> free_slots_;
   /// What timer_ is armed for; later deadlines need no system call.
   std::optional<base::Instant> armed_for_;

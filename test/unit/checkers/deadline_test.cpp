@@ -8,20 +8,19 @@
 
 using namespace sempervivum;
 using namespace std::chrono_literals;
-using checkers::Deadline;
+using checkers::timers_of;
+using event::Deadline;
 
 namespace {
 
 /// Notes its number when it passes.
 struct Note final : Deadline {
-  Note(boost::asio::io_context &loop, int own, std::vector<int> &passed) : Deadline{loop}, number{own}, all{passed} {}
+  Note(boost::asio::io_context &loop, int own, std::vector<int> &passed)
+      : Deadline{timers_of(loop)}, number{own}, all{passed} {}
   void pass(base::Instant) override {
     all.push_back(number);
     if (then) then();
   }
-  using Deadline::cancel;
-  using Deadline::is_set;
-  using Deadline::set;
 
   int number;
   std::vector<int> &all;
@@ -39,17 +38,17 @@ TEST_CASE("deadlines pass in their order, but those that were cancelled, moved o
   Note moved{loop, 2, passed};
   auto gone = std::make_unique<Note>(loop, 8, passed);
   const auto now = base::Clock::now();
-  late.set(now + 6ms);
-  early.set(now + 2ms);
-  cancelled.set(now + 1ms);
-  gone->set(now + 1ms);
-  moved.set(now);
-  moved.set(now + 4ms);
+  late.arm(now + 6ms);
+  early.arm(now + 2ms);
+  cancelled.arm(now + 1ms);
+  gone->arm(now + 1ms);
+  moved.arm(now);
+  moved.arm(now + 4ms);
   cancelled.cancel();
   gone.reset();
   loop.run();
   CHECK(passed == std::vector{1, 2, 3});
-  CHECK_FALSE(late.is_set());
+  CHECK_FALSE(late.is_armed());
 }
 
 TEST_CASE("one that passes may set itself again and end others") {
@@ -60,10 +59,10 @@ TEST_CASE("one that passes may set itself again and end others") {
   const auto now = base::Clock::now();
   again.then = [&] {
     other.reset();
-    if (passed.size() < 3) again.set(base::Clock::now());
+    if (passed.size() < 3) again.arm(base::Clock::now());
   };
-  again.set(now);
-  other->set(now + 1us);
+  again.arm(now);
+  other->arm(now + 1us);
   loop.run();
   CHECK(passed == std::vector{1, 1, 1});
 }
@@ -74,7 +73,7 @@ TEST_CASE("many that pass at once leave turns to the loop's other work") {
   std::vector<std::unique_ptr<Note>> notes;
   for (int number = 0; number < 100; ++number) notes.push_back(std::make_unique<Note>(loop, number, passed));
   const auto past = base::Clock::now() - 1ms;
-  for (const auto &note : notes) note->set(past);
+  for (const auto &note : notes) note->arm(past);
   while (passed.empty()) loop.run_one();
   CHECK(passed.size() < notes.size());
   loop.run();
