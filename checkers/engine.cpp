@@ -46,7 +46,7 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
       options_{options},
       tools_{world.loop, world.runner, tls_},
       table_{std::move(table), std::move(picture), world.log},
-      scripts_{world.runner},
+      scripts_{world.runner, timers_of(world.loop), world.log, {.most_waiting = 16, .patience = std::nullopt}},
       files_{world.loop, world.log, [this](const std::string &name) { note_file(name); }},
       drained_{world.loop},
       random_{std::random_device{}()} {}
@@ -283,10 +283,10 @@ namespace {
 /// Gives each effect to whom it is for.
 struct Carrier {
   const Engine::World &world;
-  ScriptQueue &scripts;
+  event::NotifyScripts &scripts;
 
   void operator()(const WriteLog &effect) const { world.log.write(effect.severity, "{}", effect.line); }
-  void operator()(const RunScript &effect) const { scripts.add(effect.subject, effect.command); }
+  void operator()(const RunScript &effect) const { scripts.submit(effect.subject, {effect.command}); }
   void operator()(const WriteLine &effect) const { world.messenger.write_line(effect.line); }
   void operator()(const SendMail &effect) const { world.messenger.send(effect.mail); }
   void operator()(const TellManagers &effect) const {

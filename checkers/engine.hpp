@@ -27,10 +27,10 @@
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/probes/tls.hpp"
-#include "checkers/script_queue.hpp"
 #include "checkers/server_orders.hpp"
 #include "checkers/status.hpp"
 #include "checkers/virtual_server.hpp"
+#include "event/notify_scripts.hpp"
 #include "event/tracked_files.hpp"
 #include "netlink/monitor.hpp"
 
@@ -137,7 +137,7 @@ class Engine {
   TlsContext tls_;
   ProbeTools tools_;
   IpvsUpdater table_;
-  ScriptQueue scripts_;
+  event::NotifyScripts scripts_;
   event::TrackedFiles files_;
   /// Only for ha_suspend.
   std::optional<netlink::Monitor> host_;

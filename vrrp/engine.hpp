@@ -26,6 +26,7 @@
 #include "base/log.hpp"
 #include "base/messenger.hpp"
 #include "base/script.hpp"
+#include "event/notify_scripts.hpp"
 #include "event/once_per_turn.hpp"
 #include "event/timers.hpp"
 #include "netlink/monitor.hpp"
@@ -40,7 +41,6 @@
 #include "vrrp/kernel/host_setup.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/notify/notifier.hpp"
-#include "vrrp/notify/notify_scripts.hpp"
 #include "vrrp/notify/observer.hpp"
 #include "vrrp/orders.hpp"
 #include "vrrp/plan/own_addresses.hpp"
@@ -175,7 +175,7 @@ class Engine {
   HostSetup host_setup_;
   Announcer announcer_;
   Pacer pacer_;
-  NotifyScripts notify_scripts_;
+  event::NotifyScripts notify_scripts_;
   Notifier notifier_;
   InputRecord inputs_;
   StateCounter state_counter_;

@@ -1,7 +1,8 @@
-# What waits in a loop or beside it: deadlines, signals, changed files, threads and messages to them.
+# What waits in a loop or beside it: deadlines, signals, changed files, scripts in their order, threads and messages to them.
 event_lib = static_library('event',
   'deadline_queue.cpp',
   'file_watch.cpp',
+  'notify_scripts.cpp',
   'side_thread.cpp',
   'signals.cpp',
   'timers.cpp',

@@ -10,7 +10,7 @@ QUESTIONS = (
     ("Where is nopreempt obeyed?", "vrrp/protocol/router_backup.cpp", "config_.nopreempt"),
     ("Where do tracked things change the priority?", "vrrp/protocol/tracking.cpp", "base_priority"),
     ("When does a track script run?", "vrrp/track/script_monitor.cpp", "script_skipped"),
-    ("What calls notify scripts?", "vrrp/notify/notify_scripts.cpp", "run("),
+    ("What calls notify scripts?", "daemon/event/notify_scripts.cpp", "run("),
     ("What happens at SIGHUP, the reload?", "daemon/process/supervisor_reload.cpp", "begin_reload()"),
     ("Where is a real server's weight decided?", "checkers/real_server_weight.cpp", "real_server_weight("),
     ("How does HTTP_GET judge a page?", "checkers/probes/http_probe.cpp", "digest"),

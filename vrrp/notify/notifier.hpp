@@ -8,8 +8,8 @@
 #pragma once
 
 #include "base/messenger.hpp"
+#include "event/notify_scripts.hpp"
 #include "vrrp/notify/notice.hpp"
-#include "vrrp/notify/notify_scripts.hpp"
 #include "vrrp/notify/observer.hpp"
 
 namespace sempervivum::vrrp {
@@ -17,7 +17,7 @@ namespace sempervivum::vrrp {
 class Notifier {
  public:
   /// All must outlive it.
-  Notifier(NotifyScripts &scripts, base::Messenger &messenger, Observer &observer = null_observer())
+  Notifier(event::NotifyScripts &scripts, base::Messenger &messenger, Observer &observer = null_observer())
       : scripts_{scripts}, messenger_{messenger}, observer_{observer} {}
 
   /// `instance`: whom it is about; null for a group.
@@ -28,7 +28,7 @@ class Notifier {
   void repeat(const Notice &notice, const NotifyPlan &plan);
 
  private:
-  NotifyScripts &scripts_;
+  event::NotifyScripts &scripts_;
   base::Messenger &messenger_;
   Observer &observer_;
 };

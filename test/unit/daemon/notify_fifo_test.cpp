@@ -9,8 +9,8 @@
 #include <filesystem>
 
 #include "catch.hpp"
+#include "fake_runner.hpp"
 #include "temporary_directory.hpp"
-#include "vrrp/fake_runner.hpp"
 
 using namespace sempervivum;
 using daemon::NotifyFifo;

@@ -12,8 +12,8 @@
 #include "daemon/dump/dump.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "daemon/snmp/snmp_agent.hpp"
+#include "fake_runner.hpp"
 #include "temporary_directory.hpp"
-#include "vrrp/fake_runner.hpp"
 
 using namespace sempervivum;
 using namespace std::chrono_literals;

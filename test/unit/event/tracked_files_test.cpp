@@ -8,7 +8,7 @@
 #include <limits>
 
 #include "catch.hpp"
-#include "vrrp/fake_runner.hpp"
+#include "fake_runner.hpp"
 
 using namespace sempervivum;
 using namespace std::chrono_literals;

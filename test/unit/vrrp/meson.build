@@ -46,7 +46,6 @@ unit_tests += {'vrrp': {
     'interface_facts_test.cpp',
     'own_addresses_test.cpp',
     'notice_test.cpp',
-    'notify_scripts_test.cpp',
     'plan_diff_test.cpp',
     'rare_list_test.cpp',
     'plan_settings_test.cpp',

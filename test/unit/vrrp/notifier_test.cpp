@@ -26,7 +26,7 @@ struct Office {
   event::Timers timers{io};
   test::FakeRunner runner;
   Record record;
-  NotifyScripts notify_scripts{runner, timers, base::Log{}};
+  event::NotifyScripts notify_scripts{runner, timers, base::Log{}};
   Notifier notifier{notify_scripts, record};
 };
 

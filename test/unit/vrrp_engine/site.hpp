@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "catch.hpp"
+#include "fake_runner.hpp"
 #include "namespace.hpp"
 #include "vrrp/engine.hpp"
-#include "vrrp/fake_runner.hpp"
 #include "vrrp/plans.hpp"
 
 namespace test {

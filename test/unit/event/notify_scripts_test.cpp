@@ -1,24 +1,25 @@
-#include "vrrp/notify/notify_scripts.hpp"
+#include "event/notify_scripts.hpp"
 
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
-#include "plans.hpp"
 
 using namespace sempervivum;
-using test::command;
 using Started = std::vector<std::string>;
 using namespace std::chrono_literals;
 
 namespace {
 
+base::Command command(const std::string &path) { return {.path = path, .argv = {path}}; }
+
 struct Site {
-  boost::asio::io_context io;
+  event::NotifyLimits limits{};
+  boost::asio::io_context io{};
   event::Timers timers{io};
-  test::FakeRunner runner;
-  test::LogBook book;
-  vrrp::NotifyScripts notify_scripts{runner, timers, base::Log{book}};
+  test::FakeRunner runner{};
+  test::LogBook book{};
+  event::NotifyScripts notify_scripts{runner, timers, base::Log{book}, limits};
 
   void submit(const std::string &subject, const std::string &path) { notify_scripts.submit(subject, {command(path)}); }
 };
@@ -61,7 +62,7 @@ TEST_CASE("a result that comes after the notifier's end reaches nobody") {
   {
     boost::asio::io_context io;
     event::Timers timers{io};
-    vrrp::NotifyScripts notify_scripts{runner, timers, base::Log{}};
+    event::NotifyScripts notify_scripts{runner, timers, base::Log{}};
     notify_scripts.submit("VI_1", {command("/a")});
     notify_scripts.submit("VI_1", {command("/b")});
   }
@@ -89,11 +90,30 @@ TEST_CASE("the scripts of one event stay together") {
 
 TEST_CASE("of many events that wait the oldest are skipped, the last one never") {
   Site site;
-  const auto events = vrrp::NotifyScripts::most_waiting + 10;
+  const auto events = site.limits.most_waiting + 10;
   for (std::size_t event = 0; event <= events; ++event) site.submit("VI_1", "/" + std::to_string(event));
   while (site.runner.running() > 0) site.runner.end();
-  CHECK(site.runner.started.size() == vrrp::NotifyScripts::most_waiting + 1);
+  CHECK(site.runner.started.size() == site.limits.most_waiting + 1);
   CHECK(site.runner.started[1] == "/11");
   CHECK(site.runner.started.back() == "/" + std::to_string(events));
   CHECK(site.book.lines.size() == 1);
+}
+
+TEST_CASE("a later event waits for a script that stays only as long as the patience lasts") {
+  const bool limited = GENERATE(true, false);
+  Site site{{.patience = limited ? std::optional{0s} : std::nullopt}};
+  site.submit("VI_1", "/stays");
+  site.submit("VI_1", "/later");
+  site.io.run();
+  CHECK(site.runner.started.back() == (limited ? "/later" : "/stays"));
+}
+
+TEST_CASE("at the end all scripts that wait are started, each once") {
+  Site site;
+  site.notify_scripts.submit("server", {command("/up"), command("/any")});
+  site.submit("server", "/down");
+  site.notify_scripts.release();
+  CHECK(site.runner.running() == 3);
+  while (site.runner.running() > 0) site.runner.end();
+  CHECK(site.runner.started == Started{"/up", "/any", "/down"});
 }

@@ -1,17 +1,17 @@
-#include "vrrp/notify/notify_scripts.hpp"
+#include "event/notify_scripts.hpp"
 
 #include <deque>
 #include <utility>
 
-namespace sempervivum::vrrp {
+namespace sempervivum::event {
 
 /// One subject's events: what of the present one is still to run, and what waits.
 class NotifyScripts::Queue {
  public:
-  Queue(std::string name, event::Timers &timers, event::Alarm::Callback impatient)
+  Queue(std::string name, Timers &timers, Alarm::Callback impatient)
       : subject{std::move(name)}, patience_ends{timers, std::move(impatient)} {}
 
-  void add(Commands commands) {
+  void add(Commands commands, std::size_t most_waiting) {
     waiting.push_back(std::move(commands));
     if (waiting.size() <= most_waiting) return;
     waiting.pop_front();
@@ -25,11 +25,11 @@ class NotifyScripts::Queue {
   /// Whose end is waited for.
   std::size_t run = 0;
   std::size_t skipped = 0;
-  event::Alarm patience_ends;
+  Alarm patience_ends;
 };
 
-NotifyScripts::NotifyScripts(base::ScriptRunner &runner, event::Timers &timers, base::Log log)
-    : runner_{runner}, timers_{timers}, log_{log} {}
+NotifyScripts::NotifyScripts(base::ScriptRunner &runner, Timers &timers, base::Log log, NotifyLimits limits)
+    : runner_{runner}, timers_{timers}, log_{log}, limits_{limits} {}
 
 NotifyScripts::~NotifyScripts() = default;
 
@@ -42,9 +42,22 @@ void NotifyScripts::submit(const std::string &subject, Commands commands) {
     queue = std::make_unique<Queue>(subject, timers_, std::move(impatient));
   }
   const bool first_to_wait = queue->waiting.empty();
-  queue->add(std::move(commands));
+  queue->add(std::move(commands), limits_.most_waiting);
   if (fresh) return run_next(*queue);
-  if (first_to_wait) queue->patience_ends.arm(base::Clock::now() + patience);
+  if (first_to_wait) limit_wait(*queue);
+}
+
+void NotifyScripts::release() {
+  for (const auto &[subject, queue] : std::exchange(queues_, {})) {
+    queue->waiting.emplace_front(queue->present.begin() + 1, queue->present.end());
+    for (const auto &commands : queue->waiting)
+      for (const auto &command : commands) runner_.run(command, base::Duration::zero(), [](const base::RunResult &) {});
+  }
+}
+
+void NotifyScripts::limit_wait(Queue &queue) const {
+  if (queue.waiting.empty() || !limits_.patience) return queue.patience_ends.cancel();
+  queue.patience_ends.arm(base::Clock::now() + *limits_.patience);
 }
 
 void NotifyScripts::run_next(Queue &queue) {
@@ -54,10 +67,7 @@ void NotifyScripts::run_next(Queue &queue) {
   auto &next = queue.waiting.front();
   queue.present.assign(std::make_move_iterator(next.begin()), std::make_move_iterator(next.end()));
   queue.waiting.pop_front();
-  if (queue.waiting.empty())
-    queue.patience_ends.cancel();
-  else
-    queue.patience_ends.arm(base::Clock::now() + patience);
+  limit_wait(queue);
   run_front(queue);
 }
 
@@ -87,9 +97,9 @@ void NotifyScripts::finished(const std::string &subject, std::size_t run, const 
 void NotifyScripts::give_up(Queue &queue) {
   log_.warning(
       "({}) notify script {} is still running while a later event has waited {} s: not waiting for it any longer",
-      queue.subject, queue.present.front().path, patience.count());
+      queue.subject, queue.present.front().path, limits_.patience->count());
   queue.present.clear();
   run_next(queue);
 }
 
-}  // namespace sempervivum::vrrp
+}  // namespace sempervivum::event
