@@ -12,9 +12,6 @@
 #include <boost/asio/post.hpp>
 #include <cerrno>
 #include <chrono>
-#include <condition_variable>
-#include <map>
-#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -124,58 +121,19 @@ base::SystemResult<void> write_dump(const std::string &path, const std::string &
   return base::unexpected(base::SystemError{error});
 }
 
-/// What the writer and its thread share; the thread may outlive the writer.
-struct DumpWriter::Channel {
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::map<std::string, std::string> waiting;
-  bool writing = false;
-  bool closed = false;
-  /// Called with what went wrong, from the thread, unless closed.
-  std::function<void(std::string)> complain;
+DumpWriter::DumpWriter(boost::asio::io_context &io, base::Log log) : io_{io}, log_{log}, worker_{dump_patience} {}
 
-  void run() {
-    std::unique_lock lock{mutex};
-    while (true) {
-      changed.wait(lock, [this] { return closed || !waiting.empty(); });
-      if (waiting.empty()) return;
-      const auto [path, text] = *waiting.begin();
-      waiting.erase(waiting.begin());
-      writing = true;
-      lock.unlock();
-      const auto done = write_dump(path, text);
-      lock.lock();
-      if (!done && !closed) complain(done.error().message());
-      writing = false;
-      changed.notify_all();
-    }
-  }
-};
-
-DumpWriter::~DumpWriter() {
-  if (!thread_.begun()) return;
-  std::unique_lock lock{channel_->mutex};
-  channel_->changed.wait_for(lock, dump_patience, [this] { return channel_->waiting.empty() && !channel_->writing; });
-  channel_->closed = true;
-  channel_->changed.notify_all();
-}
-
-base::SystemResult<void> DumpWriter::open_channel() {
-  channel_ = std::make_shared<Channel>();
-  channel_->complain = [this](std::string failure) {
-    boost::asio::post(io_, [log = log_, failure = std::move(failure)] { log.error("{}", failure); });
+void DumpWriter::write(const std::string &path, std::string text) {
+  if (const auto begun = worker_.begin(); !begun)
+    return log_.error("No dump to {}, there is no thread for it: {}", path, begun.error().message());
+  auto work = [path, text = std::move(text)] {
+    const auto done = write_dump(path, text);
+    return done ? std::string{} : done.error().message();
   };
-  return thread_.begin([channel = channel_] { channel->run(); });
-}
-
-void DumpWriter::write(std::string path, std::string text) {
-  if (!thread_.begun()) {
-    const auto begun = open_channel();
-    if (!begun) return log_.error("No dump to {}, there is no thread for it: {}", path, begun.error().message());
-  }
-  const std::lock_guard lock{channel_->mutex};
-  channel_->waiting[std::move(path)] = std::move(text);
-  channel_->changed.notify_all();
+  const auto complain = [this](const std::string &failure) {
+    if (!failure.empty()) boost::asio::post(io_, [log = log_, failure] { log.error("{}", failure); });
+  };
+  worker_.put({std::move(work), complain, path});
 }
 
 }  // namespace sempervivum::daemon

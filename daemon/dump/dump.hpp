@@ -11,14 +11,13 @@
 
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 
 #include "base/expected.hpp"
 #include "base/log.hpp"
 #include "daemon/options/options.hpp"
-#include "event/side_thread.hpp"
+#include "event/worker.hpp"
 #include "parser/model.hpp"
 
 namespace sempervivum::daemon {
@@ -35,24 +34,17 @@ std::string dump_path(DumpKind kind, const std::string &who, const Options &opti
 base::SystemResult<void> write_dump(const std::string &path, const std::string &text);
 
 /// Writes dumps from a thread of its own, so that a disk that hangs keeps nobody
-/// waiting. Of dumps that wait for one file, the last is written.
+/// waiting, at the end neither. Of dumps that wait for one file, the last is written.
 class DumpWriter {
  public:
-  DumpWriter(boost::asio::io_context &io, base::Log log) : io_{io}, log_{log} {}
-  /// Leaves the thread to itself if it is stuck.
-  ~DumpWriter();
+  DumpWriter(boost::asio::io_context &io, base::Log log);
 
-  void write(std::string path, std::string text);
+  void write(const std::string &path, std::string text);
 
  private:
-  struct Channel;
-
-  base::SystemResult<void> open_channel();
-
   boost::asio::io_context &io_;
   base::Log log_;
-  std::shared_ptr<Channel> channel_;
-  event::SideThread thread_;
+  event::Worker worker_;
 };
 
 }  // namespace sempervivum::daemon

@@ -7,6 +7,7 @@ event_lib = static_library('event',
   'signals.cpp',
   'timers.cpp',
   'tracked_files.cpp',
+  'worker.cpp',
   include_directories: include_roots['event'],
   implicit_include_directories: false,
   dependencies: [base_dep, boost, threads])

@@ -39,6 +39,10 @@ class SideThread {
   /// Whether the work has ended, and the thread with it, at the latest after
   /// `patience`. What never began has ended.
   bool ended_within(std::chrono::milliseconds patience);
+  /// Waits for that however long it takes.
+  void join() {
+    if (begun()) thread_.join();
+  }
 
  private:
   struct End;

@@ -11,6 +11,7 @@
 
 #include "base/fd.hpp"
 #include "base/log.hpp"
+#include "event/worker.hpp"
 
 namespace sempervivum::daemon {
 
@@ -45,18 +46,16 @@ class StreamSink final : public base::LogSink {
 class AsyncSink final : public base::LogSink {
  public:
   explicit AsyncSink(std::unique_ptr<StreamSink> target);
-  /// Waits for the worker: drain() first, and end the process if it fails.
-  ~AsyncSink() override;
 
   void write(base::Severity severity, std::string_view line) noexcept override;
 
   /// Waits until everything written so far is out. False: the target is stuck,
-  /// and destroying this object would wait for it.
-  bool drain(std::chrono::milliseconds limit);
+  /// and destroying this object would wait for it: end the process instead.
+  bool drain(std::chrono::milliseconds limit) { return worker_.drain(limit); }
 
  private:
-  struct Worker;
-  std::unique_ptr<Worker> worker_;
+  std::unique_ptr<StreamSink> target_;
+  event::Worker worker_;
 };
 
 }  // namespace sempervivum::daemon

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
-#include <system_error>
 #include <utility>
 
 #include "vrrp/kernel/nft.hpp"
@@ -21,16 +20,6 @@ Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor,
                                                                        apply();
                                                                        go_on();
                                                                      }} {}
-
-Firewall::~Firewall() {
-  if (!worker_.joinable()) return;
-  {
-    const std::lock_guard lock{mutex_};
-    ending_ = true;
-  }
-  wanted_.notify_one();
-  worker_.join();
-}
 
 void Firewall::want(FirewallPlan plan) {
   if (plan.empty()) return release();
@@ -79,38 +68,16 @@ void Firewall::go_on() {
 }
 
 void Firewall::order(std::string commands, FirewallPlan plan) {
-  {
-    const std::lock_guard lock{mutex_};
-    order_ = Order{++ordered_, std::move(commands), std::move(plan), former_};
-  }
-  if (!worker_.joinable()) begin_work();
-  wanted_.notify_one();
-}
-
-/// Without a thread the order waits for the next one.
-void Firewall::begin_work() try {
-  worker_ = std::thread{[this] { work(); }};
-} catch (const std::system_error &error) {
-  finish(ordered_, error.code().message());
-}
-
-void Firewall::work() {
-  for (;;) {
-    std::unique_lock lock{mutex_};
-    wanted_.wait(lock, [this] { return order_ || ending_; });
-    if (!order_) return;
-    const auto order = *std::exchange(order_, std::nullopt);
-    lock.unlock();
-    const auto done = carry_out(order);
-    boost::asio::post(io_, lifeline_.guard([this, number = order.number, error = done ? std::string{} : done.error()] {
-      finish(number, error);
-    }));
-  }
-}
-
-base::Expected<void, std::string> Firewall::carry_out(const Order &order) {
-  const auto done = run_nft(order.commands);
-  return done ? *done : run_plain_filter(order.plan, order.former);
+  auto work = [commands = std::move(commands), plan = std::move(plan), former = former_] {
+    const auto by_library = run_nft(commands);
+    const auto done = by_library ? *by_library : run_plain_filter(plan, former);
+    return done ? std::string{} : done.error();
+  };
+  const auto done = [this, number = ++ordered_](const std::string &error) {
+    boost::asio::post(io_, lifeline_.guard([this, number, error] { finish(number, error); }));
+  };
+  worker_.put({std::move(work), done, "filter"});
+  if (const auto begun = worker_.begin(); !begun) finish(ordered_, begun.error().message());
 }
 
 void Firewall::finish(std::uint64_t number, const std::string &error) {

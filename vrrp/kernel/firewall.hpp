@@ -8,16 +8,13 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <condition_variable>
 #include <functional>
-#include <mutex>
-#include <optional>
 #include <string>
-#include <thread>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "event/once_per_turn.hpp"
+#include "event/worker.hpp"
 #include "netlink/monitor.hpp"
 #include "vrrp/plan/firewall_plan.hpp"
 
@@ -26,9 +23,6 @@ namespace sempervivum::vrrp {
 class Firewall {
  public:
   Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log);
-  Firewall(const Firewall &) = delete;
-  Firewall &operator=(const Firewall &) = delete;
-  ~Firewall();
 
   void want(FirewallPlan plan);
   /// Calls `then` when the filter is as wanted or has been refused, at once if it is, and
@@ -43,8 +37,6 @@ class Firewall {
  private:
   void apply();
   void order(std::string commands, FirewallPlan plan);
-  void begin_work();
-  void work();
   void finish(std::uint64_t number, const std::string &error);
   bool is_settled() const { return !apply_anew_.is_asked() && finished_ == ordered_; }
   void go_on();
@@ -62,22 +54,10 @@ class Firewall {
   std::uint64_t finished_ = 0;
   std::function<void()> then_;
   boost::asio::steady_timer limit_;
-
-  std::mutex mutex_;
-  std::condition_variable wanted_;
-  struct Order {
-    std::uint64_t number;
-    std::string commands;
-    /// The same for plain_filter().
-    FirewallPlan plan;
-    std::string former;
-  };
-  static base::Expected<void, std::string> carry_out(const Order &order);
-  std::optional<Order> order_;  // guarded, as is ending_
-  bool ending_ = false;
-  std::thread worker_;
   event::OncePerTurn apply_anew_;
   base::Lifeline lifeline_;
+  /// Goes first: its thread asks the lifeline.
+  event::Worker worker_;
 };
 
 }  // namespace sempervivum::vrrp

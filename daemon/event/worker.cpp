@@ -1,0 +1,73 @@
+#include "event/worker.hpp"
+
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+#include <utility>
+
+namespace sempervivum::event {
+
+/// What both threads share; the worker's may outlive the Worker.
+struct Worker::Queue {
+  std::mutex mutex;
+  std::condition_variable changed;
+  std::deque<Job> jobs;
+  bool busy = false;
+  bool closed = false;
+
+  /// Until it is closed, and then until all is done.
+  void run() {
+    std::unique_lock lock{mutex};
+    for (;;) {
+      changed.wait(lock, [this] { return closed || !jobs.empty(); });
+      if (jobs.empty()) return;
+      const auto job = std::move(jobs.front());
+      jobs.pop_front();
+      busy = true;
+      lock.unlock();
+      const auto failure = job.work();
+      lock.lock();
+      busy = false;
+      if (job.done && !closed) job.done(failure);
+      changed.notify_all();
+    }
+  }
+};
+
+Worker::Worker(std::optional<std::chrono::milliseconds> patience)
+    : patience_{patience}, queue_{std::make_shared<Queue>()} {}
+
+Worker::~Worker() {
+  {
+    const std::lock_guard lock{queue_->mutex};
+    queue_->closed = true;
+  }
+  queue_->changed.notify_all();
+  if (patience_)
+    thread_.ended_within(*patience_);
+  else
+    thread_.join();
+}
+
+base::SystemResult<void> Worker::begin() {
+  if (thread_.begun()) return {};
+  return thread_.begin([queue = queue_] { queue->run(); });
+}
+
+void Worker::put(Job job) {
+  {
+    const std::lock_guard lock{queue_->mutex};
+    auto &jobs = queue_->jobs;
+    if (!job.subject.empty()) std::erase_if(jobs, [&job](const Job &other) { return other.subject == job.subject; });
+    if (jobs.size() == most_waiting) jobs.pop_front();
+    jobs.push_back(std::move(job));
+  }
+  queue_->changed.notify_all();
+}
+
+bool Worker::drain(std::chrono::milliseconds limit) {
+  std::unique_lock lock{queue_->mutex};
+  return queue_->changed.wait_for(lock, limit, [this] { return queue_->jobs.empty() && !queue_->busy; });
+}
+
+}  // namespace sempervivum::event

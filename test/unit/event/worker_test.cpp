@@ -1,0 +1,72 @@
+#include "event/worker.hpp"
+
+#include <future>
+#include <vector>
+
+#include "catch.hpp"
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using event::Worker;
+
+namespace {
+
+auto noting(std::vector<std::size_t> &done, std::size_t number) {
+  return [&done, number] {
+    done.push_back(number);
+    return std::string{};
+  };
+}
+
+}  // namespace
+
+TEST_CASE("a worker's end waits for its jobs, of which a later one replaces that of its subject") {
+  std::vector<std::size_t> done;
+  {
+    Worker worker;
+    worker.put({.work = noting(done, 1), .subject = "data"});
+    worker.put({.work = noting(done, 2), .subject = "stats"});
+    worker.put({.work = noting(done, 3), .subject = "data"});
+    REQUIRE(worker.begin());
+  }
+  CHECK(done == std::vector<std::size_t>{2, 3});
+}
+
+TEST_CASE("of too many jobs the oldest are lost") {
+  std::vector<std::size_t> done;
+  Worker worker;
+  for (std::size_t number = 0; number < Worker::most_waiting + 3; ++number) worker.put({noting(done, number)});
+  REQUIRE(worker.begin());
+  REQUIRE(worker.drain(10s));
+  REQUIRE(done.size() == Worker::most_waiting);
+  CHECK(done.front() == 3);
+}
+
+TEST_CASE("what went wrong in a job is told") {
+  std::string told;
+  Worker worker;
+  REQUIRE(worker.begin());
+  worker.put({[] { return "disk full"; }, [&told](const std::string &failure) { told = failure; }});
+  REQUIRE(worker.drain(10s));
+  CHECK(told == "disk full");
+}
+
+TEST_CASE("a job that is stuck is left behind, and tells nobody") {
+  std::promise<std::string> disk;
+  const auto next = std::make_shared<std::promise<void>>();
+  const auto reached = next->get_future();
+  bool told = false;
+  {
+    Worker worker{0ms};
+    REQUIRE(worker.begin());
+    worker.put({[answer = disk.get_future().share()] { return answer.get(); }, [&told](const auto &) { told = true; }});
+    worker.put({[next] {
+      next->set_value();
+      return std::string{};
+    }});
+    CHECK_FALSE(worker.drain(0ms));
+  }
+  disk.set_value("late");
+  REQUIRE(reached.wait_for(10s) == std::future_status::ready);
+  CHECK_FALSE(told);
+}
