@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "netlink/sysctl.hpp"
-#include "vrrp/plan/plan_diff.hpp"
 #include "vrrp/protocol/messages.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/interface_facts.hpp"
@@ -119,14 +118,10 @@ void Engine::start(Plan plan) {
 
 void Engine::start_instances(Plan plan) {
   const auto now = base::Clock::now();
-  log_remarks(std::move(plan.remarks));
+  adopt_settings(plan);
   watch(plan.trackers, true);
-  logs_unknown_vrids_ = plan.logs_unknown_vrids;
-  pacer_.set(plan.paces);
   held_back_until_ = now + startup_wait(plan);
-  options_.observer.meet(plan);
-  own_.adopt(plan);
-  owners_.adopt(plan);
+  introduce(plan);
   orders_.recall(std::move(options_.orders));
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) take_place(*instance);
@@ -157,10 +152,20 @@ void Engine::note_unknown(base::Vrid vrid, const Arrival &arrival) const {
     log_.info("Unknown VRID({}) received on interface from {}. ignoring...", vrid.value(), arrival.source.to_string());
 }
 
-void Engine::log_remarks(std::vector<std::string> remarks) {
+void Engine::adopt_settings(Plan &plan) {
+  logs_unknown_vrids_ = plan.logs_unknown_vrids;
+  pacer_.set(plan.paces);
+  auto remarks = std::move(plan.remarks);
   if (remarks == remarks_) return;
   remarks_ = std::move(remarks);
   for (const auto &line : remarks_) log_.info("{}", line);
+}
+
+/// To those who have to know all instances before one of them acts.
+void Engine::introduce(const Plan &plan) {
+  options_.observer.meet(plan);
+  own_.adopt(plan);
+  owners_.adopt(plan);
 }
 
 std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {
@@ -168,11 +173,6 @@ std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {
   instance->router().hold_back(held_back_until_);
   instance->router().set_place(static_cast<std::uint16_t>(made_++));
   return instance;
-}
-
-void Engine::make_ready(Instance &instance, base::Instant now) {
-  take_place(instance);
-  instance.get_ready(health(instance), now);
 }
 
 void Engine::report_bfd(const std::string &session, base::BfdEvent event) {
@@ -211,69 +211,6 @@ bool Engine::watch(const TrackerPlan &plan, bool at_start) {
   const auto now = base::Clock::now();
   monitor_.picture().for_each_link([&](const netlink::Link &link) { trackers_.note(link, now); });
   return true;
-}
-
-// Reload.
-
-void Engine::reload(Plan plan) {
-  const auto held = std::make_shared<Plan>(std::move(plan));
-  host_setup_.prepare(*held, [this, held] { change_instances(std::move(*held)); });
-}
-
-void Engine::change_instances(Plan plan) {
-  sockets_.call_in();
-  deferred_effects_.finish();
-  const auto now = base::Clock::now();
-  logs_unknown_vrids_ = plan.logs_unknown_vrids;
-  pacer_.set(plan.paces);
-  log_remarks(std::move(plan.remarks));
-  const bool retracked = watch(plan.trackers, false);
-  std::vector<InstanceKey> running;
-  for (const auto &instance : instances_) running.push_back(instance->plan().key());
-  const auto difference = diff(running, keys_of(plan.instances));
-  auto before = std::exchange(instances_, {});
-  for (const auto at : difference.removed) {
-    groups_.take_out(*before[at]);
-    before[at]->stop(Event::deleted, now);
-    orders_.forget(before[at]->plan().name);
-  }
-  deferred_effects_.finish();
-  options_.observer.meet(plan);
-  own_.adopt(plan);
-  owners_.adopt(plan);
-  const bool moved = own_.update();
-  sockets_.try_again();
-  scripts_.watch(plan.scripts, now);
-  instances_.resize(plan.instances.size());
-  std::vector<Instance *> changed;
-  for (const auto &[old, fresh] : difference.kept)
-    if (plan.instances[fresh] != before[old]->plan()) before[old]->shed(plan.instances[fresh]);
-  for (const auto &[old, fresh] : difference.kept) {
-    auto &instance = instances_[fresh] = std::move(before[old]);
-    if (plan.instances[fresh] == instance->plan()) continue;
-    instance->reconfigure(std::move(plan.instances[fresh]), now);
-    changed.push_back(instance.get());
-  }
-  for (const auto at : difference.added) {
-    instances_[at] = make_instance(std::move(plan.instances[at]));
-    make_ready(*instances_[at], now);
-  }
-  groups_.arrange(std::move(plan.groups), instances_, now);
-  for (const auto at : difference.added)
-    if (instances_[at]->group() == nullptr) instances_[at]->start(now);
-  for (auto *instance : changed) refresh(*instance, now);
-  for (const auto &instance : instances_)
-    if (retracked || moved) refresh(*instance, now);
-  for (const auto &instance : instances_) instance->complete();
-  host_setup_.settle();
-  orders_.retain();
-  if (plan.repeats_states_at_reload) repeat_states(difference.kept);
-  keep(std::move(plan));
-}
-
-void Engine::repeat_states(const std::vector<std::pair<std::size_t, std::size_t>> &kept) {
-  for (const auto &[old, fresh] : kept) instances_[fresh]->repeat_state();
-  groups_.repeat_states();
 }
 
 const Instance *Engine::find(std::string_view instance) const {

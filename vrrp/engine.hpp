@@ -45,6 +45,7 @@
 #include "vrrp/orders.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
+#include "vrrp/plan/plan_diff.hpp"
 #include "vrrp/protocol/handover_state.hpp"
 #include "vrrp/track/interface_facts.hpp"
 #include "vrrp/track/script_monitor.hpp"
@@ -121,6 +122,7 @@ class Engine {
   void report_bfd(const std::string &session, base::BfdEvent event);
 
  private:
+  using Instances = std::vector<std::unique_ptr<Instance>>;
   struct Parts {
     netlink::Monitor monitor;
     netlink::Socket socket;
@@ -129,9 +131,16 @@ class Engine {
   Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, const Options &options, Parts parts);
 
   std::unique_ptr<Instance> make_instance(InstancePlan plan);
-  void log_remarks(std::vector<std::string> remarks);
-  void repeat_states(const std::vector<std::pair<std::size_t, std::size_t>> &kept);
-  void make_ready(Instance &instance, base::Instant now);
+  void adopt_settings(Plan &plan);
+  void introduce(const Plan &plan);
+
+  void change_instances(Plan plan);
+  std::vector<InstanceKey> running_keys() const;
+  void stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now);
+  std::vector<Instance *> reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
+                                           base::Instant now);
+  void start_added(Plan &plan, const PlanDiff &difference, base::Instant now);
+  void repeat_states(const PlanDiff &difference);
 
   bool watch(const TrackerPlan &plan, bool at_start);
   void note_place(const netlink::Change &change);
@@ -148,7 +157,6 @@ class Engine {
   void keep(Plan plan);
   void recall(const HandoverState &handover_state);
   void take_over(const HandoverState &handover_state, base::Instant now);
-  void change_instances(Plan plan);
   void look_around();
   bool may_retire(const Instance &instance) const;
   void end(Instance &instance, base::Instant now);
@@ -187,7 +195,7 @@ class Engine {
   Trackers trackers_;
   /// What runs: scripts and trackers, the rest has gone where it belongs.
   Plan plan_;
-  std::vector<std::unique_ptr<Instance>> instances_;
+  Instances instances_;
   Orders orders_;
   /// Instances since the start.
   unsigned made_ = 0;

@@ -1,0 +1,92 @@
+// A reload: the difference between the plan that runs and a new one, step by step.
+
+#include <utility>
+
+#include "vrrp/engine.hpp"
+
+namespace sempervivum::vrrp {
+
+void Engine::reload(Plan plan) {
+  const auto held = std::make_shared<Plan>(std::move(plan));
+  host_setup_.prepare(*held, [this, held] { change_instances(std::move(*held)); });
+}
+
+// The order matters: adverts that have come count under the old plan, and what goes has given
+// up its addresses and sockets before anybody else asks for them.
+void Engine::change_instances(Plan plan) {
+  sockets_.call_in();
+  deferred_effects_.finish();
+  const auto now = base::Clock::now();
+  adopt_settings(plan);
+  const bool retracked = watch(plan.trackers, false);
+  const auto difference = diff(running_keys(), keys_of(plan.instances));
+  auto before = std::exchange(instances_, {});
+  stop_removed(before, difference, now);
+
+  introduce(plan);
+  const bool moved = own_.update();
+  sockets_.try_again();
+  scripts_.watch(plan.scripts, now);
+  const auto changed = reconfigure_kept(before, plan, difference, now);
+  start_added(plan, difference, now);
+
+  for (auto *instance : changed) refresh(*instance, now);
+  for (const auto &instance : instances_)
+    if (retracked || moved) refresh(*instance, now);
+  for (const auto &instance : instances_) instance->complete();
+  host_setup_.settle();
+  orders_.retain();
+  if (plan.repeats_states_at_reload) repeat_states(difference);
+  keep(std::move(plan));
+}
+
+std::vector<InstanceKey> Engine::running_keys() const {
+  std::vector<InstanceKey> keys;
+  keys.reserve(instances_.size());
+  for (const auto &instance : instances_) keys.push_back(instance->plan().key());
+  return keys;
+}
+
+void Engine::stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now) {
+  for (const auto at : difference.removed) {
+    groups_.take_out(*before[at]);
+    before[at]->stop(Event::deleted, now);
+    orders_.forget(before[at]->plan().name);
+  }
+  deferred_effects_.finish();
+}
+
+/// Returns those whose plan has changed. All shed first: an address may move from one to another.
+std::vector<Instance *> Engine::reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
+                                                 base::Instant now) {
+  instances_.resize(plan.instances.size());
+  for (const auto &[old, fresh] : difference.kept)
+    if (plan.instances[fresh] != before[old]->plan()) before[old]->shed(plan.instances[fresh]);
+  std::vector<Instance *> changed;
+  for (const auto &[old, fresh] : difference.kept) {
+    auto &instance = instances_[fresh] = std::move(before[old]);
+    if (plan.instances[fresh] == instance->plan()) continue;
+    instance->reconfigure(std::move(plan.instances[fresh]), now);
+    changed.push_back(instance.get());
+  }
+  return changed;
+}
+
+/// Members of a sync group are started by it.
+void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant now) {
+  for (const auto at : difference.added) {
+    auto &instance = *(instances_[at] = make_instance(std::move(plan.instances[at])));
+    take_place(instance);
+    instance.get_ready(health(instance), now);
+  }
+  groups_.arrange(std::move(plan.groups), instances_, now);
+  for (const auto at : difference.added)
+    if (instances_[at]->group() == nullptr) instances_[at]->start(now);
+}
+
+void Engine::repeat_states(const PlanDiff &difference) {
+  for (const auto &[old, fresh] : difference.kept) instances_[fresh]->repeat_state();
+  groups_.repeat_states();
+}
+
+}  // namespace sempervivum::vrrp
