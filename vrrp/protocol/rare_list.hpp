@@ -4,9 +4,10 @@
 
 #include <cstddef>
 #include <initializer_list>
-#include <memory>
 #include <utility>
 #include <vector>
+
+#include "base/rare.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -16,16 +17,10 @@ class RareList {
   using value_type = T;
 
   RareList() = default;
-  RareList(std::vector<T> items)  // NOLINT: is one
-      : items_{items.empty() ? nullptr : std::make_unique<std::vector<T>>(std::move(items))} {}
-  RareList(std::initializer_list<T> items) : RareList{std::vector<T>(items)} {}
-  RareList(const RareList &other) : RareList{other.items()} {}
-  RareList(RareList &&) noexcept = default;
-  RareList &operator=(RareList other) noexcept {
-    items_ = std::move(other.items_);
-    return *this;
+  RareList(std::vector<T> items) {
+    if (!items.empty()) items_.emplace() = std::move(items);
   }
-  ~RareList() = default;
+  RareList(std::initializer_list<T> items) : RareList{std::vector<T>(items)} {}
 
   const std::vector<T> &items() const {
     static const std::vector<T> none;
@@ -33,7 +28,7 @@ class RareList {
   }
   operator const std::vector<T> &() const { return items(); }  // NOLINT: is one
 
-  bool empty() const { return items_ == nullptr; }
+  bool empty() const { return !items_; }
   std::size_t size() const { return items().size(); }
   const T *data() const { return items().data(); }
   const T *begin() const { return data(); }
@@ -41,16 +36,13 @@ class RareList {
   const T &operator[](std::size_t at) const { return items()[at]; }
   const T &at(std::size_t at) const { return items().at(at); }
 
-  void push_back(T item) {
-    if (!items_) items_ = std::make_unique<std::vector<T>>();
-    items_->push_back(std::move(item));
-  }
+  void push_back(T item) { items_.made().push_back(std::move(item)); }
 
   friend bool operator==(const RareList &left, const RareList &right) { return left.items() == right.items(); }
 
  private:
   /// Never empty.
-  std::unique_ptr<std::vector<T>> items_;
+  base::Rare<std::vector<T>> items_;
 };
 
 }  // namespace sempervivum::vrrp
