@@ -85,7 +85,7 @@ std::string place(const checkers::Target &target) {
 }
 
 /// What each kind of check does.
-struct Deed {
+struct ProbeDescription {
   std::string operator()(const checkers::TcpProbe &plan) const { return "connects to " + place(plan.target); }
   std::string operator()(const checkers::PingProbe &plan) const {
     return "sends an echo request to " + place(plan.target);
@@ -135,7 +135,7 @@ std::string verdict(const CheckPlan &plan, const Trial &trial) {
 
 void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) {
   json.begin_object().member("check", checkers::probe_name(plan.probe).log);
-  json.member("does", std::visit(Deed{}, plan.probe)).key("ok");
+  json.member("does", std::visit(ProbeDescription{}, plan.probe)).key("ok");
   trial.outcome.kind == checkers::Outcome::Kind::untried
       ? json.raw("null")
       : json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
@@ -186,7 +186,7 @@ bool Trials::said_something() const {
 std::string trial_text(const Trials &trials) {
   std::string text;
   for (const auto &[plan, trial] : trials.all) {
-    text += fmt::format("{} {}\n", checkers::probe_name(plan->probe).log, std::visit(Deed{}, plan->probe));
+    text += fmt::format("{} {}\n", checkers::probe_name(plan->probe).log, std::visit(ProbeDescription{}, plan->probe));
     for (const auto &line : trial.dialogue)
       for (const auto &one : said(plan->probe, line)) text += fmt::format("  {} {}\n", line.ours ? '>' : '<', one);
     text += verdict(*plan, trial) + "\n";

@@ -61,7 +61,7 @@ base::SystemResult<void> write_sysctl(const std::string &path, std::int64_t valu
   return {};
 }
 
-base::SystemResult<void> SysctlKeeper::hold(const std::string &path, std::int64_t value) {
+base::SystemResult<void> SysctlOverrides::hold(const std::string &path, std::int64_t value) {
   const auto current = read_sysctl(path);
   if (!current) return base::unexpected(current.error());
   if (*current != value)
@@ -73,38 +73,38 @@ base::SystemResult<void> SysctlKeeper::hold(const std::string &path, std::int64_
 }
 
 // An interface that is gone has no settings left to put back.
-void SysctlKeeper::put_back(const std::string &path, const Held &held) {
+void SysctlOverrides::put_back(const std::string &path, const Held &held) {
   const auto current = read_sysctl(path);
   if (!current || *current != held.ours || held.ours == held.original) return;
   write_sysctl(path, held.original);
 }
 
-void SysctlKeeper::release(const std::string &path) {
+void SysctlOverrides::release(const std::string &path) {
   const auto at = held_.find(path);
   if (at == held_.end() || --at->second.users != 0) return;
   put_back(path, at->second);
   held_.erase(at);
 }
 
-void SysctlKeeper::inherit(const std::string &path, std::int64_t original) {
+void SysctlOverrides::inherit(const std::string &path, std::int64_t original) {
   const auto current = read_sysctl(path);
   if (!current) return;
   held_.try_emplace(path, Held{original, *current, 1}).first->second.original = original;
 }
 
-std::map<std::string, std::int64_t> SysctlKeeper::originals() const {
+std::map<std::string, std::int64_t> SysctlOverrides::originals() const {
   std::map<std::string, std::int64_t> found;
   for (const auto &[path, held] : held_) found.emplace(path, held.original);
   return found;
 }
 
-std::map<std::string, SysctlKeeper::Change> SysctlKeeper::changes() const {
+std::map<std::string, SysctlOverrides::Change> SysctlOverrides::changes() const {
   std::map<std::string, Change> found;
   for (const auto &[path, held] : held_) found.emplace(path, Change{held.original, held.ours});
   return found;
 }
 
-void SysctlKeeper::release_all() {
+void SysctlOverrides::release_all() {
   for (const auto &[path, held] : std::exchange(held_, {})) put_back(path, held);
 }
 

@@ -31,14 +31,14 @@ base::SystemResult<void> write_sysctl(const std::string &path, std::int64_t valu
 /// hold() and release() come in pairs for each user of a path; the last release
 /// puts the first value back, unless somebody else has changed it since or its
 /// interface is gone. Destruction releases all.
-class SysctlKeeper {
+class SysctlOverrides {
  public:
-  SysctlKeeper() = default;
-  SysctlKeeper(SysctlKeeper &&) noexcept = default;
-  SysctlKeeper &operator=(SysctlKeeper &&) = delete;
-  SysctlKeeper(const SysctlKeeper &) = delete;
-  SysctlKeeper &operator=(const SysctlKeeper &) = delete;
-  ~SysctlKeeper() { release_all(); }
+  SysctlOverrides() = default;
+  SysctlOverrides(SysctlOverrides &&) noexcept = default;
+  SysctlOverrides &operator=(SysctlOverrides &&) = delete;
+  SysctlOverrides(const SysctlOverrides &) = delete;
+  SysctlOverrides &operator=(const SysctlOverrides &) = delete;
+  ~SysctlOverrides() { release_all(); }
 
   /// Writes only if the value is another. On failure nothing is held. Holding a
   /// path with a second value changes it for all its users.

@@ -151,7 +151,7 @@ void check_unused(const Config &config, Diagnostics &diagnostics) {
 using Instances = std::map<std::string_view, const VrrpInstance *>;
 
 void check_members(const Instances &instances, const SyncGroup &group,
-                   std::map<std::string_view, std::string_view> &homes, Diagnostics &diagnostics) {
+                   std::map<std::string_view, std::string_view> &membership, Diagnostics &diagnostics) {
   for (const auto &member : group.group) {
     if (!instances.contains(member.name)) {
       diagnostics.add(FindingId::sync_group_member, member.span,
@@ -159,7 +159,7 @@ void check_members(const Instances &instances, const SyncGroup &group,
                       suggestion(member.name, instances, diagnostics));
       continue;
     }
-    const auto [home, added] = homes.emplace(member.name, group.name);
+    const auto [home, added] = membership.emplace(member.name, group.name);
     if (!added)
       diagnostics.add(FindingId::sync_group_member, member.span,
                       fmt::format("`{}` is already in vrrp_sync_group {}", member.name, home->second));
@@ -247,11 +247,11 @@ void check_trackers(const Config &config, Diagnostics &diagnostics) {
 }
 
 void check_groups(const Config &config, Diagnostics &diagnostics) {
-  std::map<std::string_view, std::string_view> homes;
+  std::map<std::string_view, std::string_view> membership;
   Instances instances;
   for (const auto &instance : config.instances) instances.emplace(instance.name, &instance);
   for (const auto &group : config.sync_groups) {
-    check_members(instances, group, homes, diagnostics);
+    check_members(instances, group, membership, diagnostics);
     check_owners(instances, group, diagnostics);
     check_doubly_tracked(instances, group, diagnostics);
   }

@@ -183,12 +183,12 @@ const Keyword *find_twin(const Place &place, std::string_view word) {
 
 /// The block that knows a keyword, if exactly these few do.
 std::string home_of(std::string_view word) {
-  std::vector<std::string_view> homes;
+  std::vector<std::string_view> blocks;
   for (const auto *place : all_places())
-    if (!place->title.empty() && find_keyword(*place, word)) homes.push_back(place->title);
-  std::ranges::sort(homes);
-  homes.erase(std::unique(homes.begin(), homes.end()), homes.end());
-  return homes.size() > 3 ? std::string{} : fmt::format("{}", fmt::join(homes, " or "));
+    if (!place->title.empty() && find_keyword(*place, word)) blocks.push_back(place->title);
+  std::ranges::sort(blocks);
+  blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
+  return blocks.size() > 3 ? std::string{} : fmt::format("{}", fmt::join(blocks, " or "));
 }
 
 }  // namespace

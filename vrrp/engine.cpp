@@ -219,7 +219,7 @@ const Instance *Engine::find(std::string_view instance) const {
 }
 
 DumpView Engine::view(const parser::Config &config) {
-  sockets_.call_in();
+  sockets_.hear_deferred();
   return {.instances = instances_,
           .groups = groups_,
           .scripts = scripts_,
@@ -236,7 +236,7 @@ void Engine::announce(std::string_view instance) {
 }
 
 void Engine::clear_counters() {
-  sockets_.call_in();
+  sockets_.hear_deferred();
   for (const auto &instance : instances_) instance->clear_counters();
 }
 
@@ -290,7 +290,7 @@ void Engine::note_verdict(const std::string &script) {
 
 void Engine::refresh(Instance &instance, base::Instant now) {
   if (ending_) return;
-  instance.call_in();
+  instance.hear_deferred();
   take_place(instance);
   instance.set_health(health(instance), now);
   instance.complete();

@@ -14,7 +14,7 @@ void Engine::reload(Plan plan) {
 // The order matters: adverts that have come count under the old plan, and what goes has given
 // up its addresses and sockets before anybody else asks for them.
 void Engine::change_instances(Plan plan) {
-  sockets_.call_in();
+  sockets_.hear_deferred();
   deferred_effects_.finish();
   const auto now = base::Clock::now();
   adopt_settings(plan);

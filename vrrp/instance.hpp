@@ -109,7 +109,7 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   /// As master: one advert out of turn, from which the peers' patience begins anew.
   void reassure();
   /// Adverts that wait are heard now; to be called before anything changes.
-  void call_in() { port_.call_in(); }
+  void hear_deferred() { port_.hear_deferred(); }
   /// New facts about interfaces and scripts.
   void set_health(const Health &health, base::Instant now);
   /// As master: sets again what went with an interface that has been replaced.

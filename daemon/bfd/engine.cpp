@@ -39,7 +39,7 @@ struct Engine::Running {
 };
 
 /// Where packets come in, or are to.
-struct Engine::Door {
+struct Engine::ListenPort {
   base::Family family;
   std::uint16_t port;
   std::unique_ptr<Listener> listener{};
@@ -63,7 +63,7 @@ void Engine::start(std::vector<SessionPlan> plans, const Told &told, bool succee
     if (succeeds) outcome.excuse(now);
     add(std::move(plan), outcome);
   }
-  open_doors();
+  open_ports();
 }
 
 void Engine::reload(std::vector<SessionPlan> plans) {
@@ -83,7 +83,7 @@ void Engine::reload(std::vector<SessionPlan> plans) {
   }
   for (const auto &gone : before)
     if (gone) by_discriminator_.erase(gone->session.discriminator());
-  open_doors();
+  open_ports();
 }
 
 void Engine::add(SessionPlan plan, const Outcome &outcome) {
@@ -105,28 +105,28 @@ std::uint32_t Engine::choose_discriminator() const {
 }
 
 /// One for each family and port that sessions need; the others are closed.
-void Engine::open_doors() {
-  std::erase_if(doors_, [this](const auto &door) {
-    return std::ranges::none_of(sessions_, [&](const auto &one) { return door->serves(one->plan); });
+void Engine::open_ports() {
+  std::erase_if(ports_, [this](const auto &local) {
+    return std::ranges::none_of(sessions_, [&](const auto &one) { return local->serves(one->plan); });
   });
   for (const auto &one : sessions_)
-    if (std::ranges::none_of(doors_, [&](const auto &door) { return door->serves(one->plan); }))
-      doors_.push_back(std::make_unique<Door>(Door{one->plan.neighbor.family(), one->plan.port}));
+    if (std::ranges::none_of(ports_, [&](const auto &local) { return local->serves(one->plan); }))
+      ports_.push_back(std::make_unique<ListenPort>(ListenPort{one->plan.neighbor.family(), one->plan.port}));
   try_again();
 }
 
 void Engine::try_again() {
   const auto now = base::Clock::now();
-  for (const auto &door : doors_) {
-    if (door->listener) continue;
-    auto opened = Listener::open(io_, timers_, door->family, door->port,
-                                 [this, port = door->port](const Arrival &arrival) { receive(port, arrival); });
+  for (const auto &local : ports_) {
+    if (local->listener) continue;
+    auto opened = Listener::open(io_, timers_, local->family, local->port,
+                                 [this, port = local->port](const Arrival &arrival) { receive(port, arrival); });
     if (opened) {
-      door->listener = std::move(*opened);
-      if (door->told) log_.info("BFD listens at port {} now", door->port);
+      local->listener = std::move(*opened);
+      if (local->told) log_.info("BFD listens at port {} now", local->port);
     } else {
-      if (!std::exchange(door->told, true)) {
-        log_.error("BFD cannot listen at port {}: {}; until it can, the sessions there count as up", door->port,
+      if (!std::exchange(local->told, true)) {
+        log_.error("BFD cannot listen at port {}: {}; until it can, the sessions there count as up", local->port,
                    opened.error().message());
         if (opened.error().code == EADDRINUSE)
           log_.error("is another BFD daemon running (bfdd of FRR, BIRD)? It or this one has to go");
@@ -134,8 +134,8 @@ void Engine::try_again() {
       again_.arm(now + next_try);
     }
     for (const auto &one : sessions_)
-      if (door->told && door->serves(one->plan)) {
-        one->outcome.watch(door->listener != nullptr, now);
+      if (local->told && local->serves(one->plan)) {
+        one->outcome.watch(local->listener != nullptr, now);
         settle(*one, now);
       }
   }
@@ -187,8 +187,8 @@ void Engine::drive(Running &one, Input input) {
 void Engine::pass(Running &one, base::Instant now) {
   // What the neighbour has said may be waiting to be read.
   if (one.session.expires_by(now))
-    for (const auto &door : doors_)
-      if (door->listener && door->serves(one.plan)) door->listener->drain();
+    for (const auto &local : ports_)
+      if (local->listener && local->serves(one.plan)) local->listener->drain();
   drive(one, [&](base::Instant present, Effects &effects) { one.session.pass(present, effects); });
 }
 

@@ -50,10 +50,10 @@ class Engine {
 
  private:
   struct Running;
-  struct Door;
+  struct ListenPort;
 
   void add(SessionPlan plan, const Outcome &outcome);
-  void open_doors();
+  void open_ports();
   void try_again();
   void receive(std::uint16_t port, const Arrival &arrival);
   Running *find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const;
@@ -76,7 +76,7 @@ class Engine {
   base::Log log_;
   Tell tell_;
   event::Timers timers_;
-  std::vector<std::unique_ptr<Door>> doors_;
+  std::vector<std::unique_ptr<ListenPort>> ports_;
   std::vector<std::unique_ptr<Running>> sessions_;
   std::map<std::uint32_t, Running *> by_discriminator_;
   std::array<base::LineLimit, reject_reason_count> refusals_;

@@ -106,7 +106,7 @@ int server(const Invocation &invocation) {
   if (std::ranges::find(states, state) == states.end())
     return give_up(exit_usage, fmt::format("a server can be drain, off or ready, not '{}'", state));
   const bool waits = invocation.wait && state != "ready";
-  // Whoever waits lets the connections end before the door is closed.
+  // Whoever waits lets the connections end before the server is taken out.
   auto answer = order(invocation, waits ? "drain" : state);
   if (!answer) return answer.error();
   tell(invocation, *answer);

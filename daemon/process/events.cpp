@@ -110,7 +110,7 @@ void EventSender::send() {
     note({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});
 }
 
-void EventBook::add(const ChildEvent &event) {
+void EventHistory::add(const ChildEvent &event) {
   const auto now = static_cast<Id>(base::seconds_since_1970() * 1e6);
   const auto id = std::max(now, last() + 1);
   const json::object line{{"id", id},
@@ -124,7 +124,7 @@ void EventBook::add(const ChildEvent &event) {
   lines_.push_back({id, json::serialize(line) + "\n"});
 }
 
-std::string EventBook::after(Id known) const {
+std::string EventHistory::after(Id known) const {
   std::string text;
   for (const auto &line : lines_)
     if (line.id > known) text += line.text;

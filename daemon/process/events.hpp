@@ -86,7 +86,7 @@ class EventSender {
 /// the process that told them, and reloads.
 ///
 /// Pure but for the clocks.
-class EventBook {
+class EventHistory {
  public:
   /// Microseconds since 1970, and always higher than the last: it goes on over a restart.
   using Id = std::uint64_t;

@@ -1,5 +1,5 @@
 /// A VRRP process that outlives its parent for a moment, and the one that takes over
-/// from it (option --handover; behind it are vrrp::HandoverState and Engine::bequeath()).
+/// from it (option --handover; behind it are vrrp::HandoverState and Engine::hand_over()).
 ///
 /// A parent that is to stop leaves its VRRP child running: adverts go on. The child
 /// listens on a socket that carries the name of its pid file, so that daemons of

@@ -55,14 +55,14 @@ std::optional<NumberedAnswer> answer_of(const ControlMessage &message) {
   return read;
 }
 
-void OrderDesk::give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer) {
+void PendingOrders::give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer) {
   const auto number = ++last_;
   const bool given = channel != nullptr && channel->send(to_message(NumberedOrder{number, std::move(order)}));
   if (!given) return answer(absence(kind, "does not run"));
   pending_.emplace(number, Pending{kind, std::move(answer)});
 }
 
-void OrderDesk::take(const ControlMessage &message) {
+void PendingOrders::take(const ControlMessage &message) {
   const auto told = answer_of(message);
   const auto found = told ? pending_.find(told->number) : pending_.end();
   if (found == pending_.end()) return;
@@ -71,7 +71,7 @@ void OrderDesk::take(const ControlMessage &message) {
   answer(told->answer);
 }
 
-void OrderDesk::end(ChildKind kind) {
+void PendingOrders::end(ChildKind kind) {
   std::vector<AnswerTo> waiting;
   for (const auto &[number, one] : pending_)
     if (one.kind == kind) waiting.push_back(one.answer);

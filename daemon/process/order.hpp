@@ -50,7 +50,7 @@ std::optional<NumberedAnswer> answer_of(const ControlMessage &message);
 /// In the parent: orders that child processes are carrying out.
 ///
 /// Thread: that of the io_context.
-class OrderDesk {
+class PendingOrders {
  public:
   /// `channel`: null if the process does not run, which is an answer as well.
   void give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer);

@@ -50,7 +50,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
       rest_timer_{io_},
       reload_clock_{io_, log, [this] { request_reload(); }},
       names_{io_, log, [this] { take_names(); }},
-      order_keeper_{io_, log, sockets_.control.path},
+      order_store_{io_, log, sockets_.control.path},
       report_limit_{io_},
       status_service_{io_, log, [this](const std::string &what) { ask_for_reports(what); }},
       control_service_{io_, log,
@@ -147,7 +147,7 @@ void Supervisor::become(const Child &child, base::UniqueFd control, pid_t parent
   if (getppid() != parent) raise(SIGTERM);
   role_ = ChildRole{child.kind, std::move(control), upcoming().configuration};
   role_->configuration->sessions = sessions_;
-  role_->configuration->orders = order_keeper_.text();
+  role_->configuration->orders = order_store_.text();
   io_.stop();
 }
 

@@ -50,7 +50,7 @@
 #include "daemon/process/control_service.hpp"
 #include "daemon/process/events.hpp"
 #include "daemon/process/order.hpp"
-#include "daemon/process/order_keeper.hpp"
+#include "daemon/process/order_store.hpp"
 #include "daemon/process/reload_clock.hpp"
 #include "daemon/process/reload_course.hpp"
 #include "daemon/process/status_service.hpp"
@@ -243,11 +243,11 @@ class Supervisor {
   std::vector<ControlService::Reloaded> waiting_;
   std::vector<ControlService::Reloaded> waiting_for_next_;
   base::Instant asked_for_reports_{};
-  OrderDesk orders_;
-  OrderKeeper order_keeper_;
-  EventBook events_;
+  PendingOrders orders_;
+  OrderStore order_store_;
+  EventHistory events_;
   /// Whoever answers operators waits for what comes after this one.
-  std::optional<EventBook::Id> awaited_after_;
+  std::optional<EventHistory::Id> awaited_after_;
   std::vector<HttpServer::Respond> waiting_for_report_;
   boost::asio::steady_timer report_limit_;
   std::unique_ptr<SideProcess> writing_report_;

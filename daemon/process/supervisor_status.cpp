@@ -69,7 +69,7 @@ void Supervisor::obey(ChildKind kind, ControlOrder order, AnswerTo answer) {
   const bool runs = child.running() && child.started && !child.retired && !stopping_;
   orders_.give(kind, runs ? child.channel.get() : nullptr, std::move(order),
                [this, answer = std::move(answer)](const OrderAnswer &told) {
-                 order_keeper_.when_written([answer, told](bool written) {
+                 order_store_.when_written([answer, told](bool written) {
                    auto result = told;
                    if (!written && result.status == 200) result.status = not_written;
                    answer(result);
@@ -80,7 +80,7 @@ void Supervisor::obey(ChildKind kind, ControlOrder order, AnswerTo answer) {
 /// They come before the answer to what has changed them.
 void Supervisor::keep_orders(const ControlMessage &message) {
   auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{};
-  if (text) order_keeper_.keep(std::move(*text));
+  if (text) order_store_.keep(std::move(*text));
 }
 
 void Supervisor::note_reload_begin() {
@@ -112,7 +112,7 @@ void Supervisor::note_event(EventKind kind, const std::string &name, const std::
 }
 
 void Supervisor::tell_events(std::string_view after) {
-  awaited_after_ = EventBook::Id{0};
+  awaited_after_ = EventHistory::Id{0};
   std::from_chars(after.data(), after.data() + after.size(), *awaited_after_);
   // Who knows nothing yet has to hear that there is nothing.
   if (after.empty() && events_.last() == 0) status_service_.pass_on(events_name, {});

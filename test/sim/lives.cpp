@@ -107,7 +107,7 @@ void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
     for (auto &instance : node.plan.instances)
       instance.router.nopreempt = instance.router.nopreempt || defect == "content";
   }
-  if (defect == "unheard") plan.ears.front().assign(plan.ears.front().size(), {});
+  if (defect == "unheard") plan.receivers.front().assign(plan.receivers.front().size(), {});
 }
 
 /// What is wrong at the end; empty: nothing.

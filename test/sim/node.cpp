@@ -210,7 +210,7 @@ bool Node::has_word_of_master(const std::vector<Packet> &backlog) const {
 /// Something befalls it that is neither an advert nor a timer.
 void Node::disturb(Instant now) {
   if (!life_) return;
-  call_in();
+  hear_deferred();
   changed(now);
 }
 
@@ -239,7 +239,7 @@ bool Node::receive(const Packet &packet, Instant now) {
   if (!life_ || is_deaf_and_mute()) return false;
   if (may_wait(packet, now)) return life_->waiting.push_back({packet, now}), is_running();
   if (is_stalled()) return life_->stall->backlog.push_back(packet), false;
-  call_in();
+  hear_deferred();
   return look_at(packet, now);
 }
 
@@ -251,7 +251,7 @@ bool Node::may_wait(const Packet &packet, Instant now) const {
   return until && (is_stalled() || now < *until);
 }
 
-void Node::call_in() {
+void Node::hear_deferred() {
   for (const auto &[packet, arrived] : std::exchange(life_->waiting, {})) look_at(packet, arrived);
 }
 
@@ -310,7 +310,7 @@ void Node::fire(Instant now) {
 
 /// And what the script says.
 void Node::fire_timers(Instant now) {
-  if (life_) call_in();
+  if (life_) hear_deferred();
   for (auto due = machine_.next(); due <= now; due = machine_.next()) {
     const bool is_timer = has_due_timer(now);
     if (!is_timer) changed(now);

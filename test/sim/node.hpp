@@ -173,7 +173,7 @@ class Node {
   };
 
   bool may_wait(const Packet &packet, base::Instant now) const;
-  void call_in();
+  void hear_deferred();
   bool look_at(const Packet &packet, base::Instant now);
   void wake(base::Instant now);
   void fire_timers(base::Instant now);

@@ -206,7 +206,7 @@ void AdvertPort::accept_usual(const Arrival &arrival) {
   usual_.note(arrival);
   accept(usual_.heard(), arrival.at);
   if (const auto until = owner_.router.rests_until(); until && endpoint_)
-    endpoint_->let_wait(usual_.fingerprint(), *until);
+    endpoint_->defer(usual_.fingerprint(), *until);
 }
 
 HeardRouters AdvertPort::heard() const {
@@ -218,7 +218,7 @@ HeardRouters AdvertPort::heard() const {
 void AdvertPort::forget_usual() {
   if (usual_.is_set()) heard_.note(usual_.heard().sender, usual_.heard().priority, usual_.stamp());
   usual_.forget();
-  let_in();
+  stop_deferring();
 }
 
 void AdvertPort::accept(const HeardAdvert &advert, base::Instant at) {

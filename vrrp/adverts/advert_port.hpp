@@ -80,12 +80,12 @@ class AdvertPort final : private Endpoint::Subscriber {
     if (header_) header_->resume(sequence);
   }
   /// Adverts that have waited are heard now: before the router is told anything else.
-  void call_in() {
-    if (endpoint_) endpoint_->call_in();
+  void hear_deferred() {
+    if (endpoint_) endpoint_->hear_deferred();
   }
   /// No advert may wait any more (Router::rests_until).
-  void let_in() {
-    if (endpoint_) endpoint_->let_in();
+  void stop_deferring() {
+    if (endpoint_) endpoint_->stop_deferring();
   }
   const base::IpAddress &source() const { return source_; }
   /// "send an advert: Operation not permitted": why the last one did not leave; empty if it did.

@@ -21,7 +21,7 @@ constexpr std::chrono::seconds gathering{1};
 /// How many may wait, about; there is room for many times that.
 constexpr int most_waiting = 128;
 constexpr std::size_t buffer_size = std::size_t{2} << 20;
-/// As many as one virtual router has, and as often as the room is full.
+/// As many as one virtual router has, and as often as a batch is full.
 constexpr std::size_t few = 4;
 constexpr unsigned most_rounds = 128;
 
@@ -49,10 +49,10 @@ Marks common(const Marks &left, const Marks &right) {
 
 }  // namespace
 
-DeferredAdverts::DeferredAdverts(event::Timers &timers, const AdvertSocket &door, AdvertSocket::Receiver receiver)
-    : door_{door}, receiver_{std::move(receiver)}, alarm_{timers, [this](base::Instant) { look(); }} {}
+DeferredAdverts::DeferredAdverts(event::Timers &timers, const AdvertSocket &primary, AdvertSocket::Receiver receiver)
+    : primary_{primary}, receiver_{std::move(receiver)}, alarm_{timers, [this](base::Instant) { look(); }} {}
 
-void DeferredAdverts::let_wait(const UsualMark &mark, base::Instant until) {
+void DeferredAdverts::defer(const UsualMark &mark, base::Instant until) {
   const std::size_t at = mark.vrid.value();
   if (at >= places_.size()) places_.resize(at + 1);
   auto &place = places_[at];
@@ -63,7 +63,7 @@ void DeferredAdverts::let_wait(const UsualMark &mark, base::Instant until) {
   look_by(base::Clock::now() + gathering);
 }
 
-void DeferredAdverts::let_in(base::Vrid vrid) {
+void DeferredAdverts::stop_deferring(base::Vrid vrid) {
   if (!is_waiting(vrid)) return;
   places_[vrid.value()].open = false;
   changed_ = true;
@@ -78,7 +78,7 @@ void DeferredAdverts::look_by(base::Instant when) {
 
 void DeferredAdverts::look() {
   next_look_.reset();
-  call_in();
+  hear_deferred();
   const auto now = base::Clock::now();
   close_overdue(now);
   if (std::exchange(changed_, false)) rearrange();
@@ -116,7 +116,7 @@ void DeferredAdverts::rearrange() {
   const auto marks = wanted();
   if (marks == marks_) return;
   if (marks.empty()) return close();
-  if (arrange(marks)) return call_in();
+  if (arrange(marks)) return hear_deferred();
   refused_ = true;
   for (auto &place : places_) place.open = false;
   close();
@@ -134,12 +134,12 @@ SystemResult<void> DeferredAdverts::arrange(const Marks &marks) {
 }
 
 SystemResult<void> DeferredAdverts::admit(const Marks &marks) {
-  const auto filter = advert_filter(door_.config().family, marks, Pass::usual);
+  const auto filter = advert_filter(primary_.config().family, marks, Pass::usual);
   if (socket_) {
     if (marks_.empty()) begin_hearing();
     return set_filter(socket_.borrow(), filter);
   }
-  auto socket = open_raw_socket(door_.config(), filter);
+  auto socket = open_raw_socket(primary_.config(), filter);
   if (!socket) return base::unexpected(std::move(socket.error()));
   socket_ = std::move(*socket);
   base::set_receive_buffer(socket_.borrow(), buffer_size);
@@ -153,16 +153,16 @@ void DeferredAdverts::begin_hearing() {
 }
 
 SystemResult<void> DeferredAdverts::turn_away(const Marks &marks) {
-  if (marks.empty()) return set_filter(door_.fd(), {});
-  return set_filter(door_.fd(), advert_filter(door_.config().family, marks, Pass::others));
+  if (marks.empty()) return set_filter(primary_.fd(), {});
+  return set_filter(primary_.fd(), advert_filter(primary_.config().family, marks, Pass::others));
 }
 
 // The socket stays: to join and leave the group is to wait for the kernel's network lock. What
 // came before it was shut has been heard.
 void DeferredAdverts::close() {
-  set_filter(door_.fd(), {});
+  set_filter(primary_.fd(), {});
   const bool is_shut = socket_ && set_filter(socket_.borrow(), shut);
-  call_in();
+  hear_deferred();
   marks_.clear();
   if (!is_shut) socket_.close();
 }
@@ -180,7 +180,7 @@ ArrivalClock DeferredAdverts::read_clock(const ArrivalClock &last, bool all_ther
   return clock;
 }
 
-void DeferredAdverts::call_in() {
+void DeferredAdverts::hear_deferred() {
   if (marks_.empty() || std::exchange(reading_, true)) return;
   const auto last = clock_;
   const bool all_there = !has_lost_some();
@@ -197,8 +197,8 @@ bool DeferredAdverts::hear_some(Batch &batch, std::size_t room, const ArrivalClo
   const auto clock = read_clock(last, all_there);
   heard_ += count;
   for (std::size_t at = 0; at < count; ++at) {
-    auto delivery = batch.read(at, door_.config());
-    if (!delivery || !is_for(door_.config(), delivery->arrival.destination)) continue;
+    auto delivery = batch.read(at, primary_.config());
+    if (!delivery || !is_for(primary_.config(), delivery->arrival.destination)) continue;
     clock.date(delivery->arrival, batch.header(at));
     receiver_(delivery->message, delivery->arrival);
   }

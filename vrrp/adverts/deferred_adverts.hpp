@@ -5,7 +5,7 @@
 /// told which adverts are the usual ones (advert_filter.hpp). They go to a second socket,
 /// which wakes nobody, and are read from there with the times of their arrival
 ///   * when the first of those who expect them would have to listen closely (Router::rests_until),
-///   * before anything else is said to one of them (call_in()),
+///   * before anything else is said to one of them (hear_deferred()),
 ///   * before too many have gathered.
 /// Everything else comes by the first socket at once: resignations, other routers, another
 /// priority, and the master itself once its advert is overdue.
@@ -34,19 +34,19 @@ namespace sempervivum::vrrp {
 
 class DeferredAdverts {
  public:
-  /// `door` is where all adverts come in; it outlives the room. `receiver` gets those that have waited.
-  DeferredAdverts(event::Timers &timers, const AdvertSocket &door, AdvertSocket::Receiver receiver);
+  /// `primary` is where all adverts come in; it outlives this. `receiver` gets those that have waited.
+  DeferredAdverts(event::Timers &timers, const AdvertSocket &primary, AdvertSocket::Receiver receiver);
   DeferredAdverts(const DeferredAdverts &) = delete;
   DeferredAdverts &operator=(const DeferredAdverts &) = delete;
 
   /// The next adverts with this mark may be heard later, as long as it is before `until`.
-  [[gnu::hot]] void let_wait(const UsualMark &mark, base::Instant until);
+  [[gnu::hot]] void defer(const UsualMark &mark, base::Instant until);
   /// From now on the virtual router's adverts are heard at once.
-  void let_in(base::Vrid vrid);
+  void stop_deferring(base::Vrid vrid);
   /// Whether its adverts may be waiting.
   bool is_waiting(base::Vrid vrid) const { return vrid.value() < places_.size() && places_[vrid.value()].open; }
   /// Those that have come so far are heard now.
-  void call_in();
+  void hear_deferred();
 
  private:
   /// Of a VRID.
@@ -74,7 +74,7 @@ class DeferredAdverts {
   ArrivalClock read_clock(const ArrivalClock &last, bool all_there);
   bool hear_some(Batch &batch, std::size_t room, const ArrivalClock &last, bool all_there);
 
-  const AdvertSocket &door_;
+  const AdvertSocket &primary_;
   AdvertSocket::Receiver receiver_;
   event::Alarm alarm_;
   std::optional<base::Instant> next_look_;

@@ -72,17 +72,17 @@ base::SystemResult<base::UniqueFd> open_packet_socket(std::uint16_t protocol, ba
 }  // namespace
 
 /// Hands over what comes to this host, or to all.
-class OwnerWatch::Ear {
+class OwnerWatch::PacketSocket {
  public:
   using Receiver = std::function<void(base::InterfaceIndex link, Bytes packet)>;
 
-  Ear(boost::asio::io_context &loop, base::UniqueFd fd, Receiver receiver)
+  PacketSocket(boost::asio::io_context &loop, base::UniqueFd fd, Receiver receiver)
       : fd_{std::move(fd)}, waiter_{loop, fd_.number()}, receiver_{std::move(receiver)} {
     wait();
   }
-  ~Ear() { waiter_.release(); }
-  Ear(const Ear &) = delete;
-  Ear &operator=(const Ear &) = delete;
+  ~PacketSocket() { waiter_.release(); }
+  PacketSocket(const PacketSocket &) = delete;
+  PacketSocket &operator=(const PacketSocket &) = delete;
 
  private:
   void wait() {
@@ -114,11 +114,11 @@ class OwnerWatch::Ear {
 };
 
 struct OwnerWatch::Listening {
-  Listening(boost::asio::io_context &loop, base::UniqueFd fd, Ear::Receiver receiver, event::Timers &timers,
+  Listening(boost::asio::io_context &loop, base::UniqueFd fd, PacketSocket::Receiver receiver, event::Timers &timers,
             event::Alarm::Callback at_end)
-      : ear{loop, std::move(fd), std::move(receiver)}, end{timers, std::move(at_end)} {}
+      : socket{loop, std::move(fd), std::move(receiver)}, end{timers, std::move(at_end)} {}
 
-  Ear ear;
+  PacketSocket socket;
   event::Alarm end;
 };
 
@@ -139,7 +139,7 @@ void OwnerWatch::adopt(const Plan &plan) {
   auto fd = open_packet_socket(ETHERTYPE_ARP, {}, announcements_only);
   if (!fd)
     return log_.warning("Owners that come back are not noticed while we have their address: {}", fd.error().message());
-  announcements_ = std::make_unique<Ear>(
+  announcements_ = std::make_unique<PacketSocket>(
       loop_, std::move(*fd), [this](base::InterfaceIndex link, Bytes packet) { note_announcement(link, packet); });
 }
 

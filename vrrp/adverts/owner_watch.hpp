@@ -38,7 +38,7 @@ class OwnerWatch {
   void adopt(const Plan &plan);
 
  private:
-  class Ear;
+  class PacketSocket;
   struct Listening;
 
   bool stands_in(base::InterfaceIndex link, const base::IpAddress &address) const;
@@ -54,7 +54,7 @@ class OwnerWatch {
   base::Log log_;
   /// How long an owner may take between two adverts.
   base::Duration interval_{};
-  std::unique_ptr<Ear> announcements_;
+  std::unique_ptr<PacketSocket> announcements_;
   std::map<base::InterfaceIndex, std::unique_ptr<Listening>> links_;
 };
 

@@ -19,14 +19,14 @@ base::Vrid vrid_of(const SocketKey &key, std::span<const std::byte> message) {
 
 }  // namespace
 
-/// One socket and those who sit at it.
+/// One socket and its endpoints.
 struct Endpoint::SharedSocket {
   explicit SharedSocket(SocketKey its_key) : key{std::move(its_key)} {}
 
   SocketKey key;
   std::optional<AdvertSocket> socket;
-  std::optional<DeferredAdverts> waiting;
-  /// What its occupants have asked for, in bytes.
+  std::optional<DeferredAdverts> deferred;
+  /// What its subscribers have asked for, in bytes.
   std::size_t buffer = 0;
   /// The kernel may have forgotten its group.
   bool outdated = false;
@@ -53,25 +53,25 @@ struct Endpoint::SharedSocket {
   }
 };
 
-Endpoint::Endpoint(SocketPool &pool, base::Vrid vrid, Subscriber &subscriber, std::shared_ptr<SharedSocket> row)
-    : pool_{pool}, vrid_{vrid}, subscriber_{subscriber}, row_{std::move(row)} {
-  row_->add(*this);
+Endpoint::Endpoint(SocketPool &pool, base::Vrid vrid, Subscriber &subscriber, std::shared_ptr<SharedSocket> shared)
+    : pool_{pool}, vrid_{vrid}, subscriber_{subscriber}, shared_{std::move(shared)} {
+  shared_->add(*this);
 }
 
 Endpoint::~Endpoint() {
   flush();
-  let_in();
-  row_->remove(*this);
+  stop_deferring();
+  shared_->remove(*this);
 }
 
-const SocketKey &Endpoint::key() const { return row_->key; }
+const SocketKey &Endpoint::key() const { return shared_->key; }
 
-bool Endpoint::hears_group() { return row_->renew().has_value(); }
+bool Endpoint::hears_group() { return shared_->renew().has_value(); }
 
-const AdvertSocket &Endpoint::socket() const { return *row_->socket; }
+const AdvertSocket &Endpoint::socket() const { return *shared_->socket; }
 
 void Endpoint::send(std::span<const std::byte> message, const Arrival &way, AhAuth *seal) {
-  pool_.outbox_.add(*row_->socket, message, way, seal, subscriber_);
+  pool_.outbox_.add(*shared_->socket, message, way, seal, subscriber_);
 }
 
 void Endpoint::flush() { pool_.outbox_.flush(); }
@@ -79,82 +79,82 @@ void Endpoint::flush() { pool_.outbox_.flush(); }
 void Endpoint::forget() { pool_.outbox_.forget(subscriber_); }
 
 void Endpoint::widen(std::size_t bytes) {
-  if (bytes != 0) base::set_receive_buffer(row_->socket->fd(), row_->buffer += bytes);
+  if (bytes != 0) base::set_receive_buffer(shared_->socket->fd(), shared_->buffer += bytes);
 }
 
-void Endpoint::let_wait(std::uint32_t fingerprint, base::Instant until) {
-  if (row_->waiting) row_->waiting->let_wait({vrid_, fingerprint}, until);
+void Endpoint::defer(std::uint32_t fingerprint, base::Instant until) {
+  if (shared_->deferred) shared_->deferred->defer({vrid_, fingerprint}, until);
 }
 
-void Endpoint::let_in() {
-  if (row_->waiting) row_->waiting->let_in(vrid_);
+void Endpoint::stop_deferring() {
+  if (shared_->deferred) shared_->deferred->stop_deferring(vrid_);
 }
 
-void Endpoint::call_in() {
-  if (row_->waiting && row_->waiting->is_waiting(vrid_)) row_->waiting->call_in();
+void Endpoint::hear_deferred() {
+  if (shared_->deferred && shared_->deferred->is_waiting(vrid_)) shared_->deferred->hear_deferred();
 }
 
 base::SystemResult<std::unique_ptr<Endpoint>> SocketPool::join(const SocketKey &key, base::Vrid vrid,
                                                                Endpoint::Subscriber &subscriber) {
-  auto row = row_for(key);
-  if (!row) return base::unexpected(std::move(row.error()));
-  return std::unique_ptr<Endpoint>{new Endpoint{*this, vrid, subscriber, std::move(*row)}};
+  auto shared = socket_for(key);
+  if (!shared) return base::unexpected(std::move(shared.error()));
+  return std::unique_ptr<Endpoint>{new Endpoint{*this, vrid, subscriber, std::move(*shared)}};
 }
 
-base::SystemResult<std::shared_ptr<Endpoint::SharedSocket>> SocketPool::row_for(const SocketKey &key) {
-  auto &known = rows_[key];
-  if (auto row = known.lock()) {
-    if (auto renewed = row->renew(); !renewed) return base::unexpected(std::move(renewed.error()));
-    return row;
+base::SystemResult<std::shared_ptr<Endpoint::SharedSocket>> SocketPool::socket_for(const SocketKey &key) {
+  auto &known = sockets_[key];
+  if (auto shared = known.lock()) {
+    if (auto renewed = shared->renew(); !renewed) return base::unexpected(std::move(renewed.error()));
+    return shared;
   }
   if (const auto at = refused_.find(key); at != refused_.end()) return base::unexpected(at->second);
   const AdvertSocket::Config config{
       .family = key.family, .link = key.link, .group = key.group, .protocol = key.protocol};
-  auto row = std::make_shared<SharedSocket>(key);
+  auto shared = std::make_shared<SharedSocket>(key);
   auto opened = AdvertSocket::open(
-      io_, config, [this, &row = *row](auto message, const Arrival &arrival) { hear(row, message, arrival); });
+      io_, config, [this, &shared = *shared](auto message, const Arrival &arrival) { hear(shared, message, arrival); });
   if (!opened) return base::unexpected(refused_[key] = std::move(opened.error()));
-  row->socket.emplace(std::move(*opened));
+  shared->socket.emplace(std::move(*opened));
   if (key.group && key.protocol == ip_protocol)
-    row->waiting.emplace(timers_, *row->socket, [this, &row = *row](auto message, const Arrival &arrival) {
-      dispatch(row, message, arrival);
+    shared->deferred.emplace(timers_, *shared->socket, [this, &shared = *shared](auto message, const Arrival &arrival) {
+      dispatch(shared, message, arrival);
     });
-  known = row;
-  return row;
+  known = shared;
+  return shared;
 }
 
 void SocketPool::renew(base::InterfaceIndex link, base::Family family) {
-  for (const auto &[key, weak] : rows_)
-    if (const auto row = weak.lock(); row && key.link == link && key.family == family) row->outdated = true;
+  for (const auto &[key, weak] : sockets_)
+    if (const auto shared = weak.lock(); shared && key.link == link && key.family == family) shared->outdated = true;
 }
 
-void SocketPool::call_in() {
-  for (const auto &[key, weak] : rows_)
-    if (const auto row = weak.lock(); row && row->waiting) row->waiting->call_in();
+void SocketPool::hear_deferred() {
+  for (const auto &[key, weak] : sockets_)
+    if (const auto shared = weak.lock(); shared && shared->deferred) shared->deferred->hear_deferred();
 }
 
 void SocketPool::hear_owner(base::InterfaceIndex link, std::span<const std::byte> message, const Arrival &arrival) {
   std::vector<std::shared_ptr<SharedSocket>> concerned;
-  for (const auto &[key, weak] : rows_) {
+  for (const auto &[key, weak] : sockets_) {
     const bool may_come = key.family == base::Family::ipv4 && key.protocol == ip_protocol &&
                           (key.link == link || key.link == base::InterfaceIndex{}) &&
                           (arrival.destination.is_multicast() ? key.group == arrival.destination : !key.group);
-    const auto row = may_come ? weak.lock() : nullptr;
-    if (row && row->at(vrid_of(key, message)) != nullptr) concerned.push_back(row);
+    const auto shared = may_come ? weak.lock() : nullptr;
+    if (shared && shared->at(vrid_of(key, message)) != nullptr) concerned.push_back(shared);
   }
-  for (const auto &row : concerned) hear(*row, message, arrival);
+  for (const auto &shared : concerned) hear(*shared, message, arrival);
 }
 
 /// What comes now is not the usual advert: those that came before it are heard first.
-void SocketPool::hear(SharedSocket &row, std::span<const std::byte> message, const Arrival &arrival) {
-  if (row.waiting && row.waiting->is_waiting(vrid_of(row.key, message))) row.waiting->call_in();
-  dispatch(row, message, arrival);
+void SocketPool::hear(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival) {
+  if (shared.deferred && shared.deferred->is_waiting(vrid_of(shared.key, message))) shared.deferred->hear_deferred();
+  dispatch(shared, message, arrival);
 }
 
-void SocketPool::dispatch(SharedSocket &row, std::span<const std::byte> message, const Arrival &arrival) {
-  const auto vrid = vrid_of(row.key, message);
-  auto *endpoint = row.at(vrid);
-  if (endpoint == nullptr) return note_unknown(row.key, vrid, arrival);
+void SocketPool::dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival) {
+  const auto vrid = vrid_of(shared.key, message);
+  auto *endpoint = shared.at(vrid);
+  if (endpoint == nullptr) return note_unknown(shared.key, vrid, arrival);
   if (endpoint->next_ != nullptr)
     while (endpoint != nullptr && !endpoint->subscriber_.knows(arrival.source)) endpoint = endpoint->next_;
   if (endpoint != nullptr) endpoint->subscriber_.receive(message, arrival);

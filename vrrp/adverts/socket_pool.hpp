@@ -42,7 +42,7 @@ class SocketPool;
 /// A place on a socket: sends, and receives until it is destroyed.
 class Endpoint {
  public:
-  /// Who sits there; outlives the seat.
+  /// Whose it is; outlives the endpoint.
   class Subscriber : public Outbox::Sender {
    public:
     virtual void receive(std::span<const std::byte> message, const Arrival &arrival) = 0;
@@ -66,11 +66,11 @@ class Endpoint {
   // See deferred_adverts.hpp; only where adverts are multicast and without authentication header.
 
   /// The next adverts with this fingerprint may be heard later, as long as it is before `until`.
-  void let_wait(std::uint32_t fingerprint, base::Instant until);
+  void defer(std::uint32_t fingerprint, base::Instant until);
   /// From now on all are heard at once.
-  void let_in();
+  void stop_deferring();
   /// Those that have waited are heard now.
-  void call_in();
+  void hear_deferred();
   const SocketKey &key() const;
   /// Whether its socket hears its group: joined again where the kernel has forgotten it.
   bool hears_group();
@@ -80,12 +80,12 @@ class Endpoint {
  private:
   friend class SocketPool;
   struct SharedSocket;
-  Endpoint(SocketPool &pool, base::Vrid vrid, Subscriber &subscriber, std::shared_ptr<SharedSocket> row);
+  Endpoint(SocketPool &pool, base::Vrid vrid, Subscriber &subscriber, std::shared_ptr<SharedSocket> shared);
 
   SocketPool &pool_;
   base::Vrid vrid_;
   Subscriber &subscriber_;
-  std::shared_ptr<SharedSocket> row_;
+  std::shared_ptr<SharedSocket> shared_;
   /// Of the same VRID.
   Endpoint *next_ = nullptr;
 };
@@ -103,7 +103,7 @@ class SocketPool {
   /// What waits to be sent leaves now.
   void flush() { outbox_.flush(); }
   /// All adverts that wait somewhere are heard now.
-  void call_in();
+  void hear_deferred();
   base::SystemResult<std::unique_ptr<Endpoint>> join(const SocketKey &key, base::Vrid vrid,
                                                      Endpoint::Subscriber &subscriber);
   /// An advert over IPv4 that the kernel kept from the sockets on this link.
@@ -117,17 +117,17 @@ class SocketPool {
   friend class Endpoint;
   using SharedSocket = Endpoint::SharedSocket;
 
-  base::SystemResult<std::shared_ptr<SharedSocket>> row_for(const SocketKey &key);
+  base::SystemResult<std::shared_ptr<SharedSocket>> socket_for(const SocketKey &key);
   void note_unknown(const SocketKey &key, base::Vrid vrid, const Arrival &arrival);
-  [[gnu::hot]] void hear(SharedSocket &row, std::span<const std::byte> message, const Arrival &arrival);
-  [[gnu::hot]] void dispatch(SharedSocket &row, std::span<const std::byte> message, const Arrival &arrival);
+  [[gnu::hot]] void hear(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
+  [[gnu::hot]] void dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
 
   boost::asio::io_context &io_;
   event::Timers &timers_;
   Unknown unknown_;
   std::set<std::pair<SocketKey, base::Vrid>> unknown_vrids_;
   Outbox outbox_;
-  std::map<SocketKey, std::weak_ptr<SharedSocket>> rows_;
+  std::map<SocketKey, std::weak_ptr<SharedSocket>> sockets_;
   std::map<SocketKey, base::SystemError> refused_;
 };
 

@@ -103,7 +103,7 @@ void InterfaceSettings::spread_path_filter(bool needed) {
 void InterfaceSettings::renew(const std::string &interface) {
   for (const auto &[path, value] : held_) {
     if (path.find("/" + interface + "/") == std::string::npos) continue;
-    reconciler_.release(path);
+    overrides_.release(path);
     hold(path, value);
   }
 }
@@ -117,13 +117,13 @@ bool InterfaceSettings::is_needed_by_others(const std::string &path) const {
 }
 
 void InterfaceSettings::release(const std::string &path) {
-  is_needed_by_others(path) ? reconciler_.forget(path) : reconciler_.release(path);
+  is_needed_by_others(path) ? overrides_.forget(path) : overrides_.release(path);
 }
 
 InterfaceSettings::~InterfaceSettings() {
-  for (const auto &[path, change] : reconciler_.changes())
-    if (is_needed_by_others(path)) reconciler_.forget(path);
-  reconciler_.release_all();
+  for (const auto &[path, change] : overrides_.changes())
+    if (is_needed_by_others(path)) overrides_.forget(path);
+  overrides_.release_all();
   if (!memory_file_.empty()) unlink(memory_file_.c_str());
 }
 
@@ -132,7 +132,7 @@ InterfaceSettings::~InterfaceSettings() {
 void InterfaceSettings::recall() {
   std::map<std::string, std::int64_t> originals;
   std::ifstream file{memory_file_};
-  netlink::SysctlKeeper::Change change;
+  netlink::SysctlOverrides::Change change;
   for (std::string path; file >> path >> change.original >> change.ours;) {
     if (netlink::read_sysctl(path).value_or(change.original) != change.ours) continue;
     if (held_.contains(path) || path.ends_with("/rp_filter"))
@@ -147,7 +147,7 @@ void InterfaceSettings::recall() {
 void InterfaceSettings::remember() {
   if (memory_file_.empty()) return;
   std::string text;
-  for (const auto &[path, change] : reconciler_.changes())
+  for (const auto &[path, change] : overrides_.changes())
     text += fmt::format("{} {} {}\n", path, change.original, change.ours);
   if (std::exchange(remembered_, text) == text) return;
   const auto fresh = memory_file_ + ".new";
@@ -156,21 +156,21 @@ void InterfaceSettings::remember() {
 }
 
 void InterfaceSettings::forget() {
-  reconciler_.forget();
+  overrides_.forget();
   memory_file_.clear();
 }
 
 void InterfaceSettings::inherit(const std::map<std::string, std::int64_t> &originals) {
   for (const auto &[path, original] : originals) {
-    const bool ours = reconciler_.holds(path);
-    reconciler_.inherit(path, original);
+    const bool ours = overrides_.holds(path);
+    overrides_.inherit(path, original);
     if (!ours) path_filters_[path] = original;
   }
 }
 
 // An interface that does not exist yet is none of the user's mistakes.
 void InterfaceSettings::hold(const std::string &path, std::int64_t value) {
-  const auto done = reconciler_.hold(path, value);
+  const auto done = overrides_.hold(path, value);
   if (!done && done.error().code != ENOENT) log_.warning(messages::setting_failed, done.error().message());
 }
 

@@ -50,7 +50,7 @@ class InterfaceSettings {
   /// An interface has come to be, perhaps again, with settings of its own.
   void renew(const std::string &interface);
   /// What they were before anybody of us set them; for another process.
-  std::map<std::string, std::int64_t> originals() const { return reconciler_.originals(); }
+  std::map<std::string, std::int64_t> originals() const { return overrides_.originals(); }
   /// Puts these back at the end, as the process before would have.
   void inherit(const std::map<std::string, std::int64_t> &originals);
   /// Another process puts them back.
@@ -67,7 +67,7 @@ class InterfaceSettings {
   std::set<std::string> shared_;
   std::string memory_file_;
   std::string remembered_;
-  netlink::SysctlKeeper reconciler_;
+  netlink::SysctlOverrides overrides_;
 };
 
 }  // namespace sempervivum::vrrp

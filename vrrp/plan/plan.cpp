@@ -123,7 +123,7 @@ class Planner {
         host_{host},
         routes_{names},
         links_{config, host},
-        homes_{config},
+        membership_{config},
         trackers_{tracker_plan(config)} {
     for (const auto &script : config.scripts) plan_script(script);
   }
@@ -230,7 +230,7 @@ class Planner {
   }
 
   void plan_tracks(const parser::VrrpInstance &instance, InstancePlan &plan) {
-    auto planned = planned_tracks(config_, homes_, instance);
+    auto planned = planned_tracks(config_, membership_, instance);
     std::ranges::move(planned.remarks, std::back_inserter(remarks_));
     for (const auto &rule : planned.rules) plan_track(rule, plan);
   }
@@ -264,7 +264,7 @@ class Planner {
 
   void plan_group(const parser::SyncGroup &group, Plan &plan) {
     GroupPlan planned{
-        .name = group.name, .members = homes_.members(group), .notify = notify_plan(group, config_, resolve_)};
+        .name = group.name, .members = membership_.members(group), .notify = notify_plan(group, config_, resolve_)};
     if (!planned.members.empty()) plan.groups.push_back(std::move(planned));
   }
 
@@ -274,7 +274,7 @@ class Planner {
   const HostInterfaces &host_;
   RoutePlanner routes_;
   VirtualLinkPlanner links_;
-  Homes homes_;
+  GroupMembership membership_;
   TrackerPlan trackers_;
   std::map<std::string, ScriptPlan> scripts_;
   std::set<std::string> tracked_;

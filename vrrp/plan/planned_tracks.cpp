@@ -127,44 +127,45 @@ void merge(const TrackRule &rule, std::vector<TrackRule> &rules) {
 
 }  // namespace
 
-Homes::Homes(const parser::Config &config) {
+GroupMembership::GroupMembership(const parser::Config &config) {
   std::map<std::string_view, std::size_t> instances;
   for (std::size_t at = 0; at < config.instances.size(); ++at) instances.emplace(config.instances[at].name, at);
   for (const auto &group : config.sync_groups) {
-    auto &household = households_[&group];
+    auto &entry = members_[&group];
     for (const auto &member : group.group) {
       const auto at = instances.find(member.name);
-      if (at == instances.end() || !homes_.emplace(at->first, &group).second) continue;
-      household.members.push_back(at->second);
-      household.has_owner = household.has_owner || is_owner(config.instances[at->second]);
+      if (at == instances.end() || !membership_.emplace(at->first, &group).second) continue;
+      entry.members.push_back(at->second);
+      entry.has_owner = entry.has_owner || is_owner(config.instances[at->second]);
     }
   }
 }
 
-const parser::SyncGroup *Homes::of(const parser::VrrpInstance &instance) const {
-  const auto home = homes_.find(instance.name);
-  return home == homes_.end() ? nullptr : home->second;
+const parser::SyncGroup *GroupMembership::of(const parser::VrrpInstance &instance) const {
+  const auto home = membership_.find(instance.name);
+  return home == membership_.end() ? nullptr : home->second;
 }
 
-const std::vector<std::size_t> &Homes::members(const parser::SyncGroup &group) const {
-  return households_.at(&group).members;
+const std::vector<std::size_t> &GroupMembership::members(const parser::SyncGroup &group) const {
+  return members_.at(&group).members;
 }
 
-bool Homes::has_owner(const parser::SyncGroup &group) const { return households_.at(&group).has_owner; }
+bool GroupMembership::has_owner(const parser::SyncGroup &group) const { return members_.at(&group).has_owner; }
 
-PlannedTracks planned_tracks(const parser::Config &config, const Homes &homes, const parser::VrrpInstance &instance) {
+PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership &membership,
+                             const parser::VrrpInstance &instance) {
   Collector collector{config};
   auto own = collector.collect(instance);
   if (!instance.dont_track_primary)
     std::erase_if(own, [&](const TrackRule &rule) {
       return rule.kind == TrackKind::interface && rule.name == instance.interface;
     });
-  const auto *group = homes.of(instance);
+  const auto *group = membership.of(instance);
   const auto shared = group == nullptr ? std::vector<TrackRule>{} : collector.collect(*group);
   const TrackScope scope{.in_group = group != nullptr,
                          .group_weights = group != nullptr && group->sync_group_tracking_weight,
                          .owner = is_owner(instance),
-                         .group_has_owner = group != nullptr && homes.has_owner(*group)};
+                         .group_has_owner = group != nullptr && membership.has_owner(*group)};
   auto effective = effective_tracks(own, shared, scope);
   PlannedTracks planned{.rules = std::move(effective.rules), .remarks = {}};
   for (const auto &remark : effective.remarks) planned.remarks.push_back(in_words(instance, remark));

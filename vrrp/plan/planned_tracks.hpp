@@ -67,9 +67,9 @@ EffectiveTracks effective_tracks(std::span<const TrackRule> own, std::span<const
                                  const TrackScope &scope);
 
 /// Who is in which sync group: an instance is in the first one that names it.
-class Homes {
+class GroupMembership {
  public:
-  explicit Homes(const parser::Config &config);
+  explicit GroupMembership(const parser::Config &config);
 
   /// Null if it is in none.
   const parser::SyncGroup *of(const parser::VrrpInstance &instance) const;
@@ -79,12 +79,12 @@ class Homes {
   bool has_owner(const parser::SyncGroup &group) const;
 
  private:
-  struct Household {
+  struct Members {
     std::vector<std::size_t> members;
     bool has_owner = false;
   };
-  std::map<std::string_view, const parser::SyncGroup *> homes_;
-  std::map<const parser::SyncGroup *, Household> households_;
+  std::map<std::string_view, const parser::SyncGroup *> membership_;
+  std::map<const parser::SyncGroup *, Members> members_;
 };
 
 struct PlannedTracks {
@@ -95,6 +95,7 @@ struct PlannedTracks {
 
 /// A line's own weight outweighs its object's. The own interface is left out
 /// unless dont_track_primary: it is tracked anyway.
-PlannedTracks planned_tracks(const parser::Config &config, const Homes &homes, const parser::VrrpInstance &instance);
+PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership &membership,
+                             const parser::VrrpInstance &instance);
 
 }  // namespace sempervivum::vrrp

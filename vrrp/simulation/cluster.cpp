@@ -112,7 +112,8 @@ void Cluster::post(std::size_t node) {
     if (!nodes_[node].is_link_up(plan.base_interface.view())) continue;
     const vrrp::HeardAdvert advert{
         .sender = nodes_[node].source(instance), .priority = priority, .interval = plan.router.advert_interval};
-    for (const auto &ear : plan_->ears[node][instance]) under_way_.push_back({now_ + way, node, ear, advert});
+    for (const auto &receiver : plan_->receivers[node][instance])
+      under_way_.push_back({now_ + way, node, receiver, advert});
   }
   note(node);
 }

@@ -160,13 +160,13 @@ void find_ears(ClusterPlan &plan) {
   const auto speaker = [&](const Place &place) {
     return Speaker{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
   };
-  plan.ears.resize(plan.nodes.size());
+  plan.receivers.resize(plan.nodes.size());
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    plan.ears[node].resize(plan.nodes[node].plan.instances.size());
+    plan.receivers[node].resize(plan.nodes[node].plan.instances.size());
   for (const auto &router : plan.routers)
     for (const auto &from : router)
       for (const auto &to : router)
-        if (from != to && hears(speaker(to), speaker(from))) plan.ears[from.node][from.instance].push_back(to);
+        if (from != to && hears(speaker(to), speaker(from))) plan.receivers[from.node][from.instance].push_back(to);
 }
 
 ClusterPlan part_of(const Whole &whole, const std::vector<VirtualRouter> &routers) {
@@ -246,7 +246,7 @@ std::vector<ClusterPlan> cluster_plans(std::span<const parser::NodeFile> files) 
 }
 
 bool are_alike(const ClusterPlan &left, const ClusterPlan &right) {
-  return left.routers == right.routers && left.ears == right.ears &&
+  return left.routers == right.routers && left.receivers == right.receivers &&
          std::ranges::equal(left.nodes, right.nodes,
                             [](const NodePlan &one, const NodePlan &other) { return are_alike(one, other); });
 }

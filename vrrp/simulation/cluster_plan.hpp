@@ -55,7 +55,7 @@ struct ClusterPlan {
   std::vector<NodePlan> nodes;
   std::vector<VirtualRouter> routers;
   /// By node and instance: who hears its adverts.
-  std::vector<std::vector<std::vector<Place>>> ears;
+  std::vector<std::vector<std::vector<Place>>> receivers;
 
   const vrrp::InstancePlan &instance(const Place &place) const {
     return nodes[place.node].plan.instances[place.instance];

@@ -62,20 +62,20 @@ void Node::begin_checks(Instant now) {
 }
 
 void Node::begin(Instant now) {
-  seats_.clear();
-  seats_.reserve(plan_->instances.size());  // groups point to their routers
+  instances_.clear();
+  instances_.reserve(plan_->instances.size());  // groups point to their routers
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
-    auto &seat = seats_.emplace_back(Router{plan_->instances[at].router, sources_[at]});
-    seat.router.set_observer(observer_);
-    seat.health = judge(at);
-    seat.router.hold_back(now + plan_->startup_delay);
-    seat.router.set_priority(seat.health.priority, now, effects_);
+    auto &one = instances_.emplace_back(Router{plan_->instances[at].router, sources_[at]});
+    one.router.set_observer(observer_);
+    one.health = judge(at);
+    one.router.hold_back(now + plan_->startup_delay);
+    one.router.set_priority(one.health.priority, now, effects_);
   }
   effects_.clear();
   begin_groups(now);
-  for (std::size_t at = 0; at < seats_.size(); ++at) {
-    if (seats_[at].group != nullptr) continue;
-    const auto health = member_health(seats_[at].health);
+  for (std::size_t at = 0; at < instances_.size(); ++at) {
+    if (instances_[at].group != nullptr) continue;
+    const auto health = member_health(instances_[at].health);
     tell(at, {.what = What::start, .yes = health.ready, .faulted = health.faulted, .at = now});
   }
 }
@@ -84,11 +84,12 @@ void Node::begin_groups(Instant now) {
   groups_.clear();
   for (const auto &plan : plan_->groups) {
     std::vector<SyncGroup::Member> members;
-    for (const auto at : plan.members) members.push_back({&seats_[at].router, member_health(seats_[at].health)});
+    for (const auto at : plan.members)
+      members.push_back({&instances_[at].router, member_health(instances_[at].health)});
     auto &group = groups_.emplace_back(std::make_unique<SyncGroup>(std::move(members)));
     for (std::size_t place = 0; place < plan.members.size(); ++place) {
-      seats_[plan.members[place]].group = group.get();
-      seats_[plan.members[place]].place = place;
+      instances_[plan.members[place]].group = group.get();
+      instances_[plan.members[place]].place = place;
     }
     group->start(now, group_effects_);
     carry_out_all(plan, now);
@@ -99,7 +100,7 @@ void Node::crash() {
   running_ = false;
   stopping_ = false;
   frozen_ = false;
-  seats_.clear();
+  instances_.clear();
   groups_.clear();
   checks_.clear();
   delayed_.clear();
@@ -109,8 +110,8 @@ void Node::crash() {
 
 /// Nobody who relies on a head start is told of the stop, and what clients would go on to use is well.
 bool Node::may_hold(std::size_t instance) const {
-  const auto &seat = seats_[instance];
-  return !plan_->tells_fifos && seat.router.state() == State::master && seat.health.sound &&
+  const auto &one = instances_[instance];
+  return !plan_->tells_fifos && one.router.state() == State::master && one.health.sound &&
          !plan_->instances[instance].notify.tells_stop();
 }
 
@@ -124,8 +125,8 @@ void Node::stop(Instant now) {
   checks_.clear();
   stopping_ = true;
   constexpr auto event = vrrp::Event::stop;
-  for (std::size_t at = 0; at < seats_.size(); ++at) {
-    if (seats_[at].group != nullptr) continue;
+  for (std::size_t at = 0; at < instances_.size(); ++at) {
+    if (instances_[at].group != nullptr) continue;
     tell(at, {.what = may_hold(at) ? What::retire : What::stop, .event = event, .at = now});
   }
   for (std::size_t at = 0; at < groups_.size(); ++at) {
@@ -138,7 +139,7 @@ void Node::stop(Instant now) {
 
 void Node::make_room(Instant now) {
   if (!running_ || frozen_) return;
-  for (std::size_t at = 0; at < seats_.size(); ++at)
+  for (std::size_t at = 0; at < instances_.size(); ++at)
     pass(
         at, now, [&](Router &router) { router.make_room({}, now, effects_); },
         [&](SyncGroup &group, std::size_t) { group.make_room({}, now, group_effects_); });
@@ -146,7 +147,7 @@ void Node::make_room(Instant now) {
 
 /// The process ends when nobody holds on to addresses any more.
 void Node::end_with_last() {
-  if (std::ranges::none_of(seats_, &Router::started, &Seat::router)) crash();
+  if (std::ranges::none_of(instances_, &Router::started, &RunningInstance::router)) crash();
 }
 
 /// What came meanwhile is read before the clock is looked at.
@@ -211,8 +212,8 @@ void Node::set_session(const std::string &session, base::BfdEvent event, Instant
   if (event != base::BfdEvent::expired || !running_ || frozen_) return;
   const auto &known = plan_->trackers.sessions;
   const auto lost = std::ranges::find(known, session, &vrrp::SessionPlan::name);
-  for (std::size_t at = 0; lost != known.end() && at < seats_.size(); ++at) {
-    const auto &router = seats_[at].router;
+  for (std::size_t at = 0; lost != known.end() && at < instances_.size(); ++at) {
+    const auto &router = instances_[at].router;
     if (!plan_->instances[at].fast_takeover || router.state() != State::backup) continue;
     if (!router.master() || router.master()->sender != lost->neighbor) continue;
     pass(
@@ -269,14 +270,14 @@ vrrp::Health Node::judge(std::size_t instance) const {
 
 void Node::look(Instant now) {
   if (!running_ || frozen_) return;
-  for (std::size_t at = 0; at < seats_.size(); ++at) set_health(at, judge(at), now);
+  for (std::size_t at = 0; at < instances_.size(); ++at) set_health(at, judge(at), now);
 }
 
 void Node::set_health(std::size_t instance, const vrrp::Health &health, Instant now) {
-  auto &seat = seats_[instance];
-  if (health == seat.health) return;
-  if (seat.router.retires() && std::ranges::none_of(health.faults, vrrp::cuts_off, &vrrp::Fault::reason)) return;
-  const auto before = std::exchange(seat.health, health);
+  auto &one = instances_[instance];
+  if (health == one.health) return;
+  if (one.router.retires() && std::ranges::none_of(health.faults, vrrp::cuts_off, &vrrp::Fault::reason)) return;
+  const auto before = std::exchange(one.health, health);
   const auto alone = [&](Router &router) {
     router.set_priority(health.priority, now, effects_);
     if (before.faults.empty() != health.faults.empty()) router.set_fault(!health.faults.empty(), now, effects_);
@@ -329,13 +330,13 @@ void Node::expire(event::DeadlineQueue::Key key, Instant now) {
 
 template <class Alone, class Together>
 void Node::pass(std::size_t instance, Instant now, Alone alone, Together together) {
-  auto &seat = seats_[instance];
-  if (seat.group != nullptr) {
-    together(*seat.group, seat.place);
-    const auto at = std::ranges::find(groups_, seat.group, &std::unique_ptr<SyncGroup>::get) - groups_.begin();
+  auto &one = instances_[instance];
+  if (one.group != nullptr) {
+    together(*one.group, one.place);
+    const auto at = std::ranges::find(groups_, one.group, &std::unique_ptr<SyncGroup>::get) - groups_.begin();
     carry_out_all(plan_->groups[static_cast<std::size_t>(at)], now);
   } else {
-    alone(seat.router);
+    alone(one.router);
     for (const auto &effect : effects_) carry_out(instance, effect, now);
     effects_.clear();
   }
@@ -352,23 +353,23 @@ void Node::carry_out(std::size_t instance, const vrrp::Effect &effect, Instant n
   if (const auto *advert = std::get_if<SendAdvert>(&effect)) return outbox_.push_back({instance, advert->priority});
   if (const auto *set = std::get_if<SetTimer>(&effect)) return timers_.arm(key_of(instance, set->timer), set->deadline);
   if (const auto *cancel = std::get_if<CancelTimer>(&effect)) return timers_.cancel(key_of(instance, cancel->timer));
-  if (std::holds_alternative<AddAddresses>(effect)) seats_[instance].has_addresses = true;
-  if (std::holds_alternative<RemoveAddresses>(effect)) seats_[instance].has_addresses = false;
+  if (std::holds_alternative<AddAddresses>(effect)) instances_[instance].has_addresses = true;
+  if (std::holds_alternative<RemoveAddresses>(effect)) instances_[instance].has_addresses = false;
   if (const auto *decision = std::get_if<Explain>(&effect)) decisions_.push_back({now, instance, *decision});
 }
 
 // What others see.
 
-State Node::state(std::size_t instance) const { return running_ ? seats_[instance].router.state() : State::init; }
+State Node::state(std::size_t instance) const { return running_ ? instances_[instance].router.state() : State::init; }
 
 std::vector<base::Priority> Node::priorities() const {
   std::vector<base::Priority> all;
-  for (const auto &seat : seats_) all.push_back(seat.router.priority());
+  for (const auto &one : instances_) all.push_back(one.router.priority());
   return all;
 }
 
 bool Node::answers(std::size_t instance) const {
-  return running_ && !frozen_ && seats_[instance].has_addresses &&
+  return running_ && !frozen_ && instances_[instance].has_addresses &&
          is_link_up(plan_->instances[instance].base_interface.view());
 }
 

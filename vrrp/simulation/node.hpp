@@ -100,7 +100,7 @@ class Node {
   /// init also while it is not running.
   vrrp::State state(std::size_t instance) const;
   /// While it is running.
-  const vrrp::Router &router(std::size_t instance) const { return seats_[instance].router; }
+  const vrrp::Router &router(std::size_t instance) const { return instances_[instance].router; }
   base::Priority priority(std::size_t instance) const { return router(instance).priority(); }
   /// Of all instances; none while it is not running.
   std::vector<base::Priority> priorities() const;
@@ -110,7 +110,7 @@ class Node {
 
  private:
   /// An instance at work.
-  struct Seat {
+  struct RunningInstance {
     vrrp::Router router;
     vrrp::Health health{};
     /// None: alone.
@@ -168,7 +168,7 @@ class Node {
   bool running_ = false;
   bool stopping_ = false;
   bool frozen_ = false;
-  std::vector<Seat> seats_;
+  std::vector<RunningInstance> instances_;
   std::vector<std::unique_ptr<vrrp::SyncGroup>> groups_;
   /// As the plan's scripts.
   std::vector<Check> checks_;

@@ -42,11 +42,11 @@ TEST_CASE("events are the same in the other process") {
 }
 
 TEST_CASE("the book keeps the last thousand and tells what is new") {
-  daemon::EventBook book;
+  daemon::EventHistory book;
   CHECK(book.last() == 0);
-  for (std::size_t count = 0; count < daemon::EventBook::most + 5; ++count) book.add(fault(std::to_string(count)));
+  for (std::size_t count = 0; count < daemon::EventHistory::most + 5; ++count) book.add(fault(std::to_string(count)));
   const auto all = book.after(0);
-  CHECK(static_cast<std::size_t>(std::ranges::count(all, '\n')) == daemon::EventBook::most);
+  CHECK(static_cast<std::size_t>(std::ranges::count(all, '\n')) == daemon::EventHistory::most);
   CHECK(text_of(as_object(read_json(all.substr(0, all.find('\n')))), "text") == "5");
   const auto known = book.last();
   CHECK(book.after(known).empty());

@@ -52,7 +52,7 @@ TEST_CASE("a setting that cannot be read or written says why") {
 TEST_CASE("the last of its users puts a setting back") {
   IN_NETWORK_NAMESPACE
   make_link();
-  SysctlKeeper reconciler;
+  SysctlOverrides reconciler;
   REQUIRE(reconciler.hold(arp_ignore, 1));
   REQUIRE(reconciler.hold(arp_ignore, 1));
   CHECK(value(arp_ignore) == 1);
@@ -69,7 +69,7 @@ TEST_CASE("a setting that had the value already keeps it") {
   IN_NETWORK_NAMESPACE
   make_link();
   REQUIRE(write_sysctl(arp_ignore, 1));
-  SysctlKeeper reconciler;
+  SysctlOverrides reconciler;
   REQUIRE(reconciler.hold(arp_ignore, 1));
   reconciler.release(arp_ignore);
   CHECK(value(arp_ignore) == 1);
@@ -78,7 +78,7 @@ TEST_CASE("a setting that had the value already keeps it") {
 TEST_CASE("a setting that somebody else changed is not put back") {
   IN_NETWORK_NAMESPACE
   make_link();
-  SysctlKeeper reconciler;
+  SysctlOverrides reconciler;
   REQUIRE(reconciler.hold(arp_ignore, 1));
   REQUIRE(write_sysctl(arp_ignore, 2));
   reconciler.release(arp_ignore);
@@ -88,7 +88,7 @@ TEST_CASE("a setting that somebody else changed is not put back") {
 TEST_CASE("a second value holds for all, and the first is put back") {
   IN_NETWORK_NAMESPACE
   make_link();
-  SysctlKeeper reconciler;
+  SysctlOverrides reconciler;
   REQUIRE(reconciler.hold(arp_ignore, 1));
   REQUIRE(reconciler.hold(arp_ignore, 2));
   CHECK(value(arp_ignore) == 2);
@@ -99,7 +99,7 @@ TEST_CASE("a second value holds for all, and the first is put back") {
 TEST_CASE("settings are put back at the end, and a link that went is no matter") {
   IN_NETWORK_NAMESPACE
   make_link();
-  std::optional<SysctlKeeper> reconciler;
+  std::optional<SysctlOverrides> reconciler;
   reconciler.emplace();
   REQUIRE(reconciler->hold(arp_filter, 1));
   REQUIRE(reconciler->hold(arp_ignore, 1));
@@ -113,7 +113,7 @@ TEST_CASE("settings are put back at the end, and a link that went is no matter")
 
 TEST_CASE("what cannot be set is not held") {
   IN_NETWORK_NAMESPACE
-  SysctlKeeper reconciler;
+  SysctlOverrides reconciler;
   CHECK_FALSE(reconciler.hold("ipv4/conf/nolink/arp_ignore", 1));
   CHECK_FALSE(reconciler.holds("ipv4/conf/nolink/arp_ignore"));
 }

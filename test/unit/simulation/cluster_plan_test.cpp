@@ -11,8 +11,8 @@ namespace {
 
 bool hear_each_other(const std::string &left, const std::string &right) {
   const Files files{{instance(left), instance(right)}};
-  const auto ears = files.plans().at(0).ears;
-  return ears[0][0] == std::vector{Place{1, 0}} && ears[1][0] == std::vector{Place{0, 0}};
+  const auto receivers = files.plans().at(0).receivers;
+  return receivers[0][0] == std::vector{Place{1, 0}} && receivers[1][0] == std::vector{Place{0, 0}};
 }
 
 }  // namespace

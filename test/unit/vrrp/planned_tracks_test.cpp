@@ -31,7 +31,7 @@ PlannedTracks tracks_of(const std::string &conf) {
   const auto loaded = parse::text(objects + conf);
   INFO(parse::rendered(loaded));
   REQUIRE(loaded.runnable());
-  return planned_tracks(loaded.config, Homes{loaded.config}, loaded.config.instances.at(0));
+  return planned_tracks(loaded.config, GroupMembership{loaded.config}, loaded.config.instances.at(0));
 }
 
 const std::string chk = "track_script {\n chk\n}\n";
@@ -83,7 +83,7 @@ TEST_CASE("what is defined below the line that tracks it is not tracked") {
   const auto loaded = parse::text(instance("A", "1", "track_script {\n chk\n}\ntrack_file {\n load\n}\n") + objects +
                                   "vrrp_sync_group G {\n group {\n A\n }\n track_script {\n other\n}\n}\n");
   INFO(parse::rendered(loaded));
-  const auto planned = planned_tracks(loaded.config, Homes{loaded.config}, loaded.config.instances.at(0));
+  const auto planned = planned_tracks(loaded.config, GroupMembership{loaded.config}, loaded.config.instances.at(0));
   REQUIRE(planned.rules.size() == 1);
   CHECK(planned.rules[0].name == "other");
 }
@@ -117,10 +117,10 @@ TEST_CASE("a group's trackers are every member's, with their weights if it says 
 TEST_CASE("an instance is in the first group that names it") {
   const auto loaded = parse::text(instance("A", "1", "") + instance("B", "2", "") + group + "}\n" +
                                   "vrrp_sync_group H {\n group {\n B\n A\n }\n}\n");
-  const Homes homes{loaded.config};
+  const GroupMembership membership{loaded.config};
   const auto &groups = loaded.config.sync_groups;
   REQUIRE(groups.size() == 2);
-  CHECK(homes.of(loaded.config.instances[1]) == &groups[0]);
-  CHECK(homes.members(groups[0]) == std::vector<std::size_t>{0, 1});
-  CHECK(homes.members(groups[1]).empty());
+  CHECK(membership.of(loaded.config.instances[1]) == &groups[0]);
+  CHECK(membership.members(groups[0]) == std::vector<std::size_t>{0, 1});
+  CHECK(membership.members(groups[1]).empty());
 }

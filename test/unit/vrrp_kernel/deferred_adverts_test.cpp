@@ -65,8 +65,8 @@ struct House {
   void send(unsigned vrid, unsigned priority) {
     REQUIRE(send_advert(sender, advert(vrid, priority), source, default_group(family)));
   }
-  void let_wait(unsigned vrid, unsigned priority, Instant until = Clock::now() + 1h) {
-    room->let_wait({Vrid{static_cast<std::uint8_t>(vrid)}, fingerprint(advert(vrid, priority), source)}, until);
+  void defer(unsigned vrid, unsigned priority, Instant until = Clock::now() + 1h) {
+    room->defer({Vrid{static_cast<std::uint8_t>(vrid)}, fingerprint(advert(vrid, priority), source)}, until);
   }
   bool is_let_wait(unsigned vrid) const { return room->is_waiting(Vrid{static_cast<std::uint8_t>(vrid)}); }
   /// Until the kernel knows: an advert that has been let wait does not come at once any more.
@@ -79,7 +79,7 @@ struct House {
     };
     int tries = 0;
     while (comes_at_once()) REQUIRE(++tries < 1000);
-    room->call_in();
+    room->hear_deferred();
     at_once.clear();
     later.clear();
   }
@@ -100,7 +100,7 @@ TEST_CASE("usual adverts wait until they are called in, and count from their arr
   IN_NETWORK_NAMESPACE
   lay_wire();
   House house{GENERATE(Family::ipv4, Family::ipv6)};
-  house.let_wait(1, 100);
+  house.defer(1, 100);
   house.settle(1, 100);
   const auto before = Clock::now();
   house.send(1, 100);
@@ -111,12 +111,12 @@ TEST_CASE("usual adverts wait until they are called in, and count from their arr
   CHECK(house.at_once.front().message == advert(1, 0));
   CHECK(house.later.empty());
   house.pass(30ms);
-  house.room->call_in();
+  house.room->hear_deferred();
   REQUIRE(house.later.size() == 2);
   CHECK(house.later.front().message == advert(1, 100));
   CHECK(house.later.front().at >= before);
   CHECK(house.later.front().at <= after + 1ms);
-  house.room->call_in();
+  house.room->hear_deferred();
   CHECK(house.later.size() == 2);
 }
 
@@ -124,12 +124,12 @@ TEST_CASE("others are heard at once all the while") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   House house{Family::ipv4};
-  house.let_wait(1, 100);
-  house.let_wait(9, 100);
+  house.defer(1, 100);
+  house.defer(9, 100);
   house.settle(9, 100);
   for (unsigned vrid = 0; vrid < 12; ++vrid) house.send(vrid, 100);
   REQUIRE(house.hears(house.at_once, 10));
-  house.room->call_in();
+  house.room->hear_deferred();
   CHECK(house.later.size() == 2);
   CHECK(house.at_once.size() == 10);
 }
@@ -138,11 +138,11 @@ TEST_CASE("who is let in again hears what waited, and everything else at once") 
   IN_NETWORK_NAMESPACE
   lay_wire();
   House house{GENERATE(Family::ipv4, Family::ipv6)};
-  house.let_wait(1, 100);
-  house.let_wait(2, 100);
+  house.defer(1, 100);
+  house.defer(2, 100);
   house.settle(2, 100);
   house.send(1, 100);
-  house.room->let_in(Vrid{1});
+  house.room->stop_deferring(Vrid{1});
   CHECK_FALSE(house.is_let_wait(1));
   REQUIRE(house.hears(house.later, 1));
   while (house.loop.poll_one() != 0) continue;
@@ -150,7 +150,7 @@ TEST_CASE("who is let in again hears what waited, and everything else at once") 
   house.send(2, 100);
   REQUIRE(house.hears(house.at_once, 1));
   CHECK(house.later.size() == 1);
-  house.room->let_in(Vrid{2});
+  house.room->stop_deferring(Vrid{2});
   REQUIRE(house.hears(house.later, 2));
 }
 
@@ -158,8 +158,8 @@ TEST_CASE("an advert that is overdue is listened for") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   House house{Family::ipv4};
-  house.let_wait(1, 100, Clock::now() + 1100ms);
-  house.let_wait(2, 100);
+  house.defer(1, 100, Clock::now() + 1100ms);
+  house.defer(2, 100);
   house.settle(2, 100);
   house.send(1, 100);
   REQUIRE(run_until(house.loop, [&] { return !house.is_let_wait(1); }));
@@ -173,7 +173,7 @@ TEST_CASE("where adverts were lost, those that are left have just come") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   House house{Family::ipv4};
-  house.let_wait(1, 100);
+  house.defer(1, 100);
   house.settle(1, 100);
   // More than there is room for, whatever the kernel takes for each.
   constexpr std::size_t many = 30'000;
@@ -181,7 +181,7 @@ TEST_CASE("where adverts were lost, those that are left have just come") {
     static_cast<void>(send_advert(house.sender, advert(1, 100), house.source, default_group(house.family)));
   house.pass(30ms);
   const auto called = Clock::now();
-  house.room->call_in();
+  house.room->hear_deferred();
   REQUIRE_FALSE(house.later.empty());
   CHECK(house.later.size() < many);
   CHECK(house.later.front().at >= called);
@@ -191,16 +191,16 @@ TEST_CASE("all virtual routers there can be wait, and a change among them is no 
   IN_NETWORK_NAMESPACE
   lay_wire();
   House house{GENERATE(Family::ipv4, Family::ipv6)};
-  for (unsigned vrid = 1; vrid < 255; ++vrid) house.let_wait(vrid, 100);
+  for (unsigned vrid = 1; vrid < 255; ++vrid) house.defer(vrid, 100);
   house.settle(254, 100);
-  house.let_wait(255, 100);
+  house.defer(255, 100);
   house.settle(255, 100);
-  house.room->let_in(Vrid{7});
+  house.room->stop_deferring(Vrid{7});
   house.pass(5ms);
   CHECK(house.is_let_wait(255));
   for (unsigned vrid = 1; vrid < 256; ++vrid) house.send(vrid, 100);
   REQUIRE(house.hears(house.at_once, 1));
-  house.room->call_in();
+  house.room->hear_deferred();
   CHECK(house.later.size() == 254);
   CHECK(house.at_once.size() == 1);
 }

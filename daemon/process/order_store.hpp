@@ -19,12 +19,12 @@
 
 namespace sempervivum::daemon {
 
-class OrderKeeper {
+class OrderStore {
  public:
   /// Reads what there is. An empty control socket: there are no files either.
-  OrderKeeper(boost::asio::io_context &io, base::Log log, const std::string &control_socket);
-  OrderKeeper(const OrderKeeper &) = delete;
-  OrderKeeper &operator=(const OrderKeeper &) = delete;
+  OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket);
+  OrderStore(const OrderStore &) = delete;
+  OrderStore &operator=(const OrderStore &) = delete;
 
   /// As JSON, for the next VRRP process.
   const std::string &text() const { return text_; }

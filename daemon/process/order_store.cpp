@@ -1,4 +1,4 @@
-#include "daemon/process/order_keeper.hpp"
+#include "daemon/process/order_store.hpp"
 
 #include <utility>
 
@@ -9,7 +9,7 @@ constexpr std::chrono::seconds longest_writing{5};
 
 }  // namespace
 
-OrderKeeper::OrderKeeper(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
+OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
     : io_{io}, log_{log} {
   if (control_socket.empty()) return;
   files_ = order_files(control_socket);
@@ -19,17 +19,17 @@ OrderKeeper::OrderKeeper(boost::asio::io_context &io, base::Log log, const std::
   text_ = written_ = to_json(record.orders);
 }
 
-void OrderKeeper::keep(std::string text) {
+void OrderStore::keep(std::string text) {
   text_ = std::move(text);
   write();
 }
 
-void OrderKeeper::when_written(std::function<void(bool written)> done) {
+void OrderStore::when_written(std::function<void(bool written)> done) {
   if (!writing_) return done(!failed_);
   waiting_.push_back(std::move(done));
 }
 
-void OrderKeeper::write() {
+void OrderStore::write() {
   if (writing_ || files_.held.empty() || (text_ == written_ && !failed_)) return;
   being_written_ = text_;
   auto begun = SideProcess::begin(
@@ -47,7 +47,7 @@ void OrderKeeper::write() {
     finish(begun.error().message());
 }
 
-void OrderKeeper::finish(const std::optional<std::string> &trouble) {
+void OrderStore::finish(const std::optional<std::string> &trouble) {
   writing_.reset();
   failed_ = !trouble || !trouble->empty();
   if (failed_)
