@@ -6,8 +6,11 @@ project('sempervivum', 'cpp',
   license: 'GPL-2.0-or-later',
   meson_version: '>=1.0',
   default_options: [
-    'cpp_std=c++20', 'warning_level=3', 'werror=true', 'buildtype=release',
-    'b_ndebug=false',
+    'cpp_std=c++20', 'warning_level=3', 'werror=true', 'b_ndebug=false',
+    # No figure of test/bench is better with -O3.
+    'optimization=2', 'debug=false',
+    # With --unity=on, which is for builds from nothing: headers are read once for so many sources.
+    'unity_size=30',
     # Replaces the program, not the place of its configuration.
     'sysconfdir=/etc',
   ])

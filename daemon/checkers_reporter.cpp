@@ -51,7 +51,7 @@ std::string title(const checkers::ServicePlan &plan) {
 }
 
 void put_time(JsonWriter &json, std::string_view key, std::optional<base::Instant> at) {
-  const auto ago = std::chrono::duration<double>(base::Clock::now() - at.value_or(base::Instant{})).count();
+  const auto ago = base::in_seconds(base::Clock::now() - at.value_or(base::Instant{}));
   json.key(key).raw(at ? fmt::format("{:.3f}", base::seconds_since_1970() - ago) : "null");
 }
 

@@ -17,7 +17,6 @@ namespace {
 
 using checkers::HttpPage;
 using checkers::HttpProbe;
-using checkers::Outcome;
 
 constexpr std::string_view own_name = "genhash";
 constexpr std::chrono::seconds default_timeout{5};
@@ -127,7 +126,7 @@ class NoRunner final : public base::ScriptRunner {
 };
 
 /// Why there is no digest; empty: there is one.
-std::string complaint(const std::optional<Outcome> &failed, checkers::HttpReply &reply) {
+std::string complaint(const std::optional<checkers::Outcome> &failed, checkers::HttpReply &reply) {
   if (failed) return "Connection failed: " + failed->why;
   const auto missing = reply.end();
   return missing ? missing->why : std::string{};
@@ -139,11 +138,11 @@ int fetch(const GenhashOptions &options) {
   checkers::TlsContext tls;
   const auto &page = options.probe.pages.front();
   checkers::HttpReply reply{page, true};
-  std::optional<Outcome> failed;
+  std::optional<checkers::Outcome> failed;
   const auto begin = base::Clock::now();
   boost::asio::co_spawn(loop,
                         checkers::fetch_page(options.probe, page, reply, {loop, runner, tls}, base::Instant::max()),
-                        [&](const std::exception_ptr &thrown, std::optional<Outcome> outcome) {
+                        [&](const std::exception_ptr &thrown, std::optional<checkers::Outcome> outcome) {
                           if (thrown) std::rethrow_exception(thrown);
                           failed = std::move(outcome);
                           loop.stop();

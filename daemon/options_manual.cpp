@@ -125,7 +125,7 @@ std::string manual_entry(const OptionRow &row) {
 }
 
 /// For a shell's single quotes.
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   std::string safe;
   for (const char one : text) safe += one == '\'' ? std::string{"’"} : std::string{one};
   return safe;
@@ -141,7 +141,7 @@ std::string zsh_argument(const OptionRow &row) {
 
 std::string zsh_entry(std::string_view option, std::string_view tie, const OptionRow &row) {
   std::string help;
-  for (const char one : quoted(row.help)) help += one == ':' || one == '[' || one == ']' ? ' ' : one;
+  for (const char one : in_quotes(row.help)) help += one == ':' || one == '[' || one == ']' ? ' ' : one;
   return fmt::format("  '{}{}[{}]{}' \\\n", option, tie, help, zsh_argument(row));
 }
 
@@ -326,7 +326,7 @@ std::string fish_completion() {
   for (const auto &row : option_table()) {
     const auto letter = row.letter != 0 ? fmt::format(" -s {}", row.letter) : std::string{};
     const auto argument = row.argument == Argument::none ? " -f" : takes_file(row) ? " -r" : " -x";
-    text += fmt::format("complete -c keepalived{} -l {}{} -d '{}'\n", letter, row.name, argument, quoted(row.help));
+    text += fmt::format("complete -c keepalived{} -l {}{} -d '{}'\n", letter, row.name, argument, in_quotes(row.help));
   }
   return text;
 }

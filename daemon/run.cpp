@@ -37,7 +37,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-std::string quoted(std::span<char *const> argv) {
+std::string command_line(std::span<char *const> argv) {
   std::string line;
   for (const char *word : argv) line += fmt::format(" '{}'", word);
   return line;
@@ -119,7 +119,7 @@ class Parent {
   Outcome run(std::span<char *const> argv) {
     log_.info(messages::starting, product_line());
     log_.info(messages::running_on, kernel_line());
-    log_.info(messages::command_line, quoted(argv));
+    log_.info(messages::command_line, command_line(argv));
     for (const auto &name : options_.without_effect) log_.warning("Option --{} has no effect in this version", name);
     auto outcome = run_checked();
     if (const auto *status = std::get_if<int>(&outcome)) {

@@ -28,7 +28,7 @@ using checkers::CheckPlan;
 using checkers::Trial;
 
 constexpr std::size_t most_lines = 15;
-constexpr std::size_t longest_line = 200;
+constexpr std::size_t longest_shown_line = 200;
 constexpr std::array<std::string_view, 5> secret_headers{
     "set-cookie:", "cookie:", "authorization:", "proxy-authorization:", "x-api-key:"};
 
@@ -46,7 +46,7 @@ std::string shown(std::string_view line) {
   std::ranges::transform(lower, lower.begin(), [](unsigned char one) { return static_cast<char>(std::tolower(one)); });
   if (std::ranges::find(secret_headers, lower) != secret_headers.end())
     return fmt::format("{} ...", line.substr(0, lower.size()));
-  return parser::printable(without_queries(std::string{line.substr(0, longest_line)}));
+  return parser::printable(without_queries(std::string{line.substr(0, longest_shown_line)}));
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
@@ -74,14 +74,12 @@ std::vector<std::string> said(const checkers::Probe &probe, const Trial::Line &l
   return lines;
 }
 
-double seconds(base::Duration time) { return std::chrono::duration<double>(time).count(); }
-
 std::string place(const checkers::Target &target) {
   const auto from = target.source && target.source->address
                         ? fmt::format(" from {}", target.source->address->to_string())
                         : std::string{};
   return fmt::format("{}{}, {:g} s for each step", checkers::written(target.address, target.port), from,
-                     seconds(target.timeout));
+                     base::in_seconds(target.timeout));
 }
 
 /// What each kind of check does.
@@ -122,7 +120,7 @@ std::string weight(const checkers::Outcome &outcome) {
 
 std::string verdict(const CheckPlan &plan, const Trial &trial) {
   const auto why = without_queries(trial.outcome.why);
-  const auto time = seconds(trial.taken);
+  const auto time = base::in_seconds(trial.taken);
   switch (trial.outcome.kind) {
     case checkers::Outcome::Kind::good: return fmt::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
     case checkers::Outcome::Kind::untried: return fmt::format("cannot be tried: {}", why);
@@ -141,7 +139,7 @@ void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) 
       : json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
   json.member("why", without_queries(trial.outcome.why))
       .key("seconds")
-      .raw(fmt::format("{:.6f}", seconds(trial.taken)));
+      .raw(fmt::format("{:.6f}", base::in_seconds(trial.taken)));
   json.key("dialogue").begin_array();
   for (const auto &line : trial.dialogue) {
     json.begin_object().member("from", line.ours ? "us" : "server").key("lines").begin_array();

@@ -11,10 +11,10 @@ namespace {
 
 /// IFA_ADDRESS is the peer on point-to-point links and the address itself
 /// elsewhere; IFA_LOCAL is the address, which IPv6 leaves out unless it has a peer.
-class Reader {
+class AddressReader {
  public:
   /// `address` is what the header tells of it.
-  Reader(base::Family family, const Address &address) : family_{family}, address_{address} {}
+  AddressReader(base::Family family, const Address &address) : family_{family}, address_{address} {}
 
   Parsed<void> take(const Attribute &attribute) {
     switch (attribute.type) {
@@ -116,7 +116,7 @@ Parsed<Address> parse_address(const Message &message) {
   address.prefix_length = header->ifa_prefixlen;
   address.scope = header->ifa_scope;
   address.flags = header->ifa_flags;
-  return read_attributes(rest, Reader{*family, address});
+  return read_attributes(rest, AddressReader{*family, address});
 }
 
 void add_address(Batch &batch, const Address &address) {

@@ -91,10 +91,10 @@ Parsed<void> read_lifetime(Bytes value, std::uint32_t &seconds) {
   return {};
 }
 
-class Reader {
+class RouteReader {
  public:
   /// `route` is what the header tells of it.
-  Reader(const rtmsg &header, Route route)
+  RouteReader(const rtmsg &header, Route route)
       : family_{route.family()}, header_{header}, route_{std::move(route)}, hop_{family_} {}
 
   Parsed<void> take(const Attribute &attribute) {
@@ -240,7 +240,7 @@ Parsed<Route> parse_route(const Message &message) {
   route.protocol = header->rtm_protocol;
   route.scope = header->rtm_scope;
   route.tos = header->rtm_tos;
-  return read_attributes(rest, Reader{*header, std::move(route)});
+  return read_attributes(rest, RouteReader{*header, std::move(route)});
 }
 
 void add_route(Batch &batch, const Route &route, RouteInsert insert) {

@@ -31,7 +31,7 @@ std::size_t front_match(std::string_view word, const Grammar &grammar, Attribute
 }
 
 const auto blanks = x3::omit[*x3::char_(" \t")];
-const auto integer = blanks >> x3::int_parser<std::int64_t>{};
+const auto whole_number = blanks >> x3::int_parser<std::int64_t>{};
 
 struct Booleans : x3::symbols<bool> {
   Booleans() { add("true", true)("on", true)("yes", true)("false", false)("off", false)("no", false); }
@@ -92,7 +92,7 @@ std::size_t read_prefixed(std::string_view word, std::uint64_t &value) {
 
 Number read_integer(std::string_view word) {
   std::int64_t value = 0;
-  const auto used = front_match(word, integer, value);
+  const auto used = front_match(word, whole_number, value);
   if (used == 0) return {};
   return {used == word.size() ? Number::Quality::good : Number::Quality::trailing_text, value};
 }

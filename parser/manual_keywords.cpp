@@ -114,7 +114,7 @@ std::string synopsis(const Place &place) {
   return options ? text + " [OPTION ...]" : text;
 }
 
-std::string argument(const Keyword &row) {
+std::string argument_text(const Keyword &row) {
   switch (row.shape) {
     case Shape::options: return synopsis(*row.inside);
     case Shape::items: return " { ... }";
@@ -276,7 +276,7 @@ class Sections {
   void entry(const Place &place, const Keyword &row) {
     if (row.fallback && row.inside != nullptr) return entries(*row.inside, own_rows(*row.inside, nullptr));
     if (is_named(row))
-      put(".TP\n.BR {} {}\n", troff(row.name), troff_argument(argument(row)));
+      put(".TP\n.BR {} {}\n", troff(row.name), troff_argument(argument_text(row)));
     else
       put(".TP\n.I {}\n", troff(positional_heading(row)));
     put("{}\n{}", troff(row.help), remarks(place, row));

@@ -1,16 +1,5 @@
 # Text to typed configuration; knows nothing of the rest of the house.
 
-# The tables of keywords: each has short names of its own for what it fills, so that
-# they are compiled one by one in a unity build too.
-schema_lib = static_library('schema',
-  'schema_address.cpp', 'schema_checker.cpp', 'schema_global.cpp', 'schema_global_lines.cpp',
-  'schema_group.cpp', 'schema_root.cpp', 'schema_route.cpp', 'schema_rule.cpp',
-  'schema_service.cpp', 'schema_track.cpp', 'schema_vrrp.cpp', 'schema_vrrp_lines.cpp',
-  include_directories: include_roots['parser'],
-  implicit_include_directories: false,
-  dependencies: [base_dep, boost, fmt],
-  override_options: ['unity=off'])
-
 parser_lib = static_library('parser',
   # 1: source
   'file_reader.cpp', 'fragment.cpp', 'include.cpp', 'parameters.cpp', 'repetition.cpp',
@@ -20,6 +9,9 @@ parser_lib = static_library('parser',
   # 3: schema
   'argument.cpp', 'schema.cpp', 'suggest.cpp', 'values.cpp', 'values_checker.cpp', 'values_command.cpp',
   'values_global.cpp',
+  'schema_address.cpp', 'schema_checker.cpp', 'schema_global.cpp', 'schema_global_lines.cpp',
+  'schema_group.cpp', 'schema_root.cpp', 'schema_route.cpp', 'schema_rule.cpp',
+  'schema_service.cpp', 'schema_track.cpp', 'schema_vrrp.cpp', 'schema_vrrp_lines.cpp',
   # 4: model
   'build.cpp', 'check_addresses.cpp', 'check_commands.cpp', 'check_config.cpp', 'check_host.cpp',
   'check_instances.cpp', 'check_routes.cpp', 'check_services.cpp', 'check_trackers.cpp', 'check_weights.cpp',
@@ -31,7 +23,6 @@ parser_lib = static_library('parser',
   'diagnostics.cpp', 'dump.cpp', 'finding_kinds.cpp', 'invisible.cpp', 'json.cpp', 'manual.cpp',
   'manual_keywords.cpp', 'manual_text.cpp', 'mistakes.cpp', 'places.cpp', 'render.cpp', 'render_machine.cpp',
   'troff.cpp',
-  objects: schema_lib.extract_all_objects(recursive: false),
   include_directories: include_roots['parser'],
   implicit_include_directories: false,
   dependencies: [base_dep, boost, fmt])

@@ -155,7 +155,7 @@ std::string render_line(const Finding &finding, const Source &source) {
 namespace {
 
 constexpr int fine = 0;
-constexpr int missing_parameter = 2;
+constexpr int lacks_parameter = 2;
 constexpr int only_fatal_classes = 4;
 constexpr int faulty = 5;
 constexpr int security = 6;
@@ -165,7 +165,7 @@ constexpr int security = 6;
 int exit_code(const Diagnostics &diagnostics, bool all_config) {
   if (diagnostics.seen(FindingId::include_unreadable)) return security;
   if (diagnostics.seen(FindingId::unknown_namespace)) return fine;
-  if (diagnostics.seen(FindingId::missing_parameter)) return missing_parameter;
+  if (diagnostics.seen(FindingId::missing_parameter)) return lacks_parameter;
   const auto worst = diagnostics.worst_class();
   if (worst == IncumbentClass::security) return security;
   if (worst > IncumbentClass::fatal) return faulty;

@@ -25,7 +25,7 @@ constexpr Binding peer{[](void *object, Arguments &arguments, Reading &reading) 
                        },
                        member<&V::peer>.write};
 
-constexpr Keyword broadcast_row =
+constexpr Keyword broadcast_address_row =
     vital(value("brd", exact(special("ADDRESS|+|-")), member<&V::brd>,
                 "Broadcast address; + sets the host bits of the address, - clears them. IPv4 only."));
 
@@ -34,8 +34,8 @@ constexpr auto address_rows = std::to_array<Keyword>({
                      "The address. Without a length it is a host address (/32 or /128).")),
     vital(value("dev", interface_name(), member<&V::dev>, "The interface it is on.", "(the instance's own)")),
     value("scope", c_number_or(scopes, 0, 255), member<&V::scope>, "Scope of the address. IPv4 only.", "global"),
-    broadcast_row,
-    alias("broadcast", broadcast_row),
+    broadcast_address_row,
+    alias("broadcast", broadcast_address_row),
     vital(value("label", word("LABEL", 15), member<&V::label>,
                 "Label of the address, as ip-address(8) shows it. IPv4 only.")),
     value("peer", exact(address()), peer, "The other end of a point-to-point address."),
@@ -98,10 +98,10 @@ constexpr std::array<Keyword, 2> track_rows(std::string_view shown, std::string_
            value("weight", weight(254), fills, weight_help, otherwise)}};
 }
 constexpr auto interface_rows = track_rows("INTERFACE", "0", member<&Track::weight>);
-constexpr auto script_rows = track_rows("NAME", "(the script's)", own_weight<&Config::scripts>);
-constexpr auto file_rows = track_rows("NAME", "(the file's)", own_weight<&Config::track_files>, file_weight);
+constexpr auto tracked_script_rows = track_rows("NAME", "(the script's)", own_weight<&Config::scripts>);
+constexpr auto tracked_file_rows = track_rows("NAME", "(the file's)", own_weight<&Config::track_files>, file_weight);
 constexpr auto process_rows = track_rows("NAME", "(the process's)", own_weight<&Config::track_processes>);
-constexpr auto bfd_rows = track_rows("NAME", "(the BFD instance's)", own_weight<&Config::bfd_instances>);
+constexpr auto tracked_bfd_rows = track_rows("NAME", "(the BFD instance's)", own_weight<&Config::bfd_instances>);
 
 constexpr auto peer_rows = std::to_array<Keyword>({
     positional(
@@ -134,11 +134,13 @@ constexpr Place static_address_place{"static_ipaddress/ (line)", static_rows, "a
 constexpr Place track_interface_line{
     .path = "track_interface/ (line)", .rows = interface_rows, .title = "track_interface", .whole = true};
 constexpr Place track_script_line{
-    .path = "track_script/ (line)", .rows = script_rows, .title = "track_script", .whole = true};
-constexpr Place track_file_line{.path = "track_file/ (line)", .rows = file_rows, .title = "track_file", .whole = true};
+    .path = "track_script/ (line)", .rows = tracked_script_rows, .title = "track_script", .whole = true};
+constexpr Place track_file_line{
+    .path = "track_file/ (line)", .rows = tracked_file_rows, .title = "track_file", .whole = true};
 constexpr Place track_process_line{
     .path = "track_process/ (line)", .rows = process_rows, .title = "track_process", .whole = true};
-constexpr Place track_bfd_line{.path = "track_bfd/ (line)", .rows = bfd_rows, .title = "track_bfd", .whole = true};
+constexpr Place track_bfd_line{
+    .path = "track_bfd/ (line)", .rows = tracked_bfd_rows, .title = "track_bfd", .whole = true};
 constexpr Place unicast_peer_line{"unicast_peer/ (line)", peer_rows, "unicast_peer", true};
 constexpr Place interface_delay_line{"interface_up_down_delays/ (line)", delay_rows, "interface_up_down_delays"};
 constexpr Place linkbeat_line{"linkbeat_interfaces/ (line)", linkbeat_rows, "linkbeat_interfaces"};

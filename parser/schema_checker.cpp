@@ -14,12 +14,12 @@ constexpr std::int64_t port_limit = 65535;
 using K = Connection;
 using T = CheckTiming;
 using H = HttpCheck;
-using U = HttpUrl;
+using Url = HttpUrl;
 
-constexpr auto protocols = std::to_array<Choice>({{"1.0", int(HttpProtocol::http_1_0)},
-                                                  {"1.1", int(HttpProtocol::http_1_1)},
-                                                  {"1.0C", int(HttpProtocol::http_1_0c)},
-                                                  {"1.0c", int(HttpProtocol::http_1_0c)}});
+constexpr auto http_protocols = std::to_array<Choice>({{"1.0", int(HttpProtocol::http_1_0)},
+                                                       {"1.1", int(HttpProtocol::http_1_1)},
+                                                       {"1.0C", int(HttpProtocol::http_1_0c)},
+                                                       {"1.0c", int(HttpProtocol::http_1_0c)}});
 
 /// The rows of a Connection reached by `To` from the check's object.
 template <auto... To>
@@ -116,47 +116,47 @@ constexpr Binding pattern{
       const auto split = read_escaped(arguments, reading);
       if (!split) return false;
       const bool good = split->words.size() == 2;
-      if (good) static_cast<U *>(object)->regex = split->words[1].text;
+      if (good) static_cast<Url *>(object)->regex = split->words[1].text;
       if (!good)
         reading.complain(FindingId::bad_value, {line, 0, 5}, "`regex` takes one pattern", "put it in double quotes");
       return good;
     },
     [](const void *object, const Keyword &, std::string &out) {
-      const auto &regex = static_cast<const U *>(object)->regex;
+      const auto &regex = static_cast<const Url *>(object)->regex;
       if (regex) out += quote_text(*regex);
       return regex.has_value();
     }};
 
 constexpr auto stack_rows = std::to_array<Keyword>({
     silent(positional(
-        value("START", integer(0, uint32_limit, "BYTES"), member<&U::regex_stack_start>, "Its size at first."))),
-    silent(
-        positional(value("MAX", integer(0, uint32_limit, "BYTES"), member<&U::regex_stack_max>, "Its largest size."))),
+        value("START", integer(0, uint32_limit, "BYTES"), member<&Url::regex_stack_start>, "Its size at first."))),
+    silent(positional(
+        value("MAX", integer(0, uint32_limit, "BYTES"), member<&Url::regex_stack_max>, "Its largest size."))),
 });
 constexpr Place stack_line{"virtual_server/real_server/HTTP_GET/url/regex_stack (line)", stack_rows, "regex_stack"};
 
 constexpr auto url_rows = std::to_array<Keyword>({
-    secret(value("path", path(), member<&U::path>, "The path asked for; required."), Secret::query),
-    value("digest", word("MD5", 32), member<&U::digest>,
+    secret(value("path", path(), member<&Url::path>, "The path asked for; required."), Secret::query),
+    value("digest", word("MD5", 32), member<&Url::digest>,
           "MD5 of the answer in 32 hexadecimal digits, as genhash(1) prints it."),
-    value("status_code", special("CODE|CODE-CODE ..."), member<&U::status_code>, "Status codes that succeed.",
+    value("status_code", special("CODE|CODE-CODE ..."), member<&Url::status_code>, "Status codes that succeed.",
           "200-299"),
-    mild(value("virtualhost", word("HOST"), member<&U::virtualhost>, "The Host header.", "(the check's)")),
+    mild(value("virtualhost", word("HOST"), member<&Url::virtualhost>, "The Host header.", "(the check's)")),
     silent(value("regex", text_pattern(), pattern, "A PCRE2 pattern the answer must match.")),
-    flag("regex_no_match", member<&U::regex_no_match>, "The answer must not match."),
-    silent(value("regex_options", words("OPTION ..."), member<&U::regex_options>,
+    flag("regex_no_match", member<&Url::regex_no_match>, "The answer must not match."),
+    silent(value("regex_options", words("OPTION ..."), member<&Url::regex_options>,
                  "Options of the pattern, such as caseless, dotall, multiline, ungreedy, utf.")),
-    silent(value("regex_min_offset", integer(0, uint32_limit, "BYTES"), member<&U::regex_min_offset>,
+    silent(value("regex_min_offset", integer(0, uint32_limit, "BYTES"), member<&Url::regex_min_offset>,
                  "The match must not begin before.")),
-    silent(value("regex_max_offset", integer(0, uint32_limit, "BYTES"), member<&U::regex_max_offset>,
+    silent(value("regex_max_offset", integer(0, uint32_limit, "BYTES"), member<&Url::regex_max_offset>,
                  "The match must not begin behind.")),
     needless(silent(options("regex_stack", itself, stack_line, "Stack of the pattern matcher, in bytes.")),
              "patterns are matched without a stack of their own, within fixed limits"),
 });
 constexpr auto ssl_url_rows = url_rows + std::to_array<Keyword>({
-                                             value("tls_compliant", boolean(), member<&U::tls_compliant>,
+                                             value("tls_compliant", boolean(), member<&Url::tls_compliant>,
                                                    "A connection closed without close_notify fails.", {}, "2.2.8"),
-                                             value("sni_name", word("HOST"), member<&U::sni_name>,
+                                             value("sni_name", word("HOST"), member<&Url::sni_name>,
                                                    "Sent in TLS as the host name.", "(the check's)", "2.4.4"),
                                          });
 constexpr Place url_place{"virtual_server/real_server/HTTP_GET/url", url_rows, "url"};
@@ -168,7 +168,7 @@ constexpr auto common_http_rows =
         old_name("nb_get_retry", value("retry", exact(integer(0, uint32_limit)),
                                        member<&H::connection, &K::timing, &T::retry>, "The same as retry.")),
         mild(value("virtualhost", word("HOST"), member<&H::virtualhost>, "The Host header.", "(the real server's)")),
-        mild(value("http_protocol", choice(protocols), member<&H::http_protocol>,
+        mild(value("http_protocol", choice(http_protocols), member<&H::http_protocol>,
                    "Version of the request; 1.0C adds Connection: close.", "1.0")),
         value("enable_sni", boolean(), member<&H::enable_sni>, "Sends the host name in TLS."),
         needless(value("fast_recovery", boolean(), member<&H::fast_recovery>,
@@ -180,7 +180,7 @@ constexpr Keyword url_row(const Place &place) {
   return block("url", object<&H::url>, place, "What is asked for, and what must be answered.");
 }
 constexpr auto http_rows = common_http_rows + std::to_array<Keyword>({url_row(url_place)});
-constexpr auto ssl_rows =
+constexpr auto ssl_get_rows =
     common_http_rows + std::to_array<Keyword>({
                            value("tls_compliant", boolean(), member<&H::tls_compliant>,
                                  "A connection closed without close_notify fails.", {}, "2.2.8"),
@@ -210,13 +210,13 @@ constexpr auto dns_rows =
         once(value("name", word("DOMAIN"), checked<&DnsCheck::name, empty_label>, "The name asked for.", ".")),
     });
 
-constexpr auto file_rows = std::to_array<Keyword>({
+constexpr auto file_check_rows = std::to_array<Keyword>({
     value("track_file", word("NAME"), member<&FileCheck::track_file>, "The track_file whose number decides; required."),
     mild(value("weight", weight(int32_limit), member<&FileCheck::weight>,
                "The number times this is added to the weight.", "(the track_file's)")),
 });
 
-constexpr auto bfd_rows = std::to_array<Keyword>({
+constexpr auto bfd_check_rows = std::to_array<Keyword>({
     mild(value("name", word("NAME", 31), member<&BfdCheck::name>, "The bfd_instance whose state decides; required.")),
     value("alpha", boolean(), member<&BfdCheck::alpha>, "Counts as failed until the first success."),
 });
@@ -229,9 +229,9 @@ constexpr Place tcp_place{"virtual_server/real_server/TCP_CHECK", tcp_rows, "TCP
 constexpr Place ping_place{"virtual_server/real_server/PING_CHECK", ping_rows, "PING_CHECK"};
 constexpr Place udp_place{"virtual_server/real_server/UDP_CHECK", udp_rows, "UDP_CHECK"};
 constexpr Place http_place{"virtual_server/real_server/HTTP_GET", http_rows, "HTTP_GET"};
-constexpr Place ssl_get_place{"virtual_server/real_server/SSL_GET", ssl_rows, "SSL_GET"};
+constexpr Place ssl_get_place{"virtual_server/real_server/SSL_GET", ssl_get_rows, "SSL_GET"};
 constexpr Place dns_place{"virtual_server/real_server/DNS_CHECK", dns_rows, "DNS_CHECK"};
-constexpr Place file_place{"virtual_server/real_server/FILE_CHECK", file_rows, "FILE_CHECK"};
-constexpr Place bfd_check_place{"virtual_server/real_server/BFD_CHECK", bfd_rows, "BFD_CHECK"};
+constexpr Place file_place{"virtual_server/real_server/FILE_CHECK", file_check_rows, "FILE_CHECK"};
+constexpr Place bfd_check_place{"virtual_server/real_server/BFD_CHECK", bfd_check_rows, "BFD_CHECK"};
 
 }  // namespace sempervivum::parser

@@ -12,7 +12,7 @@ namespace {
 
 using G = GlobalDefs;
 using D = GarpDefaults;
-using T = ProcessTuning;
+using Tuning = ProcessTuning;
 using F = NotifyFifo;
 
 constexpr auto dynamics = std::to_array<Choice>(
@@ -23,15 +23,15 @@ constexpr Keyword fifo(std::string_view name, Opening opens, std::string_view he
 }
 
 using W = FirewallSettings;
-using N = SnmpSettings;
+using Snmp = SnmpSettings;
 using Y = DbusSettings;
-using L = NetlinkBuffers;
+using Buffers = NetlinkBuffers;
 using Q = FileSettings;
 
 constexpr Keyword checker_name_row =
     value("checker_process_name", word("NAME", 15), member<&G::checker_process_name>, "Name of the checker process.");
 constexpr Keyword snmp_vrrp_row =
-    flag("enable_snmp_vrrp", member<&G::snmp, &N::vrrp>, "keepalived's MIB, the part of VRRP.");
+    flag("enable_snmp_vrrp", member<&G::snmp, &Snmp::vrrp>, "keepalived's MIB, the part of VRRP.");
 
 constexpr auto flushes =
     std::to_array<Choice>({{"", int(FlushOnStop::everything)}, {"VS", int(FlushOnStop::virtual_servers)}});
@@ -39,12 +39,12 @@ constexpr Keyword flush_row =
     value("lvs_flush_on_stop", maybe(choice(flushes)), member<&G::lvs_flush_on_stop>,
           "Removes IPVS services at stop: all of them, or with VS ours without their servers one by one.");
 
-constexpr Keyword extra_if_row = options("vrrp_garp_extra_if", object<&G::vrrp_garp_extra_if>,
-                                         default_extra_interfaces_line, "Default of garp_extra_if.");
+constexpr Keyword global_extra_if_row = options("vrrp_garp_extra_if", object<&G::vrrp_garp_extra_if>,
+                                                default_extra_interfaces_line, "Default of garp_extra_if.");
 
 template <auto Tuning>
 constexpr Binding cpus{[](void *object, Arguments &arguments, Reading &reading) {
-                         auto &list = member_of<Tuning, &T::cpu_affinity>(object);
+                         auto &list = member_of<Tuning, &Tuning::cpu_affinity>(object);
                          list.clear();
                          do {
                            unsigned cpu = 0;
@@ -54,7 +54,7 @@ constexpr Binding cpus{[](void *object, Arguments &arguments, Reading &reading) 
                          return true;
                        },
                        [](const void *object, const Keyword &, std::string &out) {
-                         const auto &list = member_of<Tuning, &T::cpu_affinity>(object);
+                         const auto &list = member_of<Tuning, &Tuning::cpu_affinity>(object);
                          out += fmt::format("{}", fmt::join(list, " "));
                          return !list.empty();
                        }};
@@ -64,7 +64,7 @@ constexpr Keyword affinity(std::string_view name) {
 }
 template <auto Tuning>
 constexpr Keyword rttime(std::string_view name) {
-  return value(name, integer(1, uint32_limit, "MICROSECONDS"), member<Tuning, &T::rlimit_rttime>,
+  return value(name, integer(1, uint32_limit, "MICROSECONDS"), member<Tuning, &Tuning::rlimit_rttime>,
                "How long it may work without a pause at realtime priority before the kernel ends it.", "(no limit)");
 }
 
@@ -172,10 +172,10 @@ constexpr auto global_rows = std::to_array<Keyword>({
     mild(notify_row("vrrp_notify_fifo_script", member<&G::vrrp_notify_fifo, &F::script>,
                     "Reads vrrp_notify_fifo; gets its path as last argument.")),
 
-    mild(value("vrrp_priority", integer(-20, 19), member<&G::vrrp_tuning, &T::priority>,
+    mild(value("vrrp_priority", integer(-20, 19), member<&G::vrrp_tuning, &Tuning::priority>,
                "Nice value of the VRRP process.", "(that of the parent)")),
-    flag("vrrp_no_swap", member<&G::vrrp_tuning, &T::no_swap>, "The VRRP process is locked into memory."),
-    mild(value("vrrp_rt_priority", integer(-int32_limit, int32_limit), member<&G::vrrp_tuning, &T::rt_priority>,
+    flag("vrrp_no_swap", member<&G::vrrp_tuning, &Tuning::no_swap>, "The VRRP process is locked into memory."),
+    mild(value("vrrp_rt_priority", integer(-int32_limit, int32_limit), member<&G::vrrp_tuning, &Tuning::rt_priority>,
                "Realtime priority of the VRRP process, limited to 1..99.")),
     rttime<&G::vrrp_tuning>("vrrp_rlimit_rttime"),
     former_name("vrrp_rlimit_rtime", rttime<&G::vrrp_tuning>("vrrp_rlimit_rttime")),
@@ -195,8 +195,8 @@ constexpr auto global_rows = std::to_array<Keyword>({
                       "Synchronises IPVS connections between routers; which end sends follows the instance."))),
     value("vrrp_min_garp", boolean(), member<&G::vrrp_min_garp>,
           "New masters tell of each address once: garp_master_delay 0, garp_master_repeat 1, unless set."),
-    extra_if_row,
-    old_name("vrrp_vmac_garp_intvl", extra_if_row),
+    global_extra_if_row,
+    old_name("vrrp_vmac_garp_intvl", global_extra_if_row),
     value("vrrp_iptables", maybe(words("[INCHAIN [OUTCHAIN]]")), by_nftables<&W::iptables>,
           "The chains of keepalived's iptables rules. Here nftables has the same effect.", "INPUT OUTPUT"),
     value("vrrp_ipsets", maybe(words("[NAME ...]")), by_nftables<&W::ipsets>,
@@ -222,18 +222,19 @@ constexpr auto global_rows = std::to_array<Keyword>({
                     "Reads lvs_notify_fifo; gets its path as last argument.")),
 
     affinity<&G::vrrp_tuning>("vrrp_cpu_affinity"),
-    mild(value("checker_priority", integer(-20, 19), member<&G::checker_tuning, &T::priority>,
+    mild(value("checker_priority", integer(-20, 19), member<&G::checker_tuning, &Tuning::priority>,
                "Nice value of the checker process.", "(that of the parent)")),
-    flag("checker_no_swap", member<&G::checker_tuning, &T::no_swap>, "The checker process is locked into memory."),
-    mild(value("checker_rt_priority", integer(-int32_limit, int32_limit), member<&G::checker_tuning, &T::rt_priority>,
+    flag("checker_no_swap", member<&G::checker_tuning, &Tuning::no_swap>, "The checker process is locked into memory."),
+    mild(value("checker_rt_priority", integer(-int32_limit, int32_limit),
+               member<&G::checker_tuning, &Tuning::rt_priority>,
                "Realtime priority of the checker process, limited to 1..99.")),
     affinity<&G::checker_tuning>("checker_cpu_affinity"),
     rttime<&G::checker_tuning>("checker_rlimit_rttime"),
     former_name("checker_rlimit_rtime", rttime<&G::checker_tuning>("checker_rlimit_rttime")),
-    mild(value("bfd_priority", integer(-20, 19), member<&G::bfd_tuning, &T::priority>, "Nice value of the BFD process.",
-               "0")),
-    flag("bfd_no_swap", member<&G::bfd_tuning, &T::no_swap>, "The BFD process is locked into memory."),
-    mild(value("bfd_rt_priority", integer(-int32_limit, int32_limit), member<&G::bfd_tuning, &T::rt_priority>,
+    mild(value("bfd_priority", integer(-20, 19), member<&G::bfd_tuning, &Tuning::priority>,
+               "Nice value of the BFD process.", "0")),
+    flag("bfd_no_swap", member<&G::bfd_tuning, &Tuning::no_swap>, "The BFD process is locked into memory."),
+    mild(value("bfd_rt_priority", integer(-int32_limit, int32_limit), member<&G::bfd_tuning, &Tuning::rt_priority>,
                "Realtime priority of the BFD process, limited to 1..99.")),
     affinity<&G::bfd_tuning>("bfd_cpu_affinity"),
     rttime<&G::bfd_tuning>("bfd_rlimit_rttime"),
@@ -243,18 +244,18 @@ constexpr auto global_rows = std::to_array<Keyword>({
     mild(value("min_auto_priority_delay", integer(1, 10'000'000, "MICROSECONDS"), member<&G::min_auto_priority_delay>,
                "How late it must be.", "1000000")),
 
-    once(mild(value("snmp_socket", word("ADDRESS"), member<&G::snmp, &N::socket>, "AgentX address of the SNMP master.",
-                    "unix:/var/agentx/master"))),
-    flag("enable_traps", member<&G::snmp, &N::traps>, "Sends SNMP traps."),
+    once(mild(value("snmp_socket", word("ADDRESS"), member<&G::snmp, &Snmp::socket>,
+                    "AgentX address of the SNMP master.", "unix:/var/agentx/master"))),
+    flag("enable_traps", member<&G::snmp, &Snmp::traps>, "Sends SNMP traps."),
     snmp_vrrp_row,
     former_name("enable_snmp_keepalived", snmp_vrrp_row),
-    flag("enable_snmp_rfc", member<&G::snmp, &N::rfc>, "Both RFC MIBs of VRRP."),
-    flag("enable_snmp_rfcv2", member<&G::snmp, &N::rfcv2>, "The MIB of RFC 2787."),
-    flag("enable_snmp_rfcv3", member<&G::snmp, &N::rfcv3>, "The MIB of RFC 6527."),
-    flag("enable_snmp_checker", member<&G::snmp, &N::checker>, "keepalived's MIB, the part of virtual servers."),
-    value("snmp_vs_stats_update_interval", coarse_seconds(1, 30'000), member<&G::snmp, &N::vs_stats_update_interval>,
+    flag("enable_snmp_rfc", member<&G::snmp, &Snmp::rfc>, "Both RFC MIBs of VRRP."),
+    flag("enable_snmp_rfcv2", member<&G::snmp, &Snmp::rfcv2>, "The MIB of RFC 2787."),
+    flag("enable_snmp_rfcv3", member<&G::snmp, &Snmp::rfcv3>, "The MIB of RFC 6527."),
+    flag("enable_snmp_checker", member<&G::snmp, &Snmp::checker>, "keepalived's MIB, the part of virtual servers."),
+    value("snmp_vs_stats_update_interval", coarse_seconds(1, 30'000), member<&G::snmp, &Snmp::vs_stats_update_interval>,
           "Statistics of virtual servers that are told are no older than this.", "5", "2.3.0"),
-    value("snmp_rs_stats_update_interval", coarse_seconds(1, 30'000), member<&G::snmp, &N::rs_stats_update_interval>,
+    value("snmp_rs_stats_update_interval", coarse_seconds(1, 30'000), member<&G::snmp, &Snmp::rs_stats_update_interval>,
           "Statistics of real servers that are told are no older than this.", "(snmp_vs_stats_update_interval)",
           "2.3.0"),
     flag("enable_dbus", member<&G::dbus, &Y::enable>, "Offers the D-Bus interface."),
@@ -263,14 +264,16 @@ constexpr auto global_rows = std::to_array<Keyword>({
     value("dbus_no_interface_name", word("NAME"), member<&G::dbus, &Y::no_interface_name>,
           "Stands in object paths for a missing interface.", "none", "2.3.0"),
 
-    buffers("vrrp_netlink_cmd_rcv_bufs", member<&G::vrrp_netlink, &L::cmd>),
-    needless(forced("vrrp_netlink_cmd_rcv_bufs_force", member<&G::vrrp_netlink, &L::cmd_force>), always_forced),
-    buffers("vrrp_netlink_monitor_rcv_bufs", member<&G::vrrp_netlink, &L::monitor>),
-    needless(forced("vrrp_netlink_monitor_rcv_bufs_force", member<&G::vrrp_netlink, &L::monitor_force>), always_forced),
-    needless(buffers("lvs_netlink_cmd_rcv_bufs", member<&G::lvs_netlink, &L::cmd>), big_buffers),
-    needless(forced("lvs_netlink_cmd_rcv_bufs_force", member<&G::lvs_netlink, &L::cmd_force>), big_buffers),
-    needless(buffers("lvs_netlink_monitor_rcv_bufs", member<&G::lvs_netlink, &L::monitor>), big_buffers),
-    needless(forced("lvs_netlink_monitor_rcv_bufs_force", member<&G::lvs_netlink, &L::monitor_force>), big_buffers),
+    buffers("vrrp_netlink_cmd_rcv_bufs", member<&G::vrrp_netlink, &Buffers::cmd>),
+    needless(forced("vrrp_netlink_cmd_rcv_bufs_force", member<&G::vrrp_netlink, &Buffers::cmd_force>), always_forced),
+    buffers("vrrp_netlink_monitor_rcv_bufs", member<&G::vrrp_netlink, &Buffers::monitor>),
+    needless(forced("vrrp_netlink_monitor_rcv_bufs_force", member<&G::vrrp_netlink, &Buffers::monitor_force>),
+             always_forced),
+    needless(buffers("lvs_netlink_cmd_rcv_bufs", member<&G::lvs_netlink, &Buffers::cmd>), big_buffers),
+    needless(forced("lvs_netlink_cmd_rcv_bufs_force", member<&G::lvs_netlink, &Buffers::cmd_force>), big_buffers),
+    needless(buffers("lvs_netlink_monitor_rcv_bufs", member<&G::lvs_netlink, &Buffers::monitor>), big_buffers),
+    needless(forced("lvs_netlink_monitor_rcv_bufs_force", member<&G::lvs_netlink, &Buffers::monitor_force>),
+             big_buffers),
     buffers("process_monitor_rcv_bufs", member<&G::process_monitor_rcv_bufs>),
     forced("process_monitor_rcv_bufs_force", member<&G::process_monitor_rcv_bufs_force>),
     value("rs_init_notifies", boolean(), member<&G::rs_init_notifies>,

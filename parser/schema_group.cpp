@@ -12,8 +12,6 @@ using B = BfdInstance;
 
 // virtual_server_group.
 
-using V = VirtualServerGroup;
-
 constexpr Binding entry{[](void *object, Arguments &arguments, Reading &reading) {
                           return read_value(arguments, reading, *static_cast<GroupEntry *>(object));
                         },
@@ -28,8 +26,9 @@ constexpr auto entry_rows = std::to_array<Keyword>({
 constexpr Place entry_line{"virtual_server_group/ (line)", entry_rows, "virtual_server_group"};
 
 constexpr auto group_rows = std::to_array<Keyword>({
-    name_row<V>("Name of the group."),
-    fallback(items("ENTRY", object<&V::entries>, entry_line, "The addresses and marks of the group, one a line.")),
+    name_row<VirtualServerGroup>("Name of the group."),
+    fallback(items("ENTRY", object<&VirtualServerGroup::entries>, entry_line,
+                   "The addresses and marks of the group, one a line.")),
 });
 
 // SSL.

@@ -13,10 +13,10 @@ namespace sempervivum::parser {
 namespace {
 
 using M = ForwardingMethod;
-using S = VirtualServer;
-using R = RealServer;
+using Virtual = VirtualServer;
+using Real = RealServer;
 using T = CheckTiming;
-using F = SchedulerFlags;
+using Flags = SchedulerFlags;
 
 constexpr auto methods =
     std::to_array<Choice>({{"NAT", int(M::Kind::nat)}, {"DR", int(M::Kind::dr)}, {"TUN", int(M::Kind::tun)}});
@@ -44,9 +44,9 @@ constexpr auto schedulers = std::to_array<Choice>({{"rr", int(Scheduler::rr)},
 // Values.
 
 constexpr Binding any_service{[](void *object, Arguments &arguments, Reading &reading) {
-                                return read_service(arguments, reading, static_cast<S *>(object)->service);
+                                return read_service(arguments, reading, static_cast<Virtual *>(object)->service);
                               },
-                              member<&S::service>.write};
+                              member<&Virtual::service>.write};
 
 constexpr std::uint32_t default_persistence = 360;
 
@@ -60,7 +60,7 @@ bool is_granularity(std::string_view text) {
 }
 
 constexpr Binding granularity{[](void *object, Arguments &arguments, Reading &reading) {
-                                auto &server = *static_cast<S *>(object);
+                                auto &server = *static_cast<Virtual *>(object);
                                 const auto *word = arguments.peek();
                                 std::string given;
                                 if (!read_value(arguments, reading, given)) return false;
@@ -73,7 +73,7 @@ constexpr Binding granularity{[](void *object, Arguments &arguments, Reading &re
                                 if (!server.persistence_timeout) server.persistence_timeout = default_persistence;
                                 return true;
                               },
-                              member<&S::persistence_granularity>.write};
+                              member<&Virtual::persistence_granularity>.write};
 
 constexpr auto method_rows = std::to_array<Keyword>({
     positional(value("METHOD", choice(methods), member<&M::kind>, "NAT, direct routing or a tunnel.")),
@@ -100,8 +100,8 @@ constexpr Keyword method(std::string_view name, Opening opens, std::string_view 
   return row;
 }
 
-constexpr Keyword timed(std::string_view name, std::int64_t min, Binding fills, std::string_view help,
-                        std::string_view otherwise) {
+constexpr Keyword check_timing(std::string_view name, std::int64_t min, Binding fills, std::string_view help,
+                               std::string_view otherwise) {
   return value(name, seconds(min, name == "connect_timeout" ? timer_limit_micro : delay_limit_micro), fills, help,
                otherwise);
 }
@@ -109,109 +109,114 @@ constexpr Keyword timed(std::string_view name, std::int64_t min, Binding fills, 
 // real_server.
 
 constexpr auto real_rows = std::to_array<Keyword>({
-    positional(value("ADDRESS [PORT]", special("ADDRESS [PORT]"), member<&R::service>,
+    positional(value("ADDRESS [PORT]", special("ADDRESS [PORT]"), member<&Real::service>,
                      "Its address; the port is the virtual server's by default.")),
-    value("weight", integer(0, int32_limit), member<&R::weight>, "Its share of the connections.",
+    value("weight", integer(0, int32_limit), member<&Real::weight>, "Its share of the connections.",
           "(the virtual server's)"),
-    method("lvs_method", object<&R::lvs_method>, "(lb_kind)"),
-    value("uthreshold", integer(0, uint32_limit), member<&R::uthreshold>, "No new connections at this many."),
-    value("lthreshold", integer(0, uint32_limit), member<&R::lthreshold>, "New connections again below this many."),
-    value("inhibit_on_failure", boolean(), member<&R::inhibit_on_failure>,
+    method("lvs_method", object<&Real::lvs_method>, "(lb_kind)"),
+    value("uthreshold", integer(0, uint32_limit), member<&Real::uthreshold>, "No new connections at this many."),
+    value("lthreshold", integer(0, uint32_limit), member<&Real::lthreshold>, "New connections again below this many."),
+    value("inhibit_on_failure", boolean(), member<&Real::inhibit_on_failure>,
           "A failed server gets weight 0 instead of being removed.", "(the virtual server's)"),
-    notify_row("notify_up", member<&R::notify_up>, "Run when it comes up."),
-    notify_row("notify_down", member<&R::notify_down>, "Run when it goes down."),
-    value("alpha", boolean(), member<&R::alpha>, "Its checks count as failed until the first success.",
+    notify_row("notify_up", member<&Real::notify_up>, "Run when it comes up."),
+    notify_row("notify_down", member<&Real::notify_down>, "Run when it goes down."),
+    value("alpha", boolean(), member<&Real::alpha>, "Its checks count as failed until the first success.",
           "(the virtual server's)"),
-    value("retry", exact(integer(1, uint32_limit)), member<&R::timing, &T::retry>,
+    value("retry", exact(integer(1, uint32_limit)), member<&Real::timing, &T::retry>,
           "Further tries after a failure before a check counts as failed.", "(the virtual server's)"),
-    timed("delay_before_retry", 0, member<&R::timing, &T::delay_before_retry>, "Time to a retry.",
-          "(the virtual server's)"),
-    timed("warmup", 0, member<&R::timing, &T::warmup>, "The first check comes at random within this time.",
-          "(the virtual server's)"),
-    timed("connect_timeout", 1, member<&R::timing, &T::connect_timeout>, "How long a connection may take.",
-          "(the virtual server's)"),
-    timed("delay_loop", 1, member<&R::timing, &T::delay_loop>, "Time between checks.", "(the virtual server's)"),
-    value("smtp_alert", boolean(), member<&R::smtp_alert>, "Sends mail when it goes up or down.",
+    check_timing("delay_before_retry", 0, member<&Real::timing, &T::delay_before_retry>, "Time to a retry.",
+                 "(the virtual server's)"),
+    check_timing("warmup", 0, member<&Real::timing, &T::warmup>, "The first check comes at random within this time.",
+                 "(the virtual server's)"),
+    check_timing("connect_timeout", 1, member<&Real::timing, &T::connect_timeout>, "How long a connection may take.",
+                 "(the virtual server's)"),
+    check_timing("delay_loop", 1, member<&Real::timing, &T::delay_loop>, "Time between checks.",
+                 "(the virtual server's)"),
+    value("smtp_alert", boolean(), member<&Real::smtp_alert>, "Sends mail when it goes up or down.",
           "(smtp_alert_checker, else smtp_alert, else true)"),
-    mild(value("virtualhost", word("HOST"), member<&R::virtualhost>, "The Host header of its checks.",
+    mild(value("virtualhost", word("HOST"), member<&Real::virtualhost>, "The Host header of its checks.",
                "(the virtual server's)")),
-    mild(value("snmp_name", word("NAME"), member<&R::snmp_name>, "Its name in SNMP.")),
-    block("MISC_CHECK", object<&R::misc_check>, misc_place, "Runs a program."),
-    block("SMTP_CHECK", object<&R::smtp_check>, smtp_place, "Says HELO to a mail server."),
-    block("TCP_CHECK", object<&R::tcp_check>, tcp_place, "Connects."),
-    block("PING_CHECK", object<&R::ping_check>, ping_place, "Sends ICMP echo requests."),
-    block("UDP_CHECK", object<&R::udp_check>, udp_place, "Sends a UDP packet."),
-    block("HTTP_GET", object<&R::http_get>, http_place, "Asks for web pages."),
-    block("SSL_GET", object<&R::ssl_get>, ssl_get_place, "Asks for web pages over TLS."),
-    block("DNS_CHECK", object<&R::dns_check>, dns_place, "Asks a name server."),
-    block("FILE_CHECK", object<&R::file_check>, file_place, "Takes the weight from a file."),
-    block("BFD_CHECK", object<&R::bfd_check>, bfd_check_place, "Follows a BFD session."),
+    mild(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Its name in SNMP.")),
+    block("MISC_CHECK", object<&Real::misc_check>, misc_place, "Runs a program."),
+    block("SMTP_CHECK", object<&Real::smtp_check>, smtp_place, "Says HELO to a mail server."),
+    block("TCP_CHECK", object<&Real::tcp_check>, tcp_place, "Connects."),
+    block("PING_CHECK", object<&Real::ping_check>, ping_place, "Sends ICMP echo requests."),
+    block("UDP_CHECK", object<&Real::udp_check>, udp_place, "Sends a UDP packet."),
+    block("HTTP_GET", object<&Real::http_get>, http_place, "Asks for web pages."),
+    block("SSL_GET", object<&Real::ssl_get>, ssl_get_place, "Asks for web pages over TLS."),
+    block("DNS_CHECK", object<&Real::dns_check>, dns_place, "Asks a name server."),
+    block("FILE_CHECK", object<&Real::file_check>, file_place, "Takes the weight from a file."),
+    block("BFD_CHECK", object<&Real::bfd_check>, bfd_check_place, "Follows a BFD session."),
 });
 constexpr Place real_server_place{"virtual_server/real_server", real_rows, "real_server"};
 
 // virtual_server.
 
-constexpr Keyword scheduler_row = value("lb_algo", choice(schedulers), member<&S::lb_algo>, "The scheduler.", "wlc");
-constexpr Keyword kind_row = method("lb_kind", object<&S::lb_kind>, "NAT");
+constexpr Keyword scheduler_row =
+    value("lb_algo", choice(schedulers), member<&Virtual::lb_algo>, "The scheduler.", "wlc");
+constexpr Keyword kind_row = method("lb_kind", object<&Virtual::lb_kind>, "NAT");
 
 constexpr auto virtual_rows = std::to_array<Keyword>({
     positional(value("SERVICE", special("ADDRESS [PORT]|fwmark MARK|group NAME"), any_service,
                      "What the service is: an address, packets with a firewall mark, or a virtual_server_group.")),
-    value("ip_family", choice(families), member<&S::ip_family>, "Family of a firewall mark.",
+    value("ip_family", choice(families), member<&Virtual::ip_family>, "Family of a firewall mark.",
           "(that of the real servers)"),
-    value("retry", exact(integer(1, uint32_limit)), member<&S::timing, &T::retry>,
+    value("retry", exact(integer(1, uint32_limit)), member<&Virtual::timing, &T::retry>,
           "Further tries after a failure before a check counts as failed.", "(1; DNS_CHECK 3; MISC_CHECK 0)"),
-    timed("delay_before_retry", 0, member<&S::timing, &T::delay_before_retry>, "Time to a retry.",
-          "(1; HTTP_GET and SSL_GET 3; DNS_CHECK delay_loop)"),
-    timed("warmup", 0, member<&S::timing, &T::warmup>, "The first check comes at random within this time.",
-          "(delay_loop)"),
-    timed("connect_timeout", 1, member<&S::timing, &T::connect_timeout>, "How long a connection may take.", "5"),
-    timed("delay_loop", 1, member<&S::timing, &T::delay_loop>, "Time between checks.", "60"),
-    flag("inhibit_on_failure", member<&S::inhibit_on_failure>, "Failed servers get weight 0 instead of being removed."),
+    check_timing("delay_before_retry", 0, member<&Virtual::timing, &T::delay_before_retry>, "Time to a retry.",
+                 "(1; HTTP_GET and SSL_GET 3; DNS_CHECK delay_loop)"),
+    check_timing("warmup", 0, member<&Virtual::timing, &T::warmup>, "The first check comes at random within this time.",
+                 "(delay_loop)"),
+    check_timing("connect_timeout", 1, member<&Virtual::timing, &T::connect_timeout>, "How long a connection may take.",
+                 "5"),
+    check_timing("delay_loop", 1, member<&Virtual::timing, &T::delay_loop>, "Time between checks.", "60"),
+    flag("inhibit_on_failure", member<&Virtual::inhibit_on_failure>,
+         "Failed servers get weight 0 instead of being removed."),
     scheduler_row,
     alias("lvs_sched", scheduler_row),
-    needless(flag("hashed", member<&S::flags, &F::hashed>, "Scheduler flag: hashed entries."),
+    needless(flag("hashed", member<&Virtual::flags, &Flags::hashed>, "Scheduler flag: hashed entries."),
              "the kernel hashes every service by itself"),
-    flag("ops", member<&S::flags, &F::ops>, "One-packet scheduling; UDP only."),
-    flag("flag-1", member<&S::flags, &F::flag_1>, "Scheduler flag 1."),
-    flag("flag-2", member<&S::flags, &F::flag_2>, "Scheduler flag 2."),
-    flag("flag-3", member<&S::flags, &F::flag_3>, "Scheduler flag 3."),
-    flag("sh-port", member<&S::flags, &F::sh_port>, "Scheduler sh hashes the port too."),
-    flag("sh-fallback", member<&S::flags, &F::sh_fallback>,
+    flag("ops", member<&Virtual::flags, &Flags::ops>, "One-packet scheduling; UDP only."),
+    flag("flag-1", member<&Virtual::flags, &Flags::flag_1>, "Scheduler flag 1."),
+    flag("flag-2", member<&Virtual::flags, &Flags::flag_2>, "Scheduler flag 2."),
+    flag("flag-3", member<&Virtual::flags, &Flags::flag_3>, "Scheduler flag 3."),
+    flag("sh-port", member<&Virtual::flags, &Flags::sh_port>, "Scheduler sh hashes the port too."),
+    flag("sh-fallback", member<&Virtual::flags, &Flags::sh_fallback>,
          "Scheduler sh takes another server for one that is not there."),
-    flag("mh-port", member<&S::flags, &F::mh_port>, "Scheduler mh hashes the port too."),
-    flag("mh-fallback", member<&S::flags, &F::mh_fallback>,
+    flag("mh-port", member<&Virtual::flags, &Flags::mh_port>, "Scheduler mh hashes the port too."),
+    flag("mh-fallback", member<&Virtual::flags, &Flags::mh_fallback>,
          "Scheduler mh takes another server for one that is not there."),
     kind_row,
     alias("lvs_method", kind_row),
-    value("persistence_engine", word("NAME", 15), member<&S::persistence_engine>, "Persistence engine, such as sip."),
+    value("persistence_engine", word("NAME", 15), member<&Virtual::persistence_engine>,
+          "Persistence engine, such as sip."),
     value("persistence_timeout", exact(maybe(integer(1, 2678400, "SECONDS"))),
-          or_alone<&S::persistence_timeout, default_persistence>,
+          or_alone<&Virtual::persistence_timeout, default_persistence>,
           "Connections of a client go to the same server for this long; alone: 360.",
           "(none; 360 for a service of all ports)"),
     value("persistence_granularity", word("NETMASK|LENGTH"), granularity, "Clients of such a network count as one."),
-    value("protocol", any_case(protocols), member<&S::protocol>, "The service's protocol.", "UDP"),
-    value("drain_timeout", seconds(0, delay_limit_micro), member<&S::drain_timeout>,
+    value("protocol", any_case(protocols), member<&Virtual::protocol>, "The service's protocol.", "UDP"),
+    value("drain_timeout", seconds(0, delay_limit_micro), member<&Virtual::drain_timeout>,
           "A real server that a reload removes keeps its connections, and gets no new ones, for this long.", "0", ""),
-    flag("ha_suspend", member<&S::ha_suspend>, "No checks while the address is not on this host."),
-    value("smtp_alert", boolean(), member<&S::smtp_alert>, "Sends mail when quorum is gained or lost.",
+    flag("ha_suspend", member<&Virtual::ha_suspend>, "No checks while the address is not on this host."),
+    value("smtp_alert", boolean(), member<&Virtual::smtp_alert>, "Sends mail when quorum is gained or lost.",
           "(smtp_alert_checker, else smtp_alert, else false)"),
-    mild(value("virtualhost", word("HOST"), member<&S::virtualhost>, "The Host header of checks.")),
-    mild(value("snmp_name", word("NAME"), member<&S::snmp_name>, "Its name in SNMP.")),
-    flag("alpha", member<&S::alpha>, "Servers count as failed until their first success."),
-    flag("omega", member<&S::omega>, "quorum_down and notify_down are run at stop."),
-    notify_row("quorum_up", member<&S::quorum_up>, "Run when quorum is gained."),
-    notify_row("quorum_down", member<&S::quorum_down>, "Run when quorum is lost."),
-    value("quorum", integer(1, uint32_limit), member<&S::quorum>,
+    mild(value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "The Host header of checks.")),
+    mild(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Its name in SNMP.")),
+    flag("alpha", member<&Virtual::alpha>, "Servers count as failed until their first success."),
+    flag("omega", member<&Virtual::omega>, "quorum_down and notify_down are run at stop."),
+    notify_row("quorum_up", member<&Virtual::quorum_up>, "Run when quorum is gained."),
+    notify_row("quorum_down", member<&Virtual::quorum_down>, "Run when quorum is lost."),
+    value("quorum", integer(1, uint32_limit), member<&Virtual::quorum>,
           "Weight of the servers needed for the service to be up.", "1"),
-    value("hysteresis", integer(0, uint32_limit), member<&S::hysteresis>,
+    value("hysteresis", integer(0, uint32_limit), member<&Virtual::hysteresis>,
           "Weight by which quorum must be exceeded to be gained and missed to be lost.", "0"),
-    value("weight", integer(1, int32_limit), member<&S::weight>, "Default weight of its servers.", "1"),
-    value("sorry_server", special("ADDRESS [PORT]"), member<&S::sorry_server>, "Takes over when quorum is lost."),
-    flag("sorry_server_inhibit", member<&S::sorry_server_inhibit>,
+    value("weight", integer(1, int32_limit), member<&Virtual::weight>, "Default weight of its servers.", "1"),
+    value("sorry_server", special("ADDRESS [PORT]"), member<&Virtual::sorry_server>, "Takes over when quorum is lost."),
+    flag("sorry_server_inhibit", member<&Virtual::sorry_server_inhibit>,
          "The sorry server gets weight 0 instead of being removed."),
-    method("sorry_server_lvs_method", object<&S::sorry_server_lvs_method>, "(lb_kind)"),
-    block("real_server", object<&S::real_server>, real_server_place, "A server behind the service."),
+    method("sorry_server_lvs_method", object<&Virtual::sorry_server_lvs_method>, "(lb_kind)"),
+    block("real_server", object<&Virtual::real_server>, real_server_place, "A server behind the service."),
 });
 
 }  // namespace

@@ -27,31 +27,32 @@ constexpr auto script_rows = std::to_array<Keyword>({
     flag("init_fail", member<&Script::init_fail>, "The script counts as failing until it has succeeded."),
 });
 
-using S = SyncGroup;
+using Sync = SyncGroup;
 
 constexpr Keyword tracking_weight_row =
-    flag("sync_group_tracking_weight", member<&S::sync_group_tracking_weight>,
+    flag("sync_group_tracking_weight", member<&Sync::sync_group_tracking_weight>,
          "Members may track with weights; all of them should have the same trackers and weights.");
 
 constexpr auto sync_group_rows = std::to_array<Keyword>({
-    name_row<S>("Name of the group."),
-    once(word_items("group", "NAME ...", word_list<&S::group>, "The instances that change state together.")),
-    items("track_interface", object<&S::track_interface>, track_interface_line, "Tracked for all members."),
-    items("track_script", object<&S::track_script>, track_script_line, "Tracked for all members."),
-    items("track_file", object<&S::track_file>, track_file_line, "Tracked for all members."),
-    items("track_process", object<&S::track_process>, track_process_line, "Tracked for all members."),
-    items("track_bfd", object<&S::track_bfd>, track_bfd_line, "Tracked for all members."),
-    notify_row("notify_master", member<&S::notify, &NotifyScripts::notify_master>,
+    name_row<Sync>("Name of the group."),
+    once(word_items("group", "NAME ...", word_list<&Sync::group>, "The instances that change state together.")),
+    items("track_interface", object<&Sync::track_interface>, track_interface_line, "Tracked for all members."),
+    items("track_script", object<&Sync::track_script>, track_script_line, "Tracked for all members."),
+    items("track_file", object<&Sync::track_file>, track_file_line, "Tracked for all members."),
+    items("track_process", object<&Sync::track_process>, track_process_line, "Tracked for all members."),
+    items("track_bfd", object<&Sync::track_bfd>, track_bfd_line, "Tracked for all members."),
+    notify_row("notify_master", member<&Sync::notify, &NotifyScripts::notify_master>,
                "Run when the group becomes master."),
-    notify_row("notify_backup", member<&S::notify, &NotifyScripts::notify_backup>,
+    notify_row("notify_backup", member<&Sync::notify, &NotifyScripts::notify_backup>,
                "Run when the group becomes backup."),
-    notify_row("notify_fault", member<&S::notify, &NotifyScripts::notify_fault>, "Run when the group goes to fault."),
-    notify_row("notify_stop", member<&S::notify, &NotifyScripts::notify_stop>, "Run when VRRP stops."),
-    notify_row("notify", member<&S::notify, &NotifyScripts::notify>,
+    notify_row("notify_fault", member<&Sync::notify, &NotifyScripts::notify_fault>,
+               "Run when the group goes to fault."),
+    notify_row("notify_stop", member<&Sync::notify, &NotifyScripts::notify_stop>, "Run when VRRP stops."),
+    notify_row("notify", member<&Sync::notify, &NotifyScripts::notify>,
                "Run on every change with four more arguments: GROUP, the name, the state, 0."),
-    value("smtp_alert", boolean(), member<&S::smtp_alert>, "Sends mail on changes of state.",
+    value("smtp_alert", boolean(), member<&Sync::smtp_alert>, "Sends mail on changes of state.",
           "(smtp_alert_vrrp, else smtp_alert, else false)"),
-    value("notify_priority_changes", boolean(), member<&S::notify_priority_changes>,
+    value("notify_priority_changes", boolean(), member<&Sync::notify_priority_changes>,
           "Writes changes of the members' priorities to the FIFOs."),
     tracking_weight_row,
     old_name("global_tracking", tracking_weight_row),

@@ -27,15 +27,16 @@ CATCH_CASES = re.compile(r'<OverallResultsCases successes="(\d+)" failures="(\d+
 RELEASE, SANITIZED, CLANG, FUZZ = (ROOT / name for name in ("build", "build-sanitized", "build-clang", "build-fuzz"))
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
 # Each library as a few files: a build from nothing takes a fifth of the time.
-UNITY = ("--unity=on", "-Dunity_size=8")
+UNITY = ("--unity=on",)
 SETUP = {
-    RELEASE: ("--buildtype=release", *UNITY),
+    RELEASE: UNITY,
     # A third of the time of -O1 -g, and the traces have their lines all the same. What is checked at
     # each use of a pointer is left to the fuzzers, and the program has a fixed address: its start took
     # most of a second for what the sanitizers know of four million places.
-    SANITIZED: ("-Ddebug=false", "-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
+    SANITIZED: ("-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
                 "-Dcpp_link_args=-no-pie", *SANITIZERS, *UNITY),
-    CLANG: ("--buildtype=debugoptimized",),
+    # File by file, as a developer builds.
+    CLANG: (),
     FUZZ: ("--buildtype=debugoptimized", "-Dfuzz=true", *SANITIZERS),
 }
 WITH_CLANG = {"CXX": "clang++-16", "CC": "clang-16"}
@@ -294,7 +295,7 @@ def long_steps():
     yield pytest_step("a hundred handovers, every line of a forecast", "system", "-m", "long", f"--daemon={RELEASE}/daemon/keepalived")
     for machine in IN_MACHINES:
         yield vm_step(*machine)
-    for bench in ("failover", "start", "config", "vips", "scale", "checkers", "bfd"):
+    for bench in ("failover", "start", "reload", "config", "vips", "scale", "checkers", "bfd"):
         yield step(f"bench {bench}", [ROOT / "test/bench" / bench])
 
 

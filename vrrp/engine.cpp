@@ -121,7 +121,7 @@ void Engine::start_instances(Plan plan) {
   adopt_settings(plan);
   watch(plan.trackers, true);
   held_back_until_ = now + startup_wait(plan);
-  introduce(plan);
+  make_known(plan);
   orders_.recall(std::move(options_.orders));
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) take_place(*instance);
@@ -162,7 +162,7 @@ void Engine::adopt_settings(Plan &plan) {
 }
 
 /// To those who have to know all instances before one of them acts.
-void Engine::introduce(const Plan &plan) {
+void Engine::make_known(const Plan &plan) {
   options_.observer.meet(plan);
   own_.adopt(plan);
   owners_.adopt(plan);

@@ -132,7 +132,7 @@ class Engine {
 
   std::unique_ptr<Instance> make_instance(InstancePlan plan);
   void adopt_settings(Plan &plan);
-  void introduce(const Plan &plan);
+  void make_known(const Plan &plan);
 
   void change_instances(Plan plan);
   std::vector<InstanceKey> running_keys() const;

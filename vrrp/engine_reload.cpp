@@ -23,7 +23,7 @@ void Engine::change_instances(Plan plan) {
   auto before = std::exchange(instances_, {});
   stop_removed(before, difference, now);
 
-  introduce(plan);
+  make_known(plan);
   const bool moved = own_.update();
   sockets_.try_again();
   scripts_.watch(plan.scripts, now);

@@ -12,8 +12,6 @@ namespace {
 
 using base::Instant;
 
-double seconds(base::Duration duration) { return std::chrono::duration<double>{duration}.count(); }
-
 bool is_master(const Instance &instance) { return instance.router().state() == State::master; }
 
 bool is_owner(const Instance &instance) { return instance.plan().router.priority == base::owner_priority; }
@@ -185,7 +183,7 @@ bool Orders::look_at(Pending &pending, Instant now) {
 void Orders::conclude(Pending &pending, Waiting &waiting, const Instance &instance, Instant now) {
   const auto &order = pending.order;
   const auto &router = instance.router();
-  const auto after = seconds(now - pending.begun);
+  const auto after = base::in_seconds(now - pending.begun);
   const auto tell = [&](bool done, std::string text) {
     pending.outcomes.push_back({waiting.instance, done, std::move(text)});
   };

@@ -35,7 +35,7 @@ std::optional<T> first_of(const std::optional<T> &a, const std::optional<T> &b, 
   return b ? b : c;
 }
 
-std::string lower(std::string text) {
+std::string lower_case(std::string text) {
   std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   return text;
 }
@@ -157,7 +157,7 @@ class Planner {
     page.sni = url.sni_name.value_or(check.sni_name.value_or(check.enable_sni ? virtual_host : ""));
     page.statuses = url.status_code;
     if (page.statuses.empty()) page.statuses.push_back({});
-    page.digest = lower(url.digest.value_or(""));
+    page.digest = lower_case(url.digest.value_or(""));
     page.regex = pattern(url);
     page.tls_compliant = url.tls_compliant.value_or(check.tls_compliant);
     return page;

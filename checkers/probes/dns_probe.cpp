@@ -10,7 +10,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-constexpr std::size_t header_size = 12;
+constexpr std::size_t dns_header_size = 12;
 constexpr std::size_t longest_label = 63;
 constexpr std::size_t longest_name = 255;
 constexpr unsigned response_bit = 0x80;
@@ -39,7 +39,7 @@ bool put_name(std::vector<std::byte> &message, std::string_view name) {
     name.remove_prefix(std::min(end + 1, name.size()));
   }
   message.push_back(std::byte{0});
-  return message.size() - header_size <= longest_name;
+  return message.size() - dns_header_size <= longest_name;
 }
 
 unsigned octet(std::span<const std::byte> message, std::size_t index) {
@@ -64,7 +64,7 @@ std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::str
   put16(message, id);
   put16(message, recursion_desired);
   put16(message, 1);
-  message.resize(header_size);
+  message.resize(dns_header_size);
   if (!put_name(message, name)) return std::nullopt;
   put16(message, type);
   put16(message, internet);
@@ -72,7 +72,7 @@ std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::str
 }
 
 DnsAnswer judge_answer(std::span<const std::byte> message, std::uint16_t id) {
-  if (message.size() < header_size) return {DnsAnswer::Kind::foreign, 0};
+  if (message.size() < dns_header_size) return {DnsAnswer::Kind::foreign, 0};
   const auto told = octet(message, 0) << 8 | octet(message, 1);
   if (told != id || (octet(message, 2) & response_bit) == 0) return {DnsAnswer::Kind::foreign, 0};
   const auto code = octet(message, 3) & code_mask;

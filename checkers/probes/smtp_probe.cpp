@@ -18,11 +18,7 @@ using boost::system::error_code;
 
 constexpr std::size_t digits = 3;
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-
-bool has_code(std::string_view line) {
-  return line.size() >= digits && std::ranges::all_of(line.substr(0, digits), is_digit);
-}
+bool has_code(std::string_view line) { return line.size() >= digits && line.find_first_not_of("0123456789") >= digits; }
 
 /// Whether the reply has another line after this one.
 bool goes_on(std::string_view line) { return has_code(line) && line.size() > digits && line[digits] == '-'; }

@@ -20,7 +20,7 @@ place of keepalived: same configuration, scripts, service name, signals, log lin
 %autosetup
 
 %build
-%meson -Dwerror=false -Dtests=disabled -Dsysv=disabled -Dsystemdsystemunitdir=%{_unitdir}
+%meson --unity=on -Dwerror=false -Dtests=disabled -Dsysv=disabled -Dsystemdsystemunitdir=%{_unitdir}
 %meson_build
 
 %install

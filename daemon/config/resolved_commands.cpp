@@ -25,7 +25,7 @@ std::string bytes_of(const base::Command &command) {
   return out.take();
 }
 
-std::optional<base::Command> read(std::string_view bytes) {
+std::optional<base::Command> read_command(std::string_view bytes) {
   ByteReader in{bytes};
   base::Command command;
   if (!in.read(command.user, command.group, command.path)) return std::nullopt;
@@ -150,7 +150,7 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
     std::string key;
     std::string_view value;
     const bool there = in.read(key, value);
-    auto command = read(value);
+    auto command = read_command(value);
     if (!there || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
     book.entries_[std::move(key)] = std::move(command);
   }

@@ -88,7 +88,7 @@ std::string choose_wait(Invocation &invocation, std::string_view value) {
 std::string choose_duration(Invocation &invocation, std::string_view value) {
   const auto span = time_span(value).value_or(base::Duration::zero());
   if (span <= base::Duration::zero()) return fmt::format("--for is a time such as 2h or 1d12h, not '{}'", value);
-  invocation.duration = std::chrono::duration<double>(span).count();
+  invocation.duration = base::in_seconds(span);
   return {};
 }
 

@@ -33,7 +33,7 @@ void add_event(const boost::json::object &event, Report &report) {
 
 namespace json = boost::json;
 
-double seconds(base::Instant at) { return std::chrono::duration<double>(at.time_since_epoch()).count(); }
+double seconds(base::Instant at) { return base::in_seconds(at.time_since_epoch()); }
 
 struct Replayed {
   std::string name;

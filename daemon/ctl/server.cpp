@@ -30,7 +30,7 @@ using Answer = base::Expected<json::object, int>;
 
 Answer order(const Invocation &invocation, std::string_view state) {
   // Once nobody waits for it any more it must not happen.
-  const auto until = base::seconds_since_1970() + std::chrono::duration<double>(longest_order).count();
+  const auto until = base::seconds_since_1970() + base::in_seconds(longest_order);
   return give({.path = "/v1/server",
                .body = {{"state", state},
                         {"service", invocation.arguments[1]},

@@ -24,7 +24,7 @@ double last_change(const ClusterPlan &plan, const Course &course) {
   for (const auto &moment : course.moments)
     if (std::ranges::find(plan.routers.front(), moment.place) != plan.routers.front().end())
       last = std::max(last, moment.at);
-  return seconds_of(last - course.event_at);
+  return base::in_seconds(last - course.event_at);
 }
 
 /// A character for each part of a second.
@@ -103,7 +103,7 @@ std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Course &c
     spans.push_back({.state = "gone", .from = -lead, .to = end});
     for (const auto &moment : course.moments) {
       if (moment.place != place) continue;
-      const double at = std::max(seconds_of(moment.at - course.event_at), -lead);
+      const double at = std::max(base::in_seconds(moment.at - course.event_at), -lead);
       if (at == spans.back().from) spans.pop_back();
       if (!spans.empty()) spans.back().to = at;
       if (!spans.empty() && spans.back().state == state_of(moment))
@@ -128,7 +128,7 @@ std::string simulated_course(const simulation::Outlook &outlook, const simulatio
     text += fmt::format("{:{}}  {}\n", plan.nodes[place.node].name, widest, lanes.lane(spans[place.node]));
   text += "\nM master  b backup  F fault  I waits for its first checks  x gone\n\n";
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
-    text += fmt::format("{:7.3f} s  {}\n", seconds_of(at - forecast.worst.event_at), line);
+    text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
   const auto words = words_of(outlook, forecast);
   text += fmt::format("\nmaster then: {}   after: {}   nobody: {}   two: {}\n", words.masters, words.after,
                       words.nobody, words.two);

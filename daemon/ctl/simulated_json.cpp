@@ -10,7 +10,9 @@ namespace json = boost::json;
 using simulation::ClusterPlan;
 using simulation::Forecast;
 
-json::array range(const simulation::Range &range) { return {seconds_of(range.least), seconds_of(range.most)}; }
+json::array range(const simulation::Range &range) {
+  return {base::in_seconds(range.least), base::in_seconds(range.most)};
+}
 
 json::array names(const ClusterPlan &plan, const std::vector<std::size_t> &nodes) {
   json::array names;
@@ -62,7 +64,7 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
           {"course", course(plan, forecast)},
           {"before", std::move(before)},
           {"happens", words(plan, scenario.event)},
-          {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(seconds_of(scenario.length))}};
+          {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(base::in_seconds(scenario.length))}};
 }
 
 json::array routers(const simulation::Outlook &outlook) {

@@ -25,8 +25,6 @@ std::string simulated_picture(Outlooks outlooks);
 
 // What they share.
 
-inline double seconds_of(base::Duration duration) { return std::chrono::duration<double>{duration}.count(); }
-
 inline constexpr std::string_view not_simulated =
     "Not simulated: switches, ARP caches, lost packets, how long scripts really take.";
 

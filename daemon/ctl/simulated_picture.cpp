@@ -145,7 +145,7 @@ std::string lane(const std::vector<Span> &spans, const Scale &scale, double top)
 /// The next master may have been there as early as that.
 std::string earliest(const Forecast &forecast, const Spans &spans, const Scale &scale, double top) {
   if (!forecast.after) return {};
-  const double least = seconds_of(forecast.after->least);
+  const double least = base::in_seconds(forecast.after->least);
   for (std::size_t node = 0; node < spans.size(); ++node)
     for (const auto &span : spans[node])
       if (span.state == "MASTER" && span.from > least &&

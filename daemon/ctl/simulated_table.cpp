@@ -19,17 +19,17 @@ constexpr std::string_view for_ever = "until mended";
 
 /// Outwards, so that what happens lies within; two digits where a second is long.
 std::string in_words(const Range &range) {
-  const int digits = seconds_of(range.most) < 1 ? 2 : 1;
+  const int digits = base::in_seconds(range.most) < 1 ? 2 : 1;
   const double unit = digits == 1 ? 10 : 100;
-  const double least = std::floor(seconds_of(range.least) * unit) / unit;
-  const double most = std::ceil(seconds_of(range.most) * unit) / unit;
-  if (most - least < 1.5 / unit) return fmt::format("{:.{}f} s", seconds_of(range.most), digits);
+  const double least = std::floor(base::in_seconds(range.least) * unit) / unit;
+  const double most = std::ceil(base::in_seconds(range.most) * unit) / unit;
+  if (most - least < 1.5 / unit) return fmt::format("{:.{}f} s", base::in_seconds(range.most), digits);
   return fmt::format("{:.{}f}-{:.{}f} s", least, digits, most, digits);
 }
 
 std::string brief(const Range &range) {
   if (range.most == base::Duration{0}) return "-";
-  return seconds_of(range.most) < 0.1 ? "< 0.1 s" : in_words(range);
+  return base::in_seconds(range.most) < 0.1 ? "< 0.1 s" : in_words(range);
 }
 
 std::string names_of(const ClusterPlan &plan, const Holders &holders) {
@@ -127,9 +127,9 @@ ForecastWords words_of(const Outlook &outlook, const Forecast &forecast) {
                       .remark = {}};
   if (forecast.may_end_with(0)) words.nobody = for_ever;
   if (forecast.may_end_with(2))
-    words.two = forecast.worst.over_at
-                    ? fmt::format("until < {:.1f} s after it ends", std::ceil(seconds_of(forecast.two.most) * 10) / 10)
-                    : std::string{for_ever};
+    words.two = forecast.worst.over_at ? fmt::format("until < {:.1f} s after it ends",
+                                                     std::ceil(base::in_seconds(forecast.two.most) * 10) / 10)
+                                       : std::string{for_ever};
   if (!forecast.moves() && forecast.is_failure) words.remark = why_it_stays(plan, forecast);
   return words;
 }

@@ -24,7 +24,7 @@ std::vector<std::size_t> widths(const std::vector<Row> &rows) {
   return widest;
 }
 
-std::string quoted(std::string_view cell) {
+std::string csv_cell(std::string_view cell) {
   if (cell.find_first_of(",\"\n\r") == std::string_view::npos) return std::string{cell};
   std::string text{"\""};
   for (const char one : cell) text.append(one == '"' ? 2 : 1, one);
@@ -230,7 +230,7 @@ std::string layout(const std::vector<Row> &rows) {
 std::string csv(const std::vector<Row> &rows) {
   std::string text;
   for (const auto &row : rows) {
-    for (std::size_t at = 0; at < row.cells.size(); ++at) text += (at > 0 ? "," : "") + quoted(row.cells[at]);
+    for (std::size_t at = 0; at < row.cells.size(); ++at) text += (at > 0 ? "," : "") + csv_cell(row.cells[at]);
     text += "\n";
   }
   return text;

@@ -20,8 +20,8 @@ using vrrp::true_false;
 std::int64_t whole(const std::optional<base::Duration> &duration) {
   return std::chrono::duration_cast<std::chrono::seconds>(duration.value_or(base::Duration::zero())).count();
 }
-double seconds(const std::optional<base::Duration> &duration) {
-  return std::chrono::duration<double>(duration.value_or(base::Duration::zero())).count();
+double seconds_or_zero(const std::optional<base::Duration> &duration) {
+  return base::in_seconds(duration.value_or(base::Duration::zero()));
 }
 const char *set_words(const std::optional<bool> &value) { return !value ? "unset" : *value ? "on" : "off"; }
 
@@ -134,8 +134,8 @@ class GlobalPage {
     page_.line(" Send advert after receive lower priority advert = {}", true_false(!global_.vrrp_lower_prio_no_advert));
     page_.line(" Send advert after receive higher priority advert = {}",
                true_false(global_.vrrp_higher_prio_send_advert));
-    page_.line(" Gratuitous ARP interval = {:.6f}", seconds(garp.interval));
-    page_.line(" Gratuitous NA interval = {:.6f}", seconds(garp.gna_interval));
+    page_.line(" Gratuitous ARP interval = {:.6f}", seconds_or_zero(garp.interval));
+    page_.line(" Gratuitous NA interval = {:.6f}", seconds_or_zero(garp.gna_interval));
   }
 
   void write_protocol() {

@@ -128,8 +128,7 @@ void AutoPriority::note(base::Duration lag) {
   if (lag < bearable_ || present_ >= most_) return;
   ++present_;
   raise_priority(present_, log_);
-  log_.warning("A timer was served {:.3f} s late: realtime priority is now {}",
-               std::chrono::duration<double>(lag).count(), present_);
+  log_.warning("A timer was served {:.3f} s late: realtime priority is now {}", base::in_seconds(lag), present_);
 }
 
 }  // namespace sempervivum::daemon

@@ -16,8 +16,8 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::array<std::string_view, 9> kinds{"decision", "fault",  "second_master", "check", "server",
-                                                "bfd",      "reload", "process",       "lost"};
+constexpr std::array<std::string_view, 9> event_words{"decision", "fault",  "second_master", "check", "server",
+                                                      "bfd",      "reload", "process",       "lost"};
 
 struct Header {
   base::Instant at;
@@ -33,7 +33,7 @@ std::string_view beginning(std::string_view text, std::size_t most) { return tex
 /// What has just happened asks for more than to be told.
 constexpr base::Duration moment = std::chrono::milliseconds{50};
 /// 100 a second.
-constexpr base::Duration pause = std::chrono::milliseconds{200};
+constexpr base::Duration sending_pause = std::chrono::milliseconds{200};
 constexpr std::size_t most_at_once = 20;
 /// With another event a message still has room for them.
 constexpr std::size_t enough = 2500;
@@ -42,7 +42,7 @@ namespace json = boost::json;
 
 /// The wall clock's time of an instant.
 double since_1970(base::Instant at) {
-  const auto ago = std::chrono::duration<double>{base::Clock::now() - at}.count();
+  const auto ago = base::in_seconds(base::Clock::now() - at);
   constexpr double precision = 1e6;
   return std::round((base::seconds_since_1970() - ago) * precision) / precision;
 }
@@ -53,7 +53,7 @@ json::value state(const ChildEvent &event, vrrp::State vrrp::Explain::*which) {
 
 }  // namespace
 
-std::string_view to_words(EventKind kind) { return kinds[static_cast<std::size_t>(kind)]; }
+std::string_view to_words(EventKind kind) { return event_words[static_cast<std::size_t>(kind)]; }
 
 void append(std::string &bytes, const ChildEvent &event) {
   constexpr std::size_t longest_text = 1000;
@@ -73,7 +73,8 @@ std::vector<ChildEvent> read_events(std::string_view bytes) {
     std::memcpy(&header, bytes.data(), sizeof header);
     bytes.remove_prefix(sizeof header);
     const std::size_t name_size = header.name_size;
-    if (static_cast<std::size_t>(header.kind) >= kinds.size() || bytes.size() < name_size + header.text_size) break;
+    if (static_cast<std::size_t>(header.kind) >= event_words.size() || bytes.size() < name_size + header.text_size)
+      break;
     all.push_back({header.at, header.kind, std::string{bytes.substr(0, name_size)},
                    std::string{bytes.substr(name_size, header.text_size)}, header.decision});
     bytes.remove_prefix(name_size + header.text_size);
@@ -104,7 +105,7 @@ void EventSender::send() {
     append(bytes, *event++);
   // Otherwise the parent is busy.
   if (send_(bytes)) waiting_.erase(waiting_.begin(), event);
-  if (!waiting_.empty()) return send_later(pause);
+  if (!waiting_.empty()) return send_later(sending_pause);
   waiting_.shrink_to_fit();
   if (const auto lost = std::exchange(lost_, 0); lost > 0)
     note({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});

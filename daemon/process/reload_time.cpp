@@ -9,7 +9,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-using namespace std::chrono;
+namespace chrono = std::chrono;
 
 /// Three numbers of at most `longest` digits with `between` between them; takes them from `text`.
 struct Three {
@@ -39,20 +39,21 @@ std::optional<Three> take_three(std::string_view &text, char between, std::size_
   return good ? std::optional{all} : std::nullopt;
 }
 
-std::optional<year_month_day> take_date(std::string_view &text) {
+std::optional<chrono::year_month_day> take_date(std::string_view &text) {
   constexpr int this_century = 2000;
   constexpr int shortened = 100;
   const auto numbers = take_three(text, '-', 4);
   if (!numbers || !take_mark(text, ' ')) return std::nullopt;
-  const year_month_day date{year{numbers->first < shortened ? numbers->first + this_century : numbers->first},
-                            month{static_cast<unsigned>(numbers->second)}, day{static_cast<unsigned>(numbers->third)}};
+  const chrono::year_month_day date{
+      chrono::year{numbers->first < shortened ? numbers->first + this_century : numbers->first},
+      chrono::month{static_cast<unsigned>(numbers->second)}, chrono::day{static_cast<unsigned>(numbers->third)}};
   return date.ok() ? std::optional{date} : std::nullopt;
 }
 
-std::optional<seconds> take_time_of_day(std::string_view &text) {
+std::optional<chrono::seconds> take_time_of_day(std::string_view &text) {
   const auto numbers = take_three(text, ':', 2);
   if (!numbers || numbers->first > 23 || numbers->second > 59 || numbers->third > 59) return std::nullopt;
-  return hours{numbers->first} + minutes{numbers->second} + seconds{numbers->third};
+  return chrono::hours{numbers->first} + chrono::minutes{numbers->second} + chrono::seconds{numbers->third};
 }
 
 std::tm broken_down(WallTime moment, bool utc) {
@@ -63,17 +64,17 @@ std::tm broken_down(WallTime moment, bool utc) {
 }
 
 /// At that time of day, `later` days after the day of `parts`; the library knows about summer time.
-WallTime at(std::tm parts, int later, seconds time_of_day, bool utc) {
+WallTime at(std::tm parts, int later, chrono::seconds time_of_day, bool utc) {
   parts.tm_mday += later;
-  const hh_mm_ss clock{time_of_day};
+  const chrono::hh_mm_ss clock{time_of_day};
   parts.tm_hour = static_cast<int>(clock.hours().count());
   parts.tm_min = static_cast<int>(clock.minutes().count());
   parts.tm_sec = static_cast<int>(clock.seconds().count());
   parts.tm_isdst = -1;
-  return WallTime{seconds{utc ? timegm(&parts) : std::mktime(&parts)}};
+  return WallTime{chrono::seconds{utc ? timegm(&parts) : std::mktime(&parts)}};
 }
 
-std::tm day_of(const year_month_day &date) {
+std::tm day_of(const chrono::year_month_day &date) {
   std::tm parts{};
   parts.tm_year = static_cast<int>(date.year()) - 1900;
   parts.tm_mon = static_cast<int>(static_cast<unsigned>(date.month())) - 1;

@@ -19,7 +19,7 @@ namespace {
 /// The kernel's own number for users that are nobody; a name service is not asked.
 constexpr uid_t nobody = 65534;
 /// Between a process that ended at once and the next.
-constexpr std::chrono::seconds pause{1};
+constexpr std::chrono::seconds restart_pause{1};
 
 bool give_up_everything() {
   if (geteuid() == 0 &&
@@ -84,10 +84,10 @@ void StatusService::start() {
 /// Whoever comes next is answered by the next process.
 void StatusService::end() {
   server_.reset();
-  const bool at_once = !has_asked_ && base::Clock::now() - started_ < pause;
+  const bool at_once = !has_asked_ && base::Clock::now() - started_ < restart_pause;
   if (!at_once) return wait();
   log_.warning("The process that answers keepalivedctl ended at once; it runs as nobody");
-  lifeline_.call_after(pause_, pause, [this] { wait(); });
+  lifeline_.call_after(pause_, restart_pause, [this] { wait(); });
 }
 
 void StatusService::pass_on(std::string_view name, base::UniqueFd report) {

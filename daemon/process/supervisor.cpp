@@ -288,8 +288,7 @@ void Supervisor::check_heartbeat(Child &child) {
     case Heartbeat::Need::question: child.channel->send({ControlMessage::Kind::ask}); return;
     case Heartbeat::Need::end: break;
   }
-  log_.error(messages::child_hangs, child.facts().name, child.pid,
-             std::chrono::duration<double>{manager_.watchdog()}.count());
+  log_.error(messages::child_hangs, child.facts().name, child.pid, base::in_seconds(manager_.watchdog()));
   kill(child.pid, SIGKILL);
 }
 

@@ -20,7 +20,7 @@ namespace json = boost::json;
 
 constexpr std::chrono::seconds longest_wait{2};
 /// Of thousands of instances.
-constexpr std::chrono::seconds longest_writing{10};
+constexpr std::chrono::seconds longest_report{10};
 
 std::string text(const json::object &line) { return json::serialize(line) + "\n"; }
 
@@ -83,7 +83,7 @@ void Supervisor::finish_report(const std::string &record) {
       report ? respond({200, *report, "application/x-ndjson", {}}) : respond({503, "the report cannot be written\n"});
     writing_report_.reset();
   };
-  auto begun = SideProcess::begin(io_, write, longest_writing, done);
+  auto begun = SideProcess::begin(io_, write, longest_report, done);
   begun ? void(writing_report_ = std::move(*begun)) : done(std::nullopt);
 }
 

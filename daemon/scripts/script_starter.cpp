@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::chrono::seconds starting_patience{1};
 
-struct Order {
+struct StartOrder {
   base::Command command;
   std::chrono::seconds life;
   bool want_pidfd;
@@ -29,14 +29,14 @@ struct Order {
 /// What both threads work on.
 struct ScriptStarter::Channel {
   /// None: there will be no more.
-  event::MessageQueue<std::optional<Order>> orders;
+  event::MessageQueue<std::optional<StartOrder>> orders;
   event::MessageQueue<base::SystemResult<base::Spawned>> results;
   std::unique_ptr<base::Environment> environment = script_environment();
   base::UniqueFd null{open("/dev/null", O_RDWR | O_CLOEXEC)};
   base::Spawner spawner;
 
   /// False when there will be no more.
-  bool carry_out(const std::optional<Order> &order) {
+  bool carry_out(const std::optional<StartOrder> &order) {
     if (!order) return false;
     results.put(spawner.spawn({&order->command, environment.get(), null.borrow(), order->life, order->want_pidfd}));
     return true;
@@ -64,7 +64,7 @@ void ScriptStarter::start(const base::Command &command, std::chrono::seconds lif
   asked_.push_back(std::move(started));
   const auto begun = begin_work();
   if (begun)
-    channel_->orders.put(Order{command, life, want_pidfd});
+    channel_->orders.put(StartOrder{command, life, want_pidfd});
   else
     channel_->results.put(base::unexpected(begun.error()));
 }

@@ -9,7 +9,6 @@ namespace {
 
 using enum SnmpType;
 
-SnmpValue number(std::int64_t value) { return {integer, value}; }
 SnmpValue amount(std::uint64_t value) { return {gauge, static_cast<std::int64_t>(value)}; }
 SnmpValue words(std::string value) { return {octets, std::move(value)}; }
 
@@ -26,25 +25,25 @@ std::string group_name(const std::string &service) { return service.substr(1, se
 void add_identity(const checkers::ServicePlan &service, SnmpTrap &trap) {
   const auto &key = service.entries.front().key;
   auto &values = trap.values;
-  values.emplace_back(service_column(2), number(service.is_group ? 3 : key.fwmark != 0 ? 1 : 2));
+  values.emplace_back(service_column(2), snmp_integer(service.is_group ? 3 : key.fwmark != 0 ? 1 : 2));
   if (service.is_group) {
     values.emplace_back(service_column(3), words(group_name(service.name)));
   } else if (key.fwmark != 0) {
     values.emplace_back(service_column(4), amount(key.fwmark));
   } else {
-    values.emplace_back(service_column(5), number(address_type(key.address.family())));
+    values.emplace_back(service_column(5), snmp_integer(address_type(key.address.family())));
     values.emplace_back(service_column(6), words(address_bytes(key.address)));
     values.emplace_back(service_column(7), amount(key.port));
   }
-  values.emplace_back(service_column(8), number(protocol_number(key)));
+  values.emplace_back(service_column(8), snmp_integer(protocol_number(key)));
 }
 
 void add_server(const checkers::TellManagers &change, SnmpTrap &trap) {
   const auto &server = change.service->servers[*change.server].destination.key;
-  trap.values = {{server_column(3), number(address_type(server.address.family()))},
+  trap.values = {{server_column(3), snmp_integer(address_type(server.address.family()))},
                  {server_column(4), words(address_bytes(server.address))},
                  {server_column(5), amount(server.port)},
-                 {server_column(6), number(truth(change.up))}};
+                 {server_column(6), snmp_integer(truth(change.up))}};
 }
 
 }  // namespace
@@ -54,7 +53,7 @@ std::vector<SnmpTrap> traps_of(const checkers::TellManagers &change, const std::
   if (change.server) add_server(change, trap);
   add_identity(*change.service, trap);
   if (!change.server) {
-    trap.values.emplace_back(service_column(23), number(change.stopping ? 3 : truth(change.up)));
+    trap.values.emplace_back(service_column(23), snmp_integer(change.stopping ? 3 : truth(change.up)));
     trap.values.emplace_back(service_column(22), amount(change.service->quorum));
   }
   trap.values.emplace_back(service_column(21), amount(change.servers_up));

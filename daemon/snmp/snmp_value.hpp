@@ -37,6 +37,8 @@ struct SnmpValue {
   bool operator==(const SnmpValue &) const = default;
 };
 
+inline SnmpValue snmp_integer(std::int64_t value) { return {SnmpType::integer, value}; }
+
 /// A part of the tree, in its order.
 using SnmpRows = std::map<Oid, SnmpValue>;
 

@@ -6,7 +6,6 @@ namespace sempervivum::daemon {
 namespace {
 
 SnmpValue text(const std::string &words) { return {SnmpType::octets, words}; }
-SnmpValue number(std::int64_t value) { return {SnmpType::integer, value}; }
 
 /// VrrpState; nothing: no change of state.
 std::optional<std::int64_t> state_after(vrrp::Event event) {
@@ -26,8 +25,8 @@ SnmpTrap keepalived_trap(const VrrpChange &change, std::int64_t state) {
   const auto root = oid(snmp_roots::vrrp);
   const auto entry = root + (change.is_group ? Oid{1, 1} : Oid{3, 1});
   SnmpTrap trap{root + Oid{10, 0, change.is_group ? 1U : 2U}, {{entry + Oid{2}, text(change.name)}}};
-  trap.values.emplace_back(entry + Oid{change.is_group ? 3U : 4U}, number(state));
-  if (!change.is_group) trap.values.emplace_back(entry + Oid{5}, number(change.initial_state));
+  trap.values.emplace_back(entry + Oid{change.is_group ? 3U : 4U}, snmp_integer(state));
+  if (!change.is_group) trap.values.emplace_back(entry + Oid{5}, snmp_integer(change.initial_state));
   trap.values.emplace_back(oid(snmp_roots::global) + Oid{2, 0}, text(change.router_id));
   return trap;
 }
@@ -43,7 +42,7 @@ SnmpTrap rfc6527_trap(const NewMaster &master, std::uint32_t link) {
   const Oid index{link, master.vrid.value(), static_cast<std::uint32_t>(address_type(master.address.family()))};
   return {root + Oid{0, 1},
           {{root + Oid{1, 1, 1, 1, 3} + index, text(address_bytes(master.address))},
-           {root + Oid{1, 2, 5, 1, 2} + index, number(master_reason(master.why))}}};
+           {root + Oid{1, 2, 5, 1, 2} + index, snmp_integer(master_reason(master.why))}}};
 }
 
 }  // namespace

@@ -16,9 +16,7 @@ const Report &report_of(const Reports &reports, std::string_view name) {
   return found == reports.end() ? none : found->second;
 }
 
-double seconds_between(base::Instant earlier, base::Instant later) {
-  return std::chrono::duration<double>(later - earlier).count();
-}
+double seconds_between(base::Instant earlier, base::Instant later) { return base::in_seconds(later - earlier); }
 
 json::value as_told(const json::object &object, std::string_view key) {
   const auto *value = object.if_contains(key);

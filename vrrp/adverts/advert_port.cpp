@@ -24,8 +24,6 @@ base::Centiseconds wire_interval(base::Duration interval) {
   return std::chrono::duration_cast<base::Centiseconds>(interval);
 }
 
-double seconds(base::Duration duration) { return std::chrono::duration<double>(duration).count(); }
-
 WallTime wall_time() { return std::chrono::system_clock::now(); }
 
 }  // namespace
@@ -319,7 +317,7 @@ void AdvertPort::remark(const Mismatch &found, const Opened &opened) {
   }
   if (found.interval_differs && admit(RejectReason::interval, arrival))
     owner_.log.warning("({}) {} advertises each {} s, we each {} s", owner_.plan.name, arrival.source.to_string(),
-                       seconds(opened.advert.interval), seconds(owner_.plan.router.advert_interval));
+                       base::in_seconds(opened.advert.interval), base::in_seconds(owner_.plan.router.advert_interval));
 }
 
 }  // namespace sempervivum::vrrp

@@ -92,7 +92,7 @@ class InstancePage {
     page_.line("   Master router = {}", (master ? master->sender : base::IpAddress::any(plan_.family)).to_string());
     page_.line("   Master priority = {}", master ? master->priority.value() : 0);
     if (master && router_.config().version == Version::v3)
-      page_.line("   Master advert int = {:.2f} sec", std::chrono::duration<double>(master->interval).count());
+      page_.line("   Master advert int = {:.2f} sec", base::in_seconds(master->interval));
   }
 
   void write_flags() {

@@ -1,6 +1,6 @@
 #include "vrrp/dump/data_dump_objects.hpp"
 
-#include <linux/if_arp.h>
+#include <net/if_arp.h>
 
 #include <algorithm>
 #include <array>
@@ -21,8 +21,6 @@ namespace {
 using std::chrono::duration_cast;
 
 constexpr std::array<std::string_view, 3> match_words{"", " initial", " partial"};
-
-double in_seconds(base::Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
 std::string weight_words(const parser::Weight &weight) {
   return fmt::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
@@ -109,8 +107,8 @@ void write_track_process(DumpPage &page, const ProcessPlan &plan, const Quorum &
   page.line("   Current processes = {}", quorum.count());
   page.line("   Have quorum = {}", true_false(good));
   page.line("   Weight = {}", weight_words(weight));
-  page.line("   Terminate delay = {:.6f}s", in_seconds(plan.terminate_delay));
-  page.line("   Fork delay = {:.6f}s", in_seconds(plan.fork_delay));
+  page.line("   Terminate delay = {:.6f}s", base::in_seconds(plan.terminate_delay));
+  page.line("   Fork delay = {:.6f}s", base::in_seconds(plan.fork_delay));
   page.line("   Fork delay timer {}running", quorum.deadline() && !good ? "" : "not ");
   page.line("   Terminate delay timer {}running", quorum.deadline() && good ? "" : "not ");
   page.line("   Full command = {}", true_false(plan.full_command));
@@ -250,19 +248,19 @@ void write_interface(DumpPage &page, const DumpView &view, const netlink::Link &
   write_interface_users(page, view, link.name);
 }
 
-struct Row {
+struct CounterRow {
   std::string_view words;
   std::uint64_t Counters::*value;
 };
 
 constexpr std::array rows{
-    Row{"Adverts sent", &Counters::adverts_sent},
-    Row{"Adverts received", &Counters::adverts_received},
-    Row{"Send errors", &Counters::send_errors},
-    Row{"Transitions", &Counters::transitions},
-    Row{"Near failovers", &Counters::near_failovers},
-    Row{"Second masters", &Counters::second_masters},
-    Row{"Adverts of second masters", &Counters::second_master_adverts},
+    CounterRow{"Adverts sent", &Counters::adverts_sent},
+    CounterRow{"Adverts received", &Counters::adverts_received},
+    CounterRow{"Send errors", &Counters::send_errors},
+    CounterRow{"Transitions", &Counters::transitions},
+    CounterRow{"Near failovers", &Counters::near_failovers},
+    CounterRow{"Second masters", &Counters::second_masters},
+    CounterRow{"Adverts of second masters", &Counters::second_master_adverts},
 };
 
 void write_one(DumpPage &page, const Counters &counters) {

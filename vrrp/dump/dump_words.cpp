@@ -69,8 +69,6 @@ std::string parameters(const ProcessPlan &plan) {
   return fmt::format("{}", fmt::join(plan.command.begin() + 1, plan.command.end(), " "));
 }
 
-std::string seconds_in_words(base::Duration duration) {
-  return fmt::format("{}", std::chrono::duration<double>(duration).count());
-}
+std::string seconds_in_words(base::Duration duration) { return fmt::format("{}", base::in_seconds(duration)); }
 
 }  // namespace sempervivum::vrrp

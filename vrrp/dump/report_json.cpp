@@ -10,15 +10,13 @@ namespace {
 
 using parser::JsonWriter;
 
-double in_seconds(base::Duration time) { return std::chrono::duration<double>{time}.count(); }
-
 void put_time(JsonWriter &json, std::string_view key, double at) {
   json.key(key).raw(at > 0 ? fmt::format("{:.3f}", at) : "null");
 }
 
 /// `ago` before `now`; null if it never was.
 void put_moment(JsonWriter &json, std::string_view key, const std::optional<base::Duration> &ago, double now) {
-  put_time(json, key, ago ? now - in_seconds(*ago) : 0);
+  put_time(json, key, ago ? now - base::in_seconds(*ago) : 0);
 }
 
 template <class Items, class Words>
@@ -60,7 +58,7 @@ void write(JsonWriter &json, const AddressReport &address) {
 
 void write(JsonWriter &json, const HeardRouter &router) {
   json.begin_object().member("address", router.address.to_string());
-  put_time(json, "at", in_seconds(router.at));
+  put_time(json, "at", base::in_seconds(router.at));
   json.key("priority").raw(router.priority ? std::to_string(router.priority->value()) : "null");
   json.key("rejected");
   (router.rejected ? json.string(describe(*router.rejected).words) : json.raw("null")).end_object();
@@ -83,7 +81,7 @@ void write_master(JsonWriter &json, const InstanceReport &report) {
 void write_counters(JsonWriter &json, const Counters &counters) {
   json.key("counters").begin_object().member("near_failovers", static_cast<std::int64_t>(counters.near_failovers));
   json.member("second_masters", static_cast<std::int64_t>(counters.second_masters));
-  json.key("worst_lag").raw(fmt::format("{:.4f}", in_seconds(counters.worst_lag)));
+  json.key("worst_lag").raw(fmt::format("{:.4f}", base::in_seconds(counters.worst_lag)));
   json.key("rejected").begin_object();
   for (std::size_t at = 0; at < reject_reason_count; ++at) {
     const auto reason = static_cast<RejectReason>(at);
@@ -115,7 +113,7 @@ void put_order(JsonWriter &json, std::string_view key, const std::optional<Stand
 void write_protocol(JsonWriter &json, const InstanceReport &report) {
   write_master(json, report);
   json.key("takes_over_in")
-      .raw(report.takes_over_in ? fmt::format("{:.3f}", in_seconds(*report.takes_over_in)) : "null");
+      .raw(report.takes_over_in ? fmt::format("{:.3f}", base::in_seconds(*report.takes_over_in)) : "null");
   put_objects(json, "addresses", report.addresses);
   json.key("group");
   report.status.group.empty() ? json.raw("null") : json.string(report.status.group);
@@ -138,7 +136,7 @@ void write_evidence(JsonWriter &json, const InstanceReport &report, double now) 
   put_moment(json, "near_failover_at", report.since_near_failover, now);
   json.key("statistics");
   write_statistics(json, report.status.counters);
-  json.key("garp_delay").raw(fmt::format("{:.0f}", in_seconds(report.announce_delay)));
+  json.key("garp_delay").raw(fmt::format("{:.0f}", base::in_seconds(report.announce_delay)));
   put_order(json, "maintenance", report.maintenance);
 }
 

@@ -10,7 +10,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// For a filter that does not come.
-constexpr std::chrono::seconds patience{1};
+constexpr std::chrono::seconds filter_patience{1};
 
 }  // namespace
 
@@ -55,7 +55,7 @@ void Firewall::when_settled(std::function<void()> then) {
   then_ = std::move(then);
   limit_.cancel();
   if (plan_.vmacs4.empty() || is_settled()) return std::exchange(then_, nullptr)();
-  limit_.expires_after(patience);
+  limit_.expires_after(filter_patience);
   limit_.async_wait(lifeline_.guard([this](const boost::system::error_code &cancelled) {
     if (!cancelled && then_) std::exchange(then_, nullptr)();
   }));

@@ -1,7 +1,6 @@
 #include "vrrp/kernel/nft.hpp"
 
 #include <net/if.h>
-#include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 // After netinet's.
@@ -26,6 +25,10 @@ constexpr auto incoming = "in";
 constexpr auto outgoing = "out";
 constexpr int answers_buffer = 1 << 16;
 
+/// Types of ICMPv6 (RFC 4861). The C library's header for them excludes the kernel's, which routes need.
+constexpr std::uint8_t router_solicitation = 133;
+constexpr std::uint8_t neighbour_solicitation = 135;
+constexpr std::uint8_t neighbour_advert = 136;
 /// Of MLD version 2 (RFC 9777).
 constexpr std::uint8_t listener_report = 143;
 
@@ -118,10 +121,10 @@ void add_ipv6(netlink::Batch &batch, const FirewallPlan &plan) {
   });
   for_each_vmac(plan.vmacs6, [&](unsigned vmac, unsigned) {
     auto solicitation = filter.rule(outgoing);
-    filter.drop(when_icmpv6(solicitation, ND_ROUTER_SOLICIT).when(NFT_META_OIF, bytes_of(vmac)));
+    filter.drop(when_icmpv6(solicitation, router_solicitation).when(NFT_META_OIF, bytes_of(vmac)));
   });
   for (const auto *chain : {incoming, outgoing})
-    for (const std::uint8_t type : std::array<std::uint8_t, 2>{ND_NEIGHBOR_SOLICIT, ND_NEIGHBOR_ADVERT}) {
+    for (const std::uint8_t type : {neighbour_solicitation, neighbour_advert}) {
       auto neighbours = filter.rule(chain);
       when_icmpv6(neighbours, type).end(NF_ACCEPT);
     }

@@ -12,7 +12,7 @@ namespace {
 constexpr std::array<std::string_view, event_count> event_words{
     "MASTER", "BACKUP", "FAULT", "STOP", "DELETED", "MASTER_RX_LOWER_PRI", "SECOND_MASTER"};
 /// How a subject is called in scripts' arguments and FIFO lines, and in mails.
-constexpr std::array<std::string_view, 2> kind_words{"INSTANCE", "GROUP"};
+constexpr std::array<std::string_view, 2> subject_words{"INSTANCE", "GROUP"};
 constexpr std::array<std::string_view, 2> mail_kinds{"Instance", "Group"};
 
 constexpr std::string_view fifo_format = "{} \"{}\" {} {}";
@@ -52,20 +52,20 @@ std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPla
   if (plan.any() == nullptr || is_passing(event)) return commands;
   auto command = *plan.any();
   command.argv.insert(command.argv.end(),
-                      {std::string{words(kind_words, notice.subject.kind)}, std::string{notice.subject.name},
+                      {std::string{words(subject_words, notice.subject.kind)}, std::string{notice.subject.name},
                        std::string{words(event)}, std::to_string(notice.priority.value())});
   commands.push_back(std::move(command));
   return commands;
 }
 
 std::string fifo_line(const Notice &notice, const NotifyPlan &plan) {
-  return fmt::format(fifo_format, words(kind_words, notice.subject.kind), notice.subject.name,
+  return fmt::format(fifo_format, words(subject_words, notice.subject.kind), notice.subject.name,
                      words(reported(notice.event, plan)), notice.priority.value());
 }
 
 std::string priority_line(std::string_view instance, State state, base::Priority priority) {
   const auto *word = state == State::master ? "MASTER_PRIORITY" : "BACKUP_PRIORITY";
-  return fmt::format(fifo_format, words(kind_words, Subject::Kind::instance), instance, word, priority.value());
+  return fmt::format(fifo_format, words(subject_words, Subject::Kind::instance), instance, word, priority.value());
 }
 
 std::optional<base::Mail> mail(const Notice &notice, const NotifyPlan &plan) {

@@ -20,7 +20,7 @@ namespace sempervivum::vrrp {
 struct Announcement {
   base::IpAddress address;
   base::InterfaceIndex link;
-  /// ARPHRD_ETHER 1, ARPHRD_INFINIBAND 32 (linux/if_arp.h)
+  /// ARPHRD_ETHER 1, ARPHRD_INFINIBAND 32 (net/if_arp.h)
   std::uint16_t hardware_type = 1;
   base::HardwareAddress hardware;
   /// The link's broadcast address; as long as `hardware`.

@@ -6,7 +6,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// The first slot of a schedule after `now`.
-base::Instant next_slot(base::Instant due, base::Duration period, base::Instant now) {
+base::Instant slot_after(base::Instant due, base::Duration period, base::Instant now) {
   return due > now ? due : due + period * ((now - due) / period + 1);
 }
 
@@ -20,7 +20,7 @@ void go_on(Router &router, base::Instant last) {
   auto &down = memory.deadlines[static_cast<std::size_t>(Timer::master_down)];
   if (down && last > *renewed) *down += last - *renewed;
   if (auto &advert = memory.deadlines[static_cast<std::size_t>(Timer::advert)]; advert && *advert <= last) {
-    advert = next_slot(*advert, snapshot.config.advert_interval, last);
+    advert = slot_after(*advert, snapshot.config.advert_interval, last);
     memory.patience_ends += last - *renewed;
   }
   router = Router{snapshot};

@@ -8,15 +8,15 @@
 namespace sempervivum::vrrp {
 namespace {
 
-using Kind = base::RunResult::Kind;
+using RunKind = base::RunResult::Kind;
 
 /// keepalived's words for how a run failed.
 std::string failure(const base::RunResult &result) {
   switch (result.kind) {
-    case Kind::exited: return fmt::format("failed (exited with status {})", result.code);
-    case Kind::signalled: return fmt::format("failed (due to signal {})", result.code);
-    case Kind::timed_out: return "timed_out";
-    case Kind::not_started: return fmt::format("failed (cannot be started: error {})", result.code);
+    case RunKind::exited: return fmt::format("failed (exited with status {})", result.code);
+    case RunKind::signalled: return fmt::format("failed (due to signal {})", result.code);
+    case RunKind::timed_out: return "timed_out";
+    case RunKind::not_started: return fmt::format("failed (cannot be started: error {})", result.code);
   }
   return "failed";
 }
@@ -25,10 +25,10 @@ std::string failure(const base::RunResult &result) {
 
 std::string describe(const base::RunResult &run) {
   switch (run.kind) {
-    case Kind::exited: return fmt::format("exit status {}", run.code);
-    case Kind::signalled: return fmt::format("ended by signal {}", run.code);
-    case Kind::timed_out: return "timed out";
-    case Kind::not_started: break;
+    case RunKind::exited: return fmt::format("exit status {}", run.code);
+    case RunKind::signalled: return fmt::format("ended by signal {}", run.code);
+    case RunKind::timed_out: return "timed out";
+    case RunKind::not_started: break;
   }
   return fmt::format("cannot be started: error {}", run.code);
 }
@@ -42,7 +42,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
         tracker_{plan_.rise, plan_.fall, plan_.init_fail},
         next_run_{monitor.timers_, [this](base::Instant now) { run_due(now); }},
         limit_{monitor.timers_, [this](base::Instant) {
-                 report({Kind::timed_out, 0});
+                 report({RunKind::timed_out, 0});
                }} {}
 
   const ScriptPlan &plan() const { return plan_; }
@@ -100,7 +100,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   /// Once a run: at its end or at its timeout, whichever comes first.
   void report(const base::RunResult &result) {
     if (std::exchange(judged_, true)) return;
-    if (result.kind == Kind::exited && result.code != std::exchange(last_status_, result.code))
+    if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code))
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
     if (!tracker_.report(result.ok())) return;
     turn_ = {result, base::seconds_since_1970()};
