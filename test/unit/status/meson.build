@@ -1,8 +1,18 @@
-unit_tests += {
-  'status' : {
-    'sources' : files('cluster_test.cpp', 'collector_test.cpp', 'commands_test.cpp', 'health_test.cpp', 'http_server_test.cpp',
-                      'metrics_test.cpp', 'order_record_test.cpp', 'preview_test.cpp', 'report_test.cpp', 'server_test.cpp', 'routes_test.cpp',
-                      'status_page_test.cpp', 'tables_test.cpp'),
-                'dependencies' : [ ctl_dep, daemon_dep ],
-  }
-}
+unit_tests += {'status': {
+  'sources': files(
+    'cluster_test.cpp',
+    'collector_test.cpp',
+    'commands_test.cpp',
+    'health_test.cpp',
+    'http_server_test.cpp',
+    'metrics_test.cpp',
+    'order_record_test.cpp',
+    'preview_test.cpp',
+    'report_test.cpp',
+    'routes_test.cpp',
+    'server_test.cpp',
+    'status_page_test.cpp',
+    'tables_test.cpp',
+  ),
+  'dependencies': [ctl_dep, daemon_dep],
+}}

@@ -1,0 +1,54 @@
+#include "checkers/plan/succession.hpp"
+
+#include "catch.hpp"
+#include "checkers/plans.hpp"
+
+using namespace sempervivum::checkers;
+using namespace sempervivum::checkers::test;
+
+namespace {
+
+constexpr auto none = Predecessor::none;
+
+std::string service(const std::string &head, const std::string &more = "") {
+  return "virtual_server " + head + " {\n" + more + " real_server 192.0.2.10 80 {\n }\n}\n";
+}
+
+std::vector<std::size_t> services(const std::string &before, const std::string &now) {
+  return predecessors(plan_of(before), plan_of(now));
+}
+
+std::vector<Predecessor> checks(const std::string &before, const std::string &now) {
+  const auto server = [](const std::string &checks) {
+    return plan_of("virtual_server 192.0.2.1 80 {\n real_server 192.0.2.10 80 {\n" + checks + " }\n}\n")
+        .services.front()
+        .servers.front();
+  };
+  return predecessors(server(before), server(now));
+}
+
+std::string tcp(int port) { return fmt::format(" TCP_CHECK {{\n connect_port {}\n }}\n", port); }
+
+}  // namespace
+
+TEST_CASE("a service is the same whatever its group's addresses are") {
+  const auto group = [](const std::string &entries) { return "virtual_server_group G {\n" + entries + "}\n"; };
+  const auto tcp_and_udp = service("group G", " protocol TCP\n") + service("group G", " protocol UDP\n");
+  CHECK(services(group(" 192.0.2.1 80\n 192.0.2.2 80\n") + tcp_and_udp, group(" 192.0.2.2 80\n") + tcp_and_udp) ==
+        std::vector<std::size_t>{0, 1});
+}
+
+TEST_CASE("services are told apart by name, protocol and the family of their mark") {
+  const auto marks = service("fwmark 7") + service("fwmark 7", " ip_family inet6\n lb_kind TUN\n");
+  const auto others = service("192.0.2.2 80", " protocol TCP\n") + service("192.0.2.2 80", " protocol UDP\n");
+  CHECK(services(marks + others, others + marks) == std::vector<std::size_t>{2, 3, 0, 1});
+  CHECK(services(others, marks) == std::vector<std::size_t>{none, none});
+  CHECK(services(service("192.0.2.2 80"), service("192.0.2.2 80") + service("192.0.2.2 80")) ==
+        std::vector<std::size_t>{0, none});
+}
+
+TEST_CASE("a check that asks something else follows the one of its kind") {
+  CHECK(checks(tcp(1) + tcp(2), tcp(2) + tcp(3)) == std::vector<Predecessor>{{1, true}, {0, false}});
+  CHECK(checks(tcp(1), tcp(1) + tcp(2)) == std::vector<Predecessor>{{0, true}, {none, false}});
+  CHECK(checks(tcp(1), " DNS_CHECK {\n }\n") == std::vector<Predecessor>{{none, false}});
+}

@@ -1,0 +1,122 @@
+// Whose address is the first of its network, and what a killed daemon has left.
+#include "vrrp/kernel/primary_address.hpp"
+
+#include "catch.hpp"
+#include "vrrp/kernel/clean_up.hpp"
+#include "vrrp/plan/virtual_link_plan.hpp"
+#include "vrrp/plans.hpp"
+
+using namespace sempervivum;
+using namespace sempervivum::vrrp;
+
+namespace {
+
+constexpr std::uint8_t marked = 18;
+
+/// An interface with addresses as the kernel tells of them.
+class Street {
+ public:
+  netlink::AddressKey add(std::string_view text, std::uint8_t length, std::uint8_t protocol = 0,
+                          std::uint8_t flags = IFA_F_PERMANENT) {
+    const auto address = ::test::ip(text);
+    netlink::Batch batch;
+    ifaddrmsg header{};
+    header.ifa_family = static_cast<std::uint8_t>(base::socket_family(address.family()));
+    header.ifa_prefixlen = length;
+    header.ifa_flags = flags;
+    header.ifa_index = link.value();
+    batch.begin(RTM_NEWADDR, 0, header);
+    batch.put(IFA_ADDRESS, address.bytes());
+    if (protocol != 0) batch.put(IFA_PROTO, protocol);
+    auto bytes = batch.bytes();
+    netlink::Changes changes;
+    picture.apply(netlink::take_message(bytes).value(), changes);
+    return {link, address, length, address};
+  }
+  netlink::AddressKey add_behind(std::string_view text, std::uint8_t protocol = 0) {
+    return add(text, 24, protocol, IFA_F_PERMANENT | IFA_F_SECONDARY);
+  }
+  bool is_own(const netlink::AddressKey &key) const { return is_hosts_own(*picture.address(key), picture); }
+
+  base::InterfaceIndex link{7};
+  netlink::Picture picture = ::test::Painter{}.link(7, "eth0").picture();
+};
+
+}  // namespace
+
+TEST_CASE("a virtual address before the host's own one usurps its network") {
+  Street street;
+  const auto first = street.add("192.0.2.100", 24, marked);
+  street.add_behind("192.0.2.1");
+  const auto other = street.add("198.51.100.100", 24, marked);
+  street.add_behind("198.51.100.101", marked);
+  CHECK(usurped_networks(street.link, {first, other}, street.picture) ==
+        std::set{netlink::Prefix{::test::ip("192.0.2.0"), 24}});
+}
+
+TEST_CASE("behind the host's own address nothing is usurped") {
+  Street street;
+  street.add("192.0.2.1", 24);
+  const auto behind = street.add_behind("192.0.2.100", marked);
+  const auto single = street.add("192.0.2.101", 32, marked);
+  CHECK(usurped_networks(street.link, {behind, single}, street.picture).empty());
+}
+
+TEST_CASE("the owner's address is the host's own unless a daemon has set it") {
+  Street street;
+  CHECK(street.is_own(street.add("192.0.2.1", 24)));
+  CHECK_FALSE(street.is_own(street.add("192.0.2.101", 24, marked)));
+  CHECK_FALSE(street.is_own(street.add_behind("192.0.2.102")));
+  CHECK_FALSE(street.is_own(street.add("192.0.2.103", 32)));
+  CHECK(street.is_own(street.add("2001:db8::1", 64)));
+  Street cloud;
+  CHECK(cloud.is_own(cloud.add("192.0.2.1", 32)));
+}
+
+TEST_CASE("what a daemon of our kind has left is known by its marks") {
+  Street street;
+  street.add("192.0.2.1", 24);
+  street.add_behind("192.0.2.100", marked);
+  const auto found = marked_as_virtual(street.picture);
+  CHECK(found.links.empty());
+  REQUIRE(found.addresses.size() == 1);
+  CHECK(found.addresses.front().address == ::test::ip("192.0.2.100"));
+}
+
+TEST_CASE("somebody speaks VRRP if a raw socket has its number or that of its authentication header") {
+  const std::string head = "  sl  local_address rem_address   st tx_queue rx_queue\n";
+  CHECK_FALSE(has_vrrp_socket(head));
+  CHECK_FALSE(has_vrrp_socket(head + "   1: 00000000:0001 00000000:0000 07 00000000:00000000\n"));
+  CHECK(has_vrrp_socket(head + " 112: 00000000:0070 00000000:0000 07 00000000:00000000\n"));
+  CHECK(has_vrrp_socket(head + "  51: 0100007F:0033 00000000:0000 07 00000000:00000000\n"));
+}
+
+TEST_CASE("a virtual link gets another name in the plan of its instance alone") {
+  Plan plan;
+  plan.links.push_back({.owner = "VI_1", .name = "vrrp0", .base = "eth0", .kind = netlink::Macvlan{}});
+  plan.instances = {::test::instance("VI_1", 51, "vrrp0"), ::test::instance("VI_2", 52)};
+  plan.instances[0].addresses = {::test::planned("192.0.2.100", 24, "vrrp0"),
+                                 ::test::planned("192.0.2.101", 24, "eth1")};
+  plan.instances[1].interfaces.push_back({"vrrp0", 0, false});
+  plan.firewall.vmacs4 = {{"vrrp0", "eth0"}};
+  rename_link(plan, "VI_1", "vrrp0", "vrrp.51");
+  CHECK(plan.links[0].name == "vrrp.51");
+  CHECK(plan.instances[0].interface == "vrrp.51");
+  CHECK(plan.instances[0].addresses[0].interface == "vrrp.51");
+  CHECK(plan.instances[0].addresses[1].interface == "eth1");
+  CHECK(plan.instances[1].interfaces[0].name == "vrrp0");
+  CHECK(plan.firewall.vmacs4 == std::map<std::string, std::string>{{"vrrp.51", "eth0"}});
+  CHECK(plan.instances[0].interfaces == std::vector<TrackedInterface>{{"eth1", 0, false}});
+}
+
+TEST_CASE("the interface whose name a virtual link wanted is tracked where routes are on it") {
+  Plan plan;
+  plan.links.push_back({.owner = "VI_1", .name = "eth1", .base = "eth0", .kind = netlink::Macvlan{}});
+  plan.instances = {::test::instance("VI_1", 51, "eth1")};
+  plan.instances[0].addresses = {::test::planned("192.0.2.100", 24, "eth1")};
+  PlannedRoute route;
+  route.interfaces = {"eth1"};
+  plan.instances[0].routes.push_back(route);
+  rename_link(plan, "VI_1", "eth1", "vrrp.51");
+  CHECK(plan.instances[0].interfaces == std::vector<TrackedInterface>{{"eth1", 0, false}});
+}

@@ -1,0 +1,80 @@
+#include "vrrp/track/interface_facts.hpp"
+
+#include "catch.hpp"
+#include "vrrp/plans.hpp"
+
+using namespace sempervivum;
+using namespace sempervivum::vrrp;
+using test::Painter;
+
+namespace {
+
+const auto source = test::ip("192.0.2.1");
+
+netlink::Picture host() {
+  Painter painter;
+  painter.link(2, "eth0").link(3, "eth1");
+  return painter.picture();
+}
+
+netlink::Address address(std::uint32_t link, std::string_view text) {
+  return netlink::plain_address(base::InterfaceIndex{link}, test::ip(text), 24);
+}
+
+/// Whether the change concerns the instance; 192.0.2.200 is another one's virtual address.
+bool concerns(const netlink::Change &change, const InstancePlan &plan) {
+  const auto picture = host();
+  auto other = test::instance("B", 2);
+  other.addresses = {test::planned("192.0.2.200")};
+  const test::Own own{picture, {plan, other}};
+  InterfaceChanges news;
+  CHECK(news.empty());
+  news.note(change, picture, own.addresses);
+  return news.concern(plan);
+}
+
+}  // namespace
+
+TEST_CASE("an own address that comes or goes concerns all on its interface") {
+  const auto plan = test::instance("A", 1);
+  CHECK(concerns(netlink::AddressAdded{address(2, "192.0.2.1")}, plan));
+  CHECK(concerns(netlink::AddressRemoved{address(2, "192.0.2.1")}, plan));
+  CHECK_FALSE(concerns(netlink::AddressAdded{address(3, "192.0.2.1")}, plan));
+  CHECK_FALSE(concerns(netlink::AddressRemoved{address(3, "192.0.2.1")}, plan));
+}
+
+TEST_CASE("virtual addresses come and go unheeded") {
+  const auto plan = test::instance("A", 1);
+  for (const auto *text : {"192.0.2.100", "192.0.2.200"}) {
+    CHECK_FALSE(concerns(netlink::AddressAdded{address(2, text)}, plan));
+    CHECK_FALSE(concerns(netlink::AddressRemoved{address(2, text)}, plan));
+  }
+}
+
+TEST_CASE("a configured source concerns its instance wherever it comes or goes") {
+  auto plan = test::instance("A", 1);
+  plan.source = source;
+  CHECK(concerns(netlink::AddressAdded{address(3, "192.0.2.1")}, plan));
+  CHECK(concerns(netlink::AddressRemoved{address(3, "192.0.2.1")}, plan));
+  plan.source = test::ip("192.0.2.200");
+  CHECK(concerns(netlink::AddressRemoved{address(2, "192.0.2.200")}, plan));
+}
+
+TEST_CASE("a link or an address that changes concerns all who name the interface") {
+  auto plan = test::instance("A", 1);
+  const netlink::Link eth0{*host().link("eth0")};
+  const netlink::AddressChanged other_flags{address(2, "192.0.2.1"), address(2, "192.0.2.1")};
+  CHECK(concerns(netlink::LinkChanged{eth0, eth0}, plan));
+  CHECK(concerns(other_flags, plan));
+  plan.interface = "eth1";
+  CHECK_FALSE(concerns(netlink::LinkChanged{eth0, eth0}, plan));
+  CHECK_FALSE(concerns(other_flags, plan));
+  plan.interfaces = {{"eth0", 0, false}};
+  CHECK(concerns(netlink::LinkChanged{eth0, eth0}, plan));
+}
+
+TEST_CASE("a change of any link concerns an instance that has no interface") {
+  const auto plan = test::instance("A", 1, "");
+  const netlink::Link eth1{*host().link("eth1")};
+  CHECK(concerns(netlink::LinkChanged{eth1, eth1}, plan));
+}
