@@ -148,8 +148,8 @@ class Parent {
 
   /// For another thread, which may be left behind.
   ConfigReading::Load loader(const Configuration &first) const {
-    return [&options = options_, record = record_, script_user = first.names.script_user] {
-      auto loaded = load_configuration(options, script_user);
+    return [&options = options_, record = record_, names = std::optional{first.names}] {
+      auto loaded = load_configuration(options, names);
       SavedConfig{record}.note(loaded);
       return loaded;
     };

@@ -114,7 +114,7 @@ parser::SourceOptions source_options(const Options &options) {
               .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
 }
 
-LoadedConfiguration load_configuration(const Options &options, const std::optional<UserFacts> &script_user) {
+LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier) {
   parser::DiskFiles files;
   auto parsed = parser::load({.source = source_options(options), .net_namespace = options.net_namespace}, files);
   LoadedConfiguration loaded;
@@ -128,12 +128,12 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   const ThisSystem system;
   ScriptSecurity security{system, parsed.config.global};
   auto survey = survey_commands(parsed.config, security);
-  auto names = survey_names(parsed.config, security, script_user, survey.lines);
+  auto names = survey_names(parsed.config, security, earlier, survey.lines);
   for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
   if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
-  auto snapshot = snapshot_of(parsed.source, survey.book, names);
+  auto snapshot = snapshot_of(parsed.source, survey.resolved, names);
   loaded.configuration = std::make_shared<Configuration>(Configuration{std::move(parsed.config),
-                                                                       std::move(survey.book),
+                                                                       std::move(survey.resolved),
                                                                        std::move(names),
                                                                        {},
                                                                        {},
@@ -161,12 +161,12 @@ base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(Snapsh
   options.known = true;
   auto loaded = parser::load_snapshot(source, options);
   if (!loaded.runnable()) return base::unexpected(std::string{"a snapshot that cannot be run"});
-  auto book = ResolvedCommands::deserialise(commands);
-  if (!book) return base::unexpected(std::move(book.error()));
+  auto resolved = ResolvedCommands::deserialise(commands);
+  if (!resolved) return base::unexpected(std::move(resolved.error()));
   auto resolved_names = ResolvedNames::deserialise(names);
   if (!resolved_names) return base::unexpected(std::string{"a damaged list of names"});
   return std::make_shared<Configuration>(Configuration{
-      std::move(loaded.config), std::move(*book), std::move(*resolved_names), {}, {}, std::move(snapshot), {}});
+      std::move(loaded.config), std::move(*resolved), std::move(*resolved_names), {}, {}, std::move(snapshot), {}});
 }
 
 std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded) {

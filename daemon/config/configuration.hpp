@@ -62,8 +62,8 @@ struct LoadedConfiguration {
 /// How the parser is to read the files the options name.
 parser::SourceOptions source_options(const Options &options);
 
-/// Reads the files the options name, and looks at the scripts they name. `script_user`: of an earlier reading.
-LoadedConfiguration load_configuration(const Options &options, const std::optional<UserFacts> &script_user = {});
+/// Reads the files the options name, and looks at the scripts they name. `earlier`: see survey_names().
+LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {});
 
 /// What those who track sessions begin with. Without BFD (option -B) all count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);

@@ -101,7 +101,7 @@ class Surveyor {
     for (auto &line : checked.lines) survey_.lines.push_back(std::move(line));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
-    survey_.book.add(command, user, std::move(checked.command));
+    survey_.resolved.add(command, user, std::move(checked.command));
     return checked.problem;
   }
 
@@ -144,7 +144,7 @@ std::string ResolvedCommands::serialise() const {
 }
 
 base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std::string_view bytes) {
-  ResolvedCommands book;
+  ResolvedCommands resolved;
   ByteReader in{bytes};
   while (!in.at_end()) {
     std::string key;
@@ -152,9 +152,9 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
     const bool there = in.read(key, value);
     auto command = read_command(value);
     if (!there || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
-    book.entries_[std::move(key)] = std::move(command);
+    resolved.entries_[std::move(key)] = std::move(command);
   }
-  return book;
+  return resolved;
 }
 
 CommandSurvey survey_commands(const parser::Config &config, ScriptSecurity &security) {

@@ -38,7 +38,7 @@ class ResolvedCommands {
 
 /// Goes over every command of a configuration: finds out which may be run.
 struct CommandSurvey {
-  ResolvedCommands book;
+  ResolvedCommands resolved;
   /// What there is to log, in keepalived's words.
   std::vector<std::string> lines;
 };

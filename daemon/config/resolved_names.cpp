@@ -94,21 +94,21 @@ void ResolvedNames::learn(const FoundNames &found) {
 }
 
 ResolvedNames survey_names(const parser::Config &config, ScriptSecurity &security,
-                           const std::optional<UserFacts> &script_user, std::vector<std::string> &lines) {
+                           const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines) {
   const auto &global = config.global;
-  ResolvedNames book;
+  ResolvedNames resolved;
   for (const auto *fifo : {&global.notify_fifo, &global.vrrp_notify_fifo, &global.lvs_notify_fifo}) {
     if (!fifo->path) continue;
     if (const auto owner = security.user(fifo->owner))
-      book.fifo_owners[*fifo->path] = *owner;
+      resolved.fifo_owners[*fifo->path] = *owner;
     else
       lines.push_back(fmt::format("Notify FIFO {} is not used: its user or group does not exist", *fifo->path));
   }
-  if (global.smtp_server) book.mail_server = base::IpAddress::parse(*global.smtp_server);
-  book.host = base::host_name();
-  book.user = own_user();
-  book.script_user = security.script_user(script_user);
-  return book;
+  if (global.smtp_server) resolved.mail_server = base::IpAddress::parse(*global.smtp_server);
+  resolved.host = base::host_name();
+  resolved.user = earlier && global.notification_email.empty() ? earlier->user : own_user();
+  resolved.script_user = security.script_user(earlier ? std::optional{earlier->script_user} : std::nullopt);
+  return resolved;
 }
 
 std::string ResolvedNames::serialise() const {
@@ -120,17 +120,18 @@ std::string ResolvedNames::serialise() const {
 
 std::optional<ResolvedNames> ResolvedNames::deserialise(std::string_view bytes) {
   ByteReader in{bytes};
-  ResolvedNames book;
+  ResolvedNames resolved;
   std::string_view server;
-  if (!in.read(book.host, book.user, server, book.script_user.user, book.script_user.group)) return std::nullopt;
-  book.mail_server = base::IpAddress::parse(server);
+  if (!in.read(resolved.host, resolved.user, server, resolved.script_user.user, resolved.script_user.group))
+    return std::nullopt;
+  resolved.mail_server = base::IpAddress::parse(server);
   while (!in.at_end()) {
     std::string path;
     UserFacts owner;
     if (!in.read(path, owner.user, owner.group)) return std::nullopt;
-    book.fifo_owners[std::move(path)] = owner;
+    resolved.fifo_owners[std::move(path)] = owner;
   }
-  return book;
+  return resolved;
 }
 
 }  // namespace sempervivum::daemon

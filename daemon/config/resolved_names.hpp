@@ -62,8 +62,8 @@ struct ResolvedNames {
 };
 
 /// Looks up users and groups, and leaves name servers alone; `lines` gets what there is to log.
-/// `script_user` is that of an earlier reading.
+/// What only a dump would show is taken from an `earlier` reading.
 ResolvedNames survey_names(const parser::Config &config, ScriptSecurity &security,
-                           const std::optional<UserFacts> &script_user, std::vector<std::string> &lines);
+                           const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines);
 
 }  // namespace sempervivum::daemon

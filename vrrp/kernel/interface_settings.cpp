@@ -85,9 +85,10 @@ void InterfaceSettings::want(WantedSettings wanted) {
 void InterfaceSettings::spread_path_filter(bool needed) {
   if (!needed)
     for (const auto &[path, value] : std::exchange(path_filters_, {})) release(path);
+  if (!needed || !path_filters_.empty()) return;
   const auto everywhere = setting_of("all", "rp_filter");
   const auto current = netlink::read_sysctl(everywhere);
-  if (!needed || !path_filters_.empty() || !current || *current == 0) return;
+  if (!current || *current == 0) return;
   for (const auto &interface : configurable_interfaces()) {
     const auto path = setting_of(interface, "rp_filter");
     if (path == everywhere || netlink::read_sysctl(path).value_or(*current) >= *current) continue;
