@@ -10,7 +10,7 @@ project('sempervivum', 'cpp',
     # No figure of test/bench is better with -O3.
     'optimization=2', 'debug=false',
     # With --unity=on, which is for builds from nothing: headers are read once for so many sources.
-    'unity_size=30',
+    'unity_size=44',
     # Replaces the program, not the place of its configuration.
     'sysconfdir=/etc',
   ])
