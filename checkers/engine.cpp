@@ -201,7 +201,7 @@ void Engine::start_checks(Service &service, Service *before) {
     const auto origins = old != VirtualServer::npos ? predecessors(before->plan().servers[old], servers[server])
                                                     : std::vector<Predecessor>{};
     for (std::size_t check = 0; check < servers[server].checks.size(); ++check) {
-      const bool same = !origins.empty() && origins[check].same;
+      const bool same = old != VirtualServer::npos && origins[check].same;
       start_check(
           service, {server, check},
           same ? std::move(before->checks[before->virtual_server.number({old, origins[check].place})]) : nullptr);

@@ -24,7 +24,7 @@ std::string words(const netlink::IpvsServiceKey &key) {
 }
 
 std::string words(const IpvsChange &change) {
-  const auto service = words(change.service.key);
+  auto service = words(change.service.key);
   const auto &server = change.destination.key;
   const auto pair = fmt::format("server [{}]:{} of {}", server.address.to_string(), server.port, service);
   switch (change.kind) {
@@ -74,7 +74,7 @@ void IpvsUpdater::want_only(netlink::IpvsPicture desired) {
 }
 
 /// The table will be so.
-void IpvsUpdater::take_over(netlink::IpvsPicture desired) {
+void IpvsUpdater::take_over(netlink::IpvsPicture &&desired) {
   for (auto &[key, entry] : desired) {
     ours_.insert(key);
     actual_.insert_or_assign(key, std::move(entry));

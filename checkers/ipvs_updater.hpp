@@ -37,7 +37,7 @@ class IpvsUpdater {
   void drain(std::function<void()> done);
 
  private:
-  void take_over(netlink::IpvsPicture desired);
+  void take_over(netlink::IpvsPicture &&desired);
   /// What fails is mended, unless it is `mending` already.
   void carry_out(std::vector<netlink::IpvsChange> changes, bool mending = false);
   void settle(std::span<const netlink::IpvsChange> changes, std::span<const netlink::RequestError> errors,

@@ -17,7 +17,7 @@ namespace sempervivum::checkers {
 namespace {
 
 /// Of each side's word in a turn; a page may be long.
-constexpr std::size_t longest_line = 16 * 1024;
+constexpr std::size_t longest_line = std::size_t{16} * 1024;
 
 class Recorder final : public Witness {
  public:

@@ -143,7 +143,7 @@ class Parent {
       clean_up();
       return loaded.exit_status;
     }
-    return run_configured(std::move(loaded.configuration));
+    return run_configured(loaded.configuration);
   }
 
   /// For another thread, which may be left behind.
@@ -172,7 +172,7 @@ class Parent {
     return true;
   }
 
-  Outcome run_configured(std::shared_ptr<Configuration> configuration) {
+  Outcome run_configured(const std::shared_ptr<Configuration> &configuration) {
     const auto &config = configuration->config;
     apply(config);
     const auto path = parent_pid_path(options_, config.process);
@@ -190,7 +190,7 @@ class Parent {
     if (!enter_namespace(config)) return exit_fatal;
     launcher_.release(exit_ok);
     if (!options_.foreground) detach_streams();
-    return run_supervised(std::move(configuration));
+    return run_supervised(configuration);
   }
 
   Outcome run_supervised(const std::shared_ptr<Configuration> &configuration) {

@@ -40,7 +40,7 @@ class VrrpReporter {
   void take_turns(const std::shared_ptr<const Step> &step);
   Step copying(const ReportTo &to);
   Step dumping(const ReportTo &to);
-  void write(std::function<void()> work);
+  void write(const std::function<void()> &work);
 
   boost::asio::io_context &io_;
   View view_;

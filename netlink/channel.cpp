@@ -113,7 +113,7 @@ base::SystemResult<void> inquire(Channel &channel, Batch request, const std::fun
                                  base::Duration timeout) {
   const auto end = base::Clock::now() + timeout;
   ReceiveBuffer buffer(answer_buffer);
-  if (const auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;
+  if (auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;
   for (;;) {
     const auto received = channel.receive(buffer);
     switch (received.arrival) {

@@ -10,7 +10,7 @@ namespace {
 
 /// No advert waits in this process: more at a time.
 constexpr std::chrono::milliseconds turn{20};
-constexpr std::size_t slice = 16 * 1024;
+constexpr std::size_t slice = std::size_t{16} * 1024;
 
 }  // namespace
 

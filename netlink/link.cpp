@@ -132,7 +132,7 @@ Parsed<Link> parse_link(const Message &message) {
   link.index = base::InterfaceIndex{static_cast<std::uint32_t>(header->ifi_index)};
   link.flags = header->ifi_flags;
   link.hardware_type = header->ifi_type;
-  const auto read = read_attributes(rest, link, read_attribute);
+  auto read = read_attributes(rest, link, read_attribute);
   if (read && read->name.empty()) return base::unexpected(ParseError::bad_value);
   return read;
 }

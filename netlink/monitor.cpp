@@ -149,8 +149,8 @@ void Monitor::Impl::end_reading() {
 base::SystemResult<void> Monitor::Impl::follow_routes() {
   if (follows_routes_) return {};
   const auto filter = route_news_filter(keepalived_protocol);
-  if (const auto attached = channel_.attach(filter); !attached) return attached;
-  const auto joined = channel_.join({RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
+  if (auto attached = channel_.attach(filter); !attached) return attached;
+  auto joined = channel_.join({RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
   if (!joined) return joined;
   follows_routes_ = true;
   refresh();

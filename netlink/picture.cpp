@@ -62,13 +62,13 @@ void Picture::set(Link link, Changes &changes) {
 void Picture::set(Address address, Changes &changes) {
   const auto order = ++order_;
   const auto [at, added] = addresses_.try_emplace(address.key(), Known<Address>{address, dump_, order});
-  if (added) return changes.push_back(AddressAdded{std::move(address)});
+  if (added) return changes.push_back(AddressAdded{address});
   at->second.dump = dump_;
   // Of IPv6 addresses a dump has the newest first: what was first stays it.
   if (dumped_ && address.address.family() == base::Family::ipv4) at->second.order = order;
   auto before = std::exchange(at->second.value, address);
   if (same_but_for_lifetimes(before, address)) return;
-  changes.push_back(AddressChanged{std::move(before), std::move(address)});
+  changes.push_back(AddressChanged{before, address});
 }
 
 void Picture::remove(const Link &link, Changes &changes) {
@@ -82,14 +82,14 @@ void Picture::remove(const Link &link, Changes &changes) {
 void Picture::remove(const Address &address, Changes &changes) {
   const auto at = addresses_.find(address.key());
   if (at == addresses_.end()) return;
-  changes.push_back(AddressRemoved{std::move(at->second.value)});
+  changes.push_back(AddressRemoved{at->second.value});
   addresses_.erase(at);
 }
 
 void Picture::remove_addresses(base::InterfaceIndex link, Changes &changes) {
   auto at = addresses_.lower_bound(first_key(link));
   while (at != addresses_.end() && at->first.link == link) {
-    changes.push_back(AddressRemoved{std::move(at->second.value)});
+    changes.push_back(AddressRemoved{at->second.value});
     at = addresses_.erase(at);
   }
 }
@@ -102,7 +102,7 @@ void Picture::end_dump(Changes &changes) {
       ++at;
       continue;
     }
-    changes.push_back(AddressRemoved{std::move(at->second.value)});
+    changes.push_back(AddressRemoved{at->second.value});
     at = addresses_.erase(at);
   }
   std::vector<Link> gone;

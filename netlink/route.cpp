@@ -285,8 +285,8 @@ void Metrics::put(Batch &batch) const {
   if (empty()) return;
   const auto nest = batch.nest_unmarked(RTA_METRICS);
   if (!congestion_control_.empty()) batch.put(RTAX_CC_ALGO, std::as_bytes(std::span{congestion_control_}));
-  for (std::uint16_t number = 0; number < values_.size(); ++number)
-    if (values_[number] != 0) batch.put(number, values_[number]);
+  for (std::size_t number = 0; number < values_.size(); ++number)
+    if (values_[number] != 0) batch.put(static_cast<std::uint16_t>(number), values_[number]);
   if (locks_ != 0) batch.put(RTAX_LOCK, locks_);
 }
 

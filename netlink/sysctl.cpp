@@ -65,7 +65,7 @@ base::SystemResult<void> SysctlOverrides::hold(const std::string &path, std::int
   const auto current = read_sysctl(path);
   if (!current) return base::unexpected(current.error());
   if (*current != value)
-    if (const auto written = write_sysctl(path, value); !written) return written;
+    if (auto written = write_sysctl(path, value); !written) return written;
   auto &held = held_.try_emplace(path, Held{*current, value, 0}).first->second;
   held.ours = value;
   ++held.users;

@@ -22,7 +22,7 @@ std::string describe_range(const Argument &argument) {
 }
 
 std::string describe(const Argument &argument) {
-  const auto choices = fmt::format("{}", fmt::join(words_of(argument.choices), "|"));
+  auto choices = fmt::format("{}", fmt::join(words_of(argument.choices), "|"));
   if (argument.kind == Argument::Kind::choice) return choices;
   const auto range = describe_range(argument);
   if (range.empty()) return std::string{argument.shown};

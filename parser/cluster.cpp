@@ -45,7 +45,7 @@ using Told = std::set<Key>;
 
 Key key_of(const Finding &finding, const Source &source, std::string message) {
   const auto trace = source.trace(finding.span);
-  if (trace.empty()) return {finding.id, {}, 0, 0, std::move(message)};
+  if (trace.empty()) return {finding.id, "", 0, 0, std::move(message)};
   const auto &[file, line, column] = trace.front().position;
   return {finding.id, source.files()[file].name, line, column, std::move(message)};
 }

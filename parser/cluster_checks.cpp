@@ -174,8 +174,8 @@ class FailoverCheck {
     const auto *command = command_of(master.member, tracked);
     const bool shared = command && asked_host(*command);
     const int weight = needed_weight(master, tracked, next);
-    const auto by_fault = fmt::format("remove `weight`: a failure is a fault then, and {} takes over in {}",
-                                      next.name(), rough_time(skew));
+    auto by_fault = fmt::format("remove `weight`: a failure is a fault then, and {} takes over in {}", next.name(),
+                                rough_time(skew));
     const auto by_weight = fmt::format("{}, and {} takes over in about {}", weight_advice(weight, instance.nopreempt),
                                        next.name(), rough_time(*instance.advert_int * *instance.down_timer_adverts));
     if (weight == 0 || (instance.nopreempt && !shared)) return by_fault;

@@ -11,7 +11,6 @@ namespace sempervivum::parser {
 namespace {
 
 using std::chrono::microseconds;
-using std::chrono::seconds;
 
 template <class T, class Value>
 void set_if_unset(std::optional<T> &member, Value value) {
@@ -19,23 +18,23 @@ void set_if_unset(std::optional<T> &member, Value value) {
 }
 
 void resolve(GarpDefaults &garp) {
-  set_if_unset(garp.master_delay, seconds{5});
+  set_if_unset(garp.master_delay, std::chrono::seconds{5});
   set_if_unset(garp.master_repeat, 5U);
-  set_if_unset(garp.master_refresh, seconds{0});
+  set_if_unset(garp.master_refresh, std::chrono::seconds{0});
   set_if_unset(garp.master_refresh_repeat, 1U);
   set_if_unset(garp.lower_prio_delay, *garp.master_delay);
   set_if_unset(garp.lower_prio_repeat, *garp.master_repeat);
-  set_if_unset(garp.interval, seconds{0});
-  set_if_unset(garp.gna_interval, seconds{0});
+  set_if_unset(garp.interval, std::chrono::seconds{0});
+  set_if_unset(garp.gna_interval, std::chrono::seconds{0});
   garp.master_repeat = std::max(*garp.master_repeat, 1U);
   garp.master_refresh_repeat = std::max(*garp.master_refresh_repeat, 1U);
 }
 
 /// vrrp_min_garp, for what is not set otherwise.
 void minimise(GarpDefaults &garp) {
-  set_if_unset(garp.master_delay, seconds{0});
+  set_if_unset(garp.master_delay, std::chrono::seconds{0});
   set_if_unset(garp.master_repeat, 1U);
-  set_if_unset(garp.master_refresh, seconds{0});
+  set_if_unset(garp.master_refresh, std::chrono::seconds{0});
 }
 
 void resolve(GlobalDefs &global) {
@@ -155,7 +154,7 @@ void resolve_strict(VrrpInstance &instance) {
   instance.higher_prio_send_advert = false;
   instance.owner_ignore_adverts = true;
   instance.preempt_delay = {};
-  instance.garp_lower_prio_delay = seconds{0};
+  instance.garp_lower_prio_delay = std::chrono::seconds{0};
   instance.garp_lower_prio_repeat = 0;
 }
 
@@ -176,7 +175,7 @@ void resolve(const Config &config, const KnownNames &known, VrrpInstance &instan
   std::erase_if(instance.unicast_peer, [=](const UnicastPeer &peer) { return peer.address.family() != family; });
   for (auto *source : {&instance.unicast_src_ip, &instance.mcast_src_ip, &instance.mcast_dst_ip})
     if (*source && (*source)->family() != family) source->reset();
-  instance.advert_int = rounded_interval(instance.advert_int.value_or(seconds{1}), *instance.version);
+  instance.advert_int = rounded_interval(instance.advert_int.value_or(std::chrono::seconds{1}), *instance.version);
   resolve_announcements(config.global.garp, instance);
   resolve_switches(config.global, instance);
   resolve_state(instance);

@@ -52,7 +52,8 @@ using TypeOf = std::decay_t<decltype(member_of<Path...>(std::declval<void *>()))
 
 template <class Object>
 void place(Object &object, SourceSpan span) {
-  if constexpr (requires { object.span = span; }) object.span = span;
+  constexpr bool has_span = requires { object.span = span; };
+  if constexpr (has_span) object.span = span;
 }
 
 template <auto... Path>

@@ -7,6 +7,9 @@ namespace sempervivum::parser {
 
 namespace {
 
+// So many short names stay out of the sight of the files that a unity build joins with this one.
+namespace table {
+
 using enum FindingId;
 using enum Severity;
 using C = IncumbentClass;
@@ -256,6 +259,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Scripts are run without enable_script_security."},
     {needless_setting, "needless-setting", note, C::none, false, "Nothing is to be done for this setting."},
 });
+
+}  // namespace table
+
+using table::kinds;
 
 static_assert(kinds.size() == finding_kinds, "every kind has its row");
 

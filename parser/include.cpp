@@ -142,7 +142,7 @@ std::vector<std::string> IncludeProblems::matches(const Include &include, const 
     reports_.add(FindingId::expansion_too_large, line_, "this pattern stands for too many names");
     return {};
   }
-  const auto found = files.glob(pattern);
+  auto found = files.glob(pattern);
   const bool wildcard = has_wildcard(pattern);
   if (found.empty()) {
     const bool is_error = wildcard ? checks_.wildcard_match : checks_.match;

@@ -133,7 +133,7 @@ std::string argument_text(const Keyword &row) {
 
 /// Of a word that its place on the line introduces: "METHOD: NAT|DR|TUN".
 std::string positional_heading(const Keyword &row) {
-  const auto text = describe(row.takes);
+  auto text = describe(row.takes);
   if (text.find(row.name) != std::string::npos) return text;
   return text.empty() ? std::string{row.name} : fmt::format("{}: {}", row.name, text);
 }

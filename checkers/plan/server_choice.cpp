@@ -87,7 +87,7 @@ std::vector<Names> all_names(const Plans &plans) {
 }  // namespace
 
 std::string written(const base::IpAddress &address, std::uint16_t port) {
-  const auto text = address.to_string();
+  auto text = address.to_string();
   if (port == 0) return text;
   return address.family() == base::Family::ipv6 ? fmt::format("[{}]:{}", text, port) : fmt::format("{}:{}", text, port);
 }

@@ -86,7 +86,7 @@ base::SystemResult<void> prepare(asio::ip::udp::socket &socket, const Target &ta
   const bool short_one = target.address.family() == base::Family::ipv4;
   socket.open(short_one ? asio::ip::udp::v4() : asio::ip::udp::v6(), error);
   if (error) return failure(error.value(), "open a socket");
-  if (const auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
+  if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   return bind_socket(socket.native_handle(), target);
 }
 

@@ -26,7 +26,7 @@ using boost::system::error_code;
 using Failed = std::optional<Outcome>;
 using Stream = asio::ssl::stream<tcp::socket &>;
 
-constexpr std::size_t room = 4 * 1024;
+constexpr std::size_t room = std::size_t{4} * 1024;
 
 /// How a page is fetched through TLS.
 struct Fetch {

@@ -44,7 +44,7 @@ std::optional<std::size_t> loose_header_size(std::string_view bytes);
 
 class HttpReply {
  public:
-  static constexpr std::size_t longest_header = 64 * 1024;
+  static constexpr std::size_t longest_header = std::size_t{64} * 1024;
   static constexpr std::uint64_t longest_body = 1024UL * 1024 * 1024;
 
   /// `page` and `witness` must outlive it. A digest is made if the page has one, or if it is wanted anyway.

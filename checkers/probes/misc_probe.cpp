@@ -40,6 +40,7 @@ Outcome judge_misc(const base::RunResult &result, bool dynamic) {
 }
 
 Probing probe(const MiscProbe &plan, ProbeTools tools) {
+  // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): it does not see who sets up a coroutine's frame
   co_return judge_misc(co_await run(plan, tools), plan.dynamic);
 }
 

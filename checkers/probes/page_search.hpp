@@ -62,7 +62,7 @@ class Regex {
 class PageSearch {
  public:
   /// The longest match that is found in a page longer than that is half as long.
-  static constexpr std::size_t window = 4 * 1024 * 1024;
+  static constexpr std::size_t window = std::size_t{4} * 1024 * 1024;
 
   /// `pattern` must outlive it.
   explicit PageSearch(const PagePattern &pattern) : pattern_{&pattern}, next_{pattern.min_offset} {}

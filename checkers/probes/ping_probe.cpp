@@ -68,7 +68,7 @@ base::SystemResult<void> open(datagram_protocol::socket &socket, const Target &t
   socket.open(short_one ? datagram_protocol{AF_INET, IPPROTO_ICMP} : datagram_protocol{AF_INET6, IPPROTO_ICMPV6},
               error);
   if (error) return base::unexpected(base::SystemError{error.value(), "open an ICMP socket (ping_group_range)"});
-  if (const auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
+  if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   if (target.source && target.source->address)
     socket.bind(endpoint_of(*target.source->address, interface_of(target)), error);
   if (error) return base::unexpected(base::SystemError{error.value(), "bind the ICMP socket"});

@@ -15,7 +15,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-constexpr std::size_t answer_room = 4 * 1024;
+constexpr std::size_t answer_room = std::size_t{4} * 1024;
 constexpr unsigned reads_in_a_turn = 16;
 
 std::string words(int code) { return std::generic_category().message(code); }

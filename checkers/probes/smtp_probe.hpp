@@ -13,7 +13,7 @@ namespace sempervivum::checkers {
 /// before the greeting) and the last one. A reply longer than `longest` is an error.
 class SmtpReply {
  public:
-  static constexpr std::size_t longest = 64 * 1024;
+  static constexpr std::size_t longest = std::size_t{64} * 1024;
 
   enum class State : unsigned char { incomplete, complete, wrong };
   /// Takes bytes; what follows the last line is dropped.

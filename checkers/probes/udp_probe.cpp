@@ -18,7 +18,8 @@ std::span<const std::byte> payload_of(const UdpProbe &plan) {
 Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
   if (reply.size() < plan.shortest || reply.size() > plan.longest) return bad("reply of the wrong length");
   if (!plan.reply) return good();
-  const auto &[bytes, mask] = *plan.reply;
+  const auto &bytes = plan.reply->bytes;
+  const auto &mask = plan.reply->mask;
   if (reply.size() < bytes.size()) return bad("reply data mismatch");
   for (std::size_t index = 0; index < bytes.size(); ++index) {
     const auto wanted = static_cast<std::byte>(bytes[index]);

@@ -41,7 +41,8 @@ class Lanes {
   std::string ticks(double length) const {
     const double step = std::ceil(10 / scale_);
     std::string line(column(0), ' ');
-    for (double tick = 0; tick <= length; tick += step) {
+    for (int count = 0; count * step <= length; ++count) {
+      const double tick = count * step;
       line.resize(std::max(line.size(), column(tick)), ' ');
       line += fmt::format("{:g}{}", tick, tick == 0 ? " s" : "");
     }

@@ -74,6 +74,11 @@ struct Scale {
       if (end / step <= 16) return step;
     return end / 10;
   }
+  std::vector<double> ticks(int first) const {
+    std::vector<double> all;
+    for (int count = first; count * step() <= end; ++count) all.push_back(count * step());
+    return all;
+  }
 };
 
 using Spans = std::vector<std::vector<Span>>;
@@ -94,15 +99,14 @@ double end_of(const Spans &spans) {
 
 std::string axis(const Scale &scale, double top) {
   std::string drawn;
-  for (double tick = 0; tick <= scale.end; tick += scale.step())
+  for (const double tick : scale.ticks(0))
     drawn += text(scale.at(tick), top, "small middle", fmt::format("{:g}{}", tick, tick == 0 ? " s" : ""));
   return drawn;
 }
 
 std::string grid(const Scale &scale, double top, double bottom) {
   std::string drawn;
-  for (double tick = scale.step(); tick <= scale.end; tick += scale.step())
-    drawn += line(scale.at(tick), top, scale.at(tick), bottom, "grid");
+  for (const double tick : scale.ticks(1)) drawn += line(scale.at(tick), top, scale.at(tick), bottom, "grid");
   return drawn;
 }
 

@@ -68,6 +68,7 @@ int return_segments(dl_phdr_info *object, std::size_t, void *) {
     if (header.p_type != PT_LOAD || (header.p_flags & PF_W) != 0) continue;
     const auto begin = (object->dlpi_addr + header.p_vaddr) & ~(page - 1);
     const auto end = object->dlpi_addr + header.p_vaddr + header.p_memsz;
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): the loader tells addresses as numbers
     madvise(reinterpret_cast<void *>(begin), end - begin, MADV_DONTNEED);
   }
   return 0;

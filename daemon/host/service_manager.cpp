@@ -29,7 +29,7 @@ std::int64_t monotonic_microseconds() {
 /// A variable of the environment, which nobody after us shall see.
 std::string taken(const char *name) {
   const char *value = std::getenv(name);
-  const std::string text = value == nullptr ? "" : value;
+  std::string text = value == nullptr ? "" : value;
   unsetenv(name);
   return text;
 }

@@ -66,6 +66,7 @@ class Engine {
   /// Whether it ever does.
   virtual bool hands_over() const { return false; }
   /// Calls `done` when what start() or reload() began is carried out.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): who overrides it keeps it
   virtual void when_settled(std::function<void()> done) { done(); }
   /// Operators ask how it is (`what` is empty), or for the dump of that name. Costs the loop
   /// no more than a copy at a time; the rest is another thread's.

@@ -12,10 +12,10 @@ constexpr std::chrono::milliseconds patience{200};
 
 SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Handlers handlers)
     : channel_{std::make_shared<SnmpChannel>(std::move(settings))} {
-  channel_->ask_page = [&io, answer = lifeline_.guard([this, take = handlers.take] { channel_->tell(take()); })] {
-    boost::asio::post(io, [answer]() mutable { answer(); });
-  };
-  channel_->set = [&io, set = lifeline_.guard(handlers.set)](const Oid &name, std::int32_t value) {
+  channel_->ask_page = [&io, answer = lifeline_.guard([this, take = std::move(handlers.take)] {
+    channel_->tell(take());
+  })] { boost::asio::post(io, [answer]() mutable { answer(); }); };
+  channel_->set = [&io, set = lifeline_.guard(std::move(handlers.set))](const Oid &name, std::int32_t value) {
     boost::asio::post(io, [set, name, value]() mutable { set(name, value); });
   };
   channel_->say = [&io, say = lifeline_.guard([log](base::Severity severity, const std::string &line) {

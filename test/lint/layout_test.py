@@ -108,3 +108,11 @@ def test_the_core_writes_to_no_stream_and_matches_no_regex():
     wrong = [f"{path}:{number}" for path in tree.files(*tree.CPP, under=tree.FOLDERS)
              for number, line in enumerate(tree.lines(path), 1) if barred.search(line)]
     assert not wrong, "\n".join(wrong)
+
+
+def test_every_log_text_is_used():
+    texts = {path: (tree.ROOT / path).read_text() for path in tree.files(*tree.CPP, under=tree.FOLDERS)}
+    used = {(path.parts[0], name) for path, text in texts.items() for name in re.findall(r"messages::(\w+)", text)}
+    declared = {(path.parts[0], name) for path, text in texts.items() if path.name == "messages.hpp"
+                for name in re.findall(r"constexpr [\w:]+ (\w+) =", text)}
+    assert declared and [(folder, name) for folder, name in declared - used if ("daemon", name) not in used] == []

@@ -21,7 +21,7 @@ base::Vrid vrid_of(const SocketKey &key, std::span<const std::byte> message) {
 
 /// One socket and its endpoints.
 struct Endpoint::SharedSocket {
-  explicit SharedSocket(SocketKey its_key) : key{std::move(its_key)} {}
+  explicit SharedSocket(SocketKey its_key) : key{its_key} {}
 
   SocketKey key;
   std::optional<AdvertSocket> socket;

@@ -158,8 +158,7 @@ void StaticResources::want(std::vector<StaticPlan> plans) {
     if (at == before.end())
       static_resources_.push_back(std::make_unique<StaticResource>(reconciler_, timers_, std::move(plan)));
     else
-      static_resources_.push_back(std::move(*at));
-    if (at != before.end()) static_resources_.back()->plan = std::move(plan);
+      static_resources_.emplace_back(std::move(*at))->plan = std::move(plan);
   }
   for (const auto &gone : before)
     if (gone) gone->claim.release(gone->plan.resources, owner);

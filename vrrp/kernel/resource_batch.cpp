@@ -63,7 +63,7 @@ void add(netlink::Batch &batch, const Resources &added) {
 
 }  // namespace
 
-ResourceBatch::ResourceBatch(Holdings removed, Holdings added) : subjects_{removed, added} {
+ResourceBatch::ResourceBatch(const Holdings &removed, const Holdings &added) : subjects_{removed, added} {
   remove(batch, contents(removed));
   add(batch, contents(added));
 }

@@ -15,7 +15,7 @@ namespace sempervivum::vrrp {
 
 class ResourceBatch {
  public:
-  ResourceBatch(Holdings removed, Holdings added);
+  ResourceBatch(const Holdings &removed, const Holdings &added);
 
   netlink::Batch batch;
 

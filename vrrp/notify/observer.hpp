@@ -40,6 +40,7 @@ class Observer {
   /// An instance has decided something, at that time; nothing has come of it yet, so that
   /// there is time for no more than to write it down.
   virtual void note(const std::string & /*instance*/, const Explain & /*decision*/, base::Instant /*at*/) {}
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): who overrides it keeps it
   virtual void note(Remark /*remark*/) {}
 };
 

@@ -76,7 +76,8 @@ std::optional<base::IpAddress> OwnAddresses::source(base::InterfaceIndex link, b
 
 // An own address that was set again may be secondary, behind a virtual one of its network.
 const Address *OwnAddresses::primary(const Place &place) const {
-  const auto &[link, family] = place;
+  const auto link = place.first;
+  const auto family = place.second;
   const auto is_shared = [this](const Address &address) {
     return (!marks_ && owned_.contains(address.address)) || virtual_.contains(address.address);
   };

@@ -204,7 +204,7 @@ class Planner {
     remarks_.push_back(fmt::format(
         "({}) Number of VIPs ({}) exceeds maximum/space available in packet (max {} addresses) - excess moved to eVIPs",
         plan.name, count, room));  // [k]
-    for (auto at = room; at < count; ++at) plan.excluded.push_back(std::move(plan.addresses[at]));
+    for (auto at = room; at < count; ++at) plan.excluded.push_back(plan.addresses[at]);
     plan.addresses.resize(room);
   }
 

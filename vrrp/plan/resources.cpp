@@ -37,9 +37,9 @@ class Resolver {
  private:
   void add(PlannedAddress planned) {
     const auto *link = find(planned.interface, planned);
-    if (link == nullptr) return result_.waiting.addresses.push_back(std::move(planned));
+    if (link == nullptr) return result_.waiting.addresses.push_back(planned);
     planned.address.link = link->index;
-    if (known_.insert(planned.address.key()).second) result_.found.addresses.push_back(std::move(planned));
+    if (known_.insert(planned.address.key()).second) result_.found.addresses.push_back(planned);
   }
 
   void add(PlannedRoute planned) {

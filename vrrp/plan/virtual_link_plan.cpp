@@ -208,7 +208,7 @@ std::optional<std::string> VirtualLinkPlanner::own_link(const parser::VrrpInstan
 
 std::string VirtualLinkPlanner::place(const parser::VrrpInstance &instance, const parser::VirtualAddress &address) {
   const auto own = instance.interface.value_or("");
-  const auto base = address.dev.value_or(own);
+  auto base = address.dev.value_or(own);
   const auto family = address.prefix.address.family();
   const bool at_home = base == own && family == instance.family;
   const auto is_own = [&](const VirtualLinkPlan &link) { return link.owner == instance.name; };

@@ -97,7 +97,7 @@ void InterfaceChanges::note(const netlink::Change &change, const netlink::Pictur
     moved_.insert(address->address);
     if (own.is_virtual(*address)) return;
   }
-  for (auto &name : changed_interfaces(change, picture)) changed_.insert(std::move(name));
+  for (auto &name : changed_interfaces(change, picture)) changed_.insert(name);
 }
 
 bool InterfaceChanges::has_changed(const InstancePlan &plan) const {
