@@ -112,7 +112,9 @@ def test_the_core_writes_to_no_stream_and_matches_no_regex():
 
 def test_every_log_text_is_used():
     texts = {path: (tree.ROOT / path).read_text() for path in tree.files(*tree.CPP, under=tree.FOLDERS)}
-    used = {(path.parts[0], name) for path, text in texts.items() for name in re.findall(r"messages::(\w+)", text)}
-    declared = {(path.parts[0], name) for path, text in texts.items() if path.name == "messages.hpp"
+    space = {path: folder_of(path).split("/")[-1] for path in texts}
+    used = {(other or space[path], name) for path, text in texts.items()
+            for other, name in re.findall(r"(?:(\w+)::)?messages::(\w+)", text)}
+    declared = {(space[path], name) for path, text in texts.items() if path.name == "messages.hpp"
                 for name in re.findall(r"constexpr [\w:]+ (\w+) =", text)}
-    assert declared and [(folder, name) for folder, name in declared - used if ("daemon", name) not in used] == []
+    assert declared and sorted(declared - used) == []

@@ -72,10 +72,6 @@ inline constexpr Text script_carried_ok = "VRRP_Script({}) considered successful
 inline constexpr Text script_carried_failed = "VRRP_Script({}) considered unsuccessful on reload";        // [k]
 
 // Other trackers.
-inline constexpr Text file_no_directory = "Track file directory for {} does not exist - removing";  // [k]
-inline constexpr Text file_unwatched = "Track file {} is not tracked: {}";
-inline constexpr Text files_unwatched = "No track files are tracked: inotify: {}";
-inline constexpr Text file_bad_number = "Invalid number {} read from {} - ignoring";  // [k]
 inline constexpr Text processes_unheard = "Cannot {}; looking at all processes every {} s for tracked ones";
 inline constexpr Text tracked_bfd = "VRRP_Instance({}) Tracked BFD instance {} is {}";  // [k]
 
