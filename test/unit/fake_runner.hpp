@@ -9,7 +9,7 @@
 #include "base/log.hpp"
 #include "base/script.hpp"
 
-namespace test {
+namespace sempervivum::test {
 
 class FakeRunner final : public sempervivum::base::ScriptRunner {
  public:
@@ -46,4 +46,4 @@ class LogBook final : public sempervivum::base::LogSink {
   std::vector<std::string> lines;
 };
 
-}  // namespace test
+}  // namespace sempervivum::test

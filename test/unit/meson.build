@@ -1,8 +1,8 @@
 catch2 = dependency('catch2', include_type: 'system')
 
 # Tests run for a moment and compile for minutes: only what they test is optimized. Each
-# file has helpers with short names, so that files are compiled one by one.
-quick = ['optimization=0', 'unity=off']
+# file has helpers with short names, and a namespace of its own for them, which lets a unity build join it.
+quick = ['optimization=0']
 
 # One runner per folder under test, so that a change rebuilds and reruns little.
 # Each subfolder adds itself: unit_tests += {'name': {'sources': …, 'dependencies': […]}}.

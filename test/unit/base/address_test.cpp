@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace address_test {
+
 using sempervivum::base::Family;
 using sempervivum::base::IpAddress;
 
@@ -41,3 +43,5 @@ TEST_CASE("scopes are recognised") {
   CHECK(IpAddress::parse("::1")->is_loopback());
   CHECK(IpAddress::any(Family::ipv6).is_any());
 }
+
+}  // namespace address_test

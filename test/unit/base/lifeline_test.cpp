@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace lifeline_test {
+
 using sempervivum::base::Lifeline;
 
 TEST_CASE("a guarded callback is called as long as its lifeline lives") {
@@ -17,3 +19,5 @@ TEST_CASE("a guarded callback is called as long as its lifeline lives") {
   guarded(4);
   CHECK(sum == 3);
 }
+
+}  // namespace lifeline_test

@@ -13,6 +13,8 @@
 
 #include "catch.hpp"
 
+namespace process_test {
+
 using namespace sempervivum::base;
 
 namespace {
@@ -126,3 +128,5 @@ TEST_CASE("a program that still runs is not reaped") {
   REQUIRE(poll(&ended, 1, deadline_ms) == 1);
   CHECK(reap(spawned->pid) == RunResult{Kind::signalled, SIGKILL});
 }
+
+}  // namespace process_test

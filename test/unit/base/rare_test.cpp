@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace rare_test {
+
 using sempervivum::base::Rare;
 using Text = Rare<std::string>;
 
@@ -45,3 +47,5 @@ TEST_CASE("a rare value is made when it is to be changed, and takes a pointer's 
   CHECK(sizeof value == sizeof(void *));
   CHECK_FALSE(Text{std::optional<std::string>{}});
 }
+
+}  // namespace rare_test

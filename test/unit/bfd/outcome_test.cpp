@@ -3,6 +3,8 @@
 #include "bfd/wire.hpp"
 #include "catch.hpp"
 
+namespace outcome_test {
+
 using namespace sempervivum::bfd;
 using namespace sempervivum::bfd::test;
 using sempervivum::base::BfdEvent;
@@ -77,3 +79,5 @@ TEST_CASE("while nobody listens a session counts as up") {
   CHECK_FALSE(outcome.look(silent, start_time));
   CHECK(outcome.look(silent, start_time + Outcome::time_to_return) == BfdEvent::expired);
 }
+
+}  // namespace outcome_test

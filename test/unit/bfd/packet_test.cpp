@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace packet_test {
+
 using namespace sempervivum::bfd;
 using namespace std::chrono_literals;
 
@@ -87,3 +89,5 @@ TEST_CASE("whatever comes is a packet that can be written again, or has a reason
   }
   CHECK(taken > 1000);
 }
+
+}  // namespace packet_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "parser/parse.hpp"
 
+namespace plan_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 
@@ -59,3 +61,5 @@ TEST_CASE("what cannot run is left out") {
               "bfd_instance b {\n neighbor_ip 192.0.2.9\n source_ip 192.0.2.2\n}\n")
             .size() == 2);
 }
+
+}  // namespace plan_test

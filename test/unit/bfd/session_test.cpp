@@ -3,6 +3,8 @@
 #include "bfd/wire.hpp"
 #include "catch.hpp"
 
+namespace session_test {
+
 using namespace sempervivum::bfd;
 using namespace sempervivum::bfd::test;
 
@@ -188,3 +190,5 @@ TEST_CASE("an end that stood still finds the other again, and blames nobody") {
   wire.run(4s);
   CHECK(wire.both(State::up));
 }
+
+}  // namespace session_test

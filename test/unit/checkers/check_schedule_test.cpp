@@ -1,6 +1,8 @@
 #include "catch.hpp"
 #include "checkers/checker.hpp"
 
+namespace check_schedule_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using checkers::slot_of;
@@ -23,3 +25,5 @@ TEST_CASE("a check that keeps its interval stays in its slot") {
     CHECK(slot_of(due + interval, interval) == due + interval);
   }
 }
+
+}  // namespace check_schedule_test

@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "virtual_servers.hpp"
 
+namespace real_server_weight_test {
+
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
 namespace netlink = sempervivum::netlink;
@@ -105,3 +107,5 @@ TEST_CASE("what was said is recalled over a reload and by a new process") {
   CHECK(after([&](Effects &to) { reloaded.succeed(before, {}, to); }).empty());
   CHECK(table_of(reloaded) == table_of(before));
 }
+
+}  // namespace real_server_weight_test

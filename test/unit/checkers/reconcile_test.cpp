@@ -7,6 +7,8 @@
 
 #include "catch.hpp"
 
+namespace reconcile_test {
+
 using namespace sempervivum;
 using checkers::reconcile;
 using netlink::IpvsChange;
@@ -124,3 +126,5 @@ TEST_CASE("what is equal is not touched") {
     }
   }
 }
+
+}  // namespace reconcile_test

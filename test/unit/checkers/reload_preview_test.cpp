@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "plans.hpp"
 
+namespace reload_preview_test {
+
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
 
@@ -61,3 +63,5 @@ TEST_CASE("services come and go as a whole, and edited checks are seen by nobody
   CHECK(edited[0].servers.empty());
   CHECK(edited[0].scripts.empty());
 }
+
+}  // namespace reload_preview_test

@@ -4,6 +4,8 @@
 #include "checkers/plan/server_choice.hpp"
 #include "plans.hpp"
 
+namespace server_orders_test {
+
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
 
@@ -72,3 +74,5 @@ TEST_CASE("a server that is configured no longer has no order") {
   REQUIRE(orders.all().size() == 1);
   CHECK(orders.all().front().server == "[10.0.1.1]:tcp:80");
 }
+
+}  // namespace server_orders_test

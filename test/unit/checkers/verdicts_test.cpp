@@ -11,6 +11,8 @@
 #include "checkers/probes/udp_probe.hpp"
 #include "checkers/real_server_weight.hpp"
 
+namespace verdicts_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using RunKind = base::RunResult::Kind;
@@ -206,3 +208,5 @@ TEST_CASE("single failures are logged where that is wanted") {
   CHECK(lines_of({bad("refused"), false, true, false}, tcp) ==
         std::vector<std::string>{"TCP_CHECK of service [192.0.2.10]:tcp:80 of VS [192.0.2.1]:tcp:80: refused"});
 }
+
+}  // namespace verdicts_test

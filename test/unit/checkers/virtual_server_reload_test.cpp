@@ -4,6 +4,8 @@
 #include "catch.hpp"
 #include "virtual_servers.hpp"
 
+namespace virtual_server_reload_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -240,3 +242,5 @@ TEST_CASE("a weight that a program has set outlives the process") {
   next.adopt(table);
   CHECK(table_of(next) == table_of(before));
 }
+
+}  // namespace virtual_server_reload_test

@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "virtual_servers.hpp"
 
+namespace virtual_server_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -192,3 +194,5 @@ TEST_CASE("however servers come and go, the table is what quorum says") {
     REQUIRE(live == (service.has_quorum() ? (service.alive(0) ? 1 : 0) + (service.alive(1) ? 1 : 0) : 0));
   }
 }
+
+}  // namespace virtual_server_test

@@ -4,6 +4,8 @@
 
 #include "servers.hpp"
 
+namespace checker_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -76,3 +78,5 @@ TEST_CASE("a suspended or destroyed check says nothing more") {
   lab.loop.run_for(20ms);
   CHECK(reports <= last + 1);
 }
+
+}  // namespace checker_test

@@ -7,6 +7,8 @@
 #include "checkers/probes/ping_probe.hpp"
 #include "servers.hpp"
 
+namespace probe_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -310,3 +312,5 @@ TEST_CASE("a host answers echo requests, over either protocol, and its setting i
   }
   CHECK(lab.run(PingProbe{target(0)}).kind == Kind::untried);
 }
+
+}  // namespace probe_test

@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "servers.hpp"
 
+namespace tls_probe_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -117,3 +119,5 @@ TEST_CASE("garbage instead of TLS is bad, whatever it is and however it ends") {
     CHECK_FALSE(outcome.why.empty());
   }
 }
+
+}  // namespace tls_probe_test

@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace genhash_test {
+
 using namespace sempervivum;
 using namespace sempervivum::daemon;
 
@@ -61,3 +63,5 @@ TEST_CASE("what genhash cannot use is told in keepalived's words") {
   CHECK(lines({"genhash", "-P", "2"}) == Lines{"invalid HTTP protocol version '2'"});
   CHECK_FALSE(parse_genhash(Words{"genhash", "-s", "192.0.2.1", "-p", "80"}.span()).options);
 }
+
+}  // namespace genhash_test

@@ -7,6 +7,8 @@
 #include "daemon/options/options.hpp"
 #include "daemon/process/privileges.hpp"
 
+namespace options_manual_test {
+
 using namespace sempervivum::daemon;
 
 namespace {
@@ -51,3 +53,5 @@ TEST_CASE("No line of the manual's source is longer than 80 characters") {
     begin = end + 1;
   }
 }
+
+}  // namespace options_manual_test

@@ -15,6 +15,8 @@
 #include "fake_runner.hpp"
 #include "temporary_directory.hpp"
 
+namespace side_thread_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 
@@ -44,7 +46,7 @@ class NoThreads {
 
 struct Office {
   boost::asio::io_context io{1};
-  ::test::LogBook book;
+  sempervivum::test::LogBook book;
   base::Log log{book};
 
   /// Exactly one line, with these words in it.
@@ -130,3 +132,5 @@ TEST_CASE("without a thread a script does not run, and the next one does") {
   }
   CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
 }
+
+}  // namespace side_thread_test

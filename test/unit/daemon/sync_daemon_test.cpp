@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "parser/load.hpp"
 
+namespace sync_daemon_test {
+
 using namespace sempervivum;
 using namespace sempervivum::daemon;
 
@@ -46,3 +48,5 @@ TEST_CASE("the old place of the setting still counts") {
   CHECK(plan->daemon.interface == "eth2");
   CHECK(plan->daemon.id == 9);
 }
+
+}  // namespace sync_daemon_test

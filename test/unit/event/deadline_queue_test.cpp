@@ -8,6 +8,8 @@
 
 #include "catch.hpp"
 
+namespace deadline_queue_test {
+
 using namespace sempervivum;
 using event::DeadlineQueue;
 
@@ -99,3 +101,5 @@ TEST_CASE("whatever is armed, moved and cancelled, the queue agrees with a sorte
     REQUIRE(due(queue, 50) == expected);
   }
 }
+
+}  // namespace deadline_queue_test

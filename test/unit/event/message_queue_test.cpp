@@ -6,6 +6,8 @@
 
 #include "catch.hpp"
 
+namespace message_queue_test {
+
 using namespace sempervivum;
 
 namespace {
@@ -63,3 +65,5 @@ TEST_CASE("messages nobody has taken go with the inbox") {
   }
   CHECK(message.use_count() == 1);
 }
+
+}  // namespace message_queue_test

@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "fake_runner.hpp"
 
+namespace notify_scripts_test {
+
 using namespace sempervivum;
 using Started = std::vector<std::string>;
 using namespace std::chrono_literals;
@@ -117,3 +119,5 @@ TEST_CASE("at the end all scripts that wait are started, each once") {
   while (site.runner.running() > 0) site.runner.end();
   CHECK(site.runner.started == Started{"/up", "/any", "/down"});
 }
+
+}  // namespace notify_scripts_test

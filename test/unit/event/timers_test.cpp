@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace timers_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using event::between_ticks;
@@ -30,3 +32,5 @@ TEST_CASE("what is regular stays so") {
   const auto first = event::between_ticks(second + 123us);
   CHECK(event::between_ticks(second + 123us + 10ms) == first + 10ms);
 }
+
+}  // namespace timers_test

@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "fake_runner.hpp"
 
+namespace tracked_files_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
@@ -171,3 +173,5 @@ TEST_CASE("at start a file is given its first number, unless it has one") {
   fs::remove(channel.file());
   CHECK(start(false) == 7);
 }
+
+}  // namespace tracked_files_test

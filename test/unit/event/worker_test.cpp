@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace worker_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using event::Worker;
@@ -70,3 +72,5 @@ TEST_CASE("a job that is stuck is left behind, and tells nobody") {
   REQUIRE(reached.wait_for(10s) == std::future_status::ready);
   CHECK_FALSE(told);
 }
+
+}  // namespace worker_test

@@ -8,6 +8,8 @@
 #include "bytes.hpp"
 #include "catch.hpp"
 
+namespace address_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::InterfaceIndex;
@@ -155,3 +157,5 @@ TEST_CASE("a prefix has its directed broadcast address down to 30 bits") {
   CHECK_FALSE(directed_broadcast(ip("10.1.2.3"), 31));
   CHECK_FALSE(directed_broadcast(ip("fd00::1"), 64));
 }
+
+}  // namespace address_test

@@ -9,6 +9,8 @@
 #include "catch.hpp"
 #include "netlink/address.hpp"
 
+namespace batch_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 
@@ -96,3 +98,5 @@ TEST_CASE("slices follow each other to the end of the batch") {
   CHECK(total == 5);
   CHECK(slices == 3);
 }
+
+}  // namespace batch_test

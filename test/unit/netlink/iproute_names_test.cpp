@@ -7,6 +7,8 @@
 
 #include "catch.hpp"
 
+namespace iproute_names_test {
+
 using sempervivum::netlink::IprouteNames;
 using Kind = IprouteNames::Kind;
 
@@ -65,3 +67,5 @@ TEST_CASE("later directories outweigh, fragments count, and missing files are no
   CHECK_FALSE(names.find(Kind::table, "four"));
   std::filesystem::remove_all(root);
 }
+
+}  // namespace iproute_names_test

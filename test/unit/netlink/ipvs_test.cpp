@@ -11,6 +11,8 @@
 #include "netlink/ipvs_table.hpp"
 #include "routes.hpp"
 
+namespace ipvs_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::Family;
@@ -238,3 +240,5 @@ TEST_CASE("destinations are kept by their keys, and the first of each counts") {
   CHECK(entry.destinations.find(weighed(2, 5).key)->weight == 5);
   CHECK_FALSE(entry.destinations.contains(weighed(4, 1).key));
 }
+
+}  // namespace ipvs_test

@@ -9,6 +9,8 @@
 #include "bytes.hpp"
 #include "catch.hpp"
 
+namespace link_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::InterfaceIndex;
@@ -113,3 +115,5 @@ TEST_CASE("other messages are not links") {
   const auto bytes = from_hex(ipv4_with_peer);
   CHECK(parse_link(first_message(bytes)).error() == ParseError::wrong_type);
 }
+
+}  // namespace link_test

@@ -10,6 +10,8 @@
 #include "netlink/address.hpp"
 #include "netlink/link.hpp"
 
+namespace message_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::Family;
@@ -179,3 +181,5 @@ TEST_CASE("no damage to a message makes a parser read outside it") {
   }
   CHECK(readable < 5000);
 }
+
+}  // namespace message_test

@@ -8,6 +8,8 @@
 #include "netlink/monitor.hpp"
 #include "sieve.hpp"
 
+namespace news_filter_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::test::Sieve;
@@ -43,3 +45,5 @@ TEST_CASE("news of other things passes whatever it says") {
   CHECK(sieve.passes(message_of(16, NLMSG_DONE, {})));
   CHECK(sieve.passes(message_of(20, NLMSG_ERROR, Buffer(4))));
 }
+
+}  // namespace news_filter_test

@@ -8,6 +8,8 @@
 
 #include "catch.hpp"
 
+namespace picture_test {
+
 using namespace sempervivum::netlink;
 using sempervivum::base::InterfaceIndex;
 using sempervivum::base::IpAddress;
@@ -247,3 +249,5 @@ TEST_CASE("news are about addresses, about names, or about neither") {
   CHECK_FALSE(changes_names(LinkChanged{link, up}));
   CHECK_FALSE(changes_names(AddressAdded{}));
 }
+
+}  // namespace picture_test

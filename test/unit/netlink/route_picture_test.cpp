@@ -11,6 +11,8 @@
 #include "catch.hpp"
 #include "routes.hpp"
 
+namespace route_picture_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::InterfaceIndex;
@@ -269,3 +271,5 @@ TEST_CASE("unreadable routes and rules change nothing and are counted") {
   CHECK(changes.empty());
   CHECK(world.routes.unreadable() == 2);
 }
+
+}  // namespace route_picture_test

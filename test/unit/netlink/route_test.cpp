@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "routes.hpp"
 
+namespace route_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::Family;
@@ -392,3 +394,5 @@ TEST_CASE("a metric keeps its value and its lock") {
   metrics.set(Metric::mtu, 1300);
   CHECK_FALSE(metrics.is_locked(Metric::mtu));
 }
+
+}  // namespace route_test

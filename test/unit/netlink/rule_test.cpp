@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "routes.hpp"
 
+namespace rule_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::Family;
@@ -248,3 +250,5 @@ TEST_CASE("a truncated rule is refused at every length or read without its end")
     CHECK((!read || *read != with_everything()));
   }
 }
+
+}  // namespace rule_test

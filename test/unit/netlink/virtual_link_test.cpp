@@ -9,6 +9,8 @@
 #include "catch.hpp"
 #include "netlink/link.hpp"
 
+namespace virtual_link_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::HardwareAddress;
@@ -109,3 +111,5 @@ TEST_CASE("a master of none lets the link go") {
   REQUIRE(found.contains(IFLA_MASTER));
   CHECK(found.at(IFLA_MASTER) == Buffer(4));
 }
+
+}  // namespace virtual_link_test

@@ -10,6 +10,8 @@
 #include "namespace.hpp"
 #include "netlink/socket.hpp"
 
+namespace monitor_test {
+
 using namespace sempervivum::netlink;
 using sempervivum::base::InterfaceIndex;
 using sempervivum::base::IpAddress;
@@ -191,3 +193,5 @@ TEST_CASE("a monitor at rest is told nothing and keeps no loop going") {
   CHECK(watch.tally.addresses_added == 0);
   CHECK_FALSE(has_address(watch.monitor, "lo", address_of("127.0.0.2")));
 }
+
+}  // namespace monitor_test

@@ -9,6 +9,8 @@
 #include "namespace.hpp"
 #include "netlink/monitor.hpp"
 
+namespace route_monitor_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::IpAddress;
@@ -183,3 +185,5 @@ TEST_CASE("routes lost in an overrun are found missing") {
   REQUIRE(run_until(watch.loop, [&] { return log.has("-10.0.0.0"); }));
   CHECK(narrow.counters().overruns > 0);
 }
+
+}  // namespace route_monitor_test

@@ -11,6 +11,8 @@
 #include "namespace.hpp"
 #include "netlink/rule.hpp"
 
+namespace route_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::Family;
@@ -325,3 +327,5 @@ TEST_CASE("a rule for VRFs is kept where the kernel has them") {
   }
   CHECK(rules() == std::vector{vrf});
 }
+
+}  // namespace route_test

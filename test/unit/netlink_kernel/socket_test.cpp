@@ -14,6 +14,8 @@
 #include "netlink/address.hpp"
 #include "netlink/monitor.hpp"
 
+namespace socket_test {
+
 using namespace sempervivum::netlink;
 using sempervivum::base::Family;
 using sempervivum::base::InterfaceIndex;
@@ -263,3 +265,5 @@ TEST_CASE("an address keeps who set it, where the kernel knows of that") {
   REQUIRE(known);
   CHECK((known->protocol == 18 || known->protocol == 0));
 }
+
+}  // namespace socket_test

@@ -7,6 +7,8 @@
 #include "catch.hpp"
 #include "namespace.hpp"
 
+namespace sysctl_test {
+
 using namespace sempervivum::netlink;
 using sempervivum::base::Family;
 using sempervivum::test::ip;
@@ -117,3 +119,5 @@ TEST_CASE("what cannot be set is not held") {
   CHECK_FALSE(reconciler.hold("ipv4/conf/nolink/arp_ignore", 1));
   CHECK_FALSE(reconciler.holds("ipv4/conf/nolink/arp_ignore"));
 }
+
+}  // namespace sysctl_test

@@ -11,6 +11,8 @@
 #include "netlink/link.hpp"
 #include "netlink/sysctl.hpp"
 
+namespace virtual_link_test {
+
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::Family;
@@ -159,3 +161,5 @@ TEST_CASE("a kind of link that no kernel has is not supported") {
   }
   CHECK(workshop.try_out(std::move(unknown)) == EOPNOTSUPP);
 }
+
+}  // namespace virtual_link_test

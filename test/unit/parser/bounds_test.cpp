@@ -4,6 +4,8 @@
 #include "catch.hpp"
 #include "parse.hpp"
 
+namespace bounds_test {
+
 using namespace sempervivum::parser;
 using Lines = std::vector<std::string>;
 
@@ -142,3 +144,5 @@ TEST_CASE("a line far down a file is shown as it is") {
                                        "    nonsense\n    ^~~~~~~~\n") == 0);
   }
 }
+
+}  // namespace bounds_test

@@ -5,6 +5,8 @@
 #include "nodes.hpp"
 #include "parser/render_machine.hpp"
 
+namespace cluster_test {
+
 using parse::changed;
 using parse::node;
 using parse::Nodes;
@@ -301,3 +303,5 @@ TEST_CASE("what nodes read from one file is told once") {
   CHECK(parse::rendered(loaded[1]).find("`more`") != std::string::npos);
   CHECK(parse::rendered(loaded[1]).find("`nonsense`") == std::string::npos);
 }
+
+}  // namespace cluster_test

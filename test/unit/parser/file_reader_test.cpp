@@ -12,6 +12,8 @@
 #include "catch.hpp"
 #include "parse.hpp"
 
+namespace file_reader_test {
+
 using namespace sempervivum::parser;
 
 namespace {
@@ -109,3 +111,5 @@ TEST_CASE("braces and wildcards are followed in glob's order") {
   for (const auto &line : loaded.source.lines()) lines.emplace_back(line.text);
   CHECK(lines == std::vector<std::string>{"two", "one", "one", "two"});
 }
+
+}  // namespace file_reader_test

@@ -8,6 +8,8 @@
 #include "parse.hpp"
 #include "parser/checks.hpp"
 
+namespace findings_test {
+
 using namespace sempervivum::parser;
 
 namespace {
@@ -370,3 +372,5 @@ TEST_CASE("what the issue calls a warning is one and has its own name") {
     CHECK(kind->severity == Severity::warning);
   }
 }
+
+}  // namespace findings_test

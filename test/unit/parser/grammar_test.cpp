@@ -5,6 +5,8 @@
 #include "parser/tree.hpp"
 #include "parser/words.hpp"
 
+namespace grammar_test {
+
 using namespace sempervivum::parser;
 using Lines = std::vector<std::string>;
 
@@ -198,3 +200,5 @@ TEST_CASE("one brace mistake is one finding") {
   CHECK(braces == Lines{finding});
   CHECK(at == line);
 }
+
+}  // namespace grammar_test

@@ -8,6 +8,8 @@
 #include "parser/dump.hpp"
 #include "parser/schema.hpp"
 
+namespace keywords_test {
+
 using namespace sempervivum::parser;
 
 namespace {
@@ -181,3 +183,5 @@ TEST_CASE("every keyword that needs a value is reported without one, most fatall
       CHECK((mild || !loaded.runnable()));
     }
 }
+
+}  // namespace keywords_test

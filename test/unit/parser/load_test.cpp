@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "parse.hpp"
 
+namespace load_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using Lines = std::vector<std::string>;
@@ -226,3 +228,5 @@ TEST_CASE("a file that is not there is one fatal finding") {
   CHECK(parse::render_test(loaded.diagnostics, loaded.source).exit_code == 0);
   CHECK(parse::render_test(loaded.diagnostics, loaded.source, true).exit_code == 4);
 }
+
+}  // namespace load_test

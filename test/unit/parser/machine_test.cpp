@@ -7,6 +7,8 @@
 #include "parser/render_machine.hpp"
 #include "parser/schema.hpp"
 
+namespace machine_test {
+
 using namespace sempervivum::parser;
 
 TEST_CASE("JSON is escaped, and bytes that are no UTF-8 are replaced") {
@@ -124,3 +126,5 @@ TEST_CASE("SARIF counts characters and writes names as URIs") {
   CHECK(text.find("\"endColumn\": 3") != std::string::npos);
   CHECK(text.find("unicodeCodePoints") != std::string::npos);
 }
+
+}  // namespace machine_test

@@ -5,6 +5,8 @@
 #include "parse.hpp"
 #include "parser/manual_text.hpp"
 
+namespace manual_test {
+
 using namespace sempervivum::parser;
 
 TEST_CASE("every example of the manual is right as it stands") {
@@ -43,3 +45,5 @@ TEST_CASE("examples come first, and an instance before what is for everything") 
   }
   CHECK(manual.find("(line)") == std::string::npos);
 }
+
+}  // namespace manual_test

@@ -4,6 +4,8 @@
 #include "parser/dump.hpp"
 #include "parser/mistakes.hpp"
 
+namespace meaning_test {
+
 using namespace sempervivum::parser;
 
 namespace {
@@ -92,3 +94,5 @@ TEST_CASE("a reload knows the mistakes that were there before") {
   CHECK(new_mistakes(running, mistakes_in(wrong + parse::instance("priority 300", "B"))).size() >= 1);
   CHECK(new_mistakes(running, {}).empty());
 }
+
+}  // namespace meaning_test

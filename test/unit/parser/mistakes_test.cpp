@@ -8,6 +8,8 @@
 #include "parse.hpp"
 #include "parser/checks.hpp"
 
+namespace mistakes_test {
+
 using namespace sempervivum::parser;
 namespace base = sempervivum::base;
 
@@ -57,3 +59,5 @@ TEST_CASE("a common mistake gives one finding, where it is, with advice") {
   }
   CHECK(mistakes >= 12);
 }
+
+}  // namespace mistakes_test

@@ -5,6 +5,8 @@
 #include "parse.hpp"
 #include "parser/schema.hpp"
 
+namespace needless_test {
+
 using namespace sempervivum::parser;
 
 namespace {
@@ -68,3 +70,5 @@ TEST_CASE("where nothing is to be done is noted, and changes no verdict") {
         "2 notes\n");
   CHECK(loaded.valid());
 }
+
+}  // namespace needless_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "parse.hpp"
 
+namespace render_test {
+
 namespace {
 
 class Host final : public parse::HostFacts {
@@ -90,3 +92,5 @@ TEST_CASE("-t's lines have the incumbent's shape and only what it would say") {
   CHECK(verdict.text == "(main.conf: Line 2) unknown keyword `foo` here\n");
   CHECK(verdict.exit_code == 5);
 }
+
+}  // namespace render_test

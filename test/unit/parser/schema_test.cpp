@@ -6,6 +6,8 @@
 #include "parse.hpp"
 #include "parser/argument.hpp"
 
+namespace schema_test {
+
 using namespace sempervivum::parser;
 
 TEST_CASE("every row has a help line, a sentence") {
@@ -61,3 +63,5 @@ TEST_CASE("limits are told as they are written") {
   CHECK(describe(integer(1, 255, "VRID")) == "VRID within 1..255");
   CHECK(describe(word("NAME")) == "NAME");
 }
+
+}  // namespace schema_test

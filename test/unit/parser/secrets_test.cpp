@@ -6,6 +6,8 @@
 #include "parser/dump.hpp"
 #include "parser/schema.hpp"
 
+namespace secrets_test {
+
 using namespace sempervivum;
 using namespace sempervivum::parser;
 
@@ -140,3 +142,5 @@ TEST_CASE("what sounds like a secret is declared as one") {
           CHECK(is_secret(row));
         }
 }
+
+}  // namespace secrets_test

@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "parse.hpp"
 
+namespace source_test {
+
 using namespace sempervivum::parser;
 using Lines = std::vector<std::string>;
 
@@ -168,3 +170,5 @@ TEST_CASE("a damaged snapshot is refused, wherever it is cut") {
   for (std::size_t size = 0; size < bytes.size(); ++size)
     CHECK_FALSE(parse::Source::deserialise(std::string_view{bytes}.substr(0, size)));
 }
+
+}  // namespace source_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "simulation/files.hpp"
 
+namespace cluster_plan_test {
+
 using namespace sempervivum;
 using simulation::are_alike;
 using simulation::Place;
@@ -50,3 +52,5 @@ TEST_CASE("a sync group on one node ties routers together") {
   REQUIRE(plans.size() == 1);
   CHECK(plans[0].routers.size() == 2);
 }
+
+}  // namespace cluster_plan_test

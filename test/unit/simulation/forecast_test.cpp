@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "simulation/files.hpp"
 
+namespace forecast_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using simulation::Forecast;
@@ -164,3 +166,5 @@ TEST_CASE("BFD makes a take-over fast") {
   // The skew time, and three packets of which the first may have been due.
   CHECK(is_about(*dies.after, 162ms, 212ms));
 }
+
+}  // namespace forecast_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "simulation/files.hpp"
 
+namespace node_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using simulation::Node;
@@ -104,3 +106,5 @@ TEST_CASE("members of a sync group move together") {
   node.hear(0, {.sender = other, .priority = base::Priority{101}, .interval = 1s}, start + 5s);
   CHECK(node.state(1) == State::backup);
 }
+
+}  // namespace node_test

@@ -5,6 +5,8 @@
 #include "daemon/ctl/simulated_pages.hpp"
 #include "simulation/files.hpp"
 
+namespace pages_test {
+
 using namespace sempervivum;
 
 namespace {
@@ -87,3 +89,5 @@ TEST_CASE("a course has the spans and the reasons") {
   CHECK(spans[0].back().state == "gone");
   CHECK(spans[1].back().state == "MASTER");
 }
+
+}  // namespace pages_test

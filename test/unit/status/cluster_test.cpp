@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "status/pages.hpp"
 
+namespace cluster_test {
+
 using namespace sempervivum;
 using ctl::NodeAnswer;
 using daemon::HealthLevel;
@@ -95,3 +97,5 @@ TEST_CASE("keepalived's dump reads as a status page") {
   CHECK(all[0].roles[0]->priority == 70);
   CHECK_FALSE(ctl::page_from_dump(boost::json::value("no")));
 }
+
+}  // namespace cluster_test

@@ -7,6 +7,8 @@
 #include "daemon/status/report_names.hpp"
 #include "namespace.hpp"
 
+namespace collector_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using daemon::Collector;
@@ -89,3 +91,5 @@ TEST_CASE("a dump comes as it is, and not at all from a process that is silent")
   CHECK(test::run_until(parent.io, [&] { return text.has_value(); }));
   CHECK(text == "[7]");
 }
+
+}  // namespace collector_test

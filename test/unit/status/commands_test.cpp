@@ -4,6 +4,8 @@
 
 #include "catch.hpp"
 
+namespace commands_test {
+
 using namespace sempervivum;
 using ctl::Parsed;
 
@@ -75,3 +77,5 @@ TEST_CASE("help, manual and completions name every command and option") {
     CHECK(std::ranges::all_of(ctl::options(), [&](const auto &option) { return text.find(option.name) != text.npos; }));
   CHECK(parse({"--help"}).text == ctl::usage_text());
 }
+
+}  // namespace commands_test

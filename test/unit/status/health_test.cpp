@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "status/pages.hpp"
 
+namespace health_test {
+
 using namespace sempervivum;
 using daemon::Health;
 using daemon::HealthLevel;
@@ -109,3 +111,5 @@ TEST_CASE("a page of another version, or none at all, is judged without complain
   CHECK(verdict(page_with(R"("instances":[7,{"name":3,"state":[]}],"services":{},"reload":"x","processes":null)")) ==
         "live ready OK");
 }
+
+}  // namespace health_test

@@ -18,6 +18,8 @@
 #include "daemon/temporary_directory.hpp"
 #include "namespace.hpp"
 
+namespace http_server_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using daemon::HttpAnswer;
@@ -156,3 +158,5 @@ TEST_CASE("a socket's file goes with its owner, unless it is another's by then")
   file.reset();
   CHECK(exists());
 }
+
+}  // namespace http_server_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "status/pages.hpp"
 
+namespace metrics_test {
+
 using namespace sempervivum;
 
 namespace {
@@ -36,3 +38,5 @@ TEST_CASE("metrics have the names and labels that dashboards know") {
 TEST_CASE("a daemon that is not there is down") {
   CHECK(daemon::metrics_of_nobody() == "# TYPE keepalived_up gauge\nkeepalived_up 0\n");
 }
+
+}  // namespace metrics_test

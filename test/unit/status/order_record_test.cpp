@@ -7,6 +7,8 @@
 #include "daemon/temporary_directory.hpp"
 #include "daemon/vrrp_orders.hpp"
 
+namespace order_record_test {
+
 using namespace sempervivum;
 using daemon::load_orders;
 using vrrp::Order;
@@ -97,3 +99,5 @@ TEST_CASE("an order that can be misunderstood is refused") {
   REQUIRE_FALSE(read);
   CHECK(read.error() == bad.why);
 }
+
+}  // namespace order_record_test

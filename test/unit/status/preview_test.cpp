@@ -6,6 +6,8 @@
 #include "daemon/trial_command.hpp"
 #include "pages.hpp"
 
+namespace preview_test {
+
 using namespace sempervivum;
 using test::page_with;
 
@@ -86,3 +88,5 @@ TEST_CASE("what is tried is shown without what may be a password") {
   CHECK(daemon::trial_json(trials).find("sesame") == std::string::npos);
   CHECK_FALSE(trials.up());
 }
+
+}  // namespace preview_test

@@ -7,6 +7,8 @@
 #include "daemon/status/life_json.hpp"
 #include "vrrp/protocol/replay.hpp"
 
+namespace report_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using vrrp::RouterInput;
@@ -138,3 +140,5 @@ TEST_CASE("events are lines with a time, who, what and why") {
   CHECK(ctl::event_csv(event(R"({"at":1.5,"kind":"fault","name":"VI_1","text":"a, b"})")) ==
         "1.500000,fault,VI_1,,,\"a, b\"\n");
 }
+
+}  // namespace report_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "status/pages.hpp"
 
+namespace routes_test {
+
 using namespace sempervivum;
 using daemon::answer;
 using test::page_with;
@@ -45,3 +47,5 @@ TEST_CASE("what there is not is said") {
   CHECK(answer({}, "/v1/status/").status == 404);
   CHECK(answer({}, "").status == 404);
 }
+
+}  // namespace routes_test

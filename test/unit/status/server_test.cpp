@@ -5,6 +5,8 @@
 #include "daemon/server_orders.hpp"
 #include "pages.hpp"
 
+namespace server_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using ctl::Drain;
@@ -62,3 +64,5 @@ TEST_CASE("an order about a server has to be whole, and in time") {
   CHECK(mistake(R"({"state":7})") == "a server can be ready, drain or off, not ''");
   CHECK(mistake("no JSON") == "a server can be ready, drain or off, not ''");
 }
+
+}  // namespace server_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "daemon/status/json.hpp"
 
+namespace status_page_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using daemon::Report;
@@ -59,3 +61,5 @@ TEST_CASE("a file that was changed after it was read is newer than what runs") {
   CHECK(newer(201) == true);
   CHECK(newer(0) == false);
 }
+
+}  // namespace status_page_test

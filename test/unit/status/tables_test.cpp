@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "status/pages.hpp"
 
+namespace tables_test {
+
 using namespace sempervivum;
 using ctl::duration_in_words;
 using ctl::instance_table;
@@ -92,3 +94,5 @@ TEST_CASE("real servers stand below their service") {
         "[10.0.0.1]:tcp:443,[10.0.1.11]:tcp:443,up,10,812,1996400.000,\n"
         "[10.0.0.1]:tcp:443,[10.0.1.12]:tcp:443,down,10,-,-,TCP_CHECK: Connection refused\n");
 }
+
+}  // namespace tables_test

@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace deferred_effects_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -116,3 +118,5 @@ TEST_CASE("when a crowd has been served somebody may give back what it took") {
   office.deferred_effects.finish();
   CHECK(relieved == 1);
 }
+
+}  // namespace deferred_effects_test

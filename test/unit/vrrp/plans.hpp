@@ -13,15 +13,13 @@
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 
-namespace test {
+namespace sempervivum::test {
 
-using namespace sempervivum;
-
-inline base::IpAddress ip(std::string_view text) { return base::IpAddress::parse(text).value(); }
+inline base::IpAddress ip_address(std::string_view text) { return base::IpAddress::parse(text).value(); }
 
 inline vrrp::PlannedAddress planned(std::string_view address, std::uint8_t length = 24,
                                     const std::string &interface = "eth0") {
-  auto plain = netlink::plain_address({}, ip(address), length);
+  auto plain = netlink::plain_address({}, ip_address(address), length);
   plain.protocol = netlink::keepalived_protocol;
   return {interface, plain};
 }
@@ -52,7 +50,7 @@ class Painter {
 
   Painter &address(unsigned index, std::string_view text, std::uint8_t length, std::uint8_t flags = IFA_F_PERMANENT,
                    std::uint8_t protocol = 0) {
-    const auto address = ip(text);
+    const auto address = ip_address(text);
     netlink::Batch batch;
     ifaddrmsg header{};
     header.ifa_family = static_cast<std::uint8_t>(base::socket_family(address.family()));
@@ -91,4 +89,4 @@ struct Own {
   vrrp::OwnAddresses addresses;
 };
 
-}  // namespace test
+}  // namespace sempervivum::test

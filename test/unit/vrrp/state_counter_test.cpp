@@ -4,6 +4,8 @@
 
 #include "catch.hpp"
 
+namespace state_counter_test {
+
 using namespace sempervivum::vrrp;
 
 TEST_CASE("States are counted in words, masters first") {
@@ -48,3 +50,5 @@ TEST_CASE("Whoever follows instances is told of each change at once") {
   state_counter.move("B", State::backup, State::master);
   CHECK(seen == std::vector<std::pair<std::string, State>>{{"A", State::backup}, {"B", State::master}});
 }
+
+}  // namespace state_counter_test

@@ -5,29 +5,31 @@
 #include "site.hpp"
 #include "vrrp_kernel/wire.hpp"
 
+namespace cut_off_test {
+
 using namespace sempervivum;
 using sempervivum::test::ip;
+using sempervivum::test::make_link;
 using sempervivum::test::run_until;
+using sempervivum::test::Site;
 using sempervivum::vrrp::test::Ear;
-using ::test::make_link;
-using ::test::Site;
 
 namespace {
 
 /// On lan0, master after a moment.
 vrrp::InstancePlan hasty(const std::string &name, std::uint8_t vrid, std::string_view address) {
-  auto plan = ::test::instance(name, vrid, "lan0");
+  auto plan = sempervivum::test::instance(name, vrid, "lan0");
   plan.router.version = vrrp::Version::v3;
   plan.router.advert_interval = std::chrono::milliseconds{100};
-  plan.addresses = {::test::planned(address, 24, "lan0")};
-  plan.multicast_group = ::test::ip("224.0.0.18");
+  plan.addresses = {sempervivum::test::planned(address, 24, "lan0")};
+  plan.multicast_group = sempervivum::test::ip_address("224.0.0.18");
   return plan;
 }
 
 vrrp::InstancePlan hasty_ipv6() {
   auto plan = hasty("VI_1", 51, "fe80::100");
   plan.family = base::Family::ipv6;
-  plan.multicast_group = ::test::ip("ff02::12");
+  plan.multicast_group = sempervivum::test::ip_address("ff02::12");
   return plan;
 }
 
@@ -77,8 +79,8 @@ TEST_CASE("a unicast source that is not on the host is awaited") {
   IN_NETWORK_NAMESPACE
   make_link();
   auto plan = hasty("VI_1", 51, "192.0.2.100");
-  plan.peers = {{::test::ip("192.0.2.1")}};
-  plan.source = ::test::ip("192.0.2.2");
+  plan.peers = {{sempervivum::test::ip_address("192.0.2.1")}};
+  plan.source = sempervivum::test::ip_address("192.0.2.2");
   Site site;
   site.engine->start(all({plan}));
   CHECK(site.wait_line("(VI_1) fault: source address 192.0.2.2 is not on this host"));
@@ -104,8 +106,8 @@ TEST_CASE("without its own address a host has no source, whatever virtual ones i
   ip("addr add 192.0.2.9/24 dev lan0");
   CHECK(site.wait_line(master, 2));
   CHECK(site.wait_line("(VI_2) Entering MASTER STATE", 2));
-  CHECK(site.engine->find("VI_1")->source() == ::test::ip("192.0.2.9"));
-  CHECK(site.engine->find("VI_2")->source() == ::test::ip("192.0.2.9"));
+  CHECK(site.engine->find("VI_1")->source() == sempervivum::test::ip_address("192.0.2.9"));
+  CHECK(site.engine->find("VI_2")->source() == sempervivum::test::ip_address("192.0.2.9"));
 }
 
 TEST_CASE("a group that the kernel has forgotten with the interface's IPv6 is joined again") {
@@ -133,7 +135,7 @@ TEST_CASE("an interface too small for IPv6 is a fault that says so") {
   make_link();
   ip("link set lan0 mtu 1200");
   auto plan = hasty_ipv6();
-  plan.source = ::test::ip("fe80::1");
+  plan.source = sempervivum::test::ip_address("fe80::1");
   Site site;
   site.engine->start(all({plan}));
   CHECK(site.wait_line("(VI_1) fault: no socket (lan0: an MTU of 1200 is too small for IPv6)"));
@@ -149,11 +151,13 @@ TEST_CASE("an instance without an interface speaks where its peers are, not wher
   ip("neigh add 192.0.2.2 lladdr 02:00:00:00:00:02 dev lan0");
   auto plan = hasty("VI_1", 51, "192.0.2.100");
   plan.interface = "";
-  plan.peers = {{::test::ip("192.0.2.2")}};
-  plan.source = ::test::ip("203.0.113.1");
+  plan.peers = {{sempervivum::test::ip_address("192.0.2.2")}};
+  plan.source = sempervivum::test::ip_address("203.0.113.1");
   Site site;
   Ear ear{"lan1", ETH_P_IP};
   site.engine->start(all({plan}));
   REQUIRE(site.wait_line(master));
   CHECK(source_of_advert(ear, 100) == "203.0.113.1");
 }
+
+}  // namespace cut_off_test

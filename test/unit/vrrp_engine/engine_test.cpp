@@ -3,19 +3,22 @@
 
 #include "site.hpp"
 
+namespace engine_test {
+
 using namespace sempervivum;
 using sempervivum::test::ip;
+using sempervivum::test::make_link;
 using sempervivum::test::run_until;
-using ::test::make_link;
-using ::test::Site;
+using sempervivum::test::Site;
 
 namespace {
 
 vrrp::Plan owner_plan() {
-  auto instance = ::test::instance("VI_1", 51, "lan0");
+  auto instance = sempervivum::test::instance("VI_1", 51, "lan0");
   instance.router.priority = base::owner_priority;
-  instance.addresses = {::test::planned("192.0.2.100", 24, "lan0"), ::test::planned("192.0.2.101", 24, "lan0")};
-  instance.multicast_group = ::test::ip("224.0.0.18");
+  instance.addresses = {sempervivum::test::planned("192.0.2.100", 24, "lan0"),
+                        sempervivum::test::planned("192.0.2.101", 24, "lan0")};
+  instance.multicast_group = sempervivum::test::ip_address("224.0.0.18");
   vrrp::Plan plan;
   plan.instances = {instance};
   return plan;
@@ -25,8 +28,8 @@ vrrp::Plan owner_plan() {
 vrrp::Plan with_route_and_rule() {
   auto plan = owner_plan();
   vrrp::PlannedRoute route;
-  route.route.destination = {::test::ip("10.20.0.0"), 16};
-  route.route.hops.push_back({.gateway = ::test::ip("192.0.2.9")});
+  route.route.destination = {sempervivum::test::ip_address("10.20.0.0"), 16};
+  route.route.hops.push_back({.gateway = sempervivum::test::ip_address("192.0.2.9")});
   route.interfaces.push_back("");
   plan.instances[0].routes = {route};
   vrrp::PlannedRule rule;
@@ -171,7 +174,7 @@ TEST_CASE("a reload of the same plan does nothing, another applies the differenc
   CHECK(site.book.lines.size() == lines);
   auto &instance = plan.instances[0];
   instance.name = "renamed";
-  instance.addresses[1] = ::test::planned("192.0.2.102", 24, "lan0");
+  instance.addresses[1] = sempervivum::test::planned("192.0.2.102", 24, "lan0");
   site.engine->reload(plan);
   CHECK(site.wait_for("192.0.2.102"));
   CHECK(site.wait_without("192.0.2.101"));
@@ -186,7 +189,7 @@ TEST_CASE("a reload of the base priority meets the weights' limit as a start wou
   make_link();
   Site site;
   auto plan = owner_plan();
-  plan.scripts = {{.name = "chk", .command = ::test::command("/chk"), .interval = std::chrono::hours{1}}};
+  plan.scripts = {{.name = "chk", .command = sempervivum::test::command("/chk"), .interval = std::chrono::hours{1}}};
   plan.instances[0].scripts = {{"chk", 20, false}};
   plan.instances[0].router.priority = base::Priority{252};
   site.engine->start(plan);
@@ -211,3 +214,5 @@ TEST_CASE("what an earlier life left behind is removed before anything else") {
   CHECK(site.wait_without("192.0.2.100"));
   CHECK(site.wait_line("(VI_1) Entering BACKUP STATE (init)"));
 }
+
+}  // namespace engine_test

@@ -1,10 +1,12 @@
 // Sync groups in the engine: members on two links, each the owner of its address.
 #include "site.hpp"
 
+namespace group_test {
+
 using namespace sempervivum;
 using sempervivum::test::ip;
-using ::test::make_link;
-using ::test::Site;
+using sempervivum::test::make_link;
+using sempervivum::test::Site;
 
 namespace {
 
@@ -13,10 +15,10 @@ constexpr std::string_view wan_address = "198.51.100.100";
 
 vrrp::InstancePlan owner(const std::string &name, std::uint8_t vrid, const std::string &interface,
                          std::string_view address) {
-  auto plan = ::test::instance(name, vrid, interface);
+  auto plan = sempervivum::test::instance(name, vrid, interface);
   plan.router.priority = base::owner_priority;
-  plan.addresses = {::test::planned(address, 24, interface)};
-  plan.multicast_group = ::test::ip("224.0.0.18");
+  plan.addresses = {sempervivum::test::planned(address, 24, interface)};
+  plan.multicast_group = sempervivum::test::ip_address("224.0.0.18");
   return plan;
 }
 
@@ -24,7 +26,7 @@ vrrp::Plan grouped() {
   vrrp::Plan plan;
   plan.instances = {owner("A", 1, "lan0", lan_address), owner("B", 2, "wan0", wan_address)};
   plan.groups = {{.name = "G", .members = {0, 1}, .notify = {}}};
-  plan.groups[0].notify.set_any(::test::command("/group"));
+  plan.groups[0].notify.set_any(sempervivum::test::command("/group"));
   return plan;
 }
 
@@ -119,3 +121,5 @@ TEST_CASE("members resign together at stop") {
   CHECK(sempervivum::test::run_until(site.io, [&] { return stopped; }));
   CHECK(site.both(false));
 }
+
+}  // namespace group_test

@@ -7,11 +7,13 @@
 #include "netlink/monitor.hpp"
 #include "site.hpp"
 
+namespace reconciler_test {
+
 using namespace sempervivum;
 using sempervivum::test::ip;
+using sempervivum::test::planned;
 using sempervivum::test::run_until;
-using ::test::planned;
-using ::test::wait_until_runs;
+using sempervivum::test::wait_until_runs;
 
 namespace {
 
@@ -20,7 +22,7 @@ struct House {
   House() { wait_until_runs("lo"); }
 
   boost::asio::io_context io;
-  ::test::LogBook book;
+  sempervivum::test::LogBook book;
   netlink::Socket socket = netlink::Socket::open(io, {.budget = std::chrono::microseconds{2}, .slice = 1}).value();
   netlink::Monitor monitor = netlink::Monitor::open(io).value();
   vrrp::Reconciler reconciler{io, socket, monitor, base::Log{book, true}};
@@ -104,3 +106,5 @@ TEST_CASE("nobody is told of what was given back, or once the claim has ended") 
   house.io.poll();
   CHECK(house.told.empty());
 }
+
+}  // namespace reconciler_test

@@ -11,7 +11,7 @@
 #include "vrrp/engine.hpp"
 #include "vrrp/plans.hpp"
 
-namespace test {
+namespace sempervivum::test {
 
 /// An interface that does not run yet would be a fault at first.
 inline void wait_until_runs(const std::string &interface) {
@@ -43,7 +43,7 @@ struct Site {
 
   bool has(std::string_view address, const std::string &interface = "lan0") const {
     const auto *link = monitor.link(interface);
-    const auto wanted = ip(address);
+    const auto wanted = ip_address(address);
     return link != nullptr && monitor.picture().address({link->index, wanted, 24, wanted}) != nullptr;
   }
   bool wait_for(std::string_view address) {
@@ -57,4 +57,4 @@ struct Site {
   }
 };
 
-}  // namespace test
+}  // namespace sempervivum::test

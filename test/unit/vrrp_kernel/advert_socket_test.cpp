@@ -9,6 +9,8 @@
 #include "vrrp/protocol/ipv4_packet.hpp"
 #include "wire.hpp"
 
+namespace advert_socket_test {
+
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 using sempervivum::base::Family;
@@ -239,3 +241,5 @@ TEST_CASE("a receiver may destroy its socket and hears no more") {
   while (loop.poll_one() != 0) continue;
   CHECK(calls == 1);
 }
+
+}  // namespace advert_socket_test

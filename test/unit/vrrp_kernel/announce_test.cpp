@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "wire.hpp"
 
+namespace announce_test {
+
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 using sempervivum::base::HardwareAddress;
@@ -190,3 +192,5 @@ TEST_CASE("a destroyed announcer leaves nothing behind in the loop") {
   CHECK(announced(ear.hear()) == "10.0.0.1");
   CHECK(ear.hear(std::chrono::milliseconds{0}).empty());
 }
+
+}  // namespace announce_test

@@ -6,6 +6,8 @@
 #include "catch.hpp"
 #include "wire.hpp"
 
+namespace deferred_adverts_test {
+
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 using namespace std::chrono_literals;
@@ -204,3 +206,5 @@ TEST_CASE("all virtual routers there can be wait, and a change among them is no 
   CHECK(house.later.size() == 254);
   CHECK(house.at_once.size() == 1);
 }
+
+}  // namespace deferred_adverts_test

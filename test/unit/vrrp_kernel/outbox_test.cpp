@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "wire.hpp"
 
+namespace outbox_test {
+
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 using sempervivum::base::Family;
@@ -109,3 +111,5 @@ TEST_CASE("each failure is reported, and those behind it go on") {
   CHECK(office.sender.failed == 2);
   CHECK(office.sender.sent == 1);
 }
+
+}  // namespace outbox_test

@@ -5,6 +5,8 @@
 #include "namespace.hpp"
 #include "vrrp/kernel/nft.hpp"
 
+namespace plain_filter_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -33,8 +35,8 @@ FirewallPlan everything() {
 
 TEST_CASE("without libnftables each address has rules of its own") {
   IN_NETWORK_NAMESPACE
-  test::ip("link add name va type veth peer name vb");
-  test::ip("link add name vrrp.51 link va type macvlan");
+  sempervivum::test::ip("link add name va type veth peer name vb");
+  sempervivum::test::ip("link add name vrrp.51 link va type macvlan");
   const auto done = run_plain_filter(everything(), "");
   INFO((done ? std::string{} : done.error()));
   REQUIRE(done);
@@ -77,3 +79,5 @@ TEST_CASE("a thousand addresses are one transaction") {
   CHECK(done);
   CHECK(rules().find("ip saddr 10.0.3.249 drop") != std::string::npos);
 }
+
+}  // namespace plain_filter_test

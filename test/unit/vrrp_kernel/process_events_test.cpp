@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "namespace.hpp"
 
+namespace process_events_test {
+
 using namespace sempervivum;
 using sempervivum::test::run_until;
 using vrrp::ProcessEvent;
@@ -71,3 +73,5 @@ TEST_CASE("another network namespace hears of them as well") {
   IN_NETWORK_NAMESPACE
   check_hearing();
 }
+
+}  // namespace process_events_test

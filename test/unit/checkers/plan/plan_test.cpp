@@ -4,6 +4,8 @@
 #include "checkers/plan/plan_check.hpp"
 #include "checkers/plans.hpp"
 
+namespace plan_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -218,3 +220,5 @@ TEST_CASE("BFD_CHECK counts as passed until BFD has said something, with alpha a
       " real_server 192.0.2.11 80 {\n  BFD_CHECK {\n   name far\n   alpha\n  }\n }\n}\n";
   CHECK(table(text) == Lines{"-A -t 192.0.2.1:80 -s wlc", " -a 192.0.2.10:80 -m -w 1"});
 }
+
+}  // namespace plan_test

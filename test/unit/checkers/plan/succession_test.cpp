@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "checkers/plans.hpp"
 
+namespace succession_test {
+
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
 
@@ -52,3 +54,5 @@ TEST_CASE("a check that asks something else follows the one of its kind") {
   CHECK(checks(tcp(1), tcp(1) + tcp(2)) == std::vector<Predecessor>{{0, true}, {none, false}});
   CHECK(checks(tcp(1), " DNS_CHECK {\n }\n") == std::vector<Predecessor>{{none, false}});
 }
+
+}  // namespace succession_test

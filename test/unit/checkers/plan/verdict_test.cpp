@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace verdict_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using checkers::CheckResult;
@@ -79,3 +81,5 @@ TEST_CASE("a reload keeps the verdict and the failures counted") {
   CHECK(verdict.record(CheckResult::failure, config(2)) == Decision{true, loop});
   CHECK_FALSE(verdict.up());
 }
+
+}  // namespace verdict_test

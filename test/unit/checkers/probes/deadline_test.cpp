@@ -6,6 +6,8 @@
 
 #include "catch.hpp"
 
+namespace deadline_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using checkers::timers_of;
@@ -79,3 +81,5 @@ TEST_CASE("many that pass at once leave turns to the loop's other work") {
   loop.run();
   CHECK(passed.size() == notes.size());
 }
+
+}  // namespace deadline_test

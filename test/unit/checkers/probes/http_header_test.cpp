@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "checkers/probes/http_reply.hpp"
 
+namespace http_header_test {
+
 using namespace sempervivum::checkers;
 
 namespace {
@@ -75,3 +77,5 @@ TEST_CASE("a header ends with an empty line") {
   CHECK(loose_header_size("HTTP/1.1 200 OK\r\nA: b\n\r\nbody\n\n") == 24);
   CHECK(loose_header_size("HTTP/1.1 200 OK\r\n") == std::nullopt);
 }
+
+}  // namespace http_header_test

@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "checkers/probes/plain_fetch.hpp"
 
+namespace http_reply_test {
+
 using namespace sempervivum;
 using namespace sempervivum::checkers;
 
@@ -179,3 +181,5 @@ TEST_CASE("whatever comes, there is an outcome and no more than bounded memory")
     CHECK((outcome.kind == Outcome::Kind::good || !outcome.why.empty()));
   }
 }
+
+}  // namespace http_reply_test

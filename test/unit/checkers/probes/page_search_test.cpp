@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace page_search_test {
+
 using namespace sempervivum::checkers;
 
 namespace {
@@ -90,3 +92,5 @@ TEST_CASE("a match that seems to have begun is not waited for without end") {
   const auto page = "begin" + far(2 * window, "fine");
   CHECK(judged(pattern("begin.*never|fine", {"dotall"}), page) == good());
 }
+
+}  // namespace page_search_test

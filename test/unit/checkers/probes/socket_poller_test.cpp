@@ -9,6 +9,8 @@
 
 #include "catch.hpp"
 
+namespace socket_poller_test {
+
 using namespace sempervivum;
 using checkers::Waiter;
 
@@ -105,3 +107,5 @@ TEST_CASE("who has gone is not looked at, though somebody else has its descripto
   run_until(loop, [&] { return !heard.empty(); });
   CHECK(heard == "y");
 }
+
+}  // namespace socket_poller_test

@@ -4,7 +4,11 @@
 #include <latch>
 #include <stdexcept>
 
-namespace sempervivum::daemon {
+namespace config_reading_test {
+
+using namespace sempervivum;
+using namespace sempervivum::daemon;
+
 namespace {
 
 ConfigReading::Result read_by(const ConfigReading::Load &load, base::Duration limit) {
@@ -48,4 +52,5 @@ TEST_CASE("A reading that does not end is no longer waited for") {
 }
 
 }  // namespace
-}  // namespace sempervivum::daemon
+
+}  // namespace config_reading_test

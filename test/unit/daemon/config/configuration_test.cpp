@@ -4,6 +4,8 @@
 #include "daemon/config/resolved_names.hpp"
 #include "daemon/options/version.hpp"
 
+namespace configuration_test {
+
 using namespace sempervivum;
 using namespace daemon;
 
@@ -55,3 +57,5 @@ TEST_CASE("the version says what monitoring asks keepalived's for") {
        {"Keepalived v2.2.7 (", "\nconfigure options: ", "--enable-json", "\nConfig options:  ", " JSON"})
     CHECK(text.find(part) != std::string::npos);
 }
+
+}  // namespace configuration_test

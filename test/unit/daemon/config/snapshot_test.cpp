@@ -4,6 +4,8 @@
 
 #include "catch.hpp"
 
+namespace snapshot_test {
+
 using sempervivum::daemon::compress;
 using sempervivum::daemon::decompress;
 
@@ -41,3 +43,5 @@ TEST_CASE("a snapshot tells the same before and after it is packed") {
   CHECK(sempervivum::daemon::Snapshot{bytes}.contents() == contents);
   CHECK_FALSE(sempervivum::daemon::Snapshot{"x"}.contents());
 }
+
+}  // namespace snapshot_test

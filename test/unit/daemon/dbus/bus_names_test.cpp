@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace bus_names_test {
+
 using namespace sempervivum;
 using namespace sempervivum::daemon;
 
@@ -31,3 +33,5 @@ TEST_CASE("states are told by number and word") {
                                                                      {3, "Fault"}, {97, "Deleted"}, {98, "Stop"}};
   for (const auto &[number, word] : rows) CHECK(bus_words(number) == word);
 }
+
+}  // namespace bus_names_test

@@ -15,6 +15,8 @@
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
 
+namespace dump_test {
+
 using namespace sempervivum;
 
 namespace {
@@ -87,3 +89,5 @@ TEST_CASE("a dump follows no link, and takes its place") {
   REQUIRE(daemon::write_dump(path, "dump"));
   CHECK(read_all(precious) == "mine");
 }
+
+}  // namespace dump_test

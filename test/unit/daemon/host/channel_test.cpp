@@ -18,6 +18,8 @@
 #include "daemon/temporary_directory.hpp"
 #include "event/signals.hpp"
 
+namespace channel_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using daemon::ControlChannel;
@@ -147,3 +149,5 @@ TEST_CASE("without a service manager nothing is sent") {
   daemon::ServiceManager::from_environment().ready();
   CHECK(getenv("NOTIFY_SOCKET") == nullptr);
 }
+
+}  // namespace channel_test

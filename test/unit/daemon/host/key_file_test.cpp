@@ -7,6 +7,8 @@
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
 
+namespace key_file_test {
+
 using sempervivum::daemon::read_key_file;
 
 TEST_CASE("a key file is read if only its owner can") {
@@ -27,3 +29,5 @@ TEST_CASE("what is no key file says why") {
   ::chmod(path.c_str(), 0600);
   CHECK(read_key_file(path).error() == path + " is too long for a key");
 }
+
+}  // namespace key_file_test

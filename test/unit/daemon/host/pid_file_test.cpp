@@ -15,6 +15,8 @@
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
 
+namespace pid_file_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using daemon::PidFile;
@@ -141,3 +143,5 @@ TEST_CASE("a predecessor is waited for until it ends, not longer than allowed") 
   daemon::wait_for_predecessor(path, 5s);
   CHECK(waitpid(child, nullptr, WNOHANG) == child);
 }
+
+}  // namespace pid_file_test

@@ -6,6 +6,8 @@
 
 #include "catch.hpp"
 
+namespace service_manager_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 
@@ -26,3 +28,5 @@ TEST_CASE("a watchdog may be as patient as it likes") {
   CHECK(watchdog("18446744073709551615") > 24h);
   CHECK(watchdog("") == 0s);
 }
+
+}  // namespace service_manager_test

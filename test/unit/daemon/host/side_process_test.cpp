@@ -7,6 +7,8 @@
 
 #include "catch.hpp"
 
+namespace side_process_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 
@@ -49,3 +51,5 @@ TEST_CASE("a side process that dies, throws or takes too long has found nothing"
       },
       50ms));
 }
+
+}  // namespace side_process_test

@@ -22,6 +22,8 @@
 #include "daemon/logging.hpp"
 #include "daemon/temporary_directory.hpp"
 
+namespace log_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using base::Severity;
@@ -250,3 +252,5 @@ TEST_CASE("a log file is never reached through a link") {
   logging.log().info("text");
   CHECK(contents(directory.path("victim")).empty());
 }
+
+}  // namespace log_test

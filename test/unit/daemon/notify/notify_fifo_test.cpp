@@ -12,6 +12,8 @@
 #include "daemon/temporary_directory.hpp"
 #include "fake_runner.hpp"
 
+namespace notify_fifo_test {
+
 using namespace sempervivum;
 using daemon::NotifyFifo;
 
@@ -20,7 +22,7 @@ namespace {
 struct Office {
   sempervivum::test::TemporaryDirectory directory;
   boost::asio::io_context io;
-  ::test::LogBook book;
+  sempervivum::test::LogBook book;
   daemon::ScriptStarter starter{io};
   std::string path = directory.path("fifo");
 
@@ -97,3 +99,5 @@ TEST_CASE("the script of a FIFO that goes at once is ended as soon as it has beg
   while (!ended && waitpid(-1, &status, __WALL) > 0) ended = WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM;
   CHECK(ended);
 }
+
+}  // namespace notify_fifo_test

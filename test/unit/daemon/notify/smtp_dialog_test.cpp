@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace smtp_dialog_test {
+
 using namespace sempervivum::daemon;
 using Outcome = SmtpDialog::Outcome;
 
@@ -91,3 +93,5 @@ TEST_CASE("the envelope has the bare address") {
   CHECK(bare_address("Some <Name> <a@b>") == "a@b");
   CHECK(bare_address("broken <a@b") == "a@b");
 }
+
+}  // namespace smtp_dialog_test

@@ -8,6 +8,8 @@
 #include "catch.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
+namespace child_test {
+
 using namespace sempervivum;
 using namespace daemon;
 using namespace std::chrono_literals;
@@ -98,3 +100,5 @@ TEST_CASE("one that does not answer has the whole time for it") {
   CHECK(heartbeat.beat(begin + 29s, 30s) == Heartbeat::Need::nothing);
   CHECK(heartbeat.beat(begin + 30s, 30s) == Heartbeat::Need::end);
 }
+
+}  // namespace child_test

@@ -9,6 +9,8 @@
 
 #include "catch.hpp"
 
+namespace options_test {
+
 using namespace sempervivum::daemon;
 
 namespace {
@@ -166,3 +168,5 @@ TEST_CASE("the table names each option once, with a help line, and the help show
   std::ranges::sort(seen);
   CHECK(std::ranges::adjacent_find(seen) == seen.end());
 }
+
+}  // namespace options_test

@@ -7,6 +7,8 @@
 #include "daemon/status/json.hpp"
 #include "namespace.hpp"
 
+namespace events_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using daemon::ChildEvent;
@@ -90,3 +92,5 @@ TEST_CASE("a busy parent is told later, and a few events are all told") {
   CHECK(test::run_until(io, [&] { return come.size() == 2; }));
   CHECK(tries == 3);
 }
+
+}  // namespace events_test

@@ -4,6 +4,8 @@
 
 #include "catch.hpp"
 
+namespace privileges_test {
+
 using namespace sempervivum;
 using namespace daemon;
 
@@ -28,3 +30,5 @@ TEST_CASE("only who may have to enter the network namespace of IPVS may do what 
     CHECK((privilege_set(kind, settings) & administration) != 0);
   }
 }
+
+}  // namespace privileges_test

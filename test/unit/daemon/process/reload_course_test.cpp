@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace reload_course_test {
+
 using namespace sempervivum::daemon;
 using Verdict = ReloadCourse::Verdict;
 
@@ -76,3 +78,5 @@ TEST_CASE("answers nobody waits for change nothing") {
   course.answer(ChildKind::checkers, true);
   CHECK(course.verdict() == Verdict::taken);
 }
+
+}  // namespace reload_course_test

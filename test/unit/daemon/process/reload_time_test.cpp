@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace reload_time_test {
+
 using namespace sempervivum::daemon;
 using namespace std::chrono_literals;
 
@@ -78,3 +80,5 @@ TEST_CASE("every day is every day, also when summer time ends") {
   CHECK(local_text(saturday) == "2026-10-24 18:00:00");
   CHECK(next("18:00:00", saturday) == std::to_string(25 * 3600));
 }
+
+}  // namespace reload_time_test

@@ -15,6 +15,8 @@
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
 
+namespace script_runner_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using base::RunResult;
@@ -121,3 +123,5 @@ TEST_CASE("a script left behind by its runner finishes, and its callback is not 
   CHECK(std::ifstream{mark}.good());
   CHECK_FALSE(called);
 }
+
+}  // namespace script_runner_test

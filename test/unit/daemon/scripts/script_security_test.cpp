@@ -10,6 +10,8 @@
 #include "catch.hpp"
 #include "daemon/config/resolved_commands.hpp"
 
+namespace script_security_test {
+
 using namespace sempervivum;
 using namespace daemon;
 
@@ -283,9 +285,11 @@ TEST_CASE("a survey tells of every script and of the missing security once") {
   CHECK(survey.lines == Lines{"Script /opt/nothing cannot be accessed - No such file or directory",
                               "Disabling track script gone since not found/accessible",
                               "SECURITY VIOLATION - scripts are being executed but script_security not enabled."});
-  CHECK(survey.book.find(*instance.notify.notify, {}));
-  CHECK_FALSE(survey.book.find(*missing.script, {}));
+  CHECK(survey.resolved.find(*instance.notify.notify, {}));
+  CHECK_FALSE(survey.resolved.find(*missing.script, {}));
   config.global.enable_script_security = true;
   ScriptSecurity strict{test.system, config.global};
   CHECK(survey_commands(config, strict).lines.size() == 2);
 }
+
+}  // namespace script_security_test

@@ -6,6 +6,8 @@
 #include "daemon/snmp/snmp_pages.hpp"
 #include "parser/load.hpp"
 
+namespace checker_snmp_test {
+
 using namespace sempervivum;
 using namespace sempervivum::daemon;
 
@@ -160,3 +162,5 @@ TEST_CASE("a trap carries who it is about in the columns of its kind") {
   CHECK(has(quorum[0], "3.1.3", std::string{"G"}));
   CHECK(has(quorum[0], "3.1.23", std::int64_t{3}));
 }
+
+}  // namespace checker_snmp_test

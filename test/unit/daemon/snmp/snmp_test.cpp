@@ -3,6 +3,8 @@
 #include "daemon/snmp/vrrp_traps.hpp"
 #include "daemon/snmp/vrrp_view.hpp"
 
+namespace snmp_test {
+
 using namespace sempervivum;
 using namespace sempervivum::daemon;
 
@@ -148,3 +150,5 @@ TEST_CASE("what is no change of state is no trap") {
       .name = "VI_1", .event = vrrp::Event::master_rx_lower_priority, .router_id = "", .master = {}};
   CHECK(traps_of(change, {true, true, true}, 7).empty());
 }
+
+}  // namespace snmp_test

@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace incoming_test {
+
 using namespace std::chrono_literals;
 using sempervivum::base::Instant;
 using sempervivum::vrrp::ArrivalClock;
@@ -57,3 +59,5 @@ TEST_CASE("A packet that came before or after the wall clock was set has its age
   CHECK(back.arrival(back.wall - 2s) == both.present + 1s);
   CHECK(back.arrival(back.wall + 1h - 2s) == back.present);
 }
+
+}  // namespace incoming_test

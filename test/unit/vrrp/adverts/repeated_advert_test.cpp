@@ -4,6 +4,8 @@
 
 #include "catch.hpp"
 
+namespace repeated_advert_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
@@ -72,3 +74,5 @@ TEST_CASE("a resignation that was read after a later advert of the same master i
   SECTION("nor one of long ago: the clock was set") { resignation.stamp = 1s; }
   CHECK_FALSE(known.has_overtaken(resignation));
 }
+
+}  // namespace repeated_advert_test

@@ -7,6 +7,8 @@
 #include "vrrp/packets.hpp"
 #include "vrrp/protocol/ipv4_packet.hpp"
 
+namespace auth_ah_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -148,3 +150,5 @@ TEST_CASE("a packet without room for the header is too short") {
   const auto parsed = parse_ipv4(from_hex(captures[0].packet)).value();
   CHECK(receiver.open(parsed.arrival.ip_header, parsed.payload.first(23)).error() == RejectReason::truncated);
 }
+
+}  // namespace auth_ah_test

@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "vrrp/packets.hpp"
 
+namespace auth_hmac_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -294,3 +296,5 @@ TEST_CASE("four senders are remembered, and the one heard least lately is forgot
   CHECK_FALSE(guard.admit(sender(1), 11, noon));
   CHECK_FALSE(guard.admit(sender(5), 10, noon));
 }
+
+}  // namespace auth_hmac_test

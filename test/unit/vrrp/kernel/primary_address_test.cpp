@@ -6,6 +6,8 @@
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/plans.hpp"
 
+namespace primary_address_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -18,7 +20,7 @@ class Street {
  public:
   netlink::AddressKey add(std::string_view text, std::uint8_t length, std::uint8_t protocol = 0,
                           std::uint8_t flags = IFA_F_PERMANENT) {
-    const auto address = ::test::ip(text);
+    const auto address = sempervivum::test::ip_address(text);
     netlink::Batch batch;
     ifaddrmsg header{};
     header.ifa_family = static_cast<std::uint8_t>(base::socket_family(address.family()));
@@ -39,7 +41,7 @@ class Street {
   bool is_own(const netlink::AddressKey &key) const { return is_hosts_own(*picture.address(key), picture); }
 
   base::InterfaceIndex link{7};
-  netlink::Picture picture = ::test::Painter{}.link(7, "eth0").picture();
+  netlink::Picture picture = sempervivum::test::Painter{}.link(7, "eth0").picture();
 };
 
 }  // namespace
@@ -51,7 +53,7 @@ TEST_CASE("a virtual address before the host's own one usurps its network") {
   const auto other = street.add("198.51.100.100", 24, marked);
   street.add_behind("198.51.100.101", marked);
   CHECK(usurped_networks(street.link, {first, other}, street.picture) ==
-        std::set{netlink::Prefix{::test::ip("192.0.2.0"), 24}});
+        std::set{netlink::Prefix{sempervivum::test::ip_address("192.0.2.0"), 24}});
 }
 
 TEST_CASE("behind the host's own address nothing is usurped") {
@@ -80,7 +82,7 @@ TEST_CASE("what a daemon of our kind has left is known by its marks") {
   const auto found = marked_as_virtual(street.picture);
   CHECK(found.links.empty());
   REQUIRE(found.addresses.size() == 1);
-  CHECK(found.addresses.front().address == ::test::ip("192.0.2.100"));
+  CHECK(found.addresses.front().address == sempervivum::test::ip_address("192.0.2.100"));
 }
 
 TEST_CASE("somebody speaks VRRP if a raw socket has its number or that of its authentication header") {
@@ -94,9 +96,9 @@ TEST_CASE("somebody speaks VRRP if a raw socket has its number or that of its au
 TEST_CASE("a virtual link gets another name in the plan of its instance alone") {
   Plan plan;
   plan.links.push_back({.owner = "VI_1", .name = "vrrp0", .base = "eth0", .kind = netlink::Macvlan{}});
-  plan.instances = {::test::instance("VI_1", 51, "vrrp0"), ::test::instance("VI_2", 52)};
-  plan.instances[0].addresses = {::test::planned("192.0.2.100", 24, "vrrp0"),
-                                 ::test::planned("192.0.2.101", 24, "eth1")};
+  plan.instances = {sempervivum::test::instance("VI_1", 51, "vrrp0"), sempervivum::test::instance("VI_2", 52)};
+  plan.instances[0].addresses = {sempervivum::test::planned("192.0.2.100", 24, "vrrp0"),
+                                 sempervivum::test::planned("192.0.2.101", 24, "eth1")};
   plan.instances[1].interfaces.push_back({"vrrp0", 0, false});
   plan.firewall.vmacs4 = {{"vrrp0", "eth0"}};
   rename_link(plan, "VI_1", "vrrp0", "vrrp.51");
@@ -112,11 +114,13 @@ TEST_CASE("a virtual link gets another name in the plan of its instance alone") 
 TEST_CASE("the interface whose name a virtual link wanted is tracked where routes are on it") {
   Plan plan;
   plan.links.push_back({.owner = "VI_1", .name = "eth1", .base = "eth0", .kind = netlink::Macvlan{}});
-  plan.instances = {::test::instance("VI_1", 51, "eth1")};
-  plan.instances[0].addresses = {::test::planned("192.0.2.100", 24, "eth1")};
+  plan.instances = {sempervivum::test::instance("VI_1", 51, "eth1")};
+  plan.instances[0].addresses = {sempervivum::test::planned("192.0.2.100", 24, "eth1")};
   PlannedRoute route;
   route.interfaces = {"eth1"};
   plan.instances[0].routes.push_back(route);
   rename_link(plan, "VI_1", "eth1", "vrrp.51");
   CHECK(plan.instances[0].interfaces == std::vector<TrackedInterface>{{"eth1", 0, false}});
 }
+
+}  // namespace primary_address_test

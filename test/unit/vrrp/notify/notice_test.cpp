@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "vrrp/plans.hpp"
 
+namespace notice_test {
+
 using namespace sempervivum::vrrp;
 using sempervivum::base::Priority;
 using Argv = std::vector<std::string>;
@@ -11,9 +13,9 @@ namespace {
 
 NotifyPlan plan_with_scripts() {
   NotifyPlan plan;
-  plan.set(Event::master, test::command("/etc/up"));
-  plan.set(Event::fault, test::command("/etc/fault"));
-  plan.set_any(test::command("/etc/any"));
+  plan.set(Event::master, sempervivum::test::command("/etc/up"));
+  plan.set(Event::fault, sempervivum::test::command("/etc/fault"));
+  plan.set_any(sempervivum::test::command("/etc/any"));
   plan.mails = true;
   return plan;
 }
@@ -59,7 +61,7 @@ TEST_CASE("hearing a lower priority runs its own script only") {
   auto plan = plan_with_scripts();
   const auto notice = instance(Event::master_rx_lower_priority);
   CHECK(notify_commands(notice, plan).empty());
-  plan.set(Event::master_rx_lower_priority, test::command("/etc/rival"));
+  plan.set(Event::master_rx_lower_priority, sempervivum::test::command("/etc/rival"));
   CHECK(notify_commands(notice, plan).size() == 1);
   CHECK(fifo_line(notice, plan) == "INSTANCE \"VI_1\" MASTER_RX_LOWER_PRI 150");
   CHECK_FALSE(mail(notice, plan));
@@ -101,3 +103,5 @@ TEST_CASE("mails are sent only where they are wanted") {
   plan.mails = false;
   CHECK_FALSE(mail(instance(Event::master), plan));
 }
+
+}  // namespace notice_test

@@ -6,6 +6,8 @@
 #include "fake_runner.hpp"
 #include "vrrp/plans.hpp"
 
+namespace notifier_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using base::Priority;
@@ -63,3 +65,5 @@ TEST_CASE("priorities are told to those who asked") {
   office.notifier.tell_priority("A", State::master, Priority{90}, plan);
   CHECK(office.record.lines.size() == 1);
 }
+
+}  // namespace notifier_test

@@ -4,9 +4,11 @@
 #include "parser/parse.hpp"
 #include "vrrp/plans.hpp"
 
+namespace firewall_plan_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
-using test::ip;
+using test::ip_address;
 
 namespace {
 
@@ -53,9 +55,9 @@ TEST_CASE("packets to virtual addresses are dropped unless they are accepted") {
 TEST_CASE("addresses are told apart by family and scope") {
   const auto firewall =
       firewall_of("no_accept\n virtual_ipaddress_excluded {\n 192.0.2.9/24\n }", "", "fe80::100/64\n fd00::100/64");
-  CHECK(firewall.addresses4 == std::vector{ip("192.0.2.9")});
-  CHECK(firewall.addresses6 == std::vector{ip("fd00::100")});
-  CHECK(firewall.link_local == std::vector{std::pair{ip("fe80::100"), std::string{"eth0"}}});
+  CHECK(firewall.addresses4 == std::vector{ip_address("192.0.2.9")});
+  CHECK(firewall.addresses6 == std::vector{ip_address("fd00::100")});
+  CHECK(firewall.link_local == std::vector{std::pair{ip_address("fe80::100"), std::string{"eth0"}}});
 }
 
 TEST_CASE("an interface that may come and go is matched by its name") {
@@ -100,3 +102,5 @@ TEST_CASE("interfaces that do not exist yet are left out") {
   CHECK(has(nft_commands(firewall, all), "elements = { fe80::100 . \"vrrp.51\" }"));
   CHECK_FALSE(has(nft_commands(firewall, none), "\"vrrp.51\""));
 }
+
+}  // namespace firewall_plan_test

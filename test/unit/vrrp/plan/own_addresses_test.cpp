@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "vrrp/plans.hpp"
 
+namespace own_addresses_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using test::Painter;
@@ -53,7 +55,7 @@ TEST_CASE("no instance's virtual address is a source, nor an excluded or a stati
   painter.address(2, "192.0.2.1", 24);
   own.note(painter.changes().back());
   own.update();
-  CHECK(own.source(eth0, ipv4) == test::ip("192.0.2.1"));
+  CHECK(own.source(eth0, ipv4) == test::ip_address("192.0.2.1"));
 }
 
 TEST_CASE("an own address behind a virtual one of its network is a source all the same") {
@@ -77,7 +79,7 @@ TEST_CASE("what we have set ourselves is no source, whoever it was for") {
   painter.link(2, "eth0");
   netlink::Changes changes;
   netlink::Picture picture = painter.picture();
-  auto address = netlink::plain_address(eth0, test::ip("192.0.2.1"), 24);
+  auto address = netlink::plain_address(eth0, test::ip_address("192.0.2.1"), 24);
   address.protocol = netlink::keepalived_protocol;
   netlink::Batch batch;
   netlink::add_address(batch, address);
@@ -122,9 +124,11 @@ TEST_CASE("a virtual address matters to nobody, unless it is configured as a sou
   Painter painter;
   painter.link(2, "eth0");
   auto plan = with_address("192.0.2.100");
-  const auto come = netlink::plain_address(eth0, test::ip("192.0.2.100"), 24);
+  const auto come = netlink::plain_address(eth0, test::ip_address("192.0.2.100"), 24);
   CHECK_FALSE(test::Own(painter.picture(), {plan}).addresses.matters(come));
   CHECK(test::Own(painter.picture(), {}).addresses.matters(come));
   plan.source = come.address;
   CHECK(test::Own(painter.picture(), {plan}).addresses.matters(come));
 }
+
+}  // namespace own_addresses_test

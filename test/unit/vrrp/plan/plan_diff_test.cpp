@@ -3,9 +3,11 @@
 #include "catch.hpp"
 #include "vrrp/plans.hpp"
 
+namespace plan_diff_test {
+
 using namespace sempervivum::vrrp;
-using test::instance;
-using test::planned;
+using sempervivum::test::instance;
+using sempervivum::test::planned;
 
 TEST_CASE("a plan does not differ from itself") {
   const std::vector plans{instance("A", 1), instance("B", 2), instance("A6", 1, "eth1")};
@@ -30,7 +32,7 @@ TEST_CASE("another VRID, interface, family or mode is another instance") {
   SECTION("VRID") { after.router.vrid = sempervivum::base::Vrid{2}; }
   SECTION("interface") { after.interface = "eth1"; }
   SECTION("family") { after.family = sempervivum::base::Family::ipv6; }
-  SECTION("unicast") { after.peers = {{test::ip("192.0.2.2")}}; }
+  SECTION("unicast") { after.peers = {{sempervivum::test::ip_address("192.0.2.2")}}; }
   const auto difference = diff(keys_of({before}), keys_of({after}));
   CHECK(difference.removed.size() == 1);
   CHECK(difference.added.size() == 1);
@@ -38,9 +40,9 @@ TEST_CASE("another VRID, interface, family or mode is another instance") {
 
 TEST_CASE("unicast instances that share everything but their peers are matched in order") {
   auto one = instance("A", 1);
-  one.peers = {{test::ip("192.0.2.2")}};
+  one.peers = {{sempervivum::test::ip_address("192.0.2.2")}};
   auto other = instance("B", 1);
-  other.peers = {{test::ip("192.0.2.3")}};
+  other.peers = {{sempervivum::test::ip_address("192.0.2.3")}};
   const auto same = diff(keys_of({one, other}), keys_of({one, other}));
   CHECK(same.kept == std::vector<std::pair<std::size_t, std::size_t>>{{0, 0}, {1, 1}});
   const auto fewer = diff(keys_of({one, other}), keys_of({one}));
@@ -48,3 +50,5 @@ TEST_CASE("unicast instances that share everything but their peers are matched i
   const auto more = diff(keys_of({one}), keys_of({one, other}));
   CHECK(more.added == std::vector<std::size_t>{1});
 }
+
+}  // namespace plan_diff_test

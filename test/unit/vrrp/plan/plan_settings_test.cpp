@@ -7,10 +7,12 @@
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/plans.hpp"
 
+namespace plan_settings_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
-using test::ip;
+using test::ip_address;
 
 namespace {
 
@@ -52,7 +54,7 @@ const std::vector<Row> rows{
     {"vrrp_check_unicast_src", "check_unicast_src", [](auto &plan) { return plan.check_unicast_source; }},
     {"v3_checksum_as_v2", "v3_checksum_as_v2", [](auto &plan) { return plan.checksum == ChecksumScope::message_only; }},
     {"vrrp_mcast_group4 224.0.0.99", "mcast_dst_ip 224.0.0.99",
-     [](auto &plan) { return plan.multicast_group == ip("224.0.0.99"); }},
+     [](auto &plan) { return plan.multicast_group == ip_address("224.0.0.99"); }},
     {"vrrp_notify_priority_changes", "notify_priority_changes", [](auto &plan) { return plan.notify.tells_priority; }},
     {"vrrp_rx_bufs_policy 5000", "kernel_rx_buf_size 5000",
      [](auto &plan) {
@@ -93,7 +95,7 @@ TEST_CASE("an owner may ignore adverts, by its own word or by a global one") {
 
 TEST_CASE("IPv6 has a multicast group of its own") {
   const auto plan = plan_of("vrrp_mcast_group6 ff02::77", "", "fe80::100/64");
-  CHECK(plan.instances.front().multicast_group == ip("ff02::77"));
+  CHECK(plan.instances.front().multicast_group == ip_address("ff02::77"));
 }
 
 TEST_CASE("old names of extra announcements mean the same") {
@@ -134,7 +136,9 @@ TEST_CASE("addresses that an advert has no room for become excluded ones") {
   const auto &instance = plan.instances.at(0);
   CHECK(instance.addresses.size() == room);
   REQUIRE(instance.excluded.size() == 1 + 120 - room);
-  CHECK(instance.excluded[0].address.address == ip("fd09::1"));
-  if (room < 120) CHECK(instance.excluded[1].address.address == ip(fmt::format("fd08::{}", room + 1)));
+  CHECK(instance.excluded[0].address.address == ip_address("fd09::1"));
+  if (room < 120) CHECK(instance.excluded[1].address.address == ip_address(fmt::format("fd08::{}", room + 1)));
   CHECK(plan.remarks.size() == (room < 120 ? 1 : 0));
 }
+
+}  // namespace plan_settings_test

@@ -4,10 +4,12 @@
 #include "parser/parse.hpp"
 #include "vrrp/plans.hpp"
 
+namespace plan_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
-using test::ip;
+using test::ip_address;
 
 namespace {
 
@@ -42,7 +44,7 @@ TEST_CASE("defaults are filled in") {
   CHECK(plan.router.down_timer_adverts == 3);
   CHECK(plan.router.announce.repeat == 5);
   CHECK(plan.router.announce.delay == 5s);
-  CHECK(plan.multicast_group == ip("224.0.0.18"));
+  CHECK(plan.multicast_group == ip_address("224.0.0.18"));
   CHECK_FALSE(plan.unicast());
   CHECK(plan.ttl == 255);
   CHECK(plan.track_primary);
@@ -64,7 +66,7 @@ TEST_CASE("what is configured arrives") {
   CHECK(plan.router.advert_interval == 50ms);
   CHECK(plan.router.nopreempt);
   CHECK(plan.router.announce.refresh == 60s);
-  CHECK(plan.source == ip("192.0.2.7"));
+  CHECK(plan.source == ip_address("192.0.2.7"));
   CHECK_FALSE(plan.track_primary);
   CHECK(plan.interfaces == std::vector<TrackedInterface>{{"eth1", -20, false}});
 }
@@ -96,17 +98,17 @@ TEST_CASE("unicast goes from its own source to its peers with its own TTL") {
       192.0.2.8
       192.0.2.9 min_ttl 250 max_ttl 254
     })");
-  CHECK(plan.peers == std::vector<Peer>{{ip("192.0.2.8")}, {ip("192.0.2.9"), 250, 254}});
+  CHECK(plan.peers == std::vector<Peer>{{ip_address("192.0.2.8")}, {ip_address("192.0.2.9"), 250, 254}});
   CHECK(plan.check_unicast_source);
-  CHECK(plan.source == ip("192.0.2.7"));
+  CHECK(plan.source == ip_address("192.0.2.7"));
   CHECK(plan.ttl == 64);
-  CHECK(plan.key().unicast_source == ip("192.0.2.7"));
+  CHECK(plan.key().unicast_source == ip_address("192.0.2.7"));
 }
 
 TEST_CASE("mcast_src_ip is the source of unicast adverts as well, unless those have their own") {
   const auto peers = one_address + "unicast_peer {\n 192.0.2.8\n}\nmcast_src_ip 192.0.2.7\n";
-  CHECK(instance_of(peers).source == ip("192.0.2.7"));
-  CHECK(instance_of(peers + "unicast_src_ip 192.0.2.6\n").source == ip("192.0.2.6"));
+  CHECK(instance_of(peers).source == ip_address("192.0.2.7"));
+  CHECK(instance_of(peers + "unicast_src_ip 192.0.2.6\n").source == ip_address("192.0.2.6"));
 }
 
 TEST_CASE("what decides about rivals and checksums arrives") {
@@ -162,10 +164,10 @@ TEST_CASE("addresses carry their options, and where to go") {
   const auto &first = plan.addresses.at(0);
   CHECK(first.interface == "eth1");
   CHECK_FALSE(first.track);
-  CHECK(first.address.broadcast == ip("192.0.2.255"));
+  CHECK(first.address.broadcast == ip_address("192.0.2.255"));
   CHECK(first.address.label == "eth1:vip");
   CHECK(first.address.scope == RT_SCOPE_LINK);
-  CHECK(plan.addresses.at(1).address.broadcast == ip("192.0.2.64"));
+  CHECK(plan.addresses.at(1).address.broadcast == ip_address("192.0.2.64"));
   CHECK(plan.addresses.at(1).address.has(netlink::AddressFlag::noprefixroute));
   CHECK(plan.excluded.at(0).address.preferred == 0);
   CHECK(plan.excluded.at(0).address.has(netlink::AddressFlag::nodad));
@@ -226,3 +228,5 @@ TEST_CASE("the same text makes the same plan, whatever its layout") {
       plan_of("! moved\n\nvrrp_instance A {\n\n interface eth0\n virtual_router_id 1\n" + one_address + "}\n# end\n");
   CHECK(wide == narrow);
 }
+
+}  // namespace plan_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "parser/parse.hpp"
 
+namespace planned_auth_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
@@ -84,3 +86,5 @@ TEST_CASE("what cannot be used says why") {
     CHECK(planned.problem == "auth_hmac of A: " + row.problem);
   }
 }
+
+}  // namespace planned_auth_test

@@ -4,6 +4,8 @@
 #include "parser/parse.hpp"
 #include "vrrp/plans.hpp"
 
+namespace planned_resources_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -46,3 +48,5 @@ TEST_CASE("an address without an interface is on the default one") {
   CHECK(plans_of("global_defs {\n default_interface lan7\n}\n" + lines).at(0).resources.addresses.at(0).interface ==
         "lan7");
 }
+
+}  // namespace planned_resources_test

@@ -3,10 +3,12 @@
 #include "vrrp/plan/planned_routing.hpp"
 #include "vrrp/plans.hpp"
 
+namespace planned_route_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using netlink::Metric;
-using test::ip;
+using test::ip_address;
 
 namespace {
 
@@ -118,7 +120,7 @@ TEST_CASE("a tracked route is known by keepalived's protocol, another has its ow
 
 TEST_CASE("IPv6 routes have options of their own") {
   const auto found = route("fd06::/64 from fd07::/64 via fe80::9 dev eth0 expires 100 pref high");
-  CHECK(found.source == netlink::Prefix{ip("fd07::"), 64});
+  CHECK(found.source == netlink::Prefix{ip_address("fd07::"), 64});
   CHECK(found.expires == 100);
   CHECK(found.preference == 1);
 }
@@ -129,7 +131,7 @@ TEST_CASE("encapsulations are those of ip-route") {
   };
   CHECK(encap("ip id 7 dst 192.0.2.9 ttl 5 tos 10") ==
         netlink::Encap{netlink::IpEncap{
-            .family = base::Family::ipv4, .id = 7, .destination = ip("192.0.2.9"), .tos = 0x10, .ttl = 5}});
+            .family = base::Family::ipv4, .id = 7, .destination = ip_address("192.0.2.9"), .tos = 0x10, .ttl = 5}});
   CHECK(encap("mpls 100/200") == netlink::Encap{netlink::MplsEncap{{100, 200}, 0}});
   CHECK(encap("ila 1:2:3:4") == netlink::Encap{netlink::IlaEncap{0x0001000200030004}});
 }
@@ -151,3 +153,5 @@ TEST_CASE("a name that nobody knows is an error that says so") {
     CHECK(found.error() == text);
   }
 }
+
+}  // namespace planned_route_test

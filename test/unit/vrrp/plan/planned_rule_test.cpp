@@ -5,9 +5,11 @@
 #include "vrrp/plan/planned_routing.hpp"
 #include "vrrp/plans.hpp"
 
+namespace planned_rule_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
-using test::ip;
+using test::ip_address;
 
 namespace {
 
@@ -49,8 +51,8 @@ TEST_CASE("conditions go to the rule") {
   const auto found =
       rule("not from 10.1.2.3/16 to 10.2.0.0/16 fwmark 3/7 tos 0x10 iif eth0 oif eth1 table 100 preference 5");
   CHECK(found.inverted);
-  CHECK(found.source == netlink::Prefix{ip("10.1.2.3"), 16});
-  CHECK(found.destination == netlink::Prefix{ip("10.2.0.0"), 16});
+  CHECK(found.source == netlink::Prefix{ip_address("10.1.2.3"), 16});
+  CHECK(found.destination == netlink::Prefix{ip_address("10.2.0.0"), 16});
   CHECK(found.mark == netlink::Mark{3, 7});
   CHECK(found.tos == 0x10);
   CHECK(found.input == "eth0");
@@ -118,3 +120,5 @@ TEST_CASE("a rule that cannot be is an error that says why") {
     CHECK(found.error() == text);
   }
 }
+
+}  // namespace planned_rule_test

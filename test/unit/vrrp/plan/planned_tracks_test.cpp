@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "parser/parse.hpp"
 
+namespace planned_tracks_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -124,3 +126,5 @@ TEST_CASE("an instance is in the first group that names it") {
   CHECK(membership.members(groups[0]) == std::vector<std::size_t>{0, 1});
   CHECK(membership.members(groups[1]).empty());
 }
+
+}  // namespace planned_tracks_test

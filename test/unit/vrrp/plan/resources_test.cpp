@@ -9,15 +9,17 @@
 #include "vrrp/kernel/resource_batch.hpp"
 #include "vrrp/plans.hpp"
 
+namespace resources_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
-using test::ip;
+using test::ip_address;
 
 namespace {
 
 PlannedRoute route(const std::string &destination, const std::string &interface) {
   PlannedRoute planned;
-  planned.route.destination = {ip(destination), 16};
+  planned.route.destination = {ip_address(destination), 16};
   planned.route.hops.push_back({});
   planned.interfaces.push_back(interface);
   return planned;
@@ -76,7 +78,7 @@ TEST_CASE("the order of the file is kept") {
   Resources wanted{{test::planned("192.0.2.102"), test::planned("192.0.2.100")}, {}, {rule(9), rule(3)}};
   const auto painter = test::Painter{}.link(7, "eth0");
   const auto found = resolve(wanted, painter.picture()).found;
-  CHECK(found.addresses[0].address.address == ip("192.0.2.102"));
+  CHECK(found.addresses[0].address.address == ip_address("192.0.2.102"));
   CHECK(found.rules[0].rule.priority == 9);
 }
 
@@ -134,3 +136,5 @@ TEST_CASE("a failed request is named, and what is so already is no failure") {
   for (const auto &[index, code] : {std::pair{0, EPERM}, {3, EEXIST}, {4, EINVAL}, {5, ENETUNREACH}, {6, ENOENT}})
     CHECK_FALSE(subjects.at(static_cast<std::size_t>(index), code).harmless);
 }
+
+}  // namespace resources_test

@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
 
+namespace track_rule_test {
+
 using namespace sempervivum::vrrp;
 
 namespace {
@@ -97,3 +99,5 @@ TEST_CASE("an owner in the group takes the weights from the group's trackers") {
   CHECK(tracks.rules[0].weight == 0);
   CHECK(tracks.remarks == std::vector{TrackRemark{groups, false}});
 }
+
+}  // namespace track_rule_test

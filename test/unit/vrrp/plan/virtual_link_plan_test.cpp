@@ -5,6 +5,8 @@
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/plans.hpp"
 
+namespace virtual_link_plan_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -170,8 +172,8 @@ TEST_CASE("an ipvlan has its base's hardware address and perhaps an address, whi
   REQUIRE(names(plan) == Words{"ipv0@eth0"});
   CHECK(plan.links[0].hardware.bytes().empty());
   CHECK(std::get<netlink::Ipvlan>(plan.links[0].kind).flags == IPVLAN_F_VEPA);
-  CHECK(plan.links[0].address == netlink::Prefix{test::ip("192.0.2.9"), 24});
-  CHECK(plan.instances[0].source == test::ip("192.0.2.9"));
+  CHECK(plan.links[0].address == netlink::Prefix{test::ip_address("192.0.2.9"), 24});
+  CHECK(plan.instances[0].source == test::ip_address("192.0.2.9"));
 }
 
 TEST_CASE("the base of an IPv4 virtual MAC answers for its own addresses only") {
@@ -219,3 +221,5 @@ TEST_CASE("extra announcements are for interfaces that send no adverts, virtual 
   CHECK(extra("use_vmac\n vmac_xmit_base\n garp_extra_if 100") == Words{"vrrp1.51"});
   CHECK(extra("use_vmac\n garp_extra_if all 100") == Words{"eth1", "vrrp1.51"});
 }
+
+}  // namespace virtual_link_plan_test

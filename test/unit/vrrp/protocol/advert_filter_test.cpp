@@ -9,6 +9,8 @@
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/ipv4_packet.hpp"
 
+namespace advert_filter_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using sempervivum::test::Sieve;
@@ -110,3 +112,5 @@ TEST_CASE("no priority has another's fingerprint") {
   std::ranges::sort(prints);
   CHECK(std::ranges::adjacent_find(prints) == prints.end());
 }
+
+}  // namespace advert_filter_test

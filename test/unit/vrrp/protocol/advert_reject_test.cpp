@@ -6,6 +6,8 @@
 #include "vrrp/packets.hpp"
 #include "vrrp/protocol/advert.hpp"
 
+namespace advert_reject_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -217,3 +219,5 @@ TEST_CASE("dispatch reads a VRID from whatever has two bytes") {
   CHECK(claimed_vrid(from_hex("31")).value() == 0);
   CHECK(claimed_vrid({}).value() == 0);
 }
+
+}  // namespace advert_reject_test

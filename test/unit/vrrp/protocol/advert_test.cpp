@@ -6,6 +6,8 @@
 #include "vrrp/golden.hpp"
 #include "vrrp/packets.hpp"
 
+namespace advert_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -188,3 +190,5 @@ TEST_CASE("what fills a minimal Ethernet frame is not taken for length") {
   REQUIRE(advert);
   CHECK(advert->addresses.size() == 1);
 }
+
+}  // namespace advert_test

@@ -6,6 +6,8 @@
 #include "vrrp/packets.hpp"
 #include "vrrp/protocol/packet_writer.hpp"
 
+namespace announcement_frame_test {
+
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 using sempervivum::base::HardwareAddress;
@@ -97,3 +99,5 @@ TEST_CASE("the Internet checksum is that of RFC 1071's example") {
   CHECK(sum_words(from_hex("000102")) == 0x0201);
   CHECK(sum_words({}) == 0);
 }
+
+}  // namespace announcement_frame_test

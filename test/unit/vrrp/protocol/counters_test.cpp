@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace counters_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
@@ -16,3 +18,5 @@ TEST_CASE("one line a minute for each reason, and the next says how many were he
   CHECK(log.admit(RejectReason::ttl, start + 60s) == 2U);
   CHECK_FALSE(log.admit(RejectReason::ttl, start + 61s));
 }
+
+}  // namespace counters_test

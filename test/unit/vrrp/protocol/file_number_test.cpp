@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace file_number_test {
+
 using namespace sempervivum::vrrp;
 
 TEST_CASE("a number times its weight is added, within limits, and far below is a fault") {
@@ -38,3 +40,5 @@ TEST_CASE("with weight 0 any number but 0 is a fault, or 0 itself when reversed"
   CHECK(faulty(true, 0));
   CHECK_FALSE(faulty(true, 3));
 }
+
+}  // namespace file_number_test

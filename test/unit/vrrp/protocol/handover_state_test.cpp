@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace handover_state_test {
+
 using namespace sempervivum;
 using namespace vrrp;
 using namespace std::chrono_literals;
@@ -127,3 +129,5 @@ TEST_CASE("a router that resumes does what the one before would have done") {
     step([&](Router &router, Effects &out) { router.stop(Event::stop, now, out); });
   }
 }
+
+}  // namespace handover_state_test

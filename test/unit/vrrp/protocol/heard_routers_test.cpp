@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace heard_routers_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using vrrp::HeardRouters;
@@ -53,3 +55,5 @@ TEST_CASE("a second master appears once, however often it is heard, until it has
   CHECK_FALSE(rivals.appears(start + 4s, 3600ms));
   CHECK(rivals.appears(start + 8s, 3600ms));
 }
+
+}  // namespace heard_routers_test

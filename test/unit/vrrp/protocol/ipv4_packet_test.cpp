@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "vrrp/packets.hpp"
 
+namespace ipv4_packet_test {
+
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 
@@ -62,3 +64,5 @@ TEST_CASE("a packet without a sound IPv4 header is refused") {
   }));
   CHECK_FALSE(parse_ipv4(packet(row.header, row.payload)));
 }
+
+}  // namespace ipv4_packet_test

@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace rare_list_test {
+
 using sempervivum::vrrp::RareList;
 using Texts = RareList<std::string>;
 
@@ -32,3 +34,5 @@ TEST_CASE("copies of a rare list are lists of their own, and an empty vector mak
   CHECK(copy.empty());
   CHECK(copy == Texts{});
 }
+
+}  // namespace rare_list_test

@@ -6,6 +6,8 @@
 
 #include "catch.hpp"
 
+namespace replay_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
@@ -89,3 +91,5 @@ TEST_CASE("every input has words of its own") {
   CHECK(words.size() == router_input_count);
   CHECK_FALSE(words.contains(""));
 }
+
+}  // namespace replay_test

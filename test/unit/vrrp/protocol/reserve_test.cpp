@@ -6,6 +6,8 @@
 #include "router_bench.hpp"
 #include "sync_group_bench.hpp"
 
+namespace reserve_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -140,3 +142,5 @@ TEST_CASE("who becomes an owner is nobody's reserve") {
   bench.reconfigure([](RouterConfig &config) { config.priority = base::owner_priority; });
   CHECK(!bench.router().is_reserve());
 }
+
+}  // namespace reserve_test

@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace restore_limit_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -38,3 +40,5 @@ TEST_CASE("after stepping down, and when told to forget, the count begins anew")
   limit.forget();
   CHECK(limit.removed(base::Instant{}) == Restore::put_back);
 }
+
+}  // namespace restore_limit_test

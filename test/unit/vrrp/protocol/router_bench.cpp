@@ -59,12 +59,6 @@ std::string_view name_of(const Names &names, Enum value) {
   return names.at(static_cast<std::size_t>(value));
 }
 
-Timer timer_named(std::string_view name) {
-  for (std::size_t timer = 0; timer < timer_count; ++timer)
-    if (timer_names.at(timer) == name) return static_cast<Timer>(timer);
-  throw std::invalid_argument{fmt::format("no timer {}", name)};
-}
-
 double milliseconds(base::Instant instant) { return Milliseconds{instant.time_since_epoch()}.count(); }
 
 base::Duration duration(const std::string &text) {
@@ -90,13 +84,6 @@ struct Text {
   }
 };
 
-std::vector<std::string> split(std::string_view line) {
-  std::istringstream stream{std::string{line}};
-  std::vector<std::string> words;
-  for (std::string word; stream >> word;) words.push_back(word);
-  return words;
-}
-
 RouterConfig tweaked(const Tweak &tweak) {
   auto config = bench_config();
   if (tweak) tweak(config);
@@ -110,6 +97,19 @@ std::string joined(const Effects &effects) {
 }
 
 }  // namespace
+
+Timer timer_named(std::string_view name) {
+  for (std::size_t timer = 0; timer < timer_count; ++timer)
+    if (timer_names.at(timer) == name) return static_cast<Timer>(timer);
+  throw std::invalid_argument{fmt::format("no timer {}", name)};
+}
+
+std::vector<std::string> split(std::string_view line) {
+  std::istringstream stream{std::string{line}};
+  std::vector<std::string> words;
+  for (std::string word; stream >> word;) words.push_back(word);
+  return words;
+}
 
 std::string to_text(const Effect &effect) { return std::visit(Text{}, effect); }
 

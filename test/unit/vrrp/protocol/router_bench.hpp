@@ -23,6 +23,10 @@
 
 namespace sempervivum::vrrp::test {
 
+/// Into its words.
+std::vector<std::string> split(std::string_view line);
+Timer timer_named(std::string_view name);
+
 using Tweak = std::function<void(RouterConfig &)>;
 
 /// Version 2, priority 100, interval 1 s, second burst after 5 s.

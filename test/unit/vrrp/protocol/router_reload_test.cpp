@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "router_bench.hpp"
 
+namespace router_reload_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -152,3 +154,5 @@ TEST_CASE("an owner's priority never changes") {
   CHECK(bench.run("start; priority 100") == "");
   CHECK(bench.router().priority() == base::owner_priority);
 }
+
+}  // namespace router_reload_test

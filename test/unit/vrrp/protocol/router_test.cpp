@@ -5,6 +5,8 @@
 #include "catch.hpp"
 #include "router_bench.hpp"
 
+namespace router_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -587,3 +589,5 @@ TEST_CASE("the tie-break follows a changed source address") {
   bench.run("hear 10.0.0.8 100");
   CHECK(bench.router().state() == State::master);
 }
+
+}  // namespace router_test

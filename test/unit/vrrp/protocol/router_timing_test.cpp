@@ -3,6 +3,8 @@
 #include "catch.hpp"
 #include "router_bench.hpp"
 
+namespace router_timing_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -197,3 +199,5 @@ TEST_CASE("a backup that no advert may be missed for never rests") {
   bench.run("start; hear 10.0.0.8 102");
   CHECK_FALSE(bench.router().rests_until());
 }
+
+}  // namespace router_timing_test

@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace script_phase_test {
+
 using namespace sempervivum;
 using vrrp::second_run_offset;
 using namespace std::chrono_literals;
@@ -27,3 +29,5 @@ TEST_CASE("a year's interval of many scripts does not overflow") {
   CHECK(second_run_offset(999, 1000, year) < year * 3 / 2);
   CHECK(second_run_offset(999, 1000, year) > year);
 }
+
+}  // namespace script_phase_test

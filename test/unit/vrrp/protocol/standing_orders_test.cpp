@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace standing_orders_test {
+
 using namespace sempervivum::vrrp;
 
 namespace {
@@ -61,3 +63,5 @@ TEST_CASE("maintenance ends in its time") {
   CHECK(orders.next_end() == 0);
   CHECK(orders.maintenance_of("VI_3") != nullptr);
 }
+
+}  // namespace standing_orders_test

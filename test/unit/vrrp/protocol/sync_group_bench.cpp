@@ -1,7 +1,6 @@
 #include "sync_group_bench.hpp"
 
 #include <algorithm>
-#include <sstream>
 #include <stdexcept>
 
 #include "vrrp/packets.hpp"
@@ -9,18 +8,9 @@
 namespace sempervivum::vrrp::test {
 namespace {
 
-std::vector<std::string> split(std::string_view line) {
-  std::istringstream stream{std::string{line}};
-  std::vector<std::string> words;
-  for (std::string word; stream >> word;) words.push_back(word);
-  return words;
-}
-
 base::Duration milliseconds(const std::string &text) {
   return std::chrono::duration_cast<base::Duration>(std::chrono::duration<double, std::milli>{std::stod(text)});
 }
-
-Timer timer_named(std::string_view name) { return name == "advert" ? Timer::advert : Timer::master_down; }
 
 std::size_t member_named(const std::vector<std::string> &words) {
   return words.size() < 2 ? 0 : static_cast<std::size_t>(words[1].front() - 'a');

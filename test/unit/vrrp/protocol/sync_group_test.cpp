@@ -6,6 +6,8 @@
 #include "sync_group_bench.hpp"
 #include "vrrp/packets.hpp"
 
+namespace sync_group_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -228,3 +230,5 @@ TEST_CASE("running members on different sides all go to backup") {
   CHECK(master.state() == State::backup);
   CHECK(backup.state() == State::backup);
 }
+
+}  // namespace sync_group_test

@@ -5,6 +5,8 @@
 
 #include "catch.hpp"
 
+namespace tracking_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 
@@ -179,3 +181,5 @@ TEST_CASE("faults come sorted, so that equal sets are equal") {
         "interface down (eth0), tracked interface down (eth1), tracked script failed (a), tracked script failed (b), "
         "no unicast peer");
 }
+
+}  // namespace tracking_test

@@ -3,6 +3,8 @@
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/fault.hpp"
 
+namespace words_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
@@ -50,3 +52,5 @@ TEST_CASE("a set of faults names each reason and its subject") {
         "interface down (eth0), tracked script failed (chk)");
   CHECK(describe(FaultSet{{FaultReason::no_unicast_peer, ""}}) == "no unicast peer");
 }
+
+}  // namespace words_test

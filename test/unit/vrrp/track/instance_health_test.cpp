@@ -4,6 +4,8 @@
 #include "vrrp/plans.hpp"
 #include "vrrp/track/interface_facts.hpp"
 
+namespace instance_health_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using test::Painter;
@@ -93,11 +95,11 @@ TEST_CASE("scripts move the priority or are a fault") {
 
 TEST_CASE("an instance without an interface sits where its unicast source is, and is bound to no interface") {
   auto plan = test::instance("A", 1, "");
-  plan.peers = {{test::ip("192.0.2.2")}};
+  plan.peers = {{test::ip_address("192.0.2.2")}};
   const auto painter = healthy();
   const test::Own own{painter.picture(), {plan}};
   CHECK(find_place(plan, painter.picture(), own.addresses).link == nullptr);
-  plan.source = test::ip("192.0.2.1");
+  plan.source = test::ip_address("192.0.2.1");
   const auto place = find_place(plan, painter.picture(), own.addresses);
   REQUIRE(place.link != nullptr);
   CHECK(place.link->name == "eth0");
@@ -107,8 +109,8 @@ TEST_CASE("an instance without an interface sits where its unicast source is, an
 
 TEST_CASE("an instance in a VRF is nowhere while that is missing") {
   auto plan = test::instance("A", 1, "");
-  plan.peers = {{test::ip("192.0.2.2")}};
-  plan.source = test::ip("192.0.2.1");
+  plan.peers = {{test::ip_address("192.0.2.2")}};
+  plan.source = test::ip_address("192.0.2.1");
   plan.vrf = base::InterfaceName{"red"};
   auto painter = healthy();
   const test::Own own{painter.picture(), {plan}};
@@ -161,8 +163,8 @@ TEST_CASE("a link counts as what its delays make of it") {
 
 TEST_CASE("a unicast source address has to be on this host") {
   auto plan = test::instance("A", 1);
-  plan.peers = {{test::ip("192.0.2.1")}};
-  plan.source = test::ip("192.0.2.2");
+  plan.peers = {{test::ip_address("192.0.2.1")}};
+  plan.source = test::ip_address("192.0.2.2");
   const auto words = [&plan](const Painter &painter) {
     return describe(judge(plan, painter.picture(), all_good).faults);
   };
@@ -177,8 +179,8 @@ TEST_CASE("a unicast source address has to be on this host") {
 TEST_CASE("a link-local unicast source has to be on the instance's interface") {
   auto plan = test::instance("A", 1);
   plan.family = base::Family::ipv6;
-  plan.peers = {{test::ip("fe80::2")}};
-  plan.source = test::ip("fe80::1");
+  plan.peers = {{test::ip_address("fe80::2")}};
+  plan.source = test::ip_address("fe80::1");
   auto painter = healthy().link(3, "eth1").address(3, "fe80::1", 64);
   CHECK_FALSE(judge(plan, painter.picture(), all_good).faults.empty());
   painter.address(2, "fe80::1", 64, IFA_F_PERMANENT | IFA_F_TENTATIVE);
@@ -189,8 +191,8 @@ TEST_CASE("a link-local unicast source has to be on the instance's interface") {
 
 TEST_CASE("ip_nonlocal_bind lets unicast adverts come from an address that is not there") {
   auto plan = test::instance("A", 1);
-  plan.peers = {{test::ip("192.0.2.1")}};
-  plan.source = test::ip("192.0.2.2");
+  plan.peers = {{test::ip_address("192.0.2.1")}};
+  plan.source = test::ip_address("192.0.2.2");
   const auto painter = healthy();
   const test::Own own{painter.picture(), {plan}};
   Host host{.picture = painter.picture(), .own = own.addresses};
@@ -202,12 +204,12 @@ TEST_CASE("ip_nonlocal_bind lets unicast adverts come from an address that is no
 
 TEST_CASE("a multicast source counts as there unless it is tracked") {
   auto plan = test::instance("A", 1);
-  plan.source = test::ip("192.0.2.77");
+  plan.source = test::ip_address("192.0.2.77");
   const auto painter = healthy();
   CHECK(judge(plan, painter.picture(), all_good).faults.empty());
   plan.track_source = true;
   CHECK(judge(plan, painter.picture(), all_good).faults.at(0).reason == FaultReason::source_not_here);
-  plan.source = test::ip("192.0.2.1");
+  plan.source = test::ip_address("192.0.2.1");
   CHECK(judge(plan, painter.picture(), all_good).faults.empty());
 }
 
@@ -217,3 +219,5 @@ TEST_CASE("without a socket an instance is faulty, and says why") {
       judge(plan, healthy().picture(), all_good, "eth0: join multicast group: No buffer space available");
   CHECK(describe(health.faults) == "no socket (eth0: join multicast group: No buffer space available)");
 }
+
+}  // namespace instance_health_test

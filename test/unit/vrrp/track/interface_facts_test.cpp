@@ -3,13 +3,15 @@
 #include "catch.hpp"
 #include "vrrp/plans.hpp"
 
+namespace interface_facts_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using test::Painter;
 
 namespace {
 
-const auto source = test::ip("192.0.2.1");
+const auto source = test::ip_address("192.0.2.1");
 
 netlink::Picture host() {
   Painter painter;
@@ -18,7 +20,7 @@ netlink::Picture host() {
 }
 
 netlink::Address address(std::uint32_t link, std::string_view text) {
-  return netlink::plain_address(base::InterfaceIndex{link}, test::ip(text), 24);
+  return netlink::plain_address(base::InterfaceIndex{link}, test::ip_address(text), 24);
 }
 
 /// Whether the change concerns the instance; 192.0.2.200 is another one's virtual address.
@@ -56,7 +58,7 @@ TEST_CASE("a configured source concerns its instance wherever it comes or goes")
   plan.source = source;
   CHECK(concerns(netlink::AddressAdded{address(3, "192.0.2.1")}, plan));
   CHECK(concerns(netlink::AddressRemoved{address(3, "192.0.2.1")}, plan));
-  plan.source = test::ip("192.0.2.200");
+  plan.source = test::ip_address("192.0.2.200");
   CHECK(concerns(netlink::AddressRemoved{address(2, "192.0.2.200")}, plan));
 }
 
@@ -78,3 +80,5 @@ TEST_CASE("a change of any link concerns an instance that has no interface") {
   const netlink::Link eth1{*host().link("eth1")};
   CHECK(concerns(netlink::LinkChanged{eth1, eth1}, plan));
 }
+
+}  // namespace interface_facts_test

@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 
+namespace process_match_test {
+
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
@@ -83,3 +85,5 @@ TEST_CASE("with delays it must stay so for that long") {
   CHECK(quorum.expire(start + 4s));
   CHECK(quorum.verdict() == Verdict::good);
 }
+
+}  // namespace process_match_test

@@ -8,6 +8,8 @@
 #include "catch.hpp"
 #include "fake_runner.hpp"
 
+namespace process_monitor_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using vrrp::ProcessEvent;
@@ -58,3 +60,5 @@ TEST_CASE("one that has confirmed it is") {
   kernel.tell({ProcessEvent::Kind::confirmed});
   CHECK_FALSE(kernel.wait_for([&] { return kernel.polls(); }, 1500ms));
 }
+
+}  // namespace process_monitor_test

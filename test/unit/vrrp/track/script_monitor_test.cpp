@@ -6,6 +6,8 @@
 #include "fake_runner.hpp"
 #include "vrrp/plans.hpp"
 
+namespace script_monitor_test {
+
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using vrrp::Verdict;
@@ -114,3 +116,5 @@ TEST_CASE("after stop nothing is started") {
   bench.io.run_for(20ms);
   CHECK(bench.runner.started.size() == 1);
 }
+
+}  // namespace script_monitor_test
