@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
+#include <csignal>
 #include <ctime>
 #include <fstream>
 #include <iterator>
@@ -206,6 +207,7 @@ TEST_CASE("queued lines come out in order once drained") {
 }
 
 TEST_CASE("a stuck target stops nobody and drain says so") {
+  std::signal(SIGPIPE, SIG_IGN);  // as in the daemon
   std::array<int, 2> ends{};
   REQUIRE(pipe2(ends.data(), O_CLOEXEC) == 0);
   base::UniqueFd read_end{ends[0]};
