@@ -75,7 +75,7 @@ std::string_view title(const Place &place) {
 }
 
 /// Whether two rows say the same.
-bool same(const Keyword &a, const Keyword &b) {
+bool same_keyword(const Keyword &a, const Keyword &b) {
   return a.name == b.name && a.help == b.help && a.otherwise == b.otherwise && a.needless == b.needless &&
          a.inside == b.inside && describe(a.takes) == describe(b.takes);
 }
@@ -93,7 +93,7 @@ std::string other_names(const Place &place, const Keyword &row, std::string_view
 /// Whether `model` has that row of `place` too, with the same other names.
 bool has_same(const Place &model, const Place &place, const Keyword &row) {
   return std::ranges::any_of(model.rows, [&](const Keyword &other) {
-    return same(row, other) && other_names(model, other, "", true) == other_names(place, row, "", true);
+    return same_keyword(row, other) && other_names(model, other, "", true) == other_names(place, row, "", true);
   });
 }
 

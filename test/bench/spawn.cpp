@@ -38,7 +38,7 @@ Milliseconds cpu_used() {
 }
 
 void run_barely() {
-  const auto pid = vfork();
+  const auto pid = vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork): it is what is measured
   if (pid == 0) {
     execl("/bin/true", "true", nullptr);
     _exit(127);

@@ -339,7 +339,7 @@ std::uint64_t Model::key() const {
     for (const auto &router : node.routers) add(router, now_, hash);
   }
   for (const auto &[from, to, member, priority] : under_way_)
-    hash.add(static_cast<std::int64_t>(1 + from + 4 * to + 16 * member + 64U * priority));
+    hash.add(static_cast<std::int64_t>(1 + from + 4 * to + 16 * member + std::size_t{64} * priority));
   hash.add(losses_ + 16U * crashes_ + 256U * changes_);
   for (const auto &row : lost_)
     for (const bool lost : row) hash.add(lost ? 1 : 0);

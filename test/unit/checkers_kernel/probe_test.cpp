@@ -31,7 +31,7 @@ HttpProbe web(std::uint16_t port, base::Duration timeout = 5s) {
   return probe;
 }
 
-Manner answer(std::string text) {
+Manner answer(const std::string &text) {
   return [text](tcp::socket &socket) -> asio::awaitable<void> {
     co_await hear(socket);
     co_await say(socket, text);
@@ -70,7 +70,7 @@ asio::awaitable<void> close_at_once(tcp::socket &socket) {
   co_return;
 }
 
-Manner mail_server(std::string greeting, std::string helo) {
+Manner mail_server(const std::string &greeting, const std::string &helo) {
   return [greeting, helo](tcp::socket &socket) -> asio::awaitable<void> {
     co_await say(socket, greeting);
     co_await hear(socket);

@@ -25,7 +25,7 @@ IpvsServiceKey web() { return {Family::ipv4, 0, IPPROTO_TCP, ip("192.0.2.1"), 80
 
 IpvsService service(IpvsServiceKey key) {
   IpvsService service;
-  service.key = std::move(key);
+  service.key = key;
   service.scheduler = "rr";
   service.persistence_prefix = sempervivum::base::full_prefix(service.key.family);
   return service;

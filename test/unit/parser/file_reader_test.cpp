@@ -35,7 +35,7 @@ class Folder {
 
   std::string at(std::string_view name) const { return (path_ / name).string(); }
   std::string write(std::string_view name, std::string_view text, mode_t mode = 0644) const {
-    const auto path = at(name);
+    auto path = at(name);
     std::ofstream{path} << text;
     chmod(path.c_str(), mode);
     return path;

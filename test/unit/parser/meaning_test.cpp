@@ -32,7 +32,7 @@ bool has_line(const std::string &dump, std::string line) {
   return (has(" ") || has("\n")) == wanted;
 }
 
-std::string utf_8_mark(std::string text) { return "\xef\xbb\xbf" + text; }
+std::string utf_8_mark(const std::string &text) { return "\xef\xbb\xbf" + text; }
 std::string with_returns(std::string text) {
   std::ranges::replace(text, '\n', '\r');
   return text;

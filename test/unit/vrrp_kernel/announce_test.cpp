@@ -88,10 +88,10 @@ TEST_CASE("every address is announced once before any is announced twice") {
   constexpr unsigned count = 1000, rounds = 5;
   const auto burst = announcer.announce(many(count), rounds);
   CHECK_FALSE(burst.done());
-  REQUIRE(run_until(loop, [&] { return announcer.counters().sent == count * rounds; }));
+  REQUIRE(run_until(loop, [&] { return announcer.counters().sent == std::size_t{count} * rounds; }));
   CHECK(burst.done());
   std::map<std::string, unsigned> heard;
-  const auto frames = ear.hear_many(count * rounds);
+  const auto frames = ear.hear_many(std::size_t{count} * rounds);
   for (std::size_t n = 0; n < frames.size(); ++n) REQUIRE(++heard[announced(frames[n])] == n / count + 1);
   CHECK(heard.size() == count);
 }

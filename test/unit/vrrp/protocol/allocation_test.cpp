@@ -19,6 +19,7 @@ std::size_t allocations = 0;
 #pragma GCC diagnostic ignored "-Wmismatched-new-delete"
 #endif
 
+// NOLINTBEGIN(cppcoreguidelines-owning-memory): this is the allocator
 void *operator new(std::size_t size) {
   ++allocations;
   if (void *block = std::malloc(size)) return block;
@@ -26,6 +27,7 @@ void *operator new(std::size_t size) {
 }
 void operator delete(void *block) noexcept { std::free(block); }
 void operator delete(void *block, std::size_t) noexcept { std::free(block); }
+// NOLINTEND(cppcoreguidelines-owning-memory)
 
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
