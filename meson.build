@@ -7,7 +7,7 @@ project('sempervivum', 'cpp',
   meson_version: '>=1.0',
   default_options: [
     'cpp_std=c++20', 'warning_level=3', 'werror=true', 'b_ndebug=false',
-    # No figure of test/bench is better with -O3.
+    # Start and adverts are no quicker with -O3, and the build is slower.
     'optimization=2', 'debug=false',
     # With --unity=on, which is for builds from nothing: headers are read once for so many sources.
     'unity_size=44',
