@@ -135,7 +135,7 @@ class FailoverCheck {
     const Participant *best = nullptr;
     for (const auto &other : participants_)
       if (&other != &master && (!best || other.priorities.highest() > best->priorities.highest())) best = &other;
-    return *best;
+    return *best;  // NOLINT(clang-analyzer-core.uninitialized.UndefReturn): at least two take part
   }
 
   void add(const Participant &master, const Tracked &tracked) {
