@@ -37,13 +37,13 @@ def end_with_parent() -> None:
 
 
 class Capsule:
-    """`source` is readable when `result()` will not block."""
+    """`source` is readable when `result()` will not block. The folder `kept` is there even if it lies in /tmp."""
 
-    def __init__(self, work: Callable[[], Any]) -> None:
+    def __init__(self, work: Callable[[], Any], kept: pathlib.Path | None = None) -> None:
         self.source, sink = os.pipe()
         self._process = os.fork()
         if self._process == 0:
-            leave(lambda: enter(work, sink))
+            leave(lambda: enter(work, kept, sink))
         os.close(sink)
 
     def result(self) -> Any:
@@ -68,20 +68,20 @@ def leave(work: Callable[[], None]) -> None:
         os._exit(0)
 
 
-def enter(work: Callable[[], Any], sink: int) -> None:
+def enter(work: Callable[[], Any], kept: pathlib.Path | None, sink: int) -> None:
     end_with_parent()
     demand(LIBC.unshare(NEW_ALL))
     first = os.fork()
     if first == 0:
         end_with_parent()
-        leave(lambda: answer(work, sink))
+        leave(lambda: answer(work, kept, sink))
     os.close(sink)
     os.waitpid(first, 0)
 
 
-def answer(work: Callable[[], Any], sink: int) -> None:
+def answer(work: Callable[[], Any], kept: pathlib.Path | None, sink: int) -> None:
     try:
-        settle_in()
+        settle_in(kept)
         found = (True, work())
     except BaseException:  # noqa: B902: told to whoever asked
         found = (False, traceback.format_exc())
@@ -89,12 +89,23 @@ def answer(work: Callable[[], Any], sink: int) -> None:
         pickle.dump(found, target)
 
 
-def settle_in() -> None:
+def cover(folder: str, kept: pathlib.Path | None) -> None:
+    """With an empty one, but for `kept`."""
+    if kept is None or pathlib.Path(folder) not in kept.parents:
+        return mount("tmpfs", folder, "tmpfs")
+    held = os.open(kept, os.O_PATH)
+    mount("tmpfs", folder, "tmpfs")
+    kept.mkdir(parents=True)
+    mount(f"/proc/self/fd/{held}", str(kept), "none", BIND)
+    os.close(held)
+
+
+def settle_in(kept: pathlib.Path | None) -> None:
     """Files and processes of its own, and a second network: the other end of the cables."""
     mount("none", "/", "none", RECURSIVE_PRIVATE)
     mount("proc", "/proc", "proc")
     for folder in ("/run", "/tmp"):
-        mount("tmpfs", folder, "tmpfs")
+        cover(folder, kept)
     quiet()
     own = os.open("/proc/self/ns/net", os.O_RDONLY)
     demand(LIBC.unshare(NEW_NET))

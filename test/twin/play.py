@@ -1,6 +1,7 @@
 """A case from its first event to what is left after the last, with one daemon, or with none."""
 
 import dataclasses
+import pathlib
 import signal
 
 from capsule import Capsule
@@ -30,6 +31,7 @@ def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoi
 
 def run(case: Case, binaries: tuple[str, str], known: list[Explanation], patience: float = 1.0) -> tuple[list[Finding], list[str]]:
     """All three at once; what differs, and the logs."""
-    capsules = [Capsule(lambda binary=binary: play(case, binary, patience)) for binary in (*binaries, None)]
+    capsules = [Capsule(lambda binary=binary: play(case, binary, patience), pathlib.Path(binary).parent if binary else None)
+                for binary in (*binaries, None)]
     (ours, log), (theirs, their_log), (bare, _) = (capsule.result() for capsule in capsules)
     return judge(case, ours, theirs, bare, known), [log, their_log]
