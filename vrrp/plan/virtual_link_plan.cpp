@@ -8,6 +8,8 @@
 #include <array>
 #include <utility>
 
+#include "vrrp/plan/plan.hpp"
+
 namespace sempervivum::vrrp {
 
 namespace {
