@@ -54,6 +54,11 @@ void Snapshot::pack() {
   if (std::exchange(fresh_, false)) held_ = compress(held_);
 }
 
+void Snapshot::clear() {
+  std::string{}.swap(held_);
+  fresh_ = false;
+}
+
 std::optional<std::string> Snapshot::contents() const { return fresh_ ? held_ : decompress(held_); }
 
 }  // namespace sempervivum::daemon

@@ -29,6 +29,8 @@ class Snapshot {
   /// Compressed; quick after pack().
   std::string bytes() const;
   void pack();
+  /// Empty again, and its memory free, which assigning an empty one would keep.
+  void clear();
   /// What was compressed; nothing if it is damaged.
   std::optional<std::string> contents() const;
 

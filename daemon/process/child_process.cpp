@@ -124,7 +124,7 @@ void ChildProcess::obey(const ControlMessage &message) {
 /// as bringing it about. The snapshot is for comparing with a successor's.
 void ChildProcess::thin_out_later() {
   engine_.when_settled([configuration = configuration_, compared = engine_.hands_over() && options_.handover] {
-    if (!compared) configuration->snapshot = {};
+    if (!compared) configuration->snapshot.clear();
     configuration->thin_out();
   });
 }
