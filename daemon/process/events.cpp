@@ -41,14 +41,22 @@ constexpr std::size_t enough = 2500;
 namespace json = boost::json;
 
 /// The wall clock's time of an instant.
-double since_1970(base::Instant at) {
-  const auto ago = base::in_seconds(base::Clock::now() - at);
-  constexpr double precision = 1e6;
-  return std::round((base::seconds_since_1970() - ago) * precision) / precision;
-}
+double since_1970(base::Instant at) { return base::seconds_since_1970() - base::in_seconds(base::Clock::now() - at); }
 
 json::value state(const ChildEvent &event, vrrp::State vrrp::Explain::*which) {
   return event.decision ? json::value(to_words((*event.decision).*which)) : json::value(nullptr);
+}
+
+std::string event_line(EventHistory::Id id, double at, const ChildEvent &event) {
+  constexpr double precision = 1e6;
+  const json::object line{{"id", id},
+                          {"at", std::round(at * precision) / precision},
+                          {"kind", to_words(event.kind)},
+                          {"name", event.name},
+                          {"from", state(event, &vrrp::Explain::from)},
+                          {"to", state(event, &vrrp::Explain::to)},
+                          {"text", event.decision ? to_words(*event.decision) : event.text}};
+  return json::serialize(line) + "\n";
 }
 
 }  // namespace
@@ -106,29 +114,20 @@ void EventSender::send() {
   // Otherwise the parent is busy.
   if (send_(bytes)) waiting_.erase(waiting_.begin(), event);
   if (!waiting_.empty()) return send_later(sending_pause);
-  waiting_.shrink_to_fit();
   if (const auto lost = std::exchange(lost_, 0); lost > 0)
     note({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});
 }
 
-void EventHistory::add(const ChildEvent &event) {
+void EventHistory::add(ChildEvent event) {
   const auto now = static_cast<Id>(base::seconds_since_1970() * 1e6);
-  const auto id = std::max(now, last() + 1);
-  const json::object line{{"id", id},
-                          {"at", since_1970(event.at)},
-                          {"kind", to_words(event.kind)},
-                          {"name", event.name},
-                          {"from", state(event, &vrrp::Explain::from)},
-                          {"to", state(event, &vrrp::Explain::to)},
-                          {"text", event.decision ? to_words(*event.decision) : event.text}};
-  if (lines_.size() >= most) lines_.pop_front();
-  lines_.push_back({id, json::serialize(line) + "\n"});
+  entries_.push_back({std::max(now, last() + 1), since_1970(event.at), std::move(event)});
+  if (entries_.size() > most) entries_.pop_front();
 }
 
 std::string EventHistory::after(Id known) const {
   std::string text;
-  for (const auto &line : lines_)
-    if (line.id > known) text += line.text;
+  for (const auto &[id, at, event] : entries_)
+    if (id > known) text += event_line(id, at, event);
   return text;
 }
 

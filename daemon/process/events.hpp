@@ -75,7 +75,7 @@ class EventSender {
   void send();
 
   Send send_;
-  std::vector<ChildEvent> waiting_;
+  std::deque<ChildEvent> waiting_;
   std::size_t lost_ = 0;
   bool due_ = false;
   boost::asio::steady_timer timer_;
@@ -92,18 +92,21 @@ class EventHistory {
   using Id = std::uint64_t;
   static constexpr std::size_t most = 1000;
 
-  void add(const ChildEvent &event);
+  void add(ChildEvent event);
   /// 0: there is none.
-  Id last() const { return lines_.empty() ? 0 : lines_.back().id; }
+  Id last() const { return entries_.empty() ? 0 : entries_.back().id; }
   /// Those behind `known`, a JSON object a line (contrib/docs/keepalivedctl.md).
   std::string after(Id known) const;
 
  private:
-  struct Line {
+  /// Put into words when somebody asks: mostly nobody does.
+  struct Entry {
     Id id;
-    std::string text;
+    /// Seconds since 1970.
+    double at;
+    ChildEvent event;
   };
-  std::deque<Line> lines_;
+  std::deque<Entry> entries_;
 };
 
 }  // namespace sempervivum::daemon

@@ -102,7 +102,7 @@ void Supervisor::note_reload_end(bool taken) {
 // What has happened.
 
 void Supervisor::take_events(std::string_view bytes) {
-  for (const auto &event : read_events(bytes)) events_.add(event);
+  for (auto &event : read_events(bytes)) events_.add(std::move(event));
   tell_followers();
 }
 
