@@ -12,6 +12,7 @@
 #include <boost/asio/post.hpp>
 #include <cerrno>
 #include <chrono>
+#include <fstream>
 #include <thread>
 #include <utility>
 
@@ -52,6 +53,14 @@ std::string instance_part(const Options &options, const parser::Config &config) 
 }
 
 base::SystemError dump_error(const std::string &path) { return {errno, "write " + path}; }
+
+/// umask() tells it only by setting another, which a script started just then would inherit.
+mode_t own_umask() {
+  std::ifstream status{"/proc/self/status"};
+  for (std::string word; status >> word;)
+    if (mode_t mask = 0; word == "Umask:" && status >> std::oct >> mask) return mask;
+  return S_IRWXG | S_IRWXO;
+}
 
 /// The file of an earlier dump, which somebody may be watching; none if it is not ours alone.
 base::UniqueFd open_watched(const std::string &path) {
@@ -103,9 +112,7 @@ base::SystemResult<void> write_dump(const std::string &path, const std::string &
   auto temporary = path + ".XXXXXX";
   const base::UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
   if (!file) return base::unexpected(dump_error(path));
-  const auto mask = umask(0);
-  umask(mask);
-  const auto mode = 0666 & ~mask;
+  const auto mode = 0666 & ~own_umask();
   const auto watched = open_watched(path);
   const bool written = fchmod(file.number(), mode) == 0 && base::write_whole(file.borrow(), text);
   if (written && watched && renameat2(AT_FDCWD, temporary.c_str(), AT_FDCWD, path.c_str(), RENAME_EXCHANGE) == 0) {
