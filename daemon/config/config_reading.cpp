@@ -1,10 +1,14 @@
 #include "daemon/config/config_reading.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <exception>
+#include <optional>
+#include <tuple>
 #include <utility>
+
+#include "event/worker.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -17,28 +21,71 @@ ConfigReading::Result result_of(const ConfigReading::Load &load) try {
 
 }  // namespace
 
-ConfigReading::ConfigReading(boost::asio::io_context &io, Done done)
-    : found_{io, dup(results_->descriptor().number())}, limit_{io}, done_{std::move(done)} {}
+/// The thread, as a service of the loop: those hear of every fork.
+class ConfigReading::Reader final : public boost::asio::execution_context::service {
+ public:
+  using key_type = Reader;
 
-base::SystemResult<void> ConfigReading::begin(Load load, base::Duration limit) {
-  auto begun = thread_.begin([results = results_, load = std::move(load)] { results->put(result_of(load)); });
-  const auto end = [this](const boost::system::error_code &error) {
-    if (!error) finish();
-  };
-  found_.async_wait(boost::asio::posix::stream_descriptor::wait_read, lifeline_.guard(end));
-  limit_.expires_after(limit);
-  limit_.async_wait(lifeline_.guard(end));
-  return begun;
+  explicit Reader(boost::asio::execution_context &loop) : service{loop} {}
+
+  event::Worker &worker() { return worker_ ? *worker_ : worker_.emplace(patience); }
+  /// What it has been given it still does.
+  void dismiss() { worker_.reset(); }
+
+ private:
+  /// For a thread that has nothing to do to end.
+  static constexpr std::chrono::milliseconds patience{10};
+
+  void shutdown() override { dismiss(); }
+  void notify_fork(boost::asio::execution_context::fork_event) override { dismiss(); }
+
+  std::optional<event::Worker> worker_;
+};
+
+ConfigReading::ConfigReading(boost::asio::io_context &io, Load load, Done done)
+    : reader_{boost::asio::make_service<Reader>(io)},
+      found_{io, fcntl(shared_->results.descriptor().number(), F_DUPFD_CLOEXEC, 0)},
+      limit_{io},
+      done_{std::move(done)} {
+  shared_->load = std::move(load);
 }
 
-void ConfigReading::finish() {
+// If there can be no thread, begin() will say so.
+void ConfigReading::stand_by() { std::ignore = reader_.worker().begin(); }
+
+base::SystemResult<void> ConfigReading::begin(base::Duration limit) {
+  if (auto begun = reader_.worker().begin(); !begun) return begun;
+  reader_.worker().put({[shared = shared_, number = ++number_] {
+    shared->results.put({number, result_of(shared->load)});
+    return std::string{};
+  }});
+  busy_ = true;
+  await_result();
+  lifeline_.call_after(limit_, limit, [this, number = number_] {
+    if (!busy_ || number != number_) return;
+    reader_.dismiss();
+    finish(base::unexpected(std::string{"reading the configuration takes too long"}));
+  });
+  return {};
+}
+
+void ConfigReading::abandon() {
+  busy_ = false;
   limit_.cancel();
   found_.cancel();
-  auto found = results_->take();
-  const auto done = std::exchange(done_, nullptr);
-  if (!done) return;
-  if (found.empty()) return done(base::unexpected(std::string{"reading the configuration takes too long"}));
-  done(std::move(found.front()));
+}
+
+void ConfigReading::await_result() {
+  lifeline_.when_readable(found_, [this] {
+    for (auto &[number, result] : shared_->results.take())
+      if (busy_ && number == number_) return finish(std::move(result));
+    if (busy_) await_result();
+  });
+}
+
+void ConfigReading::finish(Result result) {
+  abandon();
+  done_(std::move(result));
 }
 
 }  // namespace sempervivum::daemon

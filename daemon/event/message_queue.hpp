@@ -25,7 +25,8 @@ class MessageQueue {
   MessageQueue() = default;
   MessageQueue(const MessageQueue &) = delete;
   MessageQueue &operator=(const MessageQueue &) = delete;
-  ~MessageQueue() { take(); }
+  /// Leaves the descriptor unread: after a fork it also wakes the other process.
+  ~MessageQueue() { take_entries(); }
 
   void put(Message message) {
     auto entry = std::make_unique<Entry>(Entry{std::move(message), last_.load(std::memory_order_relaxed)});
@@ -40,12 +41,7 @@ class MessageQueue {
   std::vector<Message> take() {
     eventfd_t count = 0;
     eventfd_read(signal_.number(), &count);
-    std::vector<Message> all;
-    for (std::unique_ptr<Entry> entry{last_.exchange(nullptr, std::memory_order_acquire)}; entry;
-         entry.reset(entry->before))
-      all.push_back(std::move(entry->message));
-    std::ranges::reverse(all);
-    return all;
+    return take_entries();
   }
 
   /// Until there is a message.
@@ -62,6 +58,15 @@ class MessageQueue {
     /// Which it then owns.
     Entry *before;
   };
+
+  std::vector<Message> take_entries() {
+    std::vector<Message> all;
+    for (std::unique_ptr<Entry> entry{last_.exchange(nullptr, std::memory_order_acquire)}; entry;
+         entry.reset(entry->before))
+      all.push_back(std::move(entry->message));
+    std::ranges::reverse(all);
+    return all;
+  }
 
   std::atomic<Entry *> last_ = nullptr;
   base::UniqueFd signal_{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};

@@ -41,7 +41,7 @@ base::SystemResult<std::unique_ptr<SideProcess>> SideProcess::begin(boost::asio:
   base::UniqueFd result{memfd_create("result", MFD_CLOEXEC)};
   if (!result) return base::unexpected(base::SystemError{errno, "create a memory file"});
   const auto parent = getpid();
-  const auto pid = event::fork_alone();
+  const auto pid = event::fork_alone(io);
   if (pid == 0) work_and_end(work, said.borrow(), result.borrow(), parent);
   if (pid < 0) return base::unexpected(base::SystemError{errno, "fork"});
   base::UniqueFd process{static_cast<int>(syscall(SYS_pidfd_open, pid, 0))};

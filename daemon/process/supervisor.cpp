@@ -13,6 +13,7 @@
 #include "daemon/host/process_tuning.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "event/side_thread.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -41,7 +42,6 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
       log_{transcript_.log()},
       manager_{manager},
       accepted_{edition_of(std::move(configuration))},
-      load_{std::move(load)},
       dump_{std::move(dump)},
       preview_{std::move(preview)},
       io_{1},
@@ -50,6 +50,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
       rest_timer_{io_},
       reload_clock_{io_, log, [this] { request_reload(); }},
       names_{io_, log, [this] { take_names(); }},
+      reading_{io_, std::move(load), [this](ConfigReading::Result loaded) { take_reading(std::move(loaded)); }},
       order_store_{io_, log, sockets_.control.path},
       report_limit_{io_},
       status_service_{io_, log, [this](const std::string &what) { ask_for_reports(what); }},
@@ -130,10 +131,8 @@ void Supervisor::spawn(Child &child) {
   const auto parent = getpid();
   // A child that stays for a successor compares with it, and has no time for packing while routers run.
   if (child.kind == ChildKind::vrrp && options_.handover) upcoming().configuration->snapshot.pack();
-  io_.notify_fork(boost::asio::execution_context::fork_prepare);
-  const auto pid = event::fork_alone();
+  const auto pid = event::fork_alone(io_);
   if (pid == 0) return become(child, std::move(ends->second), parent);
-  io_.notify_fork(boost::asio::execution_context::fork_parent);
   if (pid > 0) return attach(child, std::move(ends->first), pid);
   log_.error(messages::child_not_started, child.facts().name, std::generic_category().message(errno));
   respawn(child, 0);
@@ -182,6 +181,7 @@ void Supervisor::announce_start() {
   announced_ = true;
   if (any_running()) log_.info(messages::startup_complete);
   manager_.ready();
+  reading_.stand_by();
 }
 
 void Supervisor::on_signal(const signalfd_siginfo &info) {
@@ -299,7 +299,7 @@ void Supervisor::stop(int status) {
   if (status == exit_ok) log_.info(messages::stopping);
   if (status != exit_ok) manager_.failed(status == exit_permission ? EPERM : EINVAL);
   manager_.stopping();
-  reading_.reset();
+  reading_.abandon();
   previews_.clear();
   for (const auto &child : children_) child->timer.cancel();
   end_in_order(status == exit_ok);

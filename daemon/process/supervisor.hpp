@@ -205,7 +205,6 @@ class Supervisor {
   base::Log log_;
   const ServiceManager &manager_;
   Edition accepted_;
-  ConfigReading::Load load_;
   Dump dump_;
   Preview preview_;
 
@@ -227,8 +226,7 @@ class Supervisor {
   NameFinder names_;
   /// For children that are started later.
   KnownSessions sessions_;
-  /// While a new configuration is being read.
-  std::unique_ptr<ConfigReading> reading_;
+  ConfigReading reading_;
   std::map<unsigned, std::unique_ptr<SideProcess>> previews_;
   unsigned last_preview_ = 0;
   /// The configuration a reload is about to establish; one that was refused by a child is

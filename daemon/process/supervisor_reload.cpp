@@ -29,20 +29,17 @@ constexpr std::chrono::seconds longest_preview{30};
 
 void Supervisor::request_reload() {
   if (stopping_) return;
-  if (!reading_ && !candidate_) return begin_reload();
+  if (!reading_.busy() && !candidate_) return begin_reload();
   reload_again_ = true;
   log_.info("Reload requested while one is in progress: queued");
 }
 
 void Supervisor::begin_reload() {
-  reading_ =
-      std::make_unique<ConfigReading>(io_, [this](ConfigReading::Result loaded) { take_reading(std::move(loaded)); });
-  const auto begun = reading_->begin(load_, longest_reading);
+  const auto begun = reading_.begin(longest_reading);
   log_.info(messages::reloading);
   manager_.reloading();
   note_reload_begin();
   if (begun) return;
-  reading_.reset();
   log_.error(messages::reload_failed, begun.error().message());
   welcome_next(false);
 }
@@ -50,18 +47,19 @@ void Supervisor::begin_reload() {
 void Supervisor::welcome_next(bool taken) {
   manager_.ready();
   note_reload_end(taken);
+  reading_.stand_by();
   if (std::exchange(reload_again_, false)) begin_reload();
 }
 
 void Supervisor::take_reading(ConfigReading::Result loaded) {
-  reading_.reset();
   if (!loaded) log_.error(messages::reload_failed, loaded.error());
   if (loaded)
     for (const auto &line : loaded->lines) log_.write(line.severity, "{}", line.text);
   if (!loaded || !acceptable(*loaded)) return welcome_next(false);
   candidate_ = edition_of(std::move(loaded->configuration));
-  names_.follow(candidate_->configuration->config.global);
   distribute();
+  // It forks, and the children need not wait for that.
+  if (!role_ && !stopping_) names_.follow(upcoming().configuration->config.global);
 }
 
 bool Supervisor::acceptable(const LoadedConfiguration &loaded) {
