@@ -32,6 +32,14 @@ template <class T>
 constexpr bool is_strong =
     requires(const T &value) { value.value(); } && !requires(const T &value) { value.has_value(); };
 
+template <class T>
+constexpr bool has_fields =
+    std::is_same_v<T, HeardAdvert> || std::is_same_v<T, OwnerConflict> || std::is_same_v<T, AnnouncePolicy> ||
+    std::is_same_v<T, vrrp::Room> || std::is_same_v<T, vrrp::MakingRoom>;
+
+template <class T>
+concept Optional = requires(const T &value) { value.has_value(); };
+
 class Writer {
  public:
   Writer(json::object &out, base::Instant epoch) : out_{out}, epoch_{epoch} {}
@@ -58,13 +66,10 @@ class Writer {
   {
     return static_cast<std::int64_t>(value.value());
   }
-  template <class T>
-  json::value written(const std::optional<T> &value) const {
-    return value ? written(*value) : json::value(nullptr);
-  }
+  json::value written(const Optional auto &value) const { return value ? written(*value) : json::value(nullptr); }
   template <class T>
   json::value written(const T &value) const
-    requires std::is_same_v<T, HeardAdvert> || std::is_same_v<T, OwnerConflict> || std::is_same_v<T, AnnouncePolicy>
+    requires has_fields<T>
   {
     json::object inner;
     Writer fields{inner, epoch_};
@@ -127,13 +132,10 @@ class Reader {
   {
     return read_number(from, 0, 255, [&](std::int64_t number) { value = T{static_cast<std::uint8_t>(number)}; });
   }
-  template <class T>
-  static bool read(const json::value &from, std::optional<T> &value) {
-    return read(from, value.emplace());
-  }
+  static bool read(const json::value &from, Optional auto &value) { return read(from, value.emplace()); }
   template <class T>
   static bool read(const json::value &from, T &value)
-    requires std::is_same_v<T, HeardAdvert> || std::is_same_v<T, OwnerConflict> || std::is_same_v<T, AnnouncePolicy>
+    requires has_fields<T>
   {
     Reader fields{as_object(from)};
     describe(fields, value);
@@ -157,6 +159,13 @@ void describe(Fields &fields, T &value) {
     fields("rival", value.rival);
     fields("patience_ends", value.patience_ends);
     fields("last_heard", value.last_heard);
+  } else if constexpr (std::is_same_v<Plain, vrrp::Room>) {
+    fields("patience", value.patience);
+    fields("forced", value.forced);
+    fields("for_fault", value.for_fault);
+  } else if constexpr (std::is_same_v<Plain, vrrp::MakingRoom>) {
+    describe(fields, value.how);
+    fields("since", value.since);
   } else if constexpr (std::is_same_v<Plain, AnnouncePolicy>) {
     fields("repeat", value.repeat);
     fields("delay", value.delay);
@@ -198,6 +207,9 @@ void describe_router(Fields &fields, T &router) {
   fields("listened", router.listened);
   fields("preempting", router.preempting);
   fields("conflict", router.conflict);
+  fields("reserve", router.reserve);
+  fields("awaits_other", router.awaits_other);
+  fields("room", router.room);
   auto &memory = router.memory;
   fields("state", memory.state);
   fields("master_interval", memory.master_interval);
@@ -224,7 +236,9 @@ json::object to_object(const std::string &name, const RecordedInput &recorded, b
   fields("at", input.at);
   if (adverts > 0) fields("adverts_before", adverts), fields("last_advert", last_advert);
   const auto what = input.what;
-  if (what == What::start || what == What::fault || what == What::gate) fields("yes", input.yes);
+  if (what == What::start || what == What::fault || what == What::gate || what == What::recall_reserve)
+    fields("yes", input.yes);
+  if (what == What::make_room) fields("room", input.room);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) line["timer"] = timer_names[static_cast<std::size_t>(input.timer)];
   if (what == What::advert || what == What::priority || what == What::source) fields("advert", input.advert);
@@ -273,6 +287,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   fields("yes", input.yes);
   fields("faulted", input.faulted);
   fields("advert", input.advert);
+  fields("room", input.room);
   read_words(line, input);
   if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;
   RouterConfig config;

@@ -93,6 +93,28 @@ TEST_CASE("a life is the same after it was written and read") {
   CHECK(words(replay(read), base::Instant{}) == words(first, epoch));
 }
 
+TEST_CASE("a master that is told to go although nobody comes goes in a replay as well") {
+  const bool told_before_the_record = GENERATE(false, true);
+  Recorder recorder;
+  vrrp::Router router{vrrp::RouterConfig{}, own};
+  vrrp::Effects effects;
+  router.start(true, false, beginning, effects);
+  router.join_master(beginning + 1s, effects);
+  if (!told_before_the_record) router.set_observer(&recorder);
+  router.make_room({.patience = 7s, .forced = true}, beginning + 1500ms, effects);
+  router.set_observer(&recorder);
+  router.expire(vrrp::Timer::advert, router.deadline(vrrp::Timer::advert).value(), effects);
+  REQUIRE(router.state() == vrrp::State::backup);
+
+  const auto lives = recorder.record.lives();
+  const auto report = ctl::read_report(report_of(daemon::to_lines(lives, epoch)));
+  REQUIRE(report);
+  const auto decisions = replay(report->lives.at(0));
+  REQUIRE(!decisions.empty());
+  CHECK(decisions.back().decision.to == vrrp::State::backup);
+  CHECK(words(decisions, base::Instant{}) == words(replay(lives.at(0)), epoch));
+}
+
 TEST_CASE("a report that is cut off or damaged loses no more than that") {
   const auto lines = daemon::to_lines(full_life(), epoch);
   const auto cut = ctl::read_report(report_of(lines.substr(0, lines.size() - 20)));
