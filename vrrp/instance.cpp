@@ -253,7 +253,7 @@ void Instance::note_refused(RejectReason reason, const Arrival &arrival) {
 
 void Instance::note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now) {
   ++counters_.second_master_adverts;
-  if (!rivals_.appears(now, router_.master_down_interval())) return;
+  if (!incidents_.made().rivals.appears(now, router_.master_down_interval())) return;
   ++counters_.second_masters;
   const auto rival = sender.to_string();
   services_.log.warning("({}) split brain: {} is master as well ({}), our priority is {}", plan_.name, rival, how,
@@ -351,7 +351,7 @@ void Instance::remember(const Explain &decision) {
 void Instance::count(const Explain &decision) {
   if (decision.why == Why::nearly_silent) {
     ++counters_.near_failovers;
-    near_failover_at_ = base::Clock::now();
+    incidents_.made().near_failover_at = base::Clock::now();
   }
   if (decision.from == decision.to) return;
   last_transition_ = base::seconds_since_1970();
@@ -385,7 +385,7 @@ void Instance::apply(const Explain &decision, base::Priority) {
   if (decision.why == Why::priority_changed)
     services_.notifier.tell_priority(plan_.name, decision.to, decision.own_priority, plan_.notify);
   services_.state_counter.move(plan_.name, decision.from, decision.to);
-  if (decision.why != Why::nearly_silent || near_lines_.admit(base::Clock::now()))
+  if (decision.why != Why::nearly_silent || incidents_.made().near_lines.admit(base::Clock::now()))
     log_decision(services_.log, plan_.name, decision);
   if (decision.from == State::master && decision.to == State::init) services_.ended();
   if (router_.started() && !router_.retires() && !router_.makes_room()) answer_itself(true);

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/rare.hpp"
 #include "event/timers.hpp"
 #include "vrrp/adverts/advert_port.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
@@ -94,9 +95,13 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   /// Other routers with its VRID, whether what they say is used or not.
   HeardRouters heard() const { return port_.heard(); }
   /// As master: when an advert of another master came last.
-  std::optional<base::Instant> second_master_at() const { return rivals_.last_heard(); }
+  std::optional<base::Instant> second_master_at() const {
+    return incidents_ ? incidents_->rivals.last_heard() : std::nullopt;
+  }
   /// As backup: when it had nearly taken over.
-  std::optional<base::Instant> near_failover_at() const { return near_failover_at_; }
+  std::optional<base::Instant> near_failover_at() const {
+    return incidents_ ? incidents_->near_failover_at : std::nullopt;
+  }
   /// What the kernel refuses, in its words: addresses, routes, rules, adverts.
   std::vector<std::string> refusals() const;
 
@@ -117,7 +122,7 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   /// See AdvertPort::take_place.
   void take_place(const Place &place);
   /// See AdvertPort::trouble.
-  const std::string &socket_trouble() const { return port_.trouble(); }
+  std::string socket_trouble() const { return port_.trouble(); }
   /// Steps down although nothing is wrong: somebody keeps removing our addresses.
   void yield(base::Instant now);
   /// BFD does not reach this address any more: if it is our master's, and fast_takeover is set,
@@ -158,6 +163,12 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   [[gnu::hot]] void settle();
 
  private:
+  struct Incidents {
+    SecondMaster rivals;
+    std::optional<base::Instant> near_failover_at;
+    LineLimit near_lines;
+  };
+
   [[gnu::hot]] void execute(const Effect &effect, base::Priority priority) override;
   /// As backup: works out what a take-over will need.
   void prepare() override;
@@ -211,13 +222,11 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   /// Those that have been armed before.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;
   Counters counters_;
-  SecondMaster rivals_;
-  LineLimit near_lines_;
+  base::Rare<Incidents> incidents_;
   std::unique_ptr<ExtraAnnouncements> extra_;
   double last_transition_ = 0;
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
-  std::optional<base::Instant> near_failover_at_;
   /// The last decision as backup was to await a master that has resigned.
   bool awaits_resigned_ = false;
   /// Whether its virtual MAC may speak to its own kernel.

@@ -31,6 +31,7 @@ class Rare {
   const T &operator*() const { return *held_; }
   T *operator->() { return held_.get(); }
   const T *operator->() const { return held_.get(); }
+  T value_or(T otherwise) const { return held_ ? *held_ : std::move(otherwise); }
 
   /// To be changed; made if it is not there yet.
   T &made() { return held_ ? *held_ : emplace(); }

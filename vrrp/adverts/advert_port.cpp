@@ -75,7 +75,7 @@ bool AdvertPort::take_place(const Place &place) {
 void AdvertPort::take_endpoint(const Place &place) {
   if (place.link == nullptr && place.bound) {
     endpoint_.reset();
-    return trouble_.clear();
+    return trouble_.reset();
   }
   const auto wanted = key(place);
   const bool is_there = endpoint_ && endpoint_->key() == wanted && endpoint_->vrid() == owner_.plan.router.vrid;
@@ -96,13 +96,13 @@ std::unique_ptr<Endpoint> AdvertPort::find_endpoint(const Place &place) {
     note_trouble(place, endpoint.error().message());
     return nullptr;
   }
-  trouble_.clear();
+  trouble_.reset();
   return std::move(*endpoint);
 }
 
 void AdvertPort::note_trouble(const Place &place, const std::string &why) {
   const auto where = place.link == nullptr ? std::string{"any interface"} : place.link->name;
-  if (trouble_.empty()) owner_.log.error("({}) cannot open a VRRP socket on {}: {}", owner_.plan.name, where, why);
+  if (!trouble_) owner_.log.error("({}) cannot open a VRRP socket on {}: {}", owner_.plan.name, where, why);
   trouble_ = where + ": " + why;
 }
 
@@ -171,14 +171,13 @@ void AdvertPort::flush() {
 }
 
 void AdvertPort::report(const base::SystemResult<void> &sent) {
-  if (!sent) ++owner_.counters.send_errors;
-  if (sent && send_trouble_.empty()) return;
-  const bool is_new = send_trouble_.empty();
-  send_trouble_ = sent ? std::string{} : sent.error().message();
-  if (sent)
-    owner_.log.info("({}) adverts leave again", owner_.plan.name);
-  else if (is_new)
-    owner_.log.error("({}) cannot send an advert: {}", owner_.plan.name, send_trouble_);
+  if (sent) {
+    if (send_trouble_) owner_.log.info("({}) adverts leave again", owner_.plan.name);
+    return send_trouble_.reset();
+  }
+  ++owner_.counters.send_errors;
+  if (!send_trouble_) owner_.log.error("({}) cannot send an advert: {}", owner_.plan.name, sent.error().message());
+  send_trouble_.made() = sent.error().message();
 }
 
 // Receiving.

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/rare.hpp"
 #include "netlink/picture.hpp"
 #include "vrrp/adverts/repeated_advert.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
@@ -70,7 +71,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   bool take_place(const Place &place);
   /// "eth0: join multicast group: No buffer space available": why it has no socket there;
   /// empty if it has one, or no interface.
-  const std::string &trouble() const { return trouble_; }
+  std::string trouble() const { return trouble_.value_or({}); }
   /// At the end of the loop's turn, or at once with flush().
   void send(base::Priority priority);
   void flush();
@@ -89,7 +90,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   }
   const base::IpAddress &source() const { return source_; }
   /// "send an advert: Operation not permitted": why the last one did not leave; empty if it did.
-  const std::string &send_trouble() const { return send_trouble_; }
+  std::string send_trouble() const { return send_trouble_.value_or({}); }
   /// Other routers with our VRID, whether what they say is used or not.
   HeardRouters heard() const;
   /// Of its socket; -1 without one.
@@ -141,10 +142,10 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// Made when the first packet is rejected.
   std::unique_ptr<RejectLog> reject_log_;
   /// Said once, until one leaves again.
-  std::string send_trouble_;
+  base::Rare<std::string> send_trouble_;
   /// Without the repeated advert's last time.
   HeardRouters heard_;
-  std::string trouble_;
+  base::Rare<std::string> trouble_;
   /// Last, for its end sends what waits.
   std::unique_ptr<Endpoint> endpoint_;
 };

@@ -1,5 +1,6 @@
 #include "vrrp/plan/own_addresses.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -8,6 +9,7 @@ namespace {
 
 using netlink::Address;
 using netlink::AddressFlag;
+using std::ranges::binary_search;
 
 bool is_of_kind(const Address &address, base::Family family) {
   if (address.address.family() != family || !address.is_usable()) return false;
@@ -19,8 +21,8 @@ bool is_secondary(const Address &address) {
   return address.address.family() == base::Family::ipv4 && address.has(AddressFlag::secondary);
 }
 
-void put_into(std::set<base::IpAddress> &target, const std::vector<PlannedAddress> &planned) {
-  for (const auto &one : planned) target.insert(one.address.address);
+void put_into(std::vector<base::IpAddress> &target, const std::vector<PlannedAddress> &planned) {
+  for (const auto &one : planned) target.push_back(one.address.address);
 }
 
 }  // namespace
@@ -36,6 +38,8 @@ void OwnAddresses::adopt(const Plan &plan) {
     if (instance.source) configured_.insert(*instance.source);
   }
   for (const auto &static_resource : plan.static_resources) put_into(virtual_, static_resource.resources.addresses);
+  std::ranges::sort(virtual_);
+  std::ranges::sort(owned_);
   picture_.for_each_link([this](const netlink::Link &link) {
     for (const auto family : {base::Family::ipv4, base::Family::ipv6}) outdated_.insert({link.index, family});
     picture_.for_each_address(link.index, [this](const Address &address) { marks_ |= address.protocol != 0; });
@@ -62,7 +66,7 @@ bool OwnAddresses::update() {
 }
 
 bool OwnAddresses::is_virtual(const Address &address) const {
-  return address.protocol == netlink::keepalived_protocol || (!marks_ && virtual_.contains(address.address));
+  return address.protocol == netlink::keepalived_protocol || (!marks_ && binary_search(virtual_, address.address));
 }
 
 bool OwnAddresses::matters(const Address &address) const {
@@ -79,7 +83,7 @@ const Address *OwnAddresses::primary(const Place &place) const {
   const auto link = place.first;
   const auto family = place.second;
   const auto is_shared = [this](const Address &address) {
-    return (!marks_ && owned_.contains(address.address)) || virtual_.contains(address.address);
+    return (!marks_ && binary_search(owned_, address.address)) || binary_search(virtual_, address.address);
   };
   const auto first = [&](const auto &is_wanted) {
     return picture_.first_address(link, [&](const Address &address) {

@@ -15,6 +15,7 @@
 #include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "base/address.hpp"
 #include "netlink/picture.hpp"
@@ -50,9 +51,10 @@ class OwnAddresses {
   const netlink::Picture &picture_;
   /// The kernel tells who has set an address.
   bool marks_ = false;
-  std::set<base::IpAddress> virtual_;
+  /// Both sorted.
+  std::vector<base::IpAddress> virtual_;
   /// Of instances with priority 255.
-  std::set<base::IpAddress> owned_;
+  std::vector<base::IpAddress> owned_;
   std::set<base::IpAddress> configured_;
   std::map<Place, base::IpAddress> sources_;
   std::set<Place> outdated_;

@@ -280,7 +280,7 @@ void Router::announce_in_a_moment(Instant next, Step &step) {
 
 void Router::resign(Step &step) {
   // Who makes room for another one has done so.
-  if (!std::exchange(room_, std::nullopt)) step.effects.push_back(SendAdvert{base::resign_priority});
+  if (!std::exchange(room_, {})) step.effects.push_back(SendAdvert{base::resign_priority});
   step.effects.push_back(RemoveAddresses{});
 }
 

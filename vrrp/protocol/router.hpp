@@ -1,8 +1,8 @@
 /// The virtual router: RFC 9568 section 6.4 as a pure state machine.
 ///
 /// Time and events come in as arguments, effects go out as values; there is no
-/// clock, socket or allocation of its own. One Router is one vrrp_instance. It
-/// is driven by engine.cpp in the daemon and by test/sim under a virtual clock.
+/// clock or socket of its own, and no allocation in an election. One Router is one
+/// vrrp_instance. It is driven by engine.cpp in the daemon and by test/sim under a virtual clock.
 ///
 /// Times (RFC 9568 section 6.1, as keepalived has them):
 ///   skew time            v2: (256 - priority) / 256 s
@@ -58,6 +58,7 @@
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
+#include "base/rare.hpp"
 #include "base/strong.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/router_config.hpp"
@@ -359,7 +360,7 @@ class Router {
   std::optional<HeardAdvert> master_;
   /// Ended by every other input.
   std::optional<Routine> routine_;
-  std::optional<Retiring> retiring_;
+  base::Rare<Retiring> retiring_;
   /// Of timers; `never` where one does not run.
   std::array<base::Instant, timer_count> deadlines_;
   bool started_ = false;
@@ -383,10 +384,10 @@ class Router {
   base::Instant held_back_until_{};
   /// While announcements are due in a moment: when the next ones are, if ever.
   std::optional<base::Instant> next_burst_;
-  std::optional<OwnerConflict> owner_conflict_;
+  base::Rare<OwnerConflict> owner_conflict_;
   /// The lower priority master that the running master down timer ends.
   std::optional<HeardAdvert> preempting_;
-  std::optional<MakingRoom> room_;
+  base::Rare<MakingRoom> room_;
   bool reserve_ = false;
   bool awaits_other_ = false;
   RouterObserver *observer_ = nullptr;

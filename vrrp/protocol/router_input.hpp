@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "base/clock.hpp"
+#include "base/rare.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/router_config.hpp"
 
@@ -105,10 +106,10 @@ struct RouterSnapshot {
   bool wants_master = false;
   bool listened = false;
   std::optional<HeardAdvert> preempting{};
-  std::optional<OwnerConflict> conflict{};
+  base::Rare<OwnerConflict> conflict{};
   bool reserve = false;
   bool awaits_other = false;
-  std::optional<MakingRoom> room{};
+  base::Rare<MakingRoom> room{};
   RouterMemory memory{};
 };
 

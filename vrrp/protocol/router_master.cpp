@@ -53,7 +53,7 @@ bool Router::outlasts_us(const Step &step) {
   const auto &known = owner_conflict_;
   if (!known || known->rival != sender || step.now - known->last_heard >= master_down_interval()) {
     const auto patience = 2 * config_.advert_interval + std::max(config_.advert_interval, interval) * 6 / 5;
-    owner_conflict_ = {.rival = sender, .patience_ends = step.now + patience, .last_heard = step.now};
+    owner_conflict_.made() = {.rival = sender, .patience_ends = step.now + patience, .last_heard = step.now};
   }
   owner_conflict_->last_heard = step.now;
   return step.now >= owner_conflict_->patience_ends;

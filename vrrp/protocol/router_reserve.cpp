@@ -34,7 +34,7 @@ void Router::make_room(const Room &room, Instant now, Effects &effects) {
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + std::max(room.patience, succession_time()), step);
-  room_ = {room, now};
+  room_ = MakingRoom{room, now};
   note(step, Why::retiring, state_);
 }
 
@@ -62,7 +62,7 @@ void Router::make_room_on(Input input, Step &step) {
 }
 
 void Router::leave_room(Step &step, Why why) {
-  const bool for_fault = std::exchange(room_, std::nullopt)->how.for_fault;
+  const bool for_fault = std::exchange(room_, {})->how.for_fault;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   awaits_other_ = why == Why::unrelieved && !for_fault;

@@ -16,10 +16,10 @@ void Router::retire(Event event, Instant now, Effects &effects) {
   if (!room_ && !is_steady_master(now)) return take(Input::stop, step);
   routine_.reset();
   // Who makes room for another one has resigned already.
-  if (!std::exchange(room_, std::nullopt)) effects.push_back(SendAdvert{base::resign_priority});
+  if (!std::exchange(room_, {})) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + longest_hold, step);
-  retiring_ = {event, now};
+  retiring_ = Retiring{event, now};
   note(step, Why::retiring, state_);
 }
 
