@@ -9,6 +9,8 @@ project('sempervivum', 'cpp',
     'cpp_std=c++20', 'warning_level=3', 'werror=true', 'b_ndebug=false',
     # Start and adverts are no quicker with -O3, and the build is slower.
     'optimization=2', 'debug=false',
+    # The libraries go into programs only: calls within a file may be inlined.
+    'b_staticpic=false', 'b_pie=true',
     # With --unity=on, which is for builds from nothing: headers are read once for so many sources.
     'unity_size=44',
     # Replaces the program, not the place of its configuration.
@@ -25,6 +27,9 @@ add_project_arguments(
 add_project_arguments(
   '-DBOOST_ASIO_NO_DEPRECATED', '-DBOOST_ASIO_DISABLE_BOOST_REGEX',
   language: 'cpp')
+
+# So that the linker can order functions (daemon/hot_code.ld).
+add_project_arguments('-ffunction-sections', language: 'cpp')
 
 # What is hidden in one file is no shadow of what another one has.
 if get_option('unity') != 'off'

@@ -115,11 +115,13 @@ start_args = ['-Wl,-z,now', '-Wl,-z,relro']
 if compiler.get_define('__GLIBC_MINOR__', prefix: '#include <features.h>').version_compare('>=36')
   start_args += compiler.get_supported_link_arguments('-Wl,-z,pack-relative-relocs')
 endif
+start_args += compiler.get_supported_link_arguments('-Wl,--gc-sections', '-Wl,-T,' + meson.current_source_dir() / 'hot_code.ld')
 
 keepalived = executable('keepalived', 'main.cpp',
   implicit_include_directories: false,
   dependencies: [daemon_dep],
   link_args: start_args,
+  link_depends: 'hot_code.ld',
   install: true,
   install_dir: get_option('sbindir'))
 

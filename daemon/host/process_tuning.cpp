@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <span>
 #include <system_error>
+#include <vector>
 
 namespace sempervivum::daemon {
 namespace {
@@ -60,16 +61,23 @@ std::size_t size_of(const dl_phdr_info &object) {
   return end;
 }
 
+/// Every process of the host keeps the C library in memory.
+bool is_everybodys(const dl_phdr_info &object) {
+  return std::string_view{object.dlpi_name}.find("/libc.so") != std::string_view::npos;
+}
+
+using Segments = std::vector<std::span<std::byte>>;
+
 // What is never written, and so is as it is in the file.
-int return_segments(dl_phdr_info *object, std::size_t, void *) {
-  if (size_of(*object) < worth_returning) return 0;
+int find_segments(dl_phdr_info *object, std::size_t, void *found) {
+  if (size_of(*object) < worth_returning || is_everybodys(*object)) return 0;
   const auto page = static_cast<std::uintptr_t>(sysconf(_SC_PAGESIZE));
   for (const auto &header : std::span{object->dlpi_phdr, object->dlpi_phnum}) {
     if (header.p_type != PT_LOAD || (header.p_flags & PF_W) != 0) continue;
     const auto begin = (object->dlpi_addr + header.p_vaddr) & ~(page - 1);
     const auto end = object->dlpi_addr + header.p_vaddr + header.p_memsz;
     // NOLINTNEXTLINE(performance-no-int-to-ptr): the loader tells addresses as numbers
-    madvise(reinterpret_cast<void *>(begin), end - begin, MADV_DONTNEED);
+    static_cast<Segments *>(found)->emplace_back(reinterpret_cast<std::byte *>(begin), end - begin);
   }
   return 0;
 }
@@ -117,7 +125,12 @@ void return_memory() {
 #endif
 }
 
-void return_program() { dl_iterate_phdr(return_segments, nullptr); }
+// All are found first: to look for the next would bring pages of the last one back.
+void return_program() {
+  Segments segments;
+  dl_iterate_phdr(find_segments, &segments);
+  for (const auto segment : segments) madvise(segment.data(), segment.size(), MADV_DONTNEED);
+}
 
 AutoPriority::AutoPriority(const parser::GlobalDefs &global, int present, base::Log log)
     : most_{global.max_auto_priority.value_or(0)},
