@@ -29,16 +29,15 @@ template <class Fields, class T>
 void describe(Fields &fields, T &value);
 
 template <class T>
-constexpr bool is_strong =
-    requires(const T &value) { value.value(); } && !requires(const T &value) { value.has_value(); };
+concept Optional = requires(const T &value) { value.has_value(); };
+
+template <class T>
+constexpr bool is_strong = requires(const T &value) { value.value(); } && !Optional<T>;
 
 template <class T>
 constexpr bool has_fields =
     std::is_same_v<T, HeardAdvert> || std::is_same_v<T, OwnerConflict> || std::is_same_v<T, AnnouncePolicy> ||
     std::is_same_v<T, vrrp::Room> || std::is_same_v<T, vrrp::MakingRoom>;
-
-template <class T>
-concept Optional = requires(const T &value) { value.has_value(); };
 
 class Writer {
  public:
