@@ -58,8 +58,6 @@ void Supervisor::take_reading(ConfigReading::Result loaded) {
   if (!loaded || !acceptable(*loaded)) return welcome_next(false);
   candidate_ = edition_of(std::move(loaded->configuration));
   distribute();
-  // It forks, and the children need not wait for that.
-  if (!role_ && !stopping_) names_.follow(upcoming().configuration->config.global);
 }
 
 bool Supervisor::acceptable(const LoadedConfiguration &loaded) {
@@ -79,6 +77,8 @@ void Supervisor::distribute() {
     bring(*child);
     if (role_ || stopping_) return;
   }
+  // It forks, and the children need not wait for that.
+  names_.follow(configuration.config.global);
   conclude();
 }
 
@@ -168,7 +168,6 @@ void Supervisor::conclude() {
 void Supervisor::go_back() {
   going_back_ = true;
   candidate_ = accepted_;
-  names_.follow(running().config.global);
   distribute();
 }
 
