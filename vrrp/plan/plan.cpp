@@ -198,13 +198,8 @@ class Planner {
 
   void limit_addresses(InstancePlan &plan) {
     const auto count = plan.addresses.size();
-    const auto room_in = [&plan](std::size_t mtu) {
-      return address_room(mtu, plan.router.version, plan.family, authentication_size(plan));
-    };
-    // Of any link with IP (RFC 791): for a few addresses the host need not be asked.
-    constexpr std::size_t least_mtu = 68;
-    if (count <= room_in(least_mtu)) return;
-    const auto room = room_in(host_.mtu(plan.base_interface));
+    const auto room =
+        address_room(host_.mtu(plan.base_interface), plan.router.version, plan.family, authentication_size(plan));
     if (count <= room) return;
     remarks_.push_back(fmt::format(
         "({}) Number of VIPs ({}) exceeds maximum/space available in packet (max {} addresses) - excess moved to eVIPs",
