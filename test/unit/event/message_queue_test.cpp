@@ -1,5 +1,7 @@
 #include "event/message_queue.hpp"
 
+#include <fcntl.h>
+
 #include <map>
 #include <memory>
 #include <thread>
@@ -64,6 +66,14 @@ TEST_CASE("messages nobody has taken go with the inbox") {
     CHECK(message.use_count() == 3);
   }
   CHECK(message.use_count() == 1);
+}
+
+TEST_CASE("an inbox that goes leaves the wake-up to whoever shares its descriptor, as after a fork") {
+  auto message_queue = std::make_unique<event::MessageQueue<int>>();
+  const base::UniqueFd shared{fcntl(message_queue->descriptor().number(), F_DUPFD_CLOEXEC, 0)};
+  message_queue->put(1);
+  message_queue.reset();
+  CHECK(readable(shared.borrow()));
 }
 
 }  // namespace message_queue_test
