@@ -75,7 +75,7 @@ class SourceReader {
       diagnostics_.add(FindingId::file_unreadable, {}, text.error().message(name), text.error().advice(name));
       return;
     }
-    open_files_.assign(1, std::filesystem::path{name}.lexically_normal());
+    open_files_.assign(1, name);
     read_text(name, std::move(*text), {SourceFile::no_file, 0, 0});
   }
 
@@ -269,14 +269,14 @@ class SourceReader {
   }
 
   void include_file(const std::string &path, IncludeProblems &problems, const Fragment &line, unsigned depth) {
-    const auto place = std::filesystem::path{path}.lexically_normal();
-    const bool loop = std::ranges::find(open_files_, place) != open_files_.end();
+    const auto normal = [](const std::string &name) { return std::filesystem::path{name}.lexically_normal(); };
+    const bool loop = std::ranges::find(open_files_, normal(path), normal) != open_files_.end();
     if (loop || open_files_.size() > max_depth || depth > max_depth) return problems.too_deep(path);
     auto text = files_.read(path);
     if (!text) return problems.unreadable(path, text.error());
     if (source_.files().size() >= max_files || file_bytes_ + text->size() > max_bytes)
       return stop(line, "more files are included than anybody can have meant");
-    open_files_.push_back(place);
+    open_files_.push_back(path);
     read_text(path, std::move(*text), line.position());
     open_files_.pop_back();
   }
@@ -336,7 +336,7 @@ class SourceReader {
   IncludeChecks checks_;
   std::string directory_;
   /// The file being read, behind those that include it.
-  std::vector<std::filesystem::path> open_files_;
+  std::vector<std::string> open_files_;
   /// Of repetitions, all together.
   std::size_t rounds_ = 0;
   std::size_t repeated_bytes_ = 0;

@@ -1,12 +1,13 @@
 #include "daemon/config/configuration.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
-#include <filesystem>
 #include <iterator>
+#include <memory>
 #include <utility>
 
 #include "base/host_name.hpp"
@@ -24,6 +25,12 @@ std::optional<std::string> environment(std::string_view name) {
   const char *value = std::getenv(std::string{name}.c_str());
   if (value == nullptr) return std::nullopt;
   return value;
+}
+
+/// Not by std::filesystem, whose pages a reload would wait for.
+std::string current_directory() {
+  const std::unique_ptr<char, void (*)(void *)> path{getcwd(nullptr, 0), std::free};
+  return path ? path.get() : "";
 }
 
 /// A finding that means that a file which had to be there could not be read.
@@ -104,10 +111,9 @@ void Configuration::thin_out() {
 }
 
 parser::SourceOptions source_options(const Options &options) {
-  std::error_code none;
   return {.file = options.config_file,
           .all_config = options.all_config,
-          .working_directory = std::filesystem::current_path(none).string(),
+          .working_directory = current_directory(),
           .built_ins = {
               .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
               .environment = environment,
