@@ -10,7 +10,7 @@
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "daemon/host/ipvs_access.hpp"
-#include "daemon/host/process_tuning.hpp"
+#include "daemon/host/resident_memory.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"

@@ -36,6 +36,7 @@ daemon_lib = static_library('daemon',
   'host/net_namespace.cpp',
   'host/pid_file.cpp',
   'host/process_tuning.cpp',
+  'host/resident_memory.cpp',
   'host/service_manager.cpp',
   'host/side_process.cpp',
   'host/system_view.cpp',
@@ -115,13 +116,14 @@ start_args = ['-Wl,-z,now', '-Wl,-z,relro']
 if compiler.get_define('__GLIBC_MINOR__', prefix: '#include <features.h>').version_compare('>=36')
   start_args += compiler.get_supported_link_arguments('-Wl,-z,pack-relative-relocs')
 endif
-start_args += compiler.get_supported_link_arguments('-Wl,--gc-sections', '-Wl,-T,' + meson.current_source_dir() / 'hot_code.ld')
+start_args += compiler.get_supported_link_arguments('-Wl,--gc-sections',
+  '-Wl,-L,@0@,-T,@0@/hot_code.ld'.format(meson.current_source_dir()))
 
 keepalived = executable('keepalived', 'main.cpp',
   implicit_include_directories: false,
   dependencies: [daemon_dep],
   link_args: start_args,
-  link_depends: 'hot_code.ld',
+  link_depends: ['hot_code.ld', 'reload_code.ld'],
   install: true,
   install_dir: get_option('sbindir'))
 

@@ -13,7 +13,7 @@
 
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/key_file.hpp"
-#include "daemon/host/process_tuning.hpp"
+#include "daemon/host/resident_memory.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"

@@ -1,18 +1,14 @@
 #include "daemon/host/process_tuning.hpp"
 
-#include <link.h>
-#include <malloc.h>
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
-#include <span>
 #include <system_error>
 #include <vector>
 
@@ -51,37 +47,6 @@ bool set_affinity(const std::vector<unsigned> &cpus) {
   return sched_setaffinity(0, sizeof set, &set) == 0;
 }
 
-/// A library this small costs less than the faults that bring it back: libmnl, in a take-over.
-constexpr std::size_t worth_returning = 64UL << 10U;
-
-std::size_t size_of(const dl_phdr_info &object) {
-  std::size_t end = 0;
-  for (const auto &header : std::span{object.dlpi_phdr, object.dlpi_phnum})
-    if (header.p_type == PT_LOAD) end = std::max<std::size_t>(end, header.p_vaddr + header.p_memsz);
-  return end;
-}
-
-/// Every process of the host keeps the C library in memory.
-bool is_everybodys(const dl_phdr_info &object) {
-  return std::string_view{object.dlpi_name}.find("/libc.so") != std::string_view::npos;
-}
-
-using Segments = std::vector<std::span<std::byte>>;
-
-// What is never written, and so is as it is in the file.
-int find_segments(dl_phdr_info *object, std::size_t, void *found) {
-  if (size_of(*object) < worth_returning || is_everybodys(*object)) return 0;
-  const auto page = static_cast<std::uintptr_t>(sysconf(_SC_PAGESIZE));
-  for (const auto &header : std::span{object->dlpi_phdr, object->dlpi_phnum}) {
-    if (header.p_type != PT_LOAD || (header.p_flags & PF_W) != 0) continue;
-    const auto begin = (object->dlpi_addr + header.p_vaddr) & ~(page - 1);
-    const auto end = object->dlpi_addr + header.p_vaddr + header.p_memsz;
-    // NOLINTNEXTLINE(performance-no-int-to-ptr): the loader tells addresses as numbers
-    static_cast<Segments *>(found)->emplace_back(reinterpret_cast<std::byte *>(begin), end - begin);
-  }
-  return 0;
-}
-
 constexpr std::uint32_t usual_delay = 1'000'000;  // microseconds
 
 }  // namespace
@@ -111,25 +76,6 @@ void name_child(ChildKind kind, const parser::GlobalDefs &global) {
 void allow_core_dumps() {
   constexpr rlimit unlimited{RLIM_INFINITY, RLIM_INFINITY};
   setrlimit(RLIMIT_CORE, &unlimited);
-}
-
-void share_heap() {
-#ifdef __GLIBC__
-  mallopt(M_ARENA_MAX, 1);
-#endif
-}
-
-void return_memory() {
-#ifdef __GLIBC__
-  malloc_trim(0);
-#endif
-}
-
-// All are found first: to look for the next would bring pages of the last one back.
-void return_program() {
-  Segments segments;
-  dl_iterate_phdr(find_segments, &segments);
-  for (const auto segment : segments) madvise(segment.data(), segment.size(), MADV_DONTNEED);
 }
 
 AutoPriority::AutoPriority(const parser::GlobalDefs &global, int present, base::Log log)

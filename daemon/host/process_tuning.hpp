@@ -23,24 +23,12 @@ void tune_process(const parser::ProcessTuning &tuning, base::Log log);
 /// The realtime priority alone, of a process that runs.
 void raise_priority(int priority, base::Log log);
 
-/// Has threads that come take memory from the heap there is: one of their own costs pages.
-/// Where a thread must not wait for others, each needs its own.
-void share_heap();
-
 /// Renames the parent, if process_name asks for it.
 void name_parent(const parser::GlobalDefs &global);
 /// Renames a child, if process_names or its own keyword asks for it.
 void name_child(ChildKind kind, const parser::GlobalDefs &global);
 /// Lets the kernel write a core file of any size.
 void allow_core_dumps();
-
-/// Gives back what reading a configuration took and nobody needs any more: with
-/// thousands of virtual routers it is more than what is kept.
-void return_memory();
-
-/// The same for the pages of programs and libraries that beginning took: what is needed
-/// on and on, or once more, is found in the page cache.
-void return_program();
 
 /// Realtime priority for a process that is scheduled too late (keywords
 /// max_auto_priority and min_auto_priority_delay).

@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "daemon/host/process_tuning.hpp"
+#include "daemon/host/resident_memory.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "event/side_thread.hpp"

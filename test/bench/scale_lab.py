@@ -25,6 +25,8 @@ MOST_INTERFACES = 16
 OWN_HOST, OTHER_HOST = 1, 2
 PATIENCE = 90
 START = 20
+# After so many seconds without a change ours has given back the memory it can do without.
+REST = 2.5
 OPTIONS = ("--dont-fork",)
 CONFIG = "/run/lab/keepalived.conf"
 BINARIES = "/run/lab/"
