@@ -77,7 +77,8 @@ std::string_view without_outer_blanks(std::string_view text) {
   return text;
 }
 
-Fragment trimmed(const Fragment &fragment) {
+// Flattened: every line comes by, and in a unity build GCC has spent its inlining before it gets here.
+[[gnu::flatten]] Fragment trimmed(const Fragment &fragment) {
   const auto inner = without_outer_blanks(fragment.text);
   if (inner.size() == fragment.text.size()) return fragment;
   return fragment.sub(static_cast<std::size_t>(inner.data() - fragment.text.data()), inner.size());
@@ -85,7 +86,8 @@ Fragment trimmed(const Fragment &fragment) {
 
 Fragment without_comment(const Fragment &fragment, Source &source) {
   const auto scan = scan_comment(fragment.text);
-  const auto code = scan.end == std::string_view::npos ? fragment : fragment.sub(0, scan.end);
+  if (scan.end == std::string_view::npos && scan.escapes.empty()) return trimmed(fragment);
+  const auto code = fragment.sub(0, scan.end);
   if (scan.escapes.empty()) return trimmed(code);
   FragmentBuilder kept;
   std::size_t begin = 0;

@@ -135,7 +135,8 @@ bool read_lines(Reader &in, Source &source) {
 
 }  // namespace
 
-std::string Source::serialise() const {
+// Flattened: a call for each byte is a twentieth of a start with thousands of servers.
+[[gnu::flatten]] std::string Source::serialise() const {
   Writer out;
   out.number(static_cast<std::uint32_t>(files_.size()));
   for (const auto &file : files_) {

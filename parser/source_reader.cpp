@@ -25,6 +25,7 @@ constexpr bool is_brace_or_quote(char c) { return c == '{' || c == '}' || c == '
 /// The size of a template's `{{ NAME }}`, `{% STATEMENT %}` or `{$NAME}` at the beginning of the text; 0 if there is
 /// none.
 std::size_t placeholder_size(std::string_view text) {
+  if (text.size() < 2) return 0;  // a brace that ends its line, as nearly all do
   for (const auto &[begin, end] : {std::pair{"{{", "}}"}, std::pair{"{%", "%}"}, std::pair{"{$", "}"}}) {
     const auto at = text.starts_with(begin) ? text.find(end, 2) : text.npos;
     if (at != text.npos) return at + std::string_view{end}.size();
@@ -287,11 +288,12 @@ class SourceReader {
     const auto size = brace == 0 ? 1 : std::min(brace, line.text.size());
     const auto part = size == line.text.size() ? line : trimmed(line.sub(0, size));
     pieces_.assign(1, part.first);
-    pieces_.insert(pieces_.end(), part.more.begin(), part.more.end());
+    if (!part.more.empty()) pieces_.insert(pieces_.end(), part.more.begin(), part.more.end());
     source_.add_line(part.text, pieces_);
     report_unknown_parameter(part.text);
     report_placeholders(part.text);
-    if (part.text.starts_with("include_check")) checks_ = include_checks(part.text, checks_);
+    constexpr std::string_view include_check = "include_check";
+    if (part.text.starts_with(include_check)) checks_ = include_checks(part.text, checks_);
     if (source_.lines().size() >= options_.limits.lines) too_deep(line, 0);
     return size == line.text.size() ? Fragment{} : trimmed(line.sub(size));
   }
