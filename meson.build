@@ -64,7 +64,7 @@ bindir = get_option('prefix') / get_option('bindir')
 sbindir = get_option('prefix') / get_option('sbindir')
 datadir = get_option('prefix') / get_option('datadir')
 
-# A folder's headers are reached as "folder/header.hpp" through an include root
+# A folder's headers are reached as "base/clock.hpp" is: through an include root
 # of its own, so that an include against the direction does not build.
 folders = {
   'base': 'daemon/base',

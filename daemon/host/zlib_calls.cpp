@@ -1,4 +1,4 @@
-// What compression.cpp needs of zlib.
+// What daemon/config/snapshot.cpp needs of zlib.
 #include <zlib.h>
 
 #include "base/library_calls.hpp"

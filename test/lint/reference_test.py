@@ -14,6 +14,7 @@ CODES = (
     re.compile(r"\bbehaviour (?:file|facts?)\b|\bshared research\b", re.IGNORECASE),
 )
 FILE = re.compile(r"(?<![\w./*-])([\w-]+\.(?:md|tsv))\b")
+SOURCE = re.compile(r"(?<![\w./*<-])(\w[\w/]*\.[ch]pp)\b")
 # Words of the trade that look like codes.
 KNOWN = re.compile(r"\b(?:MD5|SHA1|V[236]|X3)\b")
 COMMENT = re.compile(r"(?:^|\s)(?://+|#)\s(.*)$")
@@ -52,6 +53,14 @@ def test_tables_and_notes_that_are_named_are_there():
     wrong = [f"{path}: {name}" for path in own(".md", *SOURCES) for line in prose(path)
              for name in FILE.findall(line) if name not in there]
     assert not wrong, "\n".join(wrong)
+
+
+def test_sources_that_are_named_are_there():
+    """By as much of their path as is given: a move or a new name must not leave comments behind."""
+    there = {"/".join(path.parts[begin:]) for path in tree.files(*tree.CPP) for begin in range(len(path.parts))}
+    named = [(path, name) for path in own(".md", *SOURCES) for line in prose(path) for name in SOURCE.findall(line)]
+    wrong = [f"{path}: {name}" for path, name in named if name not in there]
+    assert named and not wrong, "\n".join(wrong)
 
 
 def test_what_is_refused():

@@ -5,7 +5,7 @@
 /// one priority 0 advert, and only the timers of the state are armed.
 ///
 /// Under Hearing::later the usual adverts of a backup's master wait as they do in the
-/// daemon (vrrp/adverts/waiting_room.hpp), and nothing may come of that.
+/// daemon (vrrp/adverts/deferred_adverts.hpp), and nothing may come of that.
 ///
 /// Who loses its own address says so with the last one it had, and who has none says
 /// nothing. Who can neither hear nor speak is not master, nor tries to be.
