@@ -7,7 +7,7 @@ import re
 import subprocess
 
 import pytest
-from process_test import ADDRESS
+from process_test import ADDRESS, is_sanitized
 
 from lab import config
 from lab.namespace import children
@@ -53,9 +53,10 @@ def mapped_share(pid, symbols, begin, end):
 
 
 def test_at_rest_the_code_of_a_reload_is_mapped_and_most_other_code_is_not(lab, node, symbols, slack):
+    """The sanitized build inlines nothing: at rest it runs helpers all over the program, which no list names."""
     def rests(pid):
         return (mapped_share(pid, symbols, "hot_code_begin", "hot_code_end") == 1
-                and mapped_share(pid, symbols, "hot_code_end", "_fini") < 0.25)
+                and (is_sanitized(pid) or mapped_share(pid, symbols, "hot_code_end", "_fini") < 0.25))
     node.start(config.pair(config.V3, 1, 100))
     node.wait_holds(ADDRESS)
     processes = [node.daemon.pid, *children(node.daemon.pid)]
