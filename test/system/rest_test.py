@@ -1,5 +1,5 @@
 """A backup whose master goes on as ever does not wake up for each of its adverts
-(vrrp/adverts/waiting_room), and misses nothing by that."""
+(vrrp/adverts/deferred_adverts), and misses nothing by that."""
 
 import pathlib
 

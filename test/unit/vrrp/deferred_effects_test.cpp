@@ -44,7 +44,7 @@ using Notes = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE("errands are done after adverts, in the order in which they were given, whoever gave them") {
+TEST_CASE("effects are carried out after adverts, in the order in which they were given, whoever gave them") {
   Office office;
   office.give(office.one, 1);
   office.give(office.other, 2);
@@ -91,7 +91,7 @@ TEST_CASE("what somebody has given who is gone is not done") {
   CHECK(office.notes == Notes{"adverts", "other2/100"});
 }
 
-TEST_CASE("whoever waits for the last errand is told once, at once if there is none") {
+TEST_CASE("whoever waits for the last effect is told once, at once if there is none") {
   Office office;
   unsigned told = 0;
   office.deferred_effects.then([&told] { ++told; });
