@@ -61,4 +61,4 @@ def test_at_rest_the_code_of_a_reload_is_mapped_and_most_other_code_is_not(lab, 
     node.wait_holds(ADDRESS)
     processes = [node.daemon.pid, *children(node.daemon.pid)]
     assert len(processes) == 2
-    lab.watch.until(lambda: all(map(rests, processes)), 10 * slack, "parent and child keep only the hot code")
+    lab.watch.look(lambda: all(map(rests, processes)), 10 * slack, "parent and child keep only the hot code")
