@@ -13,6 +13,9 @@
   .text._ZN11sempervivum4vrrp10AdvertPort13take_endpoint*
   .text._ZN11sempervivum4vrrp10AdvertPort5adopt*
   .text._ZN11sempervivum4vrrp10OwnerWatch5adopt*
+  .text._ZN11sempervivum4vrrp10Reconciler11restore_all*
+  .text._ZN11sempervivum4vrrp10Reconciler4Gone*
+  .text._ZN11sempervivum4vrrp10Reconciler4noteERKSt7variantIJNS_7netlink9LinkAdded*
   .text._ZN11sempervivum4vrrp10Reconciler4send*
   .text._ZN11sempervivum4vrrp10Reconciler7compare*
   .text._ZN11sempervivum4vrrp10Reconciler7resolve*
@@ -21,6 +24,7 @@
   .text._ZN11sempervivum4vrrp10SocketPool13hear_deferred*
   .text._ZN11sempervivum4vrrp10difference*
   .text._ZN11sempervivum4vrrp10find_place*
+  .text._ZN11sempervivum4vrrp10log_change*
   .text._ZN11sempervivum4vrrp11InputRecord4note*
   .text._ZN11sempervivum4vrrp11InputRecord7life_of*
   .text._ZN11sempervivum4vrrp11notify_planERKNS_6parser12VrrpInstance*
@@ -30,6 +34,7 @@
   .text._ZN11sempervivum4vrrp12InstancePlanD1Ev*
   .text._ZN11sempervivum4vrrp12InstancePlanD2Ev*
   .text._ZN11sempervivum4vrrp12InstancePlanaSEOS1_*
+  .text._ZN11sempervivum4vrrp12OwnAddresses4note*
   .text._ZN11sempervivum4vrrp12OwnAddresses5adopt*
   .text._ZN11sempervivum4vrrp12OwnAddresses6update*
   .text._ZN11sempervivum4vrrp12RoutePlanner*
@@ -66,6 +71,7 @@
   .text._ZN11sempervivum4vrrp15StaticResources4want*
   .text._ZN11sempervivum4vrrp15track_resources*
   .text._ZN11sempervivum4vrrp15wanted_settings*
+  .text._ZN11sempervivum4vrrp16InterfaceChanges4note*
   .text._ZN11sempervivum4vrrp16effective_tracks*
   .text._ZN11sempervivum4vrrp17InterfaceSettings18spread_path_filter*
   .text._ZN11sempervivum4vrrp17InterfaceSettings4want*
@@ -77,21 +83,26 @@
   .text._ZN11sempervivum4vrrp18VirtualLinkPlannerC2ERKNS_6parser*
   .text._ZN11sempervivum4vrrp18build_announcement*
   .text._ZN11sempervivum4vrrp18tracked_interfacesB5cxx11*
+  .text._ZN11sempervivum4vrrp19link_without_groups*
   .text._ZN11sempervivum4vrrp24announcement_destination*
   .text._ZN11sempervivum4vrrp4PlanC1EOS1_*
   .text._ZN11sempervivum4vrrp4PlanC2EOS1_*
   .text._ZN11sempervivum4vrrp4PlanD1Ev*
   .text._ZN11sempervivum4vrrp4PlanD2Ev*
   .text._ZN11sempervivum4vrrp4diff*
+  .text._ZN11sempervivum4vrrp5Claim15forget_refusals*
   .text._ZN11sempervivum4vrrp5Claim16when_carried_out*
   .text._ZN11sempervivum4vrrp5Claim4hold*
   .text._ZN11sempervivum4vrrp5Claim4shed*
   .text._ZN11sempervivum4vrrp5Claim4take*
   .text._ZN11sempervivum4vrrp5Claim7discard*
+  .text._ZN11sempervivum4vrrp5Claim8complete*
   .text._ZN11sempervivum4vrrp5Pacer3set*
   .text._ZN11sempervivum4vrrp5Pacer8announce*
   .text._ZN11sempervivum4vrrp5judge*
   .text._ZN11sempervivum4vrrp5share*
+  .text._ZN11sempervivum4vrrp6Engine10note_place*
+  .text._ZN11sempervivum4vrrp6Engine11note_change*
   .text._ZN11sempervivum4vrrp6Engine11start_added*
   .text._ZN11sempervivum4vrrp6Engine12stop_removed*
   .text._ZN11sempervivum4vrrp6Engine14adopt_settings*
@@ -105,7 +116,6 @@
   .text._ZN11sempervivum4vrrp6Groups7arrange*
   .text._ZN11sempervivum4vrrp6Orders6retain*
   .text._ZN11sempervivum4vrrp6Orders7changed*
-  .text._ZN11sempervivum4vrrp6Outbox5flush*
   .text._ZN11sempervivum4vrrp6Router11reconfigure*
   .text._ZN11sempervivum4vrrp6Router12move_refresh*
   .text._ZN11sempervivum4vrrp6Router15set_own_address*
@@ -117,6 +127,7 @@
   .text._ZN11sempervivum4vrrp8Endpoint13hear_deferred*
   .text._ZN11sempervivum4vrrp8Endpoint14stop_deferring*
   .text._ZN11sempervivum4vrrp8Firewall12when_settled*
+  .text._ZN11sempervivum4vrrp8Firewall4note*
   .text._ZN11sempervivum4vrrp8Firewall4want*
   .text._ZN11sempervivum4vrrp8Firewall7release*
   .text._ZN11sempervivum4vrrp8Instance10set_health*
@@ -139,6 +150,7 @@
   .text._ZN11sempervivum4vrrp9Announcer4Impl8transmit*
   .text._ZN11sempervivum4vrrp9Announcer8announce*
   .text._ZN11sempervivum4vrrp9HostSetup19spare_own_addresses*
+  .text._ZN11sempervivum4vrrp9HostSetup4note*
   .text._ZN11sempervivum4vrrp9HostSetup6remove*
   .text._ZN11sempervivum4vrrp9HostSetup6settle*
   .text._ZN11sempervivum4vrrp9HostSetup7prepare*
@@ -154,12 +166,10 @@
   .text._ZN11sempervivum5event13DeadlineQueue4rise*
   .text._ZN11sempervivum5event13DeadlineQueue4sink*
   .text._ZN11sempervivum5event13DeadlineQueue6settle*
-  .text._ZN11sempervivum5event13DeadlineQueue7pop_due*
   .text._ZN11sempervivum5event13SignalWatcher4wait*
   .text._ZN11sempervivum5event13SignalWatcher8read_one*
   .text._ZN11sempervivum5event6Timers11sleep_until*
   .text._ZN11sempervivum5event6Timers12next_wake_up*
-  .text._ZN11sempervivum5event6Timers4fire*
   .text._ZN11sempervivum5event6Worker3put*
   .text._ZN11sempervivum5event6Worker5Queue*
   .text._ZN11sempervivum5event6Worker5begin*
@@ -172,12 +182,16 @@
   .text._ZN11sempervivum6daemon10Supervisor10acceptable*
   .text._ZN11sempervivum6daemon10Supervisor10distribute*
   .text._ZN11sempervivum6daemon10Supervisor10end_reload*
+  .text._ZN11sempervivum6daemon10Supervisor10note_event*
   .text._ZN11sempervivum6daemon10Supervisor10on_message*
+  .text._ZN11sempervivum6daemon10Supervisor10take_names*
   .text._ZN11sempervivum6daemon10Supervisor11keep_little*
   .text._ZN11sempervivum6daemon10Supervisor12begin_reload*
   .text._ZN11sempervivum6daemon10Supervisor12take_reading*
   .text._ZN11sempervivum6daemon10Supervisor13expect_answer*
   .text._ZN11sempervivum6daemon10Supervisor14request_reload*
+  .text._ZN11sempervivum6daemon10Supervisor14tell_followers*
+  .text._ZN11sempervivum6daemon10Supervisor15note_reload_end*
   .text._ZN11sempervivum6daemon10Supervisor17note_reload_begin*
   .text._ZN11sempervivum6daemon10Supervisor4tell*
   .text._ZN11sempervivum6daemon10Supervisor5bring*
@@ -193,7 +207,12 @@
   .text._ZN11sempervivum6daemon10SyslogSink5write*
   .text._ZN11sempervivum6daemon10SyslogSink7deliver*
   .text._ZN11sempervivum6daemon10SyslogSink9send_rest*
+  .text._ZN11sempervivum6daemon11ReloadClock3arm*
+  .text._ZN11sempervivum6daemon11ReloadClock4look*
+  .text._ZN11sempervivum6daemon11ReloadClock6follow*
+  .text._ZN11sempervivum6daemon11ReloadClock8schedule*
   .text._ZN11sempervivum6daemon11SavedConfig4note*
+  .text._ZN11sempervivum6daemon11VrrpProcess11learn_names*
   .text._ZN11sempervivum6daemon11VrrpProcess12return_later*
   .text._ZN11sempervivum6daemon11VrrpProcess13know_sessions*
   .text._ZN11sempervivum6daemon11VrrpProcess15know_interfaces*
@@ -202,14 +221,19 @@
   .text._ZN11sempervivum6daemon11VrrpProcess6reload*
   .text._ZN11sempervivum6daemon11memory_file*
   .text._ZN11sempervivum6daemon12ChildProcess10on_message*
+  .text._ZN11sempervivum6daemon12ChildProcess11learn_names*
   .text._ZN11sempervivum6daemon12ChildProcess14thin_out_later*
   .text._ZN11sempervivum6daemon12ChildProcess6reload*
+  .text._ZN11sempervivum6daemon12EventHistory*
   .text._ZN11sempervivum6daemon12ReloadCourse5begin*
+  .text._ZN11sempervivum6daemon12VrrpObserver11learn_names*
   .text._ZN11sempervivum6daemon12VrrpObserver13configure_bus*
   .text._ZN11sempervivum6daemon12VrrpObserver14configure_snmp*
   .text._ZN11sempervivum6daemon12VrrpObserver4meet*
   .text._ZN11sempervivum6daemon12_GLOBAL__N_110componentsERKNSt7__cxx11*
+  .text._ZN11sempervivum6daemon12_GLOBAL__N_110take_threeERSt17basic_string_view*
   .text._ZN11sempervivum6daemon12_GLOBAL__N_111may_executeERKNS0_9FileFacts*
+  .text._ZN11sempervivum6daemon12_GLOBAL__N_111take_numberERSt17basic_string_view*
   .text._ZN11sempervivum6daemon12_GLOBAL__N_113unsafe_on_wayERKNS0_10SystemView*
   .text._ZN11sempervivum6daemon12_GLOBAL__N_16key_ofERKNS_6parser*
   .text._ZN11sempervivum6daemon12_GLOBAL__N_18Surveyor6survey*
@@ -220,6 +244,7 @@
   .text._ZN11sempervivum6daemon13ConfigReading5begin*
   .text._ZN11sempervivum6daemon13ConfigReading6finish*
   .text._ZN11sempervivum6daemon13ConfigReading7abandon*
+  .text._ZN11sempervivum6daemon13ConfigReading8stand_by*
   .text._ZN11sempervivum6daemon13Configuration*
   .text._ZN11sempervivum6daemon13ResolvedNames*
   .text._ZN11sempervivum6daemon13from_snapshot*
@@ -237,6 +262,7 @@
   .text._ZN11sempervivum6daemon16read_memory_file*
   .text._ZN11sempervivum6daemon16reason_to_refuse*
   .text._ZN11sempervivum6daemon16reload_file_path*
+  .text._ZN11sempervivum6daemon17parse_reload_time*
   .text._ZN11sempervivum6daemon17write_memory_file*
   .text._ZN11sempervivum6daemon18load_configuration*
   .text._ZN11sempervivum6daemon18messenger_settings*
@@ -382,10 +408,12 @@
   .text._ZN11sempervivum7netlink11add_address*
   .text._ZN11sempervivum7netlink12read_address*
   .text._ZN11sempervivum7netlink12take_message*
+  .text._ZN11sempervivum7netlink13changes_names*
   .text._ZN11sempervivum7netlink13parse_address*
   .text._ZN11sempervivum7netlink13plain_address*
   .text._ZN11sempervivum7netlink14remove_address*
   .text._ZN11sempervivum7netlink14take_attribute*
+  .text._ZN11sempervivum7netlink15changed_address*
   .text._ZN11sempervivum7netlink17interface_setting*
   .text._ZN11sempervivum7netlink5Batch3put*
   .text._ZN11sempervivum7netlink5Batch4open*
@@ -398,12 +426,13 @@
   .text._ZN11sempervivum7netlink6Socket4Impl6handle*
   .text._ZN11sempervivum7netlink6Socket4Impl7collect*
   .text._ZN11sempervivum7netlink6Socket4Impl7deliver*
-  .text._ZN11sempervivum7netlink6Socket4Impl9post_turn*
   .text._ZN11sempervivum7netlink6Socket4send*
   .text._ZN11sempervivum7netlink7Channel4send*
   .text._ZN11sempervivum7netlink7Channel7receive*
   .text._ZN11sempervivum7netlink7Monitor4Impl11receive_one*
   .text._ZN11sempervivum7netlink7Monitor4Impl12receive_some*
+  .text._ZN11sempervivum7netlink7Monitor4Impl4tell*
+  .text._ZN11sempervivum7netlink7Monitor4Impl4wait*
   .text._ZN11sempervivum7netlink7Monitor4Impl6handle*
   .text._ZN11sempervivum7netlink7Monitor4Impl7take_in*
   .text._ZN11sempervivum7netlink7Picture3setENS0_7Address*
@@ -427,15 +456,15 @@
   .text._ZN3fmt2v96detail23parse_replacement_field*
   .text._ZN3fmt2v96detail5writeIcNS0_8appenderEiLi0*
   .text._ZN3fmt2v96detail5writeIcNS0_8appenderExLi0*
-  .text._ZN3fmt2v96detail6buffer*
+  .text._ZN3fmt2v96detail6bufferIcE6append*
   .text._ZN5boost4asio20basic_waitable_timer*
   .text._ZN5boost4asio6detail11executor_opINS1_7binder0IZN11sempervivum4vrrp9Announcer4Impl5pauseEvEUlvE_EESaIvENS1_19scheduler_operationEE11do_complete*
   .text._ZN5boost4asio6detail11executor_opINS1_7binder0IZN11sempervivum7netlink6Socket4Impl13post_deliveryEvEUlvE_EESaIvENS1_19scheduler_operationEE11do_complete*
-  .text._ZN5boost4asio6detail11executor_opINS1_7binder0IZN11sempervivum7netlink6Socket4Impl9post_turnEvEUlvE_EESaIvENS1_19scheduler_operationEE11do_complete*
   .text._ZN5boost4asio6detail11executor_opINS1_7binder0IZNK11sempervivum4base8Lifeline5guardIZNS4_5event11OncePerTurn3askEvEUlvE_EEDaT_EUlDpOT_E_EESaIvENS1_19scheduler_operationEE11do_complete*
   .text._ZN5boost4asio6detail11timer_queueINS1_18chrono_time_traitsINSt6chrono3_V212steady_clockENS0_11wait_traitsIS6_EEEEE12remove_timer*
   .text._ZN5boost4asio6detail11timer_queueINS1_18chrono_time_traitsINSt6chrono3_V212steady_clockENS0_11wait_traitsIS6_EEEEE16get_ready_timers*
   .text._ZN5boost4asio6detail12wait_handlerIZN11sempervivum5event6Timers11sleep_untilENSt6chrono10time_pointINS6_3_V212steady_clockENS6_8durationIlSt5ratioILl1ELl1000000000EEEEEEEUlRKNS_6system10error_codeEE_NS0_10io_context19basic_executor_typeISaIvELm0EEEE11do_completeEPvPNS1_19scheduler_operationESI_m*
+  .text._ZN5boost4asio6detail12wait_handlerIZNK11sempervivum4base8Lifeline5guardIZNKS5_10call_afterINS0_20basic_waitable_timerINSt6chrono3_V212steady_clockENS0_11wait_traitsISB_EENS0_15any_io_executorEEEZNS3_6daemon10Supervisor13expect_answerERNSH_5ChildEiEUlvE_EEvRT_NSL_8durationET0_EUlRKSL_E_EEDaSL_EUlDpOT_E_SE_E11do_complete*
   .text._ZN5boost4asio6detail12wait_handlerIZNK11sempervivum4base8Lifeline5guardIZNKS5_10call_afterINS0_20basic_waitable_timerINSt6chrono3_V212steady_clockENS0_11wait_traitsISB_EENS0_15any_io_executorEEEZNS3_6daemon13ConfigReading5beginENS9_8durationIlSt5ratioILl1ELl1000000000EEEEEUlvE0_EEvRT_NSN_8durationET0_EUlRKSN_E_EEDaSN_EUlDpOT_E_SE_E11do_completeEPvPNS1_19scheduler_operationERKNS_6system10error_codeEm*
   .text._ZN5boost4asio6detail12wait_handlerIZNK11sempervivum4base8Lifeline5guardIZNS3_4vrrp10Reconciler9try_afterENSt6chrono8durationIlSt5ratioILl1ELl1000000000EEEEEUlRKNS_6system10error_codeEE_EEDaT_EUlDpOT_E_NS0_15any_io_executorEE11do_completeEPvPNS1_19scheduler_operationESH_m*
   .text._ZN5boost4asio6detail13epoll_reactor12cancel_timerINS1_18chrono_time_traits*
@@ -467,9 +496,13 @@
   .text._ZNK11sempervivum4base3Log3put*
   .text._ZNK11sempervivum4base8Lifeline13when_readableIN5boost4asio5posix23basic_stream_descriptorINS4_15any_io_executorEEEZNS_6daemon13ConfigReading*
   .text._ZNK11sempervivum4base8Lifeline13when_readableIN5boost4asio5posix23basic_stream_descriptorINS4_15any_io_executorEEEZNS_6daemon14ControlChannel*
+  .text._ZNK11sempervivum4base9IpAddress13is_link_local*
   .text._ZNK11sempervivum4base9IpAddressssERKS1_*
   .text._ZNK11sempervivum4vrrp10AdvertPort3key*
   .text._ZNK11sempervivum4vrrp10LinkDelays*
+  .text._ZNK11sempervivum4vrrp10Reconciler6gather*
+  .text._ZNK11sempervivum4vrrp10Reconciler7missing*
+  .text._ZNK11sempervivum4vrrp10Reconciler8is_thereERKNS0_14PlannedAddress*
   .text._ZNK11sempervivum4vrrp11InstanceKey*
   .text._ZNK11sempervivum4vrrp12FirewallPlan5empty*
   .text._ZNK11sempervivum4vrrp12InstancePlan3key*
@@ -511,6 +544,7 @@
   .text._ZNK11sempervivum6daemon14ScriptSecurity7look_up*
   .text._ZNK11sempervivum6daemon14ScriptSecurity7may_run*
   .text._ZNK11sempervivum6daemon14ScriptSecurity9reachable*
+  .text._ZNK11sempervivum6daemon14ServiceManager5ready*
   .text._ZNK11sempervivum6daemon14ServiceManager6notify*
   .text._ZNK11sempervivum6daemon14ServiceManager9reloading*
   .text._ZNK11sempervivum6daemon16ResolvedCommands*
@@ -536,7 +570,9 @@
   .text._ZNK5boost4asio6detail11timer_queueINS1_18chrono_time_traitsINSt6chrono3_V212steady_clockENS0_11wait_traitsIS6_EEEEE18wait_duration_usec*
   .text._ZNKSt17basic_string_view*
   .text._ZNKSt3map*
+  .text._ZNKSt8_Rb_treeIN11sempervivum4base9IpAddress*
   .text._ZNKSt8_Rb_treeIN11sempervivum4vrrp*
+  .text._ZNKSt8_Rb_treeIN11sempervivum7netlink10AddressKeyES2_St9_Identity*
   .text._ZNKSt8_Rb_treeINSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEES5_St9_Identity*
   .text._ZNKSt8_Rb_treeINSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEESt4pairIKS5_N11sempervivum6parser*
   .text._ZNKSt8_Rb_treeINSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEESt4pairIKS5_St10shared_ptr*
@@ -575,10 +611,13 @@
   .text._ZNSt17_Function_handlerIFvN11sempervivum6daemon14ControlMessageEEZNS1_12ChildProcessC4ERN5boost4asio10io_contextENS0_4base3LogENS1_9ChildRoleERNS1_6EngineERNS1_7PidFileERKNS1_7OptionsEEUlS2_E0_E9_M_invoke*
   .text._ZNSt17_Function_handlerIFvN2tl8expectedIN11sempervivum6daemon19LoadedConfigurationENSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEEEEEZNS3_10SupervisorC4ERKNS3_7OptionsENS3_15OperatorSocketsENS2_4base3LogERKNS3_14ServiceManagerESt10shared_ptrINS3_13ConfigurationEESt8functionIFS4_vEESQ_IFvRKSO_EESQ_IFSA_SU_RKSA_EEEUlSB_E1_E9_M_invoke*
   .text._ZNSt17_Function_handlerIFvRK16signalfd_siginfoEZN11sempervivum6daemon10SupervisorC4ERKNS5_7OptionsENS5_15OperatorSocketsENS4_4base3LogERKNS5_14ServiceManagerESt10shared_ptrINS5_13ConfigurationEESt8functionIFNS5_19LoadedConfigurationEvEESJ_IFvRKSH_EESJ_IFNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEESO_RKSW_EEEUlS2_E7_E9_M_i*
+  .text._ZNSt17_Function_handlerIFvRKSt7variantIJN11sempervivum7netlink9LinkAddedENS2_11LinkChangedENS2_11LinkRemovedENS2_12AddressAddedENS2_14AddressChangedENS2_14AddressRemovedEEEEZNS1_4vrrp10ReconcilerC4ERN5boost4asio10io_contextERNS2_6SocketERNS2_7MonitorENS1_4base3LogEEUlSB_E0_E9_M_invoke*
+  .text._ZNSt17_Function_handlerIFvRKSt7variantIJN11sempervivum7netlink9LinkAddedENS2_11LinkChangedENS2_11LinkRemovedENS2_12AddressAddedENS2_14AddressChangedENS2_14AddressRemovedEEEEZNS1_4vrrp6EngineC4ERN5boost4asio10io_contextENS1_4base3LogERNSJ_12ScriptRunnerERKNSE_7OptionsENSE_5PartsEEUlSB_E7_E9_M_i*
+  .text._ZNSt17_Function_handlerIFvRKSt7variantIJN11sempervivum7netlink9LinkAddedENS2_11LinkChangedENS2_11LinkRemovedENS2_12AddressAddedENS2_14AddressChangedENS2_14AddressRemovedEEEEZNS1_4vrrp6EngineC4ERN5boost4asio10io_contextENS1_4base3LogERNSJ_12ScriptRunnerERKNSE_7OptionsENSE_5PartsEEUlSB_E_E9_M_invoke*
   .text._ZNSt17_Function_handlerIFvSt4spanIKN11sempervivum7netlink12RequestErrorELm18446744073709551615EEEZNS1_4vrrp10Reconciler4sendERNS7_5ClaimENS7_13ResourceBatchERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEENS8_6ExtentEEUlT_E_E10_M_managerERSt9_Any_dataRKSO_St18_Manager_operation*
   .text._ZNSt17_Function_handlerIFvSt4spanIKN11sempervivum7netlink12RequestErrorELm18446744073709551615EEEZNS1_4vrrp10Reconciler4sendERNS7_5ClaimENS7_13ResourceBatchERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEENS8_6ExtentEEUlT_E_E9_M_invokeERKSt9_Any_dataOS5_*
+  .text._ZNSt17_Function_handlerIFvvEZN11sempervivum4vrrp10ReconcilerC4ERN5boost4asio10io_contextERNS1_7netlink6SocketERNS8_7MonitorENS1_4base3LogEEUlvE_E9_M_invoke*
   .text._ZNSt17_Function_handlerIFvvEZN11sempervivum4vrrp6Engine6reload*
-  .text._ZNSt17_Function_handlerIFvvEZN11sempervivum4vrrp6EngineC4ERN5boost4asio10io_contextENS1_4base3LogERNS8_12ScriptRunnerERKNS3_7OptionsENS3_5PartsEEUlvE8_E9_M_in*
   .text._ZNSt17_Function_handlerIFvvEZN11sempervivum4vrrp8Instance8announce*
   .text._ZNSt17_Function_handlerIFvvEZN11sempervivum4vrrp9HostSetup*
   .text._ZNSt17_Function_handlerIFvvEZN11sempervivum6daemon10SyncDaemonC4ERN5boost4asio10io_contextENS1_4base3LogEEUlvE_E9_M_invoke*
@@ -628,6 +667,7 @@
   .text._ZNSt6vectorISt10unique_ptrIN11sempervivum4vrrp8InstanceESt14default_deleteIS3_EESaIS6_EE17_M_default_append*
   .text._ZNSt6vectorISt4byte*
   .text._ZNSt6vectorISt4pairIjN2tl*
+  .text._ZNSt6vectorISt7variantIJN11sempervivum7netlink9LinkAddedENS2_11LinkChangedENS2_11LinkRemovedENS2_12AddressAddedENS2_14AddressChangedENS2_14AddressRemovedEEESaIS9_EE12emplace_back*
   .text._ZNSt6vectorISt7variantIJN11sempervivum7netlink9LinkAddedENS2_11LinkChangedENS2_11LinkRemovedENS2_12AddressAddedENS2_14AddressChangedENS2_14AddressRemovedEEESaIS9_EE17_M_realloc_insert*
   .text._ZNSt6vectorImSaImEE15_M_range_insert*
   .text._ZNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEE10_M_dispose*
@@ -655,6 +695,7 @@
   .text._ZNSt8_Rb_treeIN11sempervivum7netlink10AddressKeyES2_St9_IdentityIS2_ESt4lessIS2_ESaIS2_EE10_M_insert_*
   .text._ZNSt8_Rb_treeIN11sempervivum7netlink10AddressKeyES2_St9_IdentityIS2_ESt4lessIS2_ESaIS2_EE24_M_get_insert_unique_pos*
   .text._ZNSt8_Rb_treeIN11sempervivum7netlink10AddressKeyES2_St9_IdentityIS2_ESt4lessIS2_ESaIS2_EE8_M_erase*
+  .text._ZNSt8_Rb_treeIN11sempervivum7netlink10AddressKeyESt4pairIKS2_NS1_7Picture5KnownINS1_7AddressEEEESt10_Select1stIS9_ESt4lessIS2_ESaIS9_EE29_M_get_insert_hint_unique_pos*
   .text._ZNSt8_Rb_treeIN11sempervivum7netlink10AddressKeyESt4pairIKS2_PKNS0_4vrrp*
   .text._ZNSt8_Rb_treeINSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEES5_St9_IdentityIS5_ESt4lessIS5_ESaIS5_EE10_M_insert_*
   .text._ZNSt8_Rb_treeINSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEES5_St9_IdentityIS5_ESt4lessIS5_ESaIS5_EE11equal_range*
@@ -697,6 +738,7 @@
   .text._ZNSt8_Rb_treeISt4pairIPKN11sempervivum*
   .text._ZNSt8_Rb_treeISt5tupleIJSt17basic_string_viewIcSt11char_traitsIcEEN11sempervivum*
   .text._ZNSt8__detail16__erase_nodes_ifISt3map*
+  .text._ZNSt8__detail9__variant16_Variant_storageILb0EJN11sempervivum7netlink*
   .text._ZSt10__do_visitINSt8__detail9__variant20__variant_idx_cookieEZNS1_15_Move_ctor_baseILb0EJN11sempervivum7netlink*
   .text._ZSt16__do_uninit_copyIN9__gnu_cxx17__normal_iteratorIPKN11sempervivum4vrrp4Pace*
   .text._ZSt16__insertion_sortIN9__gnu_cxx17__normal_iteratorIPN11sempervivum4base*
