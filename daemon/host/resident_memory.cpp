@@ -1,11 +1,13 @@
 #include "daemon/host/resident_memory.hpp"
 
+#include <dlfcn.h>
 #include <link.h>
 #include <malloc.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <string_view>
 
@@ -18,6 +20,18 @@ namespace {
 /// A library this small costs less than the faults that bring it back: libmnl, in a take-over.
 constexpr std::size_t worth_returning = 64UL << 10U;
 
+/// What a daemon at rest and a reload call in libstdc++, a few pages of its five hundred. A name that
+/// the library does not have costs a page fault and nothing else.
+constexpr std::array hot_library_functions{
+    "_Znwm",
+    "_ZdlPvm",
+    "_ZNSt6chrono3_V212steady_clock3nowEv",
+    "_ZNSt18condition_variable10notify_allEv",
+    "_ZSt29_Rb_tree_insert_and_rebalancebPSt18_Rb_tree_node_baseS0_RS_",
+    "_ZNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEE9_M_createERmm",
+};
+constexpr std::size_t longest_library_function = 1024;
+
 std::size_t size_of(const dl_phdr_info &object) {
   std::size_t end = 0;
   for (const auto &header : std::span{object.dlpi_phdr, object.dlpi_phnum})
@@ -25,9 +39,11 @@ std::size_t size_of(const dl_phdr_info &object) {
   return end;
 }
 
-/// Every process of the host keeps the C library in memory.
-bool is_everybodys(const dl_phdr_info &object) {
-  return std::string_view{object.dlpi_name}.find("/libc.so") != std::string_view::npos;
+/// Every process of the host keeps the C library in memory, and every log line needs fmt.
+bool stays_whole(const dl_phdr_info &object) {
+  const std::string_view path = object.dlpi_name;
+  return size_of(object) < worth_returning || path.find("/libc.so") != path.npos ||
+         path.find("/libfmt.so") != path.npos;
 }
 
 MemoryRange whole_pages(std::uintptr_t begin, std::uintptr_t end) {
@@ -39,9 +55,20 @@ MemoryRange whole_pages(const char *begin, const char *end) {
   return whole_pages(reinterpret_cast<std::uintptr_t>(begin), reinterpret_cast<std::uintptr_t>(end));
 }
 
+std::vector<MemoryRange> find_hot_pages() {
+  std::vector hot{whole_pages(&hot_code_begin, &hot_code_end), whole_pages(&hot_data_begin, &hot_data_end)};
+  for (const auto *name : hot_library_functions)
+    if (const auto *function = static_cast<const char *>(dlsym(RTLD_DEFAULT, name)))
+      hot.push_back(whole_pages(function, function + longest_library_function));
+  return hot;
+}
+
+/// Found before there are threads: dlsym() would wait for one that is loading a library.
+const auto hot_pages = find_hot_pages();
+
 // What is never written, and so is as it is in the file.
 int find_segments(dl_phdr_info *object, std::size_t, void *found) {
-  if (size_of(*object) < worth_returning || is_everybodys(*object)) return 0;
+  if (stays_whole(*object)) return 0;
   for (const auto &header : std::span{object->dlpi_phdr, object->dlpi_phnum}) {
     if (header.p_type != PT_LOAD || (header.p_flags & PF_W) != 0) continue;
     const auto begin = object->dlpi_addr + header.p_vaddr;
@@ -80,7 +107,7 @@ void return_memory() {
 void return_program() {
   std::vector<MemoryRange> unused;
   dl_iterate_phdr(find_segments, &unused);
-  for (const auto hot : {whole_pages(&hot_code_begin, &hot_code_end), whole_pages(&hot_data_begin, &hot_data_end)}) {
+  for (const auto hot : hot_pages) {
     map_pages(hot);
     unused = without(unused, hot);
   }

@@ -15,7 +15,8 @@ void share_heap();
 void return_memory();
 
 /// The same for the pages of programs and libraries that beginning took: what is needed once
-/// more is found in the page cache. What daemon/hot_code.ld has put together stays.
+/// more is found in the page cache. What daemon/hot_code.ld has put together stays, and what that
+/// calls in libraries.
 void return_program();
 
 struct MemoryRange {

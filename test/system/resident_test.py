@@ -1,5 +1,6 @@
 """What of its program a daemon at rest keeps in memory (daemon/hot_code.ld)."""
 
+import ctypes
 import fnmatch
 import mmap
 import pathlib
@@ -39,6 +40,12 @@ def test_the_list_of_what_a_reload_runs_is_not_stale(symbols):
     names = "\n".join(name for name, at in symbols.items() if symbols["hot_code_begin"] <= at < symbols["hot_code_end"])
     listed = patterns("reload_code.ld")
     assert sum(pattern.rstrip("*") in names for pattern in listed) > 0.8 * len(listed), "run test/bench/reload_code"
+
+
+def test_every_library_function_that_is_to_stay_is_there():
+    names = re.findall(r'"(_Z\w+)"', (SCRIPTS / "host/resident_memory.cpp").read_text())
+    library = ctypes.CDLL("libstdc++.so.6")
+    assert names and [name for name in names if not hasattr(library, name)] == []
 
 
 def mapped_share(pid, symbols, begin, end):
