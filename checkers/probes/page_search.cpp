@@ -107,8 +107,8 @@ Regex::Found Regex::search(std::string_view text, std::size_t first, std::option
   pcre2_set_match_limit(context.get(), step_limit);
   pcre2_set_heap_limit(context.get(), heap_limit_kib);
   if (last) pcre2_set_offset_limit(context.get(), *last);
-  const std::uint32_t options = subject == Subject::beginning ? PCRE2_PARTIAL_HARD : 0;
-  const int found = pcre2_match(code_.get(), units(text), text.size(), first, options, data.get(), context.get());
+  const std::uint32_t partial = subject == Subject::beginning ? PCRE2_PARTIAL_HARD : 0;
+  const int found = pcre2_match(code_.get(), units(text), text.size(), first, partial, data.get(), context.get());
   if (found >= 0) return {Found::Kind::match, 0, {}};
   if (found == PCRE2_ERROR_NOMATCH) return {};
   if (found != PCRE2_ERROR_PARTIAL) return {Found::Kind::error, 0, words_of(found)};

@@ -55,7 +55,7 @@ std::string words(const GroupRange &range) { return fmt::format("{}\t{}\n", rang
 constexpr std::size_t icmp_header_size = 8;
 constexpr std::size_t sequence_offset = 6;
 
-constexpr std::uint16_t sequence = 1;
+constexpr std::uint16_t own_sequence = 1;
 
 Endpoint endpoint_of(const base::IpAddress &address, const std::string &interface) {
   const asio::ip::icmp::endpoint whole{to_asio(address, interface), 0};
@@ -76,7 +76,7 @@ base::SystemResult<void> open(datagram_protocol::socket &socket, const Target &t
 }
 
 std::optional<Outcome> send(datagram_protocol::socket &socket, const Target &target) {
-  const auto request = encode_echo(target.address.family(), sequence);
+  const auto request = encode_echo(target.address.family(), own_sequence);
   error_code error;
   socket.connect(endpoint_of(target.address, interface_of(target)), error);
   if (!error) socket.non_blocking(true, error);
@@ -142,7 +142,7 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
         co_await socket.async_receive(asio::buffer(room), asio::redirect_error(asio::use_awaitable, error));
     if (watchdog.bitten()) co_return bad("timeout");
     if (error) co_return bad(error.message());
-    if (is_echo_reply(target.address.family(), std::span{room}.first(size), sequence)) co_return good();
+    if (is_echo_reply(target.address.family(), std::span{room}.first(size), own_sequence)) co_return good();
   }
 }
 

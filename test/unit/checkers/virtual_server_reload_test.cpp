@@ -34,7 +34,6 @@ const Lines only_first{service_line, " -a 127.0.0.1:1 -m -w 1"};
 }  // namespace
 
 TEST_CASE("a reload keeps what is known of unchanged checks, and tells of servers that went") {
-  const std::string head = "virtual_server 10.0.0.1 80 {\n lb_algo rr\n protocol TCP\n";
   const auto server = [](int port) {
     return fmt::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
   };
@@ -50,9 +49,8 @@ TEST_CASE("a reload keeps what is known of unchanged checks, and tells of server
 }
 
 TEST_CASE("a server that a reload removes drains for its time, unless it returns or was down") {
-  const std::string head = "virtual_server 10.0.0.1 80 {\n lb_algo rr\n protocol TCP\n drain_timeout 30\n";
   const auto servers = [&](std::initializer_list<int> ports) {
-    auto text = head;
+    auto text = head + " drain_timeout 30\n";
     for (const int port : ports) text += fmt::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
     return only_service(text + "}\n");
   };
