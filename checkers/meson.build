@@ -1,8 +1,7 @@
 # Health checkers: a pure core (plan, virtual_server, reconcile, the verdicts of each check)
 # and the drivers around it.
-# Headers only: *_calls.cpp load the libraries when a check needs them.
-openssl = dependency('openssl', version: '>=3.0', include_type: 'system').partial_dependency(compile_args: true, includes: true)
-pcre2 = dependency('libpcre2-8', include_type: 'system').partial_dependency(compile_args: true, includes: true)
+openssl = dependency('openssl', version: '>=3.0', include_type: 'system')
+pcre2 = dependency('libpcre2-8', include_type: 'system')
 
 checkers_lib = static_library('checkers',
   'plan/names.cpp',
@@ -19,11 +18,9 @@ checkers_lib = static_library('checkers',
   'probes/http_fetch.cpp',
   'probes/http_probe.cpp',
   'probes/http_reply.cpp',
-  'probes/libssl_calls.cpp',
   'probes/md5.cpp',
   'probes/misc_probe.cpp',
   'probes/page_search.cpp',
-  'probes/pcre2_calls.cpp',
   'probes/ping_probe.cpp',
   'probes/plain_fetch.cpp',
   'probes/probe.cpp',

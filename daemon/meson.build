@@ -40,7 +40,6 @@ daemon_lib = static_library('daemon',
   'host/service_manager.cpp',
   'host/side_process.cpp',
   'host/system_view.cpp',
-  'host/zlib_calls.cpp',
   'scripts/script_runner.cpp',
   'scripts/script_security.cpp',
   'scripts/script_starter.cpp',
@@ -103,7 +102,7 @@ daemon_lib = static_library('daemon',
   link_with: [dbus_lib, snmp_lib, status_lib],
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, zlib, install_paths])
+  dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, dependency('zlib'), install_paths])
 
 daemon_dep = declare_dependency(
   link_with: daemon_lib,
@@ -112,18 +111,11 @@ daemon_dep = declare_dependency(
 
 # Symbols are found at start, not in the middle of the first take-over.
 start_args = ['-Wl,-z,now', '-Wl,-z,relro']
-# The places that depend on where the program lies as a bit map: a start reads less. Since glibc 2.36.
-if compiler.get_define('__GLIBC_MINOR__', prefix: '#include <features.h>').version_compare('>=36')
-  start_args += compiler.get_supported_link_arguments('-Wl,-z,pack-relative-relocs')
-endif
-start_args += compiler.get_supported_link_arguments('-Wl,--gc-sections',
-  '-Wl,-L,@0@,-T,@0@/hot_code.ld'.format(meson.current_source_dir()))
 
 keepalived = executable('keepalived', 'main.cpp',
   implicit_include_directories: false,
   dependencies: [daemon_dep],
   link_args: start_args,
-  link_depends: ['hot_code.ld', 'reload_code.ld'],
   install: true,
   install_dir: get_option('sbindir'))
 

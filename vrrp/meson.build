@@ -35,6 +35,7 @@ vrrp_core_dep = declare_dependency(
   dependencies: [base_dep])
 
 # What needs libcrypto, and nothing else does.
+libcrypto = dependency('libcrypto', version: '>=3.0', include_type: 'system')
 vrrp_auth_lib = static_library('vrrp_auth',
   'auth/auth_ah.cpp',
   'auth/auth_hmac.cpp',

@@ -1,12 +1,9 @@
-/// A shared library that is loaded when it is needed: a process that does not need
-/// it starts without it.
+/// An optional shared library, loaded at its first use. The daemon runs without it.
 ///
 /// It stays loaded until the process ends: such libraries keep things of their own.
 #pragma once
 
 #include <dlfcn.h>
-
-#include <stdexcept>
 
 namespace sempervivum::base {
 
@@ -46,13 +43,5 @@ class LazyLibrary {
   void *handle_;
   bool complete_ = true;
 };
-
-/// A function without which there is no going on; throws the loader's words if it is missing.
-template <class Function>
-Function *required(const char *file, const char *name) {
-  Function *function = LazyLibrary{file}.find(name);
-  if (function == nullptr) throw std::runtime_error{dlerror()};
-  return function;
-}
 
 }  // namespace sempervivum::base

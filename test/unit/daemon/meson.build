@@ -10,7 +10,6 @@ unit_tests += {'daemon': {
     'host/channel_test.cpp',
     'host/key_file_test.cpp',
     'host/pid_file_test.cpp',
-    'host/resident_memory_test.cpp',
     'host/service_manager_test.cpp',
     'host/side_process_test.cpp',
     'notify/notify_fifo_test.cpp',
