@@ -9,8 +9,8 @@
 #include "checkers/check_log.hpp"
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/probe_name.hpp"
+#include "daemon/host/heap.hpp"
 #include "daemon/host/ipvs_access.hpp"
-#include "daemon/host/resident_memory.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -68,7 +68,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentLine parent
   keep_orders();
   for (const auto &[session, event] : known_sessions(configuration, options_))
     engine_->note_bfd(session, is_good(event));
-  return_later();
+  trim_heap_later();
   return exit_ok;
 }
 
@@ -107,17 +107,17 @@ base::Expected<void, std::string> CheckersProcess::reload(const Configuration &c
   keep_orders();
   for (const auto &[session, event] : known_sessions(configuration, options_))
     engine_->note_bfd(session, is_good(event));
-  return_later();
+  trim_heap_later();
   return {};
 }
 
 /// What reading and beginning took, and what the first round of checks did: there is a
 /// line for each server.
-void CheckersProcess::return_later() {
+void CheckersProcess::trim_heap_later() {
   engine_->when_settled([this] {
     calm_.expires_after(first_round);
     calm_.async_wait([](const boost::system::error_code &error) {
-      if (!error) return_memory();
+      if (!error) trim_heap();
     });
   });
 }

@@ -44,7 +44,7 @@ class CheckersProcess final : public Engine {
   void meet(const Configuration &configuration);
   void note(const checkers::TellManagers &change);
   void note(const checkers::CheckPlace &place, const checkers::ProbeReport &report);
-  void return_later();
+  void trim_heap_later();
   void keep_orders();
 
   boost::asio::io_context &io_;

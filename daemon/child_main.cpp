@@ -9,9 +9,9 @@
 
 #include "daemon/bfd_process.hpp"
 #include "daemon/checkers_process.hpp"
+#include "daemon/host/heap.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/process_tuning.hpp"
-#include "daemon/host/resident_memory.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/log/syslog_sink.hpp"
 #include "daemon/logging.hpp"

@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "daemon/dump/global_dump.hpp"
+#include "daemon/host/heap.hpp"
 #include "daemon/host/key_file.hpp"
-#include "daemon/host/resident_memory.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -85,7 +85,6 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
        .observer = observer_,
        .report = std::move(parent.show_status),
        .inherit = [this] { return inherit(); },
-       .relieved = [this] { return_later(); },
        .follower = [this](std::string_view instance, vrrp::State state) { sync_.note(instance, state); },
        .orders = known_orders(configuration),
        .keep_orders =
@@ -109,17 +108,15 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
   set_up_sync(configuration);
   know_sessions(configuration);
   engine_->start(plan(configuration));
-  return_later();
+  trim_heap_later();
   return exit_ok;
 }
 
-/// What reading and beginning took, or a thousand take-overs: once that is over.
-void VrrpProcess::return_later() {
+/// The delay lets the start or the reload finish first.
+void VrrpProcess::trim_heap_later() {
   rest_.expires_after(std::chrono::seconds{2});
   rest_.async_wait([](boost::system::error_code cancelled) {
-    if (cancelled) return;
-    return_memory();
-    return_program();
+    if (!cancelled) trim_heap();
   });
 }
 
@@ -155,7 +152,7 @@ base::Expected<void, std::string> VrrpProcess::reload(const Configuration &confi
   know_sessions(configuration);
   engine_->reload(plan(configuration));
   set_up_sync(configuration);
-  return_later();
+  trim_heap_later();
   return {};
 }
 

@@ -52,7 +52,7 @@ class VrrpProcess final : public Engine {
  private:
   VrrpObserver::Handlers observer_handlers();
   void answer(BusRequest request);
-  void return_later();
+  void trim_heap_later();
   void know_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
   std::function<void(base::Duration lag)> priority_raiser(const parser::GlobalDefs &global);

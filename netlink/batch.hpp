@@ -71,7 +71,7 @@ class Batch {
   std::span<const std::byte> bytes() const { return buffer_; }
 
   /// Gives the requests consecutive sequence numbers.
-  [[gnu::hot]] void number(std::uint32_t first);
+  void number(std::uint32_t first);
 
   /// A run of whole requests.
   struct Slice {
@@ -80,7 +80,7 @@ class Batch {
   };
   /// The requests from byte `offset` on that fit into `limit` bytes, at least
   /// one; the last of them is made to ask for an acknowledgement. Empty at the end.
-  [[gnu::hot]] Slice slice(std::size_t offset, std::size_t limit);
+  Slice slice(std::size_t offset, std::size_t limit);
 
  private:
   void open(std::uint16_t type, std::uint16_t flags, std::span<const std::byte> header);

@@ -42,7 +42,7 @@ class Channel {
   base::SystemResult<void> attach(std::span<const sock_filter> program);
 
   /// Sends to the kernel. rtnetlink has carried out the requests on return.
-  [[gnu::hot]] base::SystemResult<void> send(std::span<const std::byte> requests);
+  base::SystemResult<void> send(std::span<const std::byte> requests);
 
   enum class Arrival : std::uint8_t {
     datagram,
@@ -58,11 +58,11 @@ class Channel {
     int error = 0;
   };
   /// Takes one datagram, a view into `buffer`, without waiting.
-  [[gnu::hot]] Received receive(ReceiveBuffer &buffer);
+  Received receive(ReceiveBuffer &buffer);
 
   /// Our address: the port in answers to our requests.
   std::uint32_t port() const;
-  [[gnu::hot]] base::Fd fd() const;
+  base::Fd fd() const;
 
  private:
   struct Close {

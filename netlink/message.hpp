@@ -56,7 +56,7 @@ struct Attribute {
 };
 
 /// Takes the first message off `datagram`.
-[[gnu::hot]] Parsed<Message> take_message(Bytes &datagram);
+Parsed<Message> take_message(Bytes &datagram);
 
 /// Takes the first attribute off `attributes`.
 Parsed<Attribute> take_attribute(Bytes &attributes);
@@ -114,7 +114,7 @@ struct Ack {
   /// The kernel's own words (NETLINK_EXT_ACK); often empty. A view.
   std::string_view text;
 };
-[[gnu::hot]] Parsed<Ack> parse_ack(const Message &message);
+Parsed<Ack> parse_ack(const Message &message);
 
 // Templates.
 

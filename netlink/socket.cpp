@@ -54,23 +54,23 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
-  [[gnu::hot]] bool send(Batch batch, Done done);
+  bool send(Batch batch, Done done);
   void wait();
   bool idle() const { return jobs_.empty() && finished_.empty(); }
 
  private:
-  [[gnu::hot]] void go_on();
-  [[gnu::hot]] std::size_t send_slice(Job &job);
-  [[gnu::hot]] void suit_slice(std::size_t bytes, base::Duration taken);
+  void go_on();
+  std::size_t send_slice(Job &job);
+  void suit_slice(std::size_t bytes, base::Duration taken);
   void post_turn();
-  [[gnu::hot]] void collect();
-  [[gnu::hot]] void handle(Bytes datagram);
-  [[gnu::hot]] void handle(const Ack &ack);
+  void collect();
+  void handle(Bytes datagram);
+  void handle(const Ack &ack);
   void doubt(int code);
-  [[gnu::hot]] void end_slice();
+  void end_slice();
   void start_timer();
-  [[gnu::hot]] void finish_first();
-  [[gnu::hot]] void post_delivery();
+  void finish_first();
+  void post_delivery();
   static void deliver(const std::weak_ptr<Impl> &weak);
 
   boost::asio::io_context &loop_;

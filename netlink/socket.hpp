@@ -75,7 +75,7 @@ class Socket {
   /// out on return. How it fared is told by `done`, at the loop's next turn or
   /// later. An error of sendmsg itself is reported for each of the requests
   /// concerned.
-  [[gnu::hot]] bool send(Batch batch, Done done);
+  bool send(Batch batch, Done done);
 
   /// Whether nothing is unsent or unanswered.
   bool idle() const;

@@ -135,8 +135,7 @@ bool read_lines(Reader &in, Source &source) {
 
 }  // namespace
 
-// Flattened: a call for each byte is a twentieth of a start with thousands of servers.
-[[gnu::flatten]] std::string Source::serialise() const {
+std::string Source::serialise() const {
   Writer out;
   out.number(static_cast<std::uint32_t>(files_.size()));
   for (const auto &file : files_) {

@@ -44,19 +44,14 @@ void DeferredEffects::run_until(base::Instant end) {
   } while (!idle() && base::Clock::now() < end);
   running_ = false;
   if (!idle()) return run_later_.ask();
-  bool relieved = clear(for_clients_);
-  relieved = clear(afterwards_) || relieved;
-  if (relieved && relieved_) relieved_();
+  for_clients_.clear();
+  afterwards_.clear();
   if (done_) std::exchange(done_, nullptr)();
 }
 
-/// Whether room was given back.
-bool DeferredEffects::clear(Queue &queue) {
-  queue.waiting.clear();
-  queue.next = 0;
-  if (queue.waiting.capacity() <= most_kept) return false;
-  queue.waiting.shrink_to_fit();
-  return true;
+void DeferredEffects::Queue::clear() {
+  waiting.clear();
+  next = 0;
 }
 
 void DeferredEffects::forget(const Executor &executor) {

@@ -10,8 +10,7 @@
 /// so before the first one's address is set, nobody's advert waits for anybody's
 /// addresses, and nobody's addresses for log lines.
 ///
-/// Thread: the protocol thread only. Nothing is allocated per deferred effect of a few hundred
-/// that wait; the room for more is given back.
+/// Thread: the protocol thread only. The queues keep their capacity, so an effect normally allocates nothing.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -59,8 +58,6 @@ class DeferredEffects {
   void forget(const Executor &executor);
   /// Calls `done` when nothing waits any more, at once if nothing does.
   void then(std::function<void()> done);
-  /// Called each time so many had to wait that the room for them is given back.
-  void when_relieved(std::function<void()> relieved) { relieved_ = std::move(relieved); }
 
  private:
   struct Deferred {
@@ -76,21 +73,19 @@ class DeferredEffects {
     std::size_t next = 0;
 
     bool idle() const { return next == waiting.size(); }
+    void clear();
   };
   static constexpr base::Duration budget = std::chrono::milliseconds{2};
-  static constexpr std::size_t most_kept = 512;
 
-  [[gnu::hot]] void add(Queue &queue, const Deferred &deferred);
+  void add(Queue &queue, const Deferred &deferred);
   bool idle() const { return for_clients_.idle() && afterwards_.idle(); }
-  bool clear(Queue &queue);
-  [[gnu::hot]] void run_until(base::Instant end);
+  void run_until(base::Instant end);
 
   std::function<void()> before_;
   Queue for_clients_;
   Queue afterwards_;
   bool running_ = false;
   std::function<void()> done_;
-  std::function<void()> relieved_;
   event::OncePerTurn run_later_;
 };
 

@@ -104,7 +104,6 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       again_{timers_, [this](base::Instant) { look_again(); }},
       stop_limit_{io},
       subscription_{monitor_.observe([this](const netlink::Change &change) { note_change(change); })} {
-  deferred_effects_.when_relieved(options_.relieved);
   timers_.when_served([this] {
     sockets_.flush();
     deferred_effects_.run();

@@ -80,8 +80,6 @@ class Engine {
     StateCounter::Report report = {};
     /// Asked once, when all is ready to run, for what a process before has left.
     std::function<std::optional<HandoverState>()> inherit = [] { return std::nullopt; };
-    /// Called when very much that had to be done at once has been: what it took may be given back.
-    std::function<void()> relieved = {};
     /// Told of every change of an instance's state; must not come back to the engine.
     StateCounter::Follower follower = {};
     /// What operators have said in an earlier life, and who remembers what they say in this.

@@ -158,9 +158,9 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   Group *group() const { return group_; }
   /// No group took it again after a reload: it goes on with its own health.
   void go_alone(base::Instant now);
-  [[gnu::hot]] void carry_out(const Effect &effect);
+  void carry_out(const Effect &effect);
   /// What there is to do after all effects of an input.
-  [[gnu::hot]] void settle();
+  void settle();
 
  private:
   struct Incidents {
@@ -169,7 +169,7 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
     LineLimit near_lines;
   };
 
-  [[gnu::hot]] void execute(const Effect &effect, base::Priority priority) override;
+  void execute(const Effect &effect, base::Priority priority) override;
   /// As backup: works out what a take-over will need.
   void prepare() override;
   template <class Input>
@@ -178,7 +178,7 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   void pass(Alone alone, Together together);
   void expire(Timer timer, base::Instant now);
   void note_lag(base::Duration lag);
-  [[gnu::hot]] void hear(const HeardAdvert &advert, base::Instant now) override;
+  void hear(const HeardAdvert &advert, base::Instant now) override;
   void note_refused(RejectReason reason, const Arrival &arrival) override;
   void note_input(const Router &router, const RouterInput &input) override;
   void note_decision(const Explain &decision, base::Instant at) override;
@@ -191,14 +191,14 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   void answer_itself(bool answers);
   // The priority is what it was when the effect was asked for.
   void apply(const SendAdvert &effect, base::Priority priority);
-  [[gnu::hot]] void apply(const SetTimer &effect, base::Priority priority);
+  void apply(const SetTimer &effect, base::Priority priority);
   void apply(const CancelTimer &effect, base::Priority priority);
-  [[gnu::hot]] void apply(const AddAddresses &effect, base::Priority priority);
+  void apply(const AddAddresses &effect, base::Priority priority);
   void apply(const RemoveAddresses &effect, base::Priority priority);
-  [[gnu::hot]] void apply(const Announce &effect, base::Priority priority);
+  void apply(const Announce &effect, base::Priority priority);
   void apply(const Notify &effect, base::Priority priority);
   void apply(const Explain &effect, base::Priority priority);
-  [[gnu::hot]] void announce(unsigned rounds);
+  void announce(unsigned rounds);
   void remember(const Explain &decision);
 
   void adopt(InstancePlan plan);

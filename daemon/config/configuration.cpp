@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <iterator>
 #include <memory>
 #include <utility>
@@ -27,10 +28,9 @@ std::optional<std::string> environment(std::string_view name) {
   return value;
 }
 
-/// Not by std::filesystem, whose pages a reload would wait for.
 std::string current_directory() {
-  const std::unique_ptr<char, void (*)(void *)> path{getcwd(nullptr, 0), std::free};
-  return path ? path.get() : "";
+  std::error_code ignored;
+  return std::filesystem::current_path(ignored);
 }
 
 /// A finding that means that a file which had to be there could not be read.

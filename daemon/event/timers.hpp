@@ -45,7 +45,7 @@ class Deadline {
   Deadline &operator=(const Deadline &) = delete;
 
   /// Replaces an earlier deadline.
-  [[gnu::hot]] void arm(base::Instant deadline);
+  void arm(base::Instant deadline);
   void cancel();
   bool is_armed() const;
   /// What it was armed for last, also when that has passed; only of one that ever was.
@@ -95,7 +95,7 @@ class Timers {
 
   DeadlineQueue::Key add(Deadline &deadline);
   DeadlineQueue &queue(Urgency urgency) { return urgency == Urgency::urgent ? urgent_ : usual_; }
-  [[gnu::hot]] void arm(DeadlineQueue::Key slot, base::Instant deadline, Urgency urgency);
+  void arm(DeadlineQueue::Key slot, base::Instant deadline, Urgency urgency);
   void schedule();
   void sleep_until(base::Instant wake_up);
   void fire();

@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "daemon/host/resident_memory.hpp"
+#include "daemon/host/heap.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "event/side_thread.hpp"
@@ -117,8 +117,7 @@ void Supervisor::start_all() {
 void Supervisor::keep_little() {
   lifeline_.call_after(rest_timer_, std::chrono::seconds{1}, [this] {
     accepted_.configuration->thin_out();
-    return_memory();
-    return_program();
+    trim_heap();
   });
 }
 

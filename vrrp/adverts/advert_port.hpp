@@ -115,9 +115,9 @@ class AdvertPort final : private Endpoint::Subscriber {
   const base::IpAddress &checksum_destination(const base::IpAddress &destination) const;
   void report(const base::SystemResult<void> &sent) override;
 
-  [[gnu::hot]] void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
-  [[gnu::hot]] void accept_usual(const Arrival &arrival);
-  [[gnu::hot]] void accept(const HeardAdvert &advert, base::Instant at);
+  void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
+  void accept_usual(const Arrival &arrival);
+  void accept(const HeardAdvert &advert, base::Instant at);
   void forget_usual();
   base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);

@@ -39,7 +39,7 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
   Impl &operator=(const Impl &) = delete;
 
   SystemResult<void> make(OutgoingPacket &packet, std::span<const std::byte> message, const Arrival &way, AhAuth *seal);
-  [[gnu::hot]] void wait();
+  void wait();
   base::Fd fd() const { return fd_.borrow(); }
 
   const Config config;
@@ -49,16 +49,16 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
   /// Held for the time of the call; the receiver may have destroyed the socket meanwhile.
   using Held = std::shared_ptr<Impl>;
   static bool is_wanted(const Held &self) { return self.use_count() > 1; }
-  [[gnu::hot]] static void on_readable(const Held &self);
-  [[gnu::hot]] static bool deliver_some(const Held &self, Batch &batch);
-  [[gnu::hot]] void deliver(Batch &batch, std::size_t index, const ArrivalClock &clock);
+  static void on_readable(const Held &self);
+  static bool deliver_some(const Held &self, Batch &batch);
+  void deliver(Batch &batch, std::size_t index, const ArrivalClock &clock);
 
   struct Found {
     std::size_t count;
     bool may_be_more;
     ArrivalClock clock;
   };
-  [[gnu::hot]] Found take(Batch &batch);
+  Found take(Batch &batch);
 
   base::UniqueFd fd_;
   Descriptor waiter_;

@@ -40,7 +40,7 @@ class DeferredAdverts {
   DeferredAdverts &operator=(const DeferredAdverts &) = delete;
 
   /// The next adverts with this mark may be heard later, as long as it is before `until`.
-  [[gnu::hot]] void defer(const UsualMark &mark, base::Instant until);
+  void defer(const UsualMark &mark, base::Instant until);
   /// From now on the virtual router's adverts are heard at once.
   void stop_deferring(base::Vrid vrid);
   /// Whether its adverts may be waiting.

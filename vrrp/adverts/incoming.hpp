@@ -46,11 +46,11 @@ struct Incoming {
     header.msg_controllen = control.size();
   }
   /// Nothing where there is no readable IP header, or the packet was too long for its room.
-  [[gnu::hot]] std::optional<Delivery> read(mmsghdr &header, const RawSocketPlan &plan) const;
+  std::optional<Delivery> read(mmsghdr &header, const RawSocketPlan &plan) const;
 };
 
 /// As many as have come, up to the number of `headers`; none if that fails. Does not wait.
-[[gnu::hot]] std::size_t receive(base::Fd fd, std::span<mmsghdr> headers);
+std::size_t receive(base::Fd fd, std::span<mmsghdr> headers);
 
 /// Room for several, on the stack of the one who receives. What is written each time
 /// is close together, the long room for the packets apart; what is not made ready is
@@ -99,17 +99,17 @@ struct ArrivalClock {
   /// is something finds nothing older than 10 ms.
   base::Duration oldest = std::chrono::milliseconds{10};
 
-  [[gnu::hot]] base::Instant arrival(std::chrono::nanoseconds stamp) const;
+  base::Instant arrival(std::chrono::nanoseconds stamp) const;
   /// Dates an arrival by what the kernel put beside the packet.
-  [[gnu::hot]] void date(Arrival &arrival, msghdr &header) const;
+  void date(Arrival &arrival, msghdr &header) const;
 
-  [[gnu::hot]] static ArrivalClock read();
+  static ArrivalClock read();
   /// For packets that came after `earlier`. Time servers make the wall clock go faster or slower
   /// for minutes, and people set it: a packet may seem younger than it is, never older.
   ArrivalClock since(const ArrivalClock &earlier) const;
 };
 
 /// The stamp among what came beside a packet.
-[[gnu::hot]] std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header);
+std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header);
 
 }  // namespace sempervivum::vrrp

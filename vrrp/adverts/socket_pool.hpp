@@ -119,8 +119,8 @@ class SocketPool {
 
   base::SystemResult<std::shared_ptr<SharedSocket>> socket_for(const SocketKey &key);
   void note_unknown(const SocketKey &key, base::Vrid vrid, const Arrival &arrival);
-  [[gnu::hot]] void hear(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
-  [[gnu::hot]] void dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
+  void hear(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
+  void dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
 
   boost::asio::io_context &io_;
   event::Timers &timers_;

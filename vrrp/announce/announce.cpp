@@ -46,7 +46,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
-  [[gnu::hot]] void add(const std::shared_ptr<Job> &job);
+  void add(const std::shared_ptr<Job> &job);
 
   Counters counters;
 
@@ -64,15 +64,15 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   /// What the rest waits for: nothing, the next turn, room in the socket.
   enum class Pause : std::uint8_t { none, turn, full };
 
-  [[gnu::hot]] void pump(bool further_rounds);
-  [[gnu::hot]] bool gather(bool further_rounds);
-  [[gnu::hot]] bool fill(Queue &queue);
-  [[gnu::hot]] void prepare(const std::shared_ptr<Job> &job, const Announcement &announcement);
-  [[gnu::hot]] bool transmit();
-  [[gnu::hot]] std::size_t line_up();
-  [[gnu::hot]] static msghdr header_of(Slot &slot);
+  void pump(bool further_rounds);
+  bool gather(bool further_rounds);
+  bool fill(Queue &queue);
+  void prepare(const std::shared_ptr<Job> &job, const Announcement &announcement);
+  bool transmit();
+  std::size_t line_up();
+  static msghdr header_of(Slot &slot);
   void go_on();
-  [[gnu::hot]] void pause();
+  void pause();
   void wait_until_writable();
 
   boost::asio::io_context &loop_;

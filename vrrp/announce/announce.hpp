@@ -65,7 +65,7 @@ class Announcer {
   /// Announces all of `addresses`, `rounds` times, the first within this call
   /// unless the turn's slice is used up. A frame that cannot be sent (interface gone or down) is
   /// counted and the rest goes on.
-  [[gnu::hot]] [[nodiscard]] Burst announce(Addresses addresses, unsigned rounds);
+  [[nodiscard]] Burst announce(Addresses addresses, unsigned rounds);
 
   const Counters &counters() const;
 

@@ -42,7 +42,7 @@ class Pacer {
 
   /// From now on. What waits goes on waiting only if nothing changes.
   void set(std::vector<Pace> paces);
-  [[gnu::hot]] [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds);
+  [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds);
 
  private:
   class Lane;

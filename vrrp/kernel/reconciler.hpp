@@ -81,20 +81,20 @@ class Claim {
   /// only so many are prepared: where thousands take over, the queue is what they wait for.
   /// Returns whether it was.
   bool prepare(const Resources &wanted, const std::string &owner);
-  [[gnu::hot]] bool is_prepared() const;
+  bool is_prepared() const;
   /// Whether an interface has changed since hold(): it may be another one of the same
   /// name, and then hold() sets again what went with the old one. Not while plans change.
   bool is_outdated() const;
   void discard();
   /// hold() with what was prepared; false, and nothing done, if that is no longer good.
-  [[gnu::hot]] bool hold_prepared();
+  bool hold_prepared();
   /// Removes what is held, and those of `resources` that an earlier life left.
   void release(const Resources &resources, const std::string &owner);
   /// Sets again what is held, tracked and missing, however often it was removed.
   void complete();
   /// Calls `then` when the kernel has carried out what was asked for: at once if it has.
   /// Only the last one given is called, and none after release() or the claim's end.
-  [[gnu::hot]] void when_carried_out(std::function<void()> then);
+  void when_carried_out(std::function<void()> then);
   /// What is wanted and cannot be had, each with the kernel's words for it.
   std::vector<std::string> refusals() const;
   /// Whether what others remove is put back; once it is again, all that is missing.
@@ -113,7 +113,7 @@ class Claim {
     /// By describe(): not tracked, and removed by somebody else.
     std::set<std::string> left_alone;
   };
-  [[gnu::hot]] void take(Placed placed);
+  void take(Placed placed);
   const Resources &held() const { return contents(held_); }
   RestoreLimit &limit(const std::string &what);
   bool waits() const { return absent_ && !absent_->unplaced.empty(); }
@@ -194,7 +194,7 @@ class Reconciler {
   enum class Extent : std::uint8_t { some, all_missing };
 
   Placed resolve(const Resources &wanted, const std::string &owner);
-  [[gnu::hot]] void send(Claim &claim, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
+  void send(Claim &claim, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
   void learn(const Claim::Asked &asked, std::span<const netlink::RequestError> errors);
   void note_success(Claim &claim, const Claim::Asked &asked, const std::map<std::string, int> &refused);
   void log_failure(const std::string &owner, const ResourceBatch::Subject &subject,

@@ -160,7 +160,7 @@ base::Expected<Advert, RejectReason> decode(std::span<const std::byte> message, 
 
 /// The VRID a message claims, without judging the rest: for dispatch.
 /// 0 when the message is too short to have one.
-[[gnu::hot]] base::Vrid claimed_vrid(std::span<const std::byte> message);
+base::Vrid claimed_vrid(std::span<const std::byte> message);
 
 /// How many addresses an advert on a link of this MTU has room for, with `around` bytes
 /// of authentication. Routers must agree on the number, as keepalived drops adverts with

@@ -43,10 +43,10 @@ using AnnouncementFrame = std::array<std::byte, max_announcement_size>;
 ///   ARP: request; sender and target protocol address are the virtual address,
 ///   sender hardware address the interface's, target the broadcast address.
 ///   NA: from the virtual address to ff02::1, hop limit 255, override set.
-[[gnu::hot]] std::size_t build_announcement(const Announcement &announcement, AnnouncementFrame &frame);
+std::size_t build_announcement(const Announcement &announcement, AnnouncementFrame &frame);
 
 /// The link-layer destination: the broadcast address for ARP, the mapping of
 /// ff02::1 for IPv6 (RFC 2464 section 7; InfiniBand: RFC 4391 section 4).
-[[gnu::hot]] base::HardwareAddress announcement_destination(const Announcement &announcement);
+base::HardwareAddress announcement_destination(const Announcement &announcement);
 
 }  // namespace sempervivum::vrrp

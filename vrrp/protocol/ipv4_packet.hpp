@@ -25,6 +25,6 @@ struct Ipv4Packet {
   std::span<const std::byte> payload;
 };
 /// Nothing unless the version is 4 and both lengths fit the packet.
-[[gnu::hot]] std::optional<Ipv4Packet> parse_ipv4(std::span<const std::byte> packet);
+std::optional<Ipv4Packet> parse_ipv4(std::span<const std::byte> packet);
 
 }  // namespace sempervivum::vrrp

@@ -105,7 +105,7 @@ class Router {
   /// addresses of a master are where they were. Health follows with set_fault().
   void resume(const RouterMemory &memory, base::Instant now, Effects &effects);
 
-  [[gnu::hot]] void hear(const HeardAdvert &advert, base::Instant now, Effects &effects);
+  void hear(const HeardAdvert &advert, base::Instant now, Effects &effects);
   /// The driver's timer fired; one that was cancelled or re-armed since is ignored.
   void expire(Timer timer, base::Instant now, Effects &effects);
 
@@ -282,7 +282,7 @@ class Router {
   void accept(Step &step);
   base::Duration spare() const;
   bool nearly_took_over(const Step &step) const;
-  [[gnu::hot]] bool is_routine(const HeardAdvert &advert, base::Instant now) const;
+  bool is_routine(const HeardAdvert &advert, base::Instant now) const;
   void allow_preemption(Step &step);
   void master_is_down(Step &step);
   void await_group(Step &step);
@@ -344,7 +344,7 @@ class Router {
   base::Duration down_wait() const { return resigned_ ? skew_time() : master_down_interval(); }
   void note(Step &step, Why why, State from) const;
   void announce(unsigned rounds, Step &step) const;
-  [[gnu::hot]] void arm(Timer timer, base::Instant deadline, Step &step);
+  void arm(Timer timer, base::Instant deadline, Step &step);
   void shift(Timer timer, base::Duration by, Step &step);
   void disarm(Timer timer, Step &step);
   void disarm_all(Step &step);

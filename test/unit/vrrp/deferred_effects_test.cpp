@@ -107,16 +107,4 @@ TEST_CASE("whoever waits for the last effect is told once, at once if there is n
   CHECK(told == 2);
 }
 
-TEST_CASE("when a crowd has been served somebody may give back what it took") {
-  Office office;
-  unsigned relieved = 0;
-  office.deferred_effects.when_relieved([&relieved] { ++relieved; });
-  office.give(office.one, 1);
-  office.deferred_effects.finish();
-  CHECK(relieved == 0);
-  for (unsigned number = 0; number < 1000; ++number) office.give(office.one, number);
-  office.deferred_effects.finish();
-  CHECK(relieved == 1);
-}
-
 }  // namespace deferred_effects_test
