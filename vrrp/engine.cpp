@@ -65,7 +65,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       first_subscription_{monitor_.observe([this](const netlink::Change &change) { note_place(change); })},
       socket_{std::move(parts.socket)},
       timers_{io},
-      sockets_{io, timers_, [this](base::Vrid vrid, const Arrival &arrival) { note_unknown(vrid, arrival); }},
+      sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { note_unknown(vrid, arrival); }},
       owners_{io, timers_, sockets_, monitor_.picture(), own_, log},
       deferred_effects_{io, [this] { sockets_.flush(); }},
       reconciler_{io, socket_, monitor_, log},
@@ -218,7 +218,6 @@ const Instance *Engine::find(std::string_view instance) const {
 }
 
 DumpView Engine::view(const parser::Config &config) {
-  sockets_.hear_deferred();
   return {.instances = instances_,
           .groups = groups_,
           .scripts = scripts_,
@@ -235,7 +234,6 @@ void Engine::announce(std::string_view instance) {
 }
 
 void Engine::clear_counters() {
-  sockets_.hear_deferred();
   for (const auto &instance : instances_) instance->clear_counters();
 }
 
@@ -289,7 +287,6 @@ void Engine::note_verdict(const std::string &script) {
 
 void Engine::refresh(Instance &instance, base::Instant now) {
   if (ending_) return;
-  instance.hear_deferred();
   take_place(instance);
   instance.set_health(health(instance), now);
   instance.complete();

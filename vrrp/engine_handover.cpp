@@ -13,7 +13,6 @@ void introduce(const Instance &instance, Observer &observer) {
 }  // namespace
 
 HandoverState Engine::hand_over() {
-  sockets_.hear_deferred();
   orders_.call_off(base::Clock::now());
   deferred_effects_.finish();
   for (const auto &instance : instances_) instance->reassure();

@@ -11,10 +11,8 @@ void Engine::reload(Plan plan) {
   host_setup_.prepare(*held, [this, held] { change_instances(std::move(*held)); });
 }
 
-// The order matters: adverts that have come count under the old plan, and what goes has given
-// up its addresses and sockets before anybody else asks for them.
+// The order matters: a removed instance releases its addresses and sockets before another one asks for them.
 void Engine::change_instances(Plan plan) {
-  sockets_.hear_deferred();
   deferred_effects_.finish();
   const auto now = base::Clock::now();
   adopt_settings(plan);

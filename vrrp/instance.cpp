@@ -69,7 +69,6 @@ void Instance::execute(const Effect &effect, base::Priority priority) {
 }
 
 void Instance::settle() {
-  if (!router_.rests_until()) port_.stop_deferring();
   const auto generation = services_.reconciler.generation();
   if (router_.state() != State::backup || std::exchange(prepared_generation_, generation) == generation) return;
   services_.deferred_effects.give_preparation(*this);
@@ -144,7 +143,6 @@ void Instance::yield(base::Instant now) {
 
 void Instance::lose(const base::IpAddress &router, base::Instant now) {
   if (!plan_.fast_takeover || router_.state() != State::backup) return;
-  port_.hear_deferred();
   if (!router_.master() || router_.master()->sender != router) return;
   pass([&](Router &own, Effects &effects) { own.lose_master(now, effects); },
        [&](SyncGroup &group, std::size_t place, GroupEffects &effects) { group.lose_master(place, now, effects); });
@@ -164,7 +162,6 @@ void Instance::retire(Event event, base::Instant now) {
 }
 
 void Instance::make_room(const Room &room, base::Instant now) {
-  hear_deferred();
   if (router_.state() == State::master && !router_.makes_room()) {
     if (group_ == nullptr) fall_silent();
     if (group_ != nullptr)
@@ -175,7 +172,6 @@ void Instance::make_room(const Room &room, base::Instant now) {
 }
 
 void Instance::call_back(base::Instant now) {
-  hear_deferred();
   const auto alone = [&](Router &router, Effects &effects) {
     router.end_reserve(now, effects);
     router.preempt(now, effects);
@@ -212,7 +208,7 @@ void Instance::note_lag(base::Duration lag) {
 }
 
 void Instance::expire(Timer timer, base::Instant now) {
-  port_.hear_deferred();
+  if (timer == Timer::master_down) port_.receive_backlog(now);
   if (const auto due = router_.deadline(timer)) note_lag(now - *due);
   pass([&](Router &router, Effects &effects) { router.expire(timer, now, effects); },
        [&](SyncGroup &group, std::size_t place, GroupEffects &effects) { group.expire(place, timer, now, effects); });

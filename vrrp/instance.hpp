@@ -93,7 +93,7 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   /// What made it what it is: the last decision but remarks about priorities and near failovers.
   const std::optional<Explain> &last_decision() const { return last_decision_; }
   /// Other routers with its VRID, whether what they say is used or not.
-  HeardRouters heard() const { return port_.heard(); }
+  const HeardRouters &heard() const { return port_.heard(); }
   /// As master: when an advert of another master came last.
   std::optional<base::Instant> second_master_at() const {
     return incidents_ ? incidents_->rivals.last_heard() : std::nullopt;
@@ -113,8 +113,6 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   HandoverState::Instance remembered() const;
   /// As master: one advert out of turn, from which the peers' patience begins anew.
   void reassure();
-  /// Adverts that wait are heard now; to be called before anything changes.
-  void hear_deferred() { port_.hear_deferred(); }
   /// New facts about interfaces and scripts.
   void set_health(const Health &health, base::Instant now);
   /// As master: sets again what went with an interface that has been replaced.

@@ -17,7 +17,7 @@ Tally &Tally::operator+=(const Tally &other) {
   return *this;
 }
 
-Cluster::Cluster(std::uint64_t seed, Hearing hearing, Break broken, const Trace &trace)
+Cluster::Cluster(std::uint64_t seed, Break broken, const Trace &trace)
     : scenario_{make_scenario(seed)},
       random_{~seed},
       trace_{&trace},
@@ -28,7 +28,7 @@ Cluster::Cluster(std::uint64_t seed, Hearing hearing, Break broken, const Trace 
     trace.line(Instant{}, "node {}: version {} priority {} interval {:g} s{}{}", node, static_cast<int>(config.version),
                config.priority.value(), seconds(config.advert_interval), config.nopreempt ? " nopreempt" : "",
                config.preempt_delay.count() > 0 ? " preempt_delay" : "");
-    nodes_.emplace_back(scenario_, node, hearing, broken, trace);
+    nodes_.emplace_back(scenario_, node, broken, trace);
   }
 }
 

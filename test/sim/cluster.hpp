@@ -23,13 +23,11 @@ struct Tally {
   std::uint64_t stalls = 0;
 
   Tally &operator+=(const Tally &other);
-  /// Whether the same was said and decided, in whatever number of steps.
-  bool is_like(const Tally &other) const { return adverts == other.adverts && elections == other.elections; }
 };
 
 class Cluster {
  public:
-  Cluster(std::uint64_t seed, Hearing hearing, Break broken, const Trace &trace);
+  Cluster(std::uint64_t seed, Break broken, const Trace &trace);
   Cluster(const Cluster &) = delete;
   Cluster &operator=(const Cluster &) = delete;
 

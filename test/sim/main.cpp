@@ -1,8 +1,5 @@
 // The simulation's command line. Without --seed it runs a range of seeds and, if
 // one breaks an invariant, runs it again and prints everything that happened.
-// Each seed is run twice: whether backups hear their master's usual adverts as they come
-// or when they matter must make no difference to what anybody says or decides. (After a stall
-// it does: they know then when the adverts came that were not heard.)
 #include <getopt.h>
 
 #include <array>
@@ -58,20 +55,11 @@ std::optional<Options> parse(int argc, char *argv[]) {
   return options;
 }
 
-Tally run(std::uint64_t seed, Hearing hearing, const Options &options, bool trace) {
-  if (trace) fmt::print("adverts are heard {}\n", hearing == Hearing::later ? "when they matter" : "at once");
-  return Cluster{seed, hearing, options.broken, Trace{trace}}.run();
-}
-
 /// What was violated, if anything.
 std::optional<std::string> run(std::uint64_t seed, const Options &options, bool trace, Tally &total) {
   try {
-    const auto tally = run(seed, Hearing::at_once, options, trace);
-    total += tally;
-    if (options.broken != Break::nothing) return std::nullopt;
-    const bool same = run(seed, Hearing::later, options, trace).is_like(tally);
-    if (same || tally.stalls > 0) return std::nullopt;
-    return "it makes a difference when usual adverts are heard";
+    total += Cluster{seed, options.broken, Trace{trace}}.run();
+    return std::nullopt;
   } catch (const Violation &violation) {
     return violation.what();
   }

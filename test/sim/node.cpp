@@ -31,9 +31,8 @@ std::optional<Break> break_named(std::string_view name) {
   return static_cast<Break>(found - break_names.begin());
 }
 
-Node::Node(const Scenario &scenario, std::size_t index, Hearing hearing, Break broken, const Trace &trace)
+Node::Node(const Scenario &scenario, std::size_t index, Break broken, const Trace &trace)
     : scenario_{&scenario},
-      hearing_{hearing},
       broken_{broken},
       trace_{&trace},
       index_{index},
@@ -66,8 +65,7 @@ void Node::restart(Instant now) {
 }
 
 void Node::crash(Instant now) {
-  if (!life_) return;
-  changed(now);
+  if (life_) changed(now);
   machine_.crash();
   const auto life = std::exchange(life_, nullptr);
   if (const auto difference = life->relived.difference(); !difference.empty()) violate(difference);
@@ -210,7 +208,6 @@ bool Node::has_word_of_master(const std::vector<Packet> &backlog) const {
 /// Something befalls it that is neither an advert nor a timer.
 void Node::disturb(Instant now) {
   if (!life_) return;
-  hear_deferred();
   changed(now);
 }
 
@@ -237,22 +234,8 @@ std::optional<vrrp::HeardAdvert> Node::read(const Packet &packet) const {
 
 bool Node::receive(const Packet &packet, Instant now) {
   if (!life_ || is_deaf_and_mute()) return false;
-  if (may_wait(packet, now)) return life_->waiting.push_back({packet, now}), is_running();
   if (is_stalled()) return life_->stall->backlog.push_back(packet), false;
-  hear_deferred();
   return look_at(packet, now);
-}
-
-/// The kernel goes on as it was told while the process is not scheduled.
-bool Node::may_wait(const Packet &packet, Instant now) const {
-  if (hearing_ == Hearing::at_once || !life_->usual.is(packet.message(), arrival(packet), router().priority()))
-    return false;
-  const auto until = router().rests_until();
-  return until && (is_stalled() || now < *until);
-}
-
-void Node::hear_deferred() {
-  for (const auto &[packet, arrived] : std::exchange(life_->waiting, {})) look_at(packet, arrived);
 }
 
 bool Node::look_at(const Packet &packet, Instant now) {
@@ -260,10 +243,6 @@ bool Node::look_at(const Packet &packet, Instant now) {
   if (heard.has_value() == packet.corrupted) violate(heard ? "uses a corrupted advert" : "refuses a sound advert");
   if (!heard) return false;
   trace_->line(now, "{} hears {} from {}", name_, heard->priority.value(), packet.from);
-  auto &usual = life_->usual;
-  if (heard->priority == base::resign_priority && usual.has_overtaken(arrival(packet))) return takes_part();
-  usual.set(packet.message(), arrival(packet), router().priority(), *heard);
-  usual.note(arrival(packet));
   knows_peer_ = heard->priority != base::resign_priority;
   if (knows_peer_) last_heard_ = now;
   note_claim(*heard, now);
@@ -298,8 +277,7 @@ void Node::hear(vrrp::HeardAdvert advert, Instant now) {
 
 Instant Node::next_deadline() {
   if (is_stalled()) return life_->stall->until;
-  if (!life_ || life_->waiting.empty()) return machine_.next();
-  return std::min(machine_.next(), router().rests_until().value_or(Instant::max()));
+  return machine_.next();
 }
 
 void Node::fire(Instant now) {
@@ -310,7 +288,6 @@ void Node::fire(Instant now) {
 
 /// And what the script says.
 void Node::fire_timers(Instant now) {
-  if (life_) hear_deferred();
   for (auto due = machine_.next(); due <= now; due = machine_.next()) {
     const bool is_timer = has_due_timer(now);
     if (!is_timer) changed(now);

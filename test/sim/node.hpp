@@ -4,9 +4,6 @@
 /// transition is explained exactly once, giving up mastership of one's own accord sends exactly
 /// one priority 0 advert, and only the timers of the state are armed.
 ///
-/// Under Hearing::later the usual adverts of a backup's master wait as they do in the
-/// daemon (vrrp/adverts/deferred_adverts.hpp), and nothing may come of that.
-///
 /// Who loses its own address says so with the last one it had, and who has none says
 /// nothing. Who can neither hear nor speak is not master, nor tries to be.
 ///
@@ -40,7 +37,6 @@
 #include "sim/relived.hpp"
 #include "sim/scenario.hpp"
 #include "sim/trace.hpp"
-#include "vrrp/adverts/repeated_advert.hpp"
 #include "vrrp/simulation/node.hpp"
 
 namespace sempervivum::sim {
@@ -64,12 +60,9 @@ enum class Break : std::uint8_t {
 };
 std::optional<Break> break_named(std::string_view name);
 
-/// When a backup hears its master's usual adverts: as they come, or when they matter.
-enum class Hearing : std::uint8_t { at_once, later };
-
 class Node {
  public:
-  Node(const Scenario &scenario, std::size_t index, Hearing hearing, Break broken, const Trace &trace);
+  Node(const Scenario &scenario, std::size_t index, Break broken, const Trace &trace);
 
   // What befalls it.
   void restart(base::Instant now);
@@ -150,20 +143,12 @@ class Node {
     std::vector<Packet> backlog{};
   };
 
-  /// An advert that nobody has looked at yet.
-  struct Waiting {
-    Packet packet;
-    base::Instant arrived;
-  };
-
   /// What ends with the process.
   struct Life {
     Relived relived;
     vrrp::State state = vrrp::State::init;
     bool has_addresses = false;
     std::optional<Stall> stall;
-    vrrp::RepeatedAdvert usual;
-    std::vector<Waiting> waiting;
     /// As of the last input.
     bool retired = false;
     bool listened = false;
@@ -172,8 +157,6 @@ class Node {
     bool awaits_maintenance = false;
   };
 
-  bool may_wait(const Packet &packet, base::Instant now) const;
-  void hear_deferred();
   bool look_at(const Packet &packet, base::Instant now);
   void wake(base::Instant now);
   void fire_timers(base::Instant now);
@@ -205,7 +188,6 @@ class Node {
   [[noreturn]] void violate(std::string_view what) const;
 
   const Scenario *scenario_;
-  Hearing hearing_;
   Break broken_;
   const Trace *trace_;
   std::size_t index_;

@@ -33,7 +33,6 @@ AdvertPort::AdvertPort(const Owner &owner) : owner_{owner}, source_{base::IpAddr
 void AdvertPort::adopt() {
   const auto &plan = owner_.plan;
   packed_addresses_ = pack(plan);
-  forget_usual();
   old_checksum_ = plan.old_checksum == OldChecksum::yes || (old_checksum_ && plan.old_checksum != OldChecksum::never);
   const bool other_password = std::exchange(password_, plan.auth_data) != plan.auth_data;
   if (plan.auth != AuthType::ah)
@@ -64,7 +63,7 @@ SocketKey AdvertPort::key(const Place &place) const {
 
 bool AdvertPort::take_place(const Place &place) {
   const auto *link = place.link;
-  if (place.source && std::exchange(source_, *place.source) != *place.source) forget_usual();
+  if (place.source) source_ = *place.source;
   const bool was_mute = std::exchange(mute_, link == nullptr ? place.bound : !link->is_up());
   const bool falls_silent = mute_ && !was_mute;
   if (falls_silent && endpoint_) endpoint_->forget();
@@ -183,45 +182,16 @@ void AdvertPort::report(const base::SystemResult<void> &sent) {
 // Receiving.
 
 void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
-  const auto own = owner_.router.priority();
-  if (usual_.is(packet, arrival, own)) return accept_usual(arrival);
   const auto opened = open(packet, arrival);
   if (!opened) return reject(opened.error(), arrival);
   Mismatch found;
   if (const auto reason = judge(*opened, found)) return reject(*reason, arrival);
   remark(found, *opened);
-  forget_usual();
-  if (opened->advert.priority == base::resign_priority && usual_.has_overtaken(arrival)) return;
-  const HeardAdvert heard{arrival.source, opened->advert.priority, opened->advert.interval};
-  const bool remarkable = found.addresses || found.interval_differs || owner_.plan.skip_check_addresses;
-  if (!remarkable && !header_ && !trailer_) usual_.set(packet, arrival, own, heard);
-  heard_.note(heard.sender, heard.priority, arrival.stamp);
-  accept(heard, arrival.at);
-}
-
-void AdvertPort::accept_usual(const Arrival &arrival) {
-  usual_.note(arrival);
-  accept(usual_.heard(), arrival.at);
-  if (const auto until = owner_.router.rests_until(); until && endpoint_)
-    endpoint_->defer(usual_.fingerprint(), *until);
-}
-
-HeardRouters AdvertPort::heard() const {
-  auto known = heard_;
-  if (usual_.is_set()) known.note(usual_.heard().sender, usual_.heard().priority, usual_.stamp());
-  return known;
-}
-
-void AdvertPort::forget_usual() {
-  if (usual_.is_set()) heard_.note(usual_.heard().sender, usual_.heard().priority, usual_.stamp());
-  usual_.forget();
-  stop_deferring();
-}
-
-void AdvertPort::accept(const HeardAdvert &advert, base::Instant at) {
+  const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
+  heard_.note(advert.sender, advert.priority, arrival.stamp);
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
-  owner_.listener.hear(advert, at);
+  owner_.listener.hear(advert, arrival.at);
 }
 
 /// Takes the packet out of its authentication header, if it has one, and reads it.

@@ -22,7 +22,6 @@
 #include "base/log.hpp"
 #include "base/rare.hpp"
 #include "netlink/picture.hpp"
-#include "vrrp/adverts/repeated_advert.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
@@ -80,19 +79,15 @@ class AdvertPort final : private Endpoint::Subscriber {
   void resume(std::uint32_t sequence) {
     if (header_) header_->resume(sequence);
   }
-  /// Adverts that have waited are heard now: before the router is told anything else.
-  void hear_deferred() {
-    if (endpoint_) endpoint_->hear_deferred();
-  }
-  /// No advert may wait any more (Router::rests_until).
-  void stop_deferring() {
-    if (endpoint_) endpoint_->stop_deferring();
+  /// See AdvertSocket::receive_backlog.
+  void receive_backlog(base::Instant now) {
+    if (endpoint_) endpoint_->receive_backlog(now);
   }
   const base::IpAddress &source() const { return source_; }
   /// "send an advert: Operation not permitted": why the last one did not leave; empty if it did.
   std::string send_trouble() const { return send_trouble_.value_or({}); }
   /// Other routers with our VRID, whether what they say is used or not.
-  HeardRouters heard() const;
+  const HeardRouters &heard() const { return heard_; }
   /// Of its socket; -1 without one.
   int descriptor() const { return endpoint_ ? endpoint_->socket().fd().number() : -1; }
 
@@ -116,9 +111,6 @@ class AdvertPort final : private Endpoint::Subscriber {
   void report(const base::SystemResult<void> &sent) override;
 
   void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
-  void accept_usual(const Arrival &arrival);
-  void accept(const HeardAdvert &advert, base::Instant at);
-  void forget_usual();
   base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
   bool may_be_old_checksum(RejectReason reason) const;
@@ -133,7 +125,6 @@ class AdvertPort final : private Endpoint::Subscriber {
   std::unique_ptr<HmacAuth> trailer_;
   AuthData password_{};
   base::IpAddress source_;
-  RepeatedAdvert usual_;
   /// A peer makes its checksums as keepalived did long ago.
   bool old_checksum_ = false;
   bool mute_ = false;
@@ -143,7 +134,6 @@ class AdvertPort final : private Endpoint::Subscriber {
   std::unique_ptr<RejectLog> reject_log_;
   /// Said once, until one leaves again.
   base::Rare<std::string> send_trouble_;
-  /// Without the repeated advert's last time.
   HeardRouters heard_;
   base::Rare<std::string> trouble_;
   /// Last, for its end sends what waits.

@@ -21,6 +21,8 @@ using Descriptor = boost::asio::posix::basic_stream_descriptor<boost::asio::io_c
 constexpr std::size_t packets_at_once = 8;
 /// Rounds of packets_at_once before other work gets its turn.
 constexpr int rounds_per_turn = 4;
+/// Enough rounds to empty a full receive buffer. The limit keeps a flood from holding up the loop.
+constexpr int backlog_rounds = 512;
 /// Two packets with less than this between them are of a burst.
 constexpr std::chrono::microseconds together{200};
 /// The longest IPv4 header, the longest advert and some more, for what may be
@@ -40,10 +42,10 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
 
   SystemResult<void> make(OutgoingPacket &packet, std::span<const std::byte> message, const Arrival &way, AhAuth *seal);
   void wait();
+  void receive_backlog(base::Instant now);
   base::Fd fd() const { return fd_.borrow(); }
 
   const Config config;
-  Counters counters;
 
  private:
   /// Held for the time of the call; the receiver may have destroyed the socket meanwhile.
@@ -67,6 +69,7 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
   /// For as many packets as will probably have come.
   std::size_t room_ = packets_at_once;
   base::Instant last_read_{};
+  base::Instant backlog_read_{};
 };
 
 SystemResult<void> AdvertSocket::Impl::make(OutgoingPacket &packet, std::span<const std::byte> message,
@@ -95,6 +98,15 @@ void AdvertSocket::Impl::on_readable(const Held &self) {
   if (is_wanted(self)) self->wait();
 }
 
+// All timers of one wake-up get the same `now`, so the queue is read once for all of them.
+void AdvertSocket::Impl::receive_backlog(base::Instant now) {
+  if (std::exchange(backlog_read_, now) == now) return;
+  const auto self = shared_from_this();
+  Batch batch;
+  room_ = packets_at_once;
+  for (int round = 0; round < backlog_rounds && deliver_some(self, batch); ++round) continue;
+}
+
 /// Whether there may be more.
 bool AdvertSocket::Impl::deliver_some(const Held &self, Batch &batch) {
   const auto found = self->take(batch);
@@ -102,8 +114,8 @@ bool AdvertSocket::Impl::deliver_some(const Held &self, Batch &batch) {
   return found.may_be_more && is_wanted(self);
 }
 
-// Where packets come one by one, room for a second is a search in vain each time. If there
-// is one nevertheless, waiting ends at once.
+// Outside bursts one packet is read at a time, because recvmmsg would look for a second in vain.
+// If there is a second one, the next wait ends at once.
 AdvertSocket::Impl::Found AdvertSocket::Impl::take(Batch &batch) {
   const auto room = room_;
   const auto count = batch.take(fd_.borrow(), room);
@@ -115,12 +127,7 @@ AdvertSocket::Impl::Found AdvertSocket::Impl::take(Batch &batch) {
 
 void AdvertSocket::Impl::deliver(Batch &batch, std::size_t index, const ArrivalClock &clock) {
   auto delivery = batch.read(index, config);
-  if (delivery && !is_for(config, delivery->arrival.destination)) return;
-  ++counters.received;
-  if (!delivery) {
-    ++counters.malformed;
-    return;
-  }
+  if (!delivery || !is_for(config, delivery->arrival.destination)) return;
   clock.date(delivery->arrival, batch.header(index));
   receiver_(delivery->message, delivery->arrival);
 }
@@ -140,17 +147,13 @@ SystemResult<AdvertSocket> AdvertSocket::open(boost::asio::io_context &loop, con
 
 SystemResult<void> AdvertSocket::make(OutgoingPacket &packet, std::span<const std::byte> message, const Arrival &way,
                                       AhAuth *seal) {
-  auto made = impl_->make(packet, message, way, seal);
-  if (!made) count(made);
-  return made;
+  return impl_->make(packet, message, way, seal);
 }
 
-void AdvertSocket::count(const SystemResult<void> &sent) { ++(sent ? impl_->counters.sent : impl_->counters.failed); }
+void AdvertSocket::receive_backlog(base::Instant now) { impl_->receive_backlog(now); }
 
 base::Fd AdvertSocket::fd() const { return impl_->fd(); }
 
 const AdvertSocket::Config &AdvertSocket::config() const { return impl_->config; }
-
-const AdvertSocket::Counters &AdvertSocket::counters() const { return impl_->counters; }
 
 }  // namespace sempervivum::vrrp

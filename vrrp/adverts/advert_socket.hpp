@@ -19,6 +19,7 @@
 #include <span>
 
 #include "base/address.hpp"
+#include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "vrrp/adverts/raw_socket.hpp"
@@ -32,13 +33,6 @@ class OutgoingPacket;
 class AdvertSocket {
  public:
   using Config = RawSocketPlan;
-  struct Counters {
-    std::uint64_t received = 0;
-    /// Without a readable IP header or longer than any advert; dropped.
-    std::uint64_t malformed = 0;
-    std::uint64_t sent = 0;
-    std::uint64_t failed = 0;
-  };
   /// `message` is the IP payload, an authentication header included, a view that is
   /// valid during the call.
   using Receiver = std::function<void(std::span<const std::byte> message, const Arrival &arrival)>;
@@ -50,16 +44,18 @@ class AdvertSocket {
   AdvertSocket &operator=(const AdvertSocket &) = delete;
   ~AdvertSocket();
 
-  /// Makes the packet of one message, to be sent with others (outbox.hpp); who has sent it by fd()
-  /// says what became of it. Both addresses are of the socket's family; the source need not be
+  /// Makes the packet of one message, to be sent with others (outbox.hpp).
+  /// Both addresses are of the socket's family; the source need not be
   /// configured on the host. `seal`: AH, or null.
   base::SystemResult<void> make(OutgoingPacket &packet, std::span<const std::byte> message, const Arrival &way,
                                 AhAuth *seal);
   base::Fd fd() const;
-  void count(const base::SystemResult<void> &sent);
+  /// Delivers the packets that were queued at `now`. The loop reads only a few in each turn, so after
+  /// a stall a master down timer can expire while the master's advert is still in the queue.
+  /// The receiver must not call this.
+  void receive_backlog(base::Instant now);
 
   const Config &config() const;
-  const Counters &counters() const;
 
  private:
   class Impl;

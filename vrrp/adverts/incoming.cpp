@@ -43,6 +43,16 @@ bool receive_one(base::Fd fd, mmsghdr &packet) {
   return size >= 0;
 }
 
+std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header) {
+  for (auto *beside = CMSG_FIRSTHDR(&header); beside != nullptr; beside = CMSG_NXTHDR(&header, beside)) {
+    if (beside->cmsg_level != SOL_SOCKET || beside->cmsg_type != SCM_TIMESTAMPNS) continue;
+    timespec time{};
+    std::memcpy(&time, CMSG_DATA(beside), sizeof time);
+    return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Delivery> Incoming::read(mmsghdr &header, const RawSocketPlan &plan) const {
@@ -66,7 +76,7 @@ std::size_t receive(base::Fd fd, std::span<mmsghdr> headers) {
 }
 
 base::Instant ArrivalClock::arrival(std::chrono::nanoseconds stamp) const {
-  const auto age = wall - stamp - gained;
+  const auto age = wall - stamp;
   return age.count() < 0 || age > oldest ? present : present - age;
 }
 
@@ -77,23 +87,6 @@ void ArrivalClock::date(Arrival &one, msghdr &header) const {
 
 ArrivalClock ArrivalClock::read() {
   return {.present = base::Clock::now(), .wall = std::chrono::system_clock::now().time_since_epoch()};
-}
-
-ArrivalClock ArrivalClock::since(const ArrivalClock &earlier) const {
-  constexpr std::chrono::milliseconds slack{10};
-  const auto passed = present - earlier.present;
-  const auto gain = wall - earlier.wall - passed;
-  return {.present = present, .wall = wall, .gained = std::max(gain, {}), .oldest = passed + slack};
-}
-
-std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header) {
-  for (auto *beside = CMSG_FIRSTHDR(&header); beside != nullptr; beside = CMSG_NXTHDR(&header, beside)) {
-    if (beside->cmsg_level != SOL_SOCKET || beside->cmsg_type != SCM_TIMESTAMPNS) continue;
-    timespec time{};
-    std::memcpy(&time, CMSG_DATA(beside), sizeof time);
-    return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
-  }
-  return std::nullopt;
 }
 
 }  // namespace sempervivum::vrrp

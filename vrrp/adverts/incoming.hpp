@@ -93,23 +93,15 @@ class IncomingBatch {
 struct ArrivalClock {
   base::Instant present{};
   std::chrono::nanoseconds wall{};
-  /// What the wall clock has gained since the packets may have come: they seem older by up to that.
-  std::chrono::nanoseconds gained{};
   /// An age below nothing or beyond this is the wall clock's doing. Who reads as soon as there
   /// is something finds nothing older than 10 ms.
-  base::Duration oldest = std::chrono::milliseconds{10};
+  static constexpr base::Duration oldest = std::chrono::milliseconds{10};
 
   base::Instant arrival(std::chrono::nanoseconds stamp) const;
   /// Dates an arrival by what the kernel put beside the packet.
   void date(Arrival &arrival, msghdr &header) const;
 
   static ArrivalClock read();
-  /// For packets that came after `earlier`. Time servers make the wall clock go faster or slower
-  /// for minutes, and people set it: a packet may seem younger than it is, never older.
-  ArrivalClock since(const ArrivalClock &earlier) const;
 };
-
-/// The stamp among what came beside a packet.
-std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header);
 
 }  // namespace sempervivum::vrrp

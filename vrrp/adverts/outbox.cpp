@@ -56,10 +56,7 @@ std::size_t Outbox::transmit(std::size_t first, std::size_t count) {
   base::SystemResult<void> result;
   if (sent <= 0) result = base::unexpected(base::SystemError{errno, "send advert"});
   const auto done = static_cast<std::size_t>(std::max(sent, 1));
-  for (auto at = first; at < first + done; ++at) {
-    socket.count(result);
-    waiting_[at]->sender->report(result);
-  }
+  for (auto at = first; at < first + done; ++at) waiting_[at]->sender->report(result);
   return done;
 }
 

@@ -6,12 +6,9 @@
 /// its destination and hop limit.
 #pragma once
 
-#include <linux/filter.h>
-
 #include <cstdint>
 #include <cstring>
 #include <optional>
-#include <span>
 
 #include "base/address.hpp"
 #include "base/expected.hpp"
@@ -39,15 +36,11 @@ Raw to_raw(const base::IpAddress &address) {
   return raw;
 }
 
-/// Does not block. What came before it was bound is gone. `filter`: see set_filter().
-base::SystemResult<base::UniqueFd> open_raw_socket(const RawSocketPlan &plan, std::span<const sock_filter> filter = {});
+/// Does not block. What came before it was bound is gone.
+base::SystemResult<base::UniqueFd> open_raw_socket(const RawSocketPlan &plan);
 
 /// Joins its group again, if it has one: with the interface's IPv6 the kernel forgets who is
 /// in it, but not which sockets will leave it when they close.
 base::SystemResult<void> rejoin_group(base::Fd socket, const RawSocketPlan &plan);
-
-/// Has the kernel ask `program` (classic BPF, see packet(7)) of every packet from now on;
-/// empty: of none.
-base::SystemResult<void> set_filter(base::Fd socket, std::span<const sock_filter> program);
 
 }  // namespace sempervivum::vrrp

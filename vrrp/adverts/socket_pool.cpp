@@ -5,11 +5,13 @@
 #include <vector>
 
 #include "base/socket_options.hpp"
-#include "vrrp/adverts/deferred_adverts.hpp"
 
 namespace sempervivum::vrrp {
 
 namespace {
+
+/// In bytes. It holds several adverts of each of 255 instances; the kernel's default holds hardly one.
+constexpr std::size_t default_receive_buffer = std::size_t{1} << 20;
 
 /// Behind an authentication header where there is one.
 base::Vrid vrid_of(const SocketKey &key, std::span<const std::byte> message) {
@@ -25,7 +27,6 @@ struct Endpoint::SharedSocket {
 
   SocketKey key;
   std::optional<AdvertSocket> socket;
-  std::optional<DeferredAdverts> deferred;
   /// What its subscribers have asked for, in bytes.
   std::size_t buffer = 0;
   /// The kernel may have forgotten its group.
@@ -60,7 +61,6 @@ Endpoint::Endpoint(SocketPool &pool, base::Vrid vrid, Subscriber &subscriber, st
 
 Endpoint::~Endpoint() {
   flush();
-  stop_deferring();
   shared_->remove(*this);
 }
 
@@ -82,17 +82,7 @@ void Endpoint::widen(std::size_t bytes) {
   if (bytes != 0) base::set_receive_buffer(shared_->socket->fd(), shared_->buffer += bytes);
 }
 
-void Endpoint::defer(std::uint32_t fingerprint, base::Instant until) {
-  if (shared_->deferred) shared_->deferred->defer({vrid_, fingerprint}, until);
-}
-
-void Endpoint::stop_deferring() {
-  if (shared_->deferred) shared_->deferred->stop_deferring(vrid_);
-}
-
-void Endpoint::hear_deferred() {
-  if (shared_->deferred && shared_->deferred->is_waiting(vrid_)) shared_->deferred->hear_deferred();
-}
+void Endpoint::receive_backlog(base::Instant now) { shared_->socket->receive_backlog(now); }
 
 base::SystemResult<std::unique_ptr<Endpoint>> SocketPool::join(const SocketKey &key, base::Vrid vrid,
                                                                Endpoint::Subscriber &subscriber) {
@@ -111,14 +101,12 @@ base::SystemResult<std::shared_ptr<Endpoint::SharedSocket>> SocketPool::socket_f
   const AdvertSocket::Config config{
       .family = key.family, .link = key.link, .group = key.group, .protocol = key.protocol};
   auto shared = std::make_shared<SharedSocket>(key);
-  auto opened = AdvertSocket::open(
-      io_, config, [this, &shared = *shared](auto message, const Arrival &arrival) { hear(shared, message, arrival); });
+  auto opened = AdvertSocket::open(io_, config, [this, &shared = *shared](auto message, const Arrival &arrival) {
+    dispatch(shared, message, arrival);
+  });
   if (!opened) return base::unexpected(refused_[key] = std::move(opened.error()));
   shared->socket.emplace(std::move(*opened));
-  if (key.group && key.protocol == ip_protocol)
-    shared->deferred.emplace(timers_, *shared->socket, [this, &shared = *shared](auto message, const Arrival &arrival) {
-      dispatch(shared, message, arrival);
-    });
+  base::set_receive_buffer(shared->socket->fd(), default_receive_buffer);
   known = shared;
   return shared;
 }
@@ -126,11 +114,6 @@ base::SystemResult<std::shared_ptr<Endpoint::SharedSocket>> SocketPool::socket_f
 void SocketPool::renew(base::InterfaceIndex link, base::Family family) {
   for (const auto &[key, weak] : sockets_)
     if (const auto shared = weak.lock(); shared && key.link == link && key.family == family) shared->outdated = true;
-}
-
-void SocketPool::hear_deferred() {
-  for (const auto &[key, weak] : sockets_)
-    if (const auto shared = weak.lock(); shared && shared->deferred) shared->deferred->hear_deferred();
 }
 
 void SocketPool::hear_owner(base::InterfaceIndex link, std::span<const std::byte> message, const Arrival &arrival) {
@@ -142,13 +125,7 @@ void SocketPool::hear_owner(base::InterfaceIndex link, std::span<const std::byte
     const auto shared = may_come ? weak.lock() : nullptr;
     if (shared && shared->at(vrid_of(key, message)) != nullptr) concerned.push_back(shared);
   }
-  for (const auto &shared : concerned) hear(*shared, message, arrival);
-}
-
-/// What comes now is not the usual advert: those that came before it are heard first.
-void SocketPool::hear(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival) {
-  if (shared.deferred && shared.deferred->is_waiting(vrid_of(shared.key, message))) shared.deferred->hear_deferred();
-  dispatch(shared, message, arrival);
+  for (const auto &shared : concerned) dispatch(*shared, message, arrival);
 }
 
 void SocketPool::dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival) {

@@ -20,7 +20,6 @@
 #include <utility>
 
 #include "base/expected.hpp"
-#include "event/timers.hpp"
 #include "vrrp/adverts/advert_socket.hpp"
 #include "vrrp/adverts/outbox.hpp"
 #include "vrrp/protocol/advert.hpp"
@@ -62,15 +61,8 @@ class Endpoint {
   /// Makes room for as many more bytes that have arrived and are not yet read; for
   /// as long as the socket lives.
   void widen(std::size_t bytes);
-
-  // See deferred_adverts.hpp; only where adverts are multicast and without authentication header.
-
-  /// The next adverts with this fingerprint may be heard later, as long as it is before `until`.
-  void defer(std::uint32_t fingerprint, base::Instant until);
-  /// From now on all are heard at once.
-  void stop_deferring();
-  /// Those that have waited are heard now.
-  void hear_deferred();
+  /// See AdvertSocket::receive_backlog.
+  void receive_backlog(base::Instant now);
   const SocketKey &key() const;
   /// Whether its socket hears its group: joined again where the kernel has forgotten it.
   bool hears_group();
@@ -95,15 +87,12 @@ class SocketPool {
   /// Told once of each VRID heard on a socket where nobody has it.
   using Unknown = std::function<void(base::Vrid vrid, const Arrival &arrival)>;
 
-  SocketPool(boost::asio::io_context &io, event::Timers &timers, Unknown unknown)
-      : io_{io}, timers_{timers}, unknown_{std::move(unknown)}, outbox_{io} {}
+  SocketPool(boost::asio::io_context &io, Unknown unknown) : io_{io}, unknown_{std::move(unknown)}, outbox_{io} {}
   SocketPool(const SocketPool &) = delete;
   SocketPool &operator=(const SocketPool &) = delete;
 
   /// What waits to be sent leaves now.
   void flush() { outbox_.flush(); }
-  /// All adverts that wait somewhere are heard now.
-  void hear_deferred();
   base::SystemResult<std::unique_ptr<Endpoint>> join(const SocketKey &key, base::Vrid vrid,
                                                      Endpoint::Subscriber &subscriber);
   /// An advert over IPv4 that the kernel kept from the sockets on this link.
@@ -119,11 +108,9 @@ class SocketPool {
 
   base::SystemResult<std::shared_ptr<SharedSocket>> socket_for(const SocketKey &key);
   void note_unknown(const SocketKey &key, base::Vrid vrid, const Arrival &arrival);
-  void hear(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
   void dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
 
   boost::asio::io_context &io_;
-  event::Timers &timers_;
   Unknown unknown_;
   std::set<std::pair<SocketKey, base::Vrid>> unknown_vrids_;
   Outbox outbox_;

@@ -185,11 +185,6 @@ class Router {
   const std::optional<HeardAdvert> &master() const { return master_; }
   base::Duration skew_time() const;
   base::Duration master_down_interval() const;
-  /// A backup whose master goes on as ever need not hear each advert as it comes: they may
-  /// wait until then, if they are as the last, and if they are heard, with the times of their
-  /// arrival, before anything else is said to the router. Later the next one may be the last
-  /// that can be missed. Nothing: no advert can wait.
-  std::optional<base::Instant> rests_until() const;
 
  private:
   /// The rows of the state table. How an advert ranks against our own

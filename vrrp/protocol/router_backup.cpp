@@ -73,11 +73,6 @@ bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
          deadlines_[static_cast<std::size_t>(Timer::master_down)] - now >= routine_->spare;
 }
 
-std::optional<Instant> Router::rests_until() const {
-  if (!routine_ || routine_->spare == Duration::min()) return std::nullopt;
-  return deadlines_[static_cast<std::size_t>(Timer::master_down)] - routine_->spare;
-}
-
 void Router::allow_preemption(Step &) { may_preempt_ = true; }
 
 void Router::master_is_down(Step &step) {

@@ -1,7 +1,5 @@
 unit_tests += {'vrrp_core': {
   'sources': files(
-    'adverts/repeated_advert_test.cpp',
-    'protocol/advert_filter_test.cpp',
     'protocol/advert_reject_test.cpp',
     'protocol/advert_test.cpp',
     'protocol/announcement_frame_test.cpp',

@@ -78,8 +78,6 @@ TEST_CASE("an advert to the group reaches the other end and not ourselves") {
   REQUIRE(pair.b_hears(2));
   CHECK(pair.heard_b.arrivals[1].ttl == 7);
   CHECK(pair.heard_a.messages.empty());
-  CHECK(pair.a.counters().sent == 2);
-  CHECK(pair.b.counters().received == 2);
 }
 
 TEST_CASE("an advert is marked as network control on the wire, and counted in its header") {
@@ -158,7 +156,21 @@ TEST_CASE("many adverts at once are all heard, in order") {
   for (unsigned n = 0; n < count; ++n) REQUIRE(pair.heard_b.messages[n] == Message(8, static_cast<std::byte>(n)));
 }
 
-TEST_CASE("the longest advert passes, and what is longer than any is counted") {
+TEST_CASE("the backlog is delivered without a turn of the loop") {
+  IN_NETWORK_NAMESPACE
+  lay_wire();
+  Pair pair{Family::ipv4};
+  Ear ear{"vb", ETHERTYPE_IP};
+  constexpr unsigned count = 100;
+  for (unsigned n = 0; n < count; ++n) {
+    REQUIRE(send_advert(pair.a, message, address("10.0.0.1"), default_group(Family::ipv4)));
+    REQUIRE_FALSE(ear.hear_with(ethernet_header + 9, ip_protocol).empty());
+  }
+  pair.b.receive_backlog(sempervivum::base::Clock::now());
+  CHECK(pair.heard_b.messages.size() == count);
+}
+
+TEST_CASE("the longest advert passes, and what is longer than any is dropped") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
@@ -170,8 +182,6 @@ TEST_CASE("the longest advert passes, and what is longer than any is counted") {
   REQUIRE(send_advert(pair.a, Message(max_advert_size), source, default_group(family)));
   REQUIRE(pair.b_hears(1));
   CHECK(pair.heard_b.messages[0].size() == max_advert_size);
-  CHECK(pair.b.counters().malformed == 1);
-  CHECK(pair.b.counters().received == 2);
 }
 
 TEST_CASE("the socket survives its interface going down and up") {
@@ -182,7 +192,6 @@ TEST_CASE("the socket survives its interface going down and up") {
   Pair pair{family};
   ip("link set va down");
   CHECK_FALSE(send_advert(pair.a, message, source, default_group(family)));
-  CHECK(pair.a.counters().failed == 1);
   ip("link set va up");
   wait_until_wire_runs();
   REQUIRE(send_advert(pair.a, message, source, default_group(family)));

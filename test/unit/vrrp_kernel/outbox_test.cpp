@@ -69,7 +69,6 @@ TEST_CASE("what is added in one turn leaves at its end, socket by socket, in ord
     (std::to_integer<unsigned>(message[0]) % 2 == 0 ? by_one : by_other).push_back(message);
   CHECK(by_one == std::vector{numbered(0), numbered(2)});
   CHECK(by_other == std::vector{numbered(1), numbered(3)});
-  CHECK(office.one.counters().sent == 2);
 }
 
 TEST_CASE("who must not wait does not, and more than fits goes early") {

@@ -60,7 +60,6 @@ inline base::SystemResult<void> send_advert(AdvertSocket &socket, std::span<cons
   if (!sent) return sent;
   if (sendmsg(socket.fd().number(), &packet.header(), MSG_DONTWAIT) < 0)
     sent = base::unexpected(base::SystemError{errno, "send advert"});
-  socket.count(sent);
   return sent;
 }
 

@@ -179,25 +179,4 @@ TEST_CASE("an advert as the last one moves the deadline, by what holds now") {
   }
 }
 
-TEST_CASE("a backup rests as long as its master's next advert is not the last that can be missed") {
-  Bench bench;
-  const auto rests_until = [&] { return bench.router().rests_until(); };
-  bench.run("start");
-  CHECK_FALSE(rests_until());
-  bench.run("hear 10.0.0.8 102");
-  CHECK(rests_until() == base::Instant{2500ms});
-  bench.run("wait 1000; hear 10.0.0.8 102");
-  CHECK(rests_until() == base::Instant{3500ms});
-  const auto input =
-      GENERATE("hear 10.0.0.8 0", "hear 10.0.0.8 90", "priority 103", "fault", "expire master_down", "stop");
-  bench.run(input);
-  CHECK_FALSE(rests_until());
-}
-
-TEST_CASE("a backup that no advert may be missed for never rests") {
-  Bench bench{[](RouterConfig &config) { config.down_timer_adverts = 1; }};
-  bench.run("start; hear 10.0.0.8 102");
-  CHECK_FALSE(bench.router().rests_until());
-}
-
 }  // namespace router_timing_test
