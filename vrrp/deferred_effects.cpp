@@ -16,13 +16,8 @@ DeferredEffects::DeferredEffects(boost::asio::io_context &io, std::function<void
     : before_{std::move(before)}, run_later_{io, [this] { run(); }} {}
 
 void DeferredEffects::give(Executor &executor, const Effect &effect, base::Priority priority) {
-  add(is_for_clients(effect) ? for_clients_ : afterwards_, {&executor, effect, priority, false});
-}
-
-void DeferredEffects::give_preparation(Executor &executor) { add(afterwards_, {&executor, CancelTimer{}, {}, true}); }
-
-void DeferredEffects::add(Queue &queue, const Deferred &deferred) {
-  queue.waiting.push_back(deferred);
+  auto &queue = is_for_clients(effect) ? for_clients_ : afterwards_;
+  queue.waiting.push_back({&executor, effect, priority});
   run_later_.ask();
 }
 
@@ -38,9 +33,7 @@ void DeferredEffects::run_until(base::Instant end) {
   do {
     auto &queue = for_clients_.idle() ? afterwards_ : for_clients_;
     const auto deferred = queue.waiting[queue.next++];
-    if (deferred.executor != nullptr)
-      deferred.preparation ? deferred.executor->prepare()
-                           : deferred.executor->execute(deferred.effect, deferred.priority);
+    if (deferred.executor != nullptr) deferred.executor->execute(deferred.effect, deferred.priority);
   } while (!idle() && base::Clock::now() < end);
   running_ = false;
   if (!idle()) return run_later_.ask();

@@ -5,7 +5,7 @@
 /// Everything else its decisions ask for waits here until all that is due in the
 /// loop's turn has been decided and the adverts have left; it is then done, a few
 /// milliseconds a turn: first what clients wait for, addresses and announcements, then
-/// the words about it and what is prepared, each in the order in which it was asked for,
+/// log lines and notifications, each in the order in which it was asked for,
 /// whoever asked. So of a thousand routers that become master together the last has said
 /// so before the first one's address is set, nobody's advert waits for anybody's
 /// addresses, and nobody's addresses for log lines.
@@ -38,8 +38,6 @@ class DeferredEffects {
 
     /// `priority` is what it was when the deferred effect was given.
     virtual void execute(const Effect &effect, base::Priority priority) = 0;
-    /// What can be worked out before it is needed.
-    virtual void prepare() {}
   };
 
   /// `before` is called before the first deferred effect of each turn: adverts leave first.
@@ -48,7 +46,6 @@ class DeferredEffects {
   DeferredEffects &operator=(const DeferredEffects &) = delete;
 
   void give(Executor &executor, const Effect &effect, base::Priority priority);
-  void give_preparation(Executor &executor);
 
   /// Does what waits for as long as a turn may take; the rest in further turns.
   void run();
@@ -64,7 +61,6 @@ class DeferredEffects {
     Executor *executor;
     Effect effect;
     base::Priority priority;
-    bool preparation;
   };
   /// First come, first served.
   struct Queue {
@@ -77,7 +73,6 @@ class DeferredEffects {
   };
   static constexpr base::Duration budget = std::chrono::milliseconds{2};
 
-  void add(Queue &queue, const Deferred &deferred);
   bool idle() const { return for_clients_.idle() && afterwards_.idle(); }
   void run_until(base::Instant end);
 

@@ -69,8 +69,6 @@ void Group::carry_out(std::size_t cause) {
     else
       services_.deferred_effects.give(*this, one.effect, {});
   }
-  for (const auto &one : effects_)
-    if (one.member) members_[*one.member]->settle();
 }
 
 /// Its own notifications, and what its members follow it to.

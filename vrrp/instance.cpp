@@ -25,22 +25,6 @@ Instance::~Instance() { services_.deferred_effects.forget(*this); }
 void Instance::adopt(InstancePlan plan) {
   plan_ = std::move(plan);
   port_.adopt();
-  announced_generation_ = 0;
-  prepared_generation_ = 0;
-  claim_.discard();
-}
-
-// The time from the first advert to the first announcement is what neighbours
-// wait for: whatever can be worked out before, is.
-void Instance::prepare() {
-  if (router_.state() != State::backup) return;
-  if (claim_.prepare(plan_.resources(), plan_.name)) renew_announcements();
-}
-
-void Instance::renew_announcements() {
-  const auto generation = services_.reconciler.generation();
-  if (std::exchange(announced_generation_, generation) == generation) return;
-  announcements_ = announcements(plan_, services_.monitor.picture());
 }
 
 template <class Input>
@@ -50,7 +34,6 @@ void Instance::drive(Input input) {
   input(effects);
   for (const auto &effect : effects) carry_out(effect);
   services_.effects = std::move(effects);
-  settle();
 }
 
 /// An input of the instance: to its own router, or to its group.
@@ -61,17 +44,14 @@ void Instance::pass(Alone alone, Together together) {
 }
 
 void Instance::carry_out(const Effect &effect) {
-  is_urgent(effect) ? execute(effect, {}) : services_.deferred_effects.give(*this, effect, router_.priority());
+  if (is_urgent(effect))
+    execute(effect, {});
+  else
+    services_.deferred_effects.give(*this, effect, router_.priority());
 }
 
 void Instance::execute(const Effect &effect, base::Priority priority) {
   std::visit([this, priority](const auto &one) { this->apply(one, priority); }, effect);
-}
-
-void Instance::settle() {
-  const auto generation = services_.reconciler.generation();
-  if (router_.state() != State::backup || std::exchange(prepared_generation_, generation) == generation) return;
-  services_.deferred_effects.give_preparation(*this);
 }
 
 void Instance::join(Group &group, std::size_t place) {
@@ -278,10 +258,9 @@ void Instance::apply(const SetTimer &effect, base::Priority) {
   auto &alarm = alarms_[static_cast<std::size_t>(effect.timer)];
   if (!alarm) {
     auto due = [this, timer = effect.timer](base::Instant now) { expire(timer, now); };
-    const auto urgency = effect.timer == Timer::master_down ? event::Urgency::urgent : event::Urgency::usual;
-    alarm = std::make_unique<event::Alarm>(services_.timers, std::move(due), urgency);
+    alarm = std::make_unique<event::Alarm>(services_.timers, std::move(due));
   }
-  alarm->arm(effect.timer == Timer::advert ? event::between_ticks(effect.deadline) : effect.deadline);
+  alarm->arm(effect.deadline);
 }
 
 void Instance::apply(const CancelTimer &effect, base::Priority) {
@@ -289,9 +268,8 @@ void Instance::apply(const CancelTimer &effect, base::Priority) {
 }
 
 void Instance::apply(const AddAddresses &, base::Priority) {
-  if (!claim_.hold_prepared()) claim_.hold(plan_.resources(), plan_.name);
+  claim_.hold(plan_.resources(), plan_.name);
   log_setting(services_.log, plan_);
-  prepared_generation_ = 0;
   announce_extra();
 }
 
@@ -300,7 +278,6 @@ void Instance::apply(const RemoveAddresses &, base::Priority) {
   extra_.reset();
   log_removing(services_.log, plan_);
   claim_.release(plan_.resources(), plan_.name);
-  prepared_generation_ = 0;
 }
 
 void Instance::apply(const Announce &effect, base::Priority) { announce(effect.rounds); }
@@ -308,12 +285,8 @@ void Instance::apply(const Announce &effect, base::Priority) { announce(effect.r
 /// Nobody is told of an address that is still to be set.
 void Instance::announce(unsigned rounds) {
   if (router_.makes_room()) return;
-  claim_.when_carried_out([this, rounds] {
-    renew_announcements();
-    burst_ = services_.pacer.announce(announcements_, rounds);
-    announcements_.reset();
-    announced_generation_ = 0;
-  });
+  claim_.when_carried_out(
+      [this, rounds] { burst_ = services_.pacer.announce(announcements(plan_, services_.monitor.picture()), rounds); });
 }
 
 /// From now on, if it is wanted.
@@ -321,8 +294,8 @@ void Instance::announce_extra() {
   extra_.reset();
   if (plan_.extra.interfaces.empty() || router_.makes_room()) return;
   const auto fresh = [this] {
-    renew_announcements();
-    return first_on_each(*announcements_, plan_.extra.interfaces, services_.monitor.picture());
+    const auto &picture = services_.monitor.picture();
+    return first_on_each(*announcements(plan_, picture), plan_.extra.interfaces, picture);
   };
   extra_ = std::make_unique<ExtraAnnouncements>(services_.timers, services_.pacer, plan_.extra.interval, fresh);
 }

@@ -157,8 +157,6 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   /// No group took it again after a reload: it goes on with its own health.
   void go_alone(base::Instant now);
   void carry_out(const Effect &effect);
-  /// What there is to do after all effects of an input.
-  void settle();
 
  private:
   struct Incidents {
@@ -168,8 +166,6 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   };
 
   void execute(const Effect &effect, base::Priority priority) override;
-  /// As backup: works out what a take-over will need.
-  void prepare() override;
   template <class Input>
   void drive(Input input);
   template <class Alone, class Together>
@@ -200,7 +196,6 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   void remember(const Explain &decision);
 
   void adopt(InstancePlan plan);
-  void renew_announcements();
 
   const Services &services_;
   InstancePlan plan_;
@@ -210,12 +205,6 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   Health health_;
   Claim claim_;
   Pacer::Burst burst_;
-  /// What will be announced next, once that is known, and of which generation of
-  /// interfaces it is.
-  Announcer::Addresses announcements_;
-  std::uint64_t announced_generation_ = 0;
-  /// The generation a take-over is, or is about to be, prepared for; 0: none.
-  std::uint64_t prepared_generation_ = 0;
   InputRecord::Place recorded_;
   /// Those that have been armed before.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;

@@ -27,7 +27,7 @@ struct Engine::Running {
       : plan{std::move(its_plan)},
         session{plan.timing, discriminator},
         outcome{its_outcome},
-        alarm{timers, std::move(callback), event::Urgency::usual} {}
+        alarm{timers, std::move(callback)} {}
 
   SessionPlan plan;
   Session session;

@@ -5,13 +5,6 @@
 /// everything that is due, in order of deadline. Arming and cancelling cost
 /// O(log n) and allocate nothing once the number of alarms has settled.
 ///
-/// A processor that sleeps deeply needs some 0.1 ms to wake up and as long again to
-/// find its caches. Nobody sees that of an advert, but at a take-over clients wait
-/// for it: the loop awakes a moment before an urgent deadline, naps once more, which
-/// costs little now, and for the last instant goes round, still reading what comes
-/// in, until it is due. It does not go round for longer: the scheduler would let
-/// others run first just when there is something to send.
-///
 /// Thread: that of the io_context.
 #pragma once
 
@@ -30,17 +23,10 @@ namespace sempervivum::event {
 
 class Timers;
 
-enum class Urgency : std::uint8_t { usual, urgent };
-
-/// The first moment from `deadline` on, less than half a millisecond later, at which the
-/// kernel does not tick: that is at whole milliseconds of the clock (every one, fourth or
-/// tenth), and its work then delays others by up to 0.3 ms. For what is to be regular.
-base::Instant between_ticks(base::Instant deadline);
-
 /// What has to happen at a time, as a base of what there are thousands of. Must not outlive its Timers.
 class Deadline {
  public:
-  explicit Deadline(Timers &timers, Urgency urgency = Urgency::usual);
+  explicit Deadline(Timers &timers);
   Deadline(const Deadline &) = delete;
   Deadline &operator=(const Deadline &) = delete;
 
@@ -61,7 +47,6 @@ class Deadline {
   virtual void pass(base::Instant now) = 0;
 
   Timers &timers_;
-  Urgency urgency_;
   DeadlineQueue::Key slot_;
 };
 
@@ -70,8 +55,7 @@ class Alarm final : public Deadline {
  public:
   using Callback = std::function<void(base::Instant now)>;
 
-  Alarm(Timers &timers, Callback callback, Urgency urgency = Urgency::usual)
-      : Deadline{timers, urgency}, callback_{std::move(callback)} {}
+  Alarm(Timers &timers, Callback callback) : Deadline{timers}, callback_{std::move(callback)} {}
 
  private:
   /// A copy, because the callback may destroy its own alarm.
@@ -94,13 +78,9 @@ class Timers {
   friend class Deadline;
 
   DeadlineQueue::Key add(Deadline &deadline);
-  DeadlineQueue &queue(Urgency urgency) { return urgency == Urgency::urgent ? urgent_ : usual_; }
-  void arm(DeadlineQueue::Key slot, base::Instant deadline, Urgency urgency);
+  void arm(DeadlineQueue::Key slot, base::Instant deadline);
   void schedule();
-  void sleep_until(base::Instant wake_up);
   void fire();
-  std::optional<base::Instant> next_wake_up();
-  std::optional<DeadlineQueue::Key> pop_due(base::Instant now);
 
   /// Of the loop itself: an executor of any kind costs as much as the rest of a wake-up.
   using LoopTimer = boost::asio::basic_waitable_timer<base::Clock, boost::asio::wait_traits<base::Clock>,
@@ -108,8 +88,7 @@ class Timers {
 
   LoopTimer timer_;
   std::size_t most_in_a_turn_;
-  DeadlineQueue usual_;
-  DeadlineQueue urgent_;
+  DeadlineQueue queue_;
   /// By slot.
   std::vector<Deadline *> deadlines_;
   std::vector<DeadlineQueue::Key> free_slots_;

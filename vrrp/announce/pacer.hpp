@@ -19,7 +19,6 @@
 #include "netlink/picture.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/rare_list.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -32,7 +31,7 @@ class Pacer {
   /// is not sent any more.
   struct Burst {
     Announcer::Burst now;
-    RareList<std::shared_ptr<Job>> later;
+    std::vector<std::shared_ptr<Job>> later;
   };
 
   Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture);

@@ -27,7 +27,7 @@ std::string weight_words(const parser::Weight &weight) {
 }
 
 /// Which instances track the object, with which weight.
-void write_users(DumpPage &page, const DumpView &view, RareList<TrackedScript> InstancePlan::*list,
+void write_users(DumpPage &page, const DumpView &view, std::vector<TrackedScript> InstancePlan::*list,
                  std::string_view name) {
   page.line("   Tracking instances :");
   for (const auto &instance : view.instances)

@@ -48,24 +48,6 @@ struct Claim::Asked {
   std::function<void()> then;
 };
 
-struct Claim::Prepared {
-  Prepared(Reconciler &reconciler, Placed placed)
-      : generation{reconciler.generation()},
-        wanted{std::move(placed)},
-        request{nullptr, wanted.held},
-        count{reconciler.prepared_} {
-    ++count;
-  }
-  Prepared(const Prepared &) = delete;
-  Prepared &operator=(const Prepared &) = delete;
-  ~Prepared() { --count; }
-
-  std::uint64_t generation;
-  Placed wanted;
-  ResourceBatch request;
-  std::size_t &count;
-};
-
 Claim::Claim(Reconciler &reconciler, GiveUp give_up, Kind kind, Completed completed)
     : reconciler_{reconciler}, give_up_{std::move(give_up)}, completed_{std::move(completed)}, kind_{kind} {}
 
@@ -152,27 +134,7 @@ void Claim::shed(const Resources &wanted, const std::string &owner) {
   reconciler_.send(*this, {share(std::move(removed)), nullptr}, owner);
 }
 
-bool Claim::prepare(const Resources &wanted, const std::string &owner) {
-  prepared_.reset();
-  if (reconciler_.prepared_ >= Reconciler::most_prepared) return false;
-  owner_ = &owner;
-  prepared_ = std::make_unique<Prepared>(reconciler_, reconciler_.resolve(wanted, owner));
-  return true;
-}
-
-bool Claim::is_prepared() const { return prepared_ && prepared_->generation == reconciler_.generation(); }
-
 bool Claim::is_outdated() const { return !reconciler_.changes_ && generation_ != reconciler_.generation(); }
-
-void Claim::discard() { prepared_.reset(); }
-
-bool Claim::hold_prepared() {
-  if (!is_prepared() || held_) return false;
-  const auto prepared = std::exchange(prepared_, nullptr);
-  reconciler_.send(*this, std::move(prepared->request), *owner_);
-  take(std::move(prepared->wanted));
-  return true;
-}
 
 // Left-over routes and rules are known only once they have been read: until then
 // their removal is asked for and may fail.

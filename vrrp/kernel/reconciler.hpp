@@ -76,18 +76,9 @@ class Claim {
   bool hold(const Resources &wanted, const std::string &owner);
   /// Removes what is held and not among `wanted`; the first half of hold().
   void shed(const Resources &wanted, const std::string &owner);
-  /// Works out beforehand what hold() would ask for, so that a take-over need
-  /// only send it. Good until an interface changes or until discard(). Of many claims
-  /// only so many are prepared: where thousands take over, the queue is what they wait for.
-  /// Returns whether it was.
-  bool prepare(const Resources &wanted, const std::string &owner);
-  bool is_prepared() const;
   /// Whether an interface has changed since hold(): it may be another one of the same
   /// name, and then hold() sets again what went with the old one. Not while plans change.
   bool is_outdated() const;
-  void discard();
-  /// hold() with what was prepared; false, and nothing done, if that is no longer good.
-  bool hold_prepared();
   /// Removes what is held, and those of `resources` that an earlier life left.
   void release(const Resources &resources, const std::string &owner);
   /// Sets again what is held, tracked and missing, however often it was removed.
@@ -102,7 +93,6 @@ class Claim {
 
  private:
   friend class Reconciler;
-  struct Prepared;
   struct Asked;
   /// What is wanted and not there, but for what somebody has just removed. Seldom any.
   struct Absent {
@@ -131,7 +121,6 @@ class Claim {
   Holdings held_;
   base::Rare<Absent> absent_;
   std::uint64_t generation_ = 0;
-  std::unique_ptr<Prepared> prepared_;
   /// The last one; null when the answer has come.
   Asked *asked_ = nullptr;
   /// By describe().
@@ -163,8 +152,6 @@ class Reconciler {
 
  private:
   friend class Claim;
-
-  static constexpr std::size_t most_prepared = 256;
 
   /// The least time between two tries because of news, and the time to the next without.
   static constexpr base::Duration soon = std::chrono::milliseconds{50};
@@ -228,7 +215,6 @@ class Reconciler {
   /// Those that hold something.
   std::set<Claim *> claims_;
   std::uint64_t generation_ = 1;
-  std::size_t prepared_ = 0;
   Gone gone_;
   bool follow_failed_ = false;
   bool follows_routes_ = false;

@@ -34,7 +34,7 @@ void OwnAddresses::adopt(const Plan &plan) {
   for (const auto &instance : plan.instances) {
     auto &target = instance.router.priority == base::owner_priority ? owned_ : virtual_;
     put_into(target, instance.addresses);
-    put_into(target, instance.excluded.items());
+    put_into(target, instance.excluded);
     if (instance.source) configured_.insert(*instance.source);
   }
   for (const auto &static_resource : plan.static_resources) put_into(virtual_, static_resource.resources.addresses);

@@ -18,7 +18,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// Where the tracked objects of each kind are.
-constexpr std::array<RareList<TrackedScript> InstancePlan::*, track_kind_count> tracked_lists{
+constexpr std::array<std::vector<TrackedScript> InstancePlan::*, track_kind_count> tracked_lists{
     &InstancePlan::interfaces, &InstancePlan::scripts, &InstancePlan::files, &InstancePlan::processes,
     &InstancePlan::bfds};
 
@@ -305,7 +305,7 @@ Resources InstancePlan::resources() const {
 }
 
 void track_resources(InstancePlan &instance, std::string_view own_link) {
-  auto interfaces = instance.interfaces.items();
+  auto interfaces = instance.interfaces;
   for (auto &name : tracked_interfaces(instance.resources())) {
     const bool is_primary = name == own_link || name == instance.base_interface;
     if (name == instance.interface || (is_primary && !instance.track_primary)) continue;

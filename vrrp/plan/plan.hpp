@@ -27,7 +27,6 @@
 #include "vrrp/plan/tracker_plan.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/protocol/advert.hpp"
-#include "vrrp/protocol/rare_list.hpp"
 #include "vrrp/protocol/router.hpp"
 
 namespace sempervivum::vrrp {
@@ -65,7 +64,7 @@ using OldChecksum = parser::OldUnicastChecksum;
 struct ExtraPlan {
   base::Duration interval{0};
   /// Those with addresses that are meant; none: nobody.
-  RareList<std::string> interfaces;
+  std::vector<std::string> interfaces;
 
   bool operator==(const ExtraPlan &) const = default;
 };
@@ -97,7 +96,7 @@ struct InstancePlan {
   bool track_source = false;
   base::IpAddress multicast_group;
   /// Unicast if there is any.
-  RareList<Peer> peers;
+  std::vector<Peer> peers;
   std::uint8_t ttl = required_ttl;
   ReceiveBufferPlan receive_buffer;
   /// Set by check_unicast_src and by any peer's limits.
@@ -115,17 +114,17 @@ struct InstancePlan {
   bool track_primary = true;
   /// What adverts list; never more than they have room for.
   std::vector<PlannedAddress> addresses;
-  RareList<PlannedAddress> excluded;
+  std::vector<PlannedAddress> excluded;
   /// Other addresses stay when the first of their prefix is removed.
   bool promote_secondaries = false;
   ExtraPlan extra;
-  RareList<PlannedRoute> routes;
-  RareList<PlannedRule> rules;
-  RareList<TrackedScript> scripts;
-  RareList<TrackedInterface> interfaces;
-  RareList<TrackedScript> files;
-  RareList<TrackedScript> processes;
-  RareList<TrackedScript> bfds;
+  std::vector<PlannedRoute> routes;
+  std::vector<PlannedRule> rules;
+  std::vector<TrackedScript> scripts;
+  std::vector<TrackedInterface> interfaces;
+  std::vector<TrackedScript> files;
+  std::vector<TrackedScript> processes;
+  std::vector<TrackedScript> bfds;
   /// fast_takeover: the end of a BFD session with the master is the master's.
   bool fast_takeover = false;
   NotifyPlan notify;

@@ -75,12 +75,6 @@ class Renaming {
   void each(List &list) const {
     for (auto &one : list) (*this)(one);
   }
-  template <class T>
-  void each(RareList<T> &list) const {
-    auto items = list.items();
-    for (auto &one : items) (*this)(one);
-    list = std::move(items);
-  }
 
  private:
   const std::string &before_;

@@ -21,7 +21,6 @@ struct Executor final : DeferredEffects::Executor {
     notes.push_back(name + std::to_string(std::get<Announce>(effect).rounds) + "/" + std::to_string(priority.value()));
     for (const auto end = base::Clock::now() + takes; base::Clock::now() < end;) continue;
   }
-  void prepare() override { notes.push_back(name + " prepares"); }
 
   std::string name;
   std::vector<std::string> &notes;
@@ -54,13 +53,12 @@ TEST_CASE("effects are carried out after adverts, in the order in which they wer
   CHECK(office.notes == Notes{"adverts", "one1/100", "other2/100", "one3/100"});
 }
 
-TEST_CASE("what clients wait for comes before what is only said, or prepared") {
+TEST_CASE("what clients wait for comes before what is only reported") {
   Office office;
   office.deferred_effects.give(office.one, Notify{Event::master}, base::Priority{100});
-  office.deferred_effects.give_preparation(office.other);
   office.give(office.other, 1);
   office.io.run();
-  CHECK(office.notes == Notes{"adverts", "other1/100", "one notifies", "other prepares"});
+  CHECK(office.notes == Notes{"adverts", "other1/100", "one notifies"});
 }
 
 TEST_CASE("what takes longer than a turn goes on in the next, after the adverts of that") {

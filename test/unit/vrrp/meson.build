@@ -53,7 +53,6 @@ unit_tests += {'vrrp': {
     'plan/track_rule_test.cpp',
     'plan/virtual_link_plan_test.cpp',
     'protocol/counters_test.cpp',
-    'protocol/rare_list_test.cpp',
     'state_counter_test.cpp',
     'track/instance_health_test.cpp',
     'track/interface_facts_test.cpp',

@@ -88,7 +88,7 @@ TEST_CASE("a reload changes only the routes that differ") {
   REQUIRE(run_until(site.io, [&] { return site.monitor.routes().rule_count() == 1; }));
   std::size_t changes = 0;
   const auto subscription = site.monitor.observe_routes([&](const netlink::RouteChange &) { ++changes; });
-  auto routes = plan.instances[0].routes.items();
+  auto routes = plan.instances[0].routes;
   routes[0].route.metrics.set(netlink::Metric::mtu, 1400);
   plan.instances[0].routes = routes;
   site.engine->reload(plan);

@@ -99,7 +99,7 @@ TEST_CASE("an address that moves from excluded to advertised stays where it is")
   auto before = test::instance("A", 1);
   before.excluded = {test::planned("192.0.2.101")};
   auto after = before;
-  const auto excluded = after.excluded.items();
+  const auto excluded = after.excluded;
   after.excluded = std::exchange(after.addresses, excluded);
   CHECK(difference(before.resources(), after.resources()).empty());
 }
