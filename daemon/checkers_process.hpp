@@ -37,7 +37,6 @@ class CheckersProcess final : public Engine {
   void stop(std::function<void()> done) override;
   void report(const std::string &what, const ReportTo &to) override;
   void obey(const ControlOrder &order, const AnswerTo &answer) override;
-  void when_settled(std::function<void()> done) override { engine_->when_settled(std::move(done)); }
 
  private:
   base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);

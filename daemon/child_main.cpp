@@ -46,20 +46,6 @@ base::UniqueFd open_process_events() {
   return socket ? std::move(*socket) : base::UniqueFd{};
 }
 
-/// Whether all of the configuration is there: a parent that runs has only its snapshot.
-bool completed(ChildRole &role, base::Log log) {
-  if (role.configuration->complete) return true;
-  auto whole = from_snapshot(std::move(role.configuration->snapshot));
-  // What has been learnt since is not in it.
-  if (whole) (*whole)->names = role.configuration->names;
-  if (whole) (*whole)->sessions = role.configuration->sessions;
-  if (whole) (*whole)->orders = role.configuration->orders;
-  if (whole) (*whole)->proven = role.configuration->proven;
-  if (!whole) log.error(messages::cannot_run, whole.error());
-  if (whole) role.configuration = std::move(*whole);
-  return whole.has_value();
-}
-
 int run_logged(const Options &options, ChildRole role, Logging &logging) {
   const auto log = logging.log();
   const auto configuration = role.configuration;
@@ -94,7 +80,7 @@ int run_child(const Options &options, ChildRole role) {
   int status = exit_ok;
   {
     Logging logging{options, syslog_ident(traits(role.kind).ident, options, config.process), Delivery::queued};
-    status = completed(role, logging.log()) ? run_logged(options, std::move(role), logging) : exit_fatal;
+    status = run_logged(options, std::move(role), logging);
     if (!logging.drain(drain_limit)) _exit(status);
   }
   if (event::threads_left_behind()) _exit(status);

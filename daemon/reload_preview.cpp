@@ -129,17 +129,14 @@ std::string reload_preview(const Options &options, const Configuration &running,
   auto chosen = options;
   if (!file.empty()) chosen.config_file = file;
   const auto loaded = load_configuration(chosen);
-  // The parent has only the snapshot of what is configured in thousands.
-  const auto whole = from_snapshot(running.snapshot);
   auto why = reason_to_refuse(running, loaded);
-  if (why.empty() && !whole) why = fmt::format(messages::reload_failed, whole.error());
-  if (why.empty()) why = missing_interface((*whole)->config, loaded.configuration->config);
+  if (why.empty()) why = missing_interface(running.config, loaded.configuration->config);
   json::object told{{"ok", why.empty()},
                     {"file", chosen.config_file},
                     {"why", why},
                     {"findings", findings_of(chosen)},
                     {"changes", nullptr}};
-  if (why.empty()) compare(**whole, *loaded.configuration, told);
+  if (why.empty()) compare(running, *loaded.configuration, told);
   return json::serialize(told) + "\n";
 }
 

@@ -8,6 +8,7 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "daemon/child_main.hpp"
@@ -112,7 +113,6 @@ class Parent {
   explicit Parent(const Options &options)
       : options_{options},
         manager_{ServiceManager::from_environment()},
-        record_{options},
         logging_{options, std::string{parent_ident}, Delivery::direct},
         log_{logging_.log()} {}
 
@@ -137,7 +137,8 @@ class Parent {
     }
     if (!options_.foreground && !go_to_background()) return exit_fatal;
     auto loaded = load_configuration(options_);
-    record_.note(loaded);
+    // Made after the fork into the background, because it names files after our pid.
+    saved_config_.emplace(options_).note(loaded);
     for (const auto &line : loaded.lines) log_.write(line.severity, "{}", line.text);
     if (loaded.exit_status != 0) {
       clean_up();
@@ -146,13 +147,11 @@ class Parent {
     return run_configured(loaded.configuration);
   }
 
-  /// For another thread, which may be left behind.
-  ConfigReading::Load loader(const Configuration &first) const {
-    return [&options = options_, record = record_, names = std::optional{first.names}] {
-      auto loaded = load_configuration(options, names);
-      SavedConfig{record}.note(loaded);
-      return loaded;
-    };
+  /// Runs in a side process.
+  LoadedConfiguration load_again(const ResolvedNames &first) {
+    auto loaded = load_configuration(options_, first);
+    saved_config_->note(loaded);
+    return loaded;
   }
 
   /// Without a configuration only the options say where the files of a predecessor are.
@@ -204,7 +203,7 @@ class Parent {
                           log_,
                           manager_,
                           configuration,
-                          loader(*configuration),
+                          [this, names = configuration->names] { return load_again(names); },
                           [this](const Configuration &running) { dump(running); },
                           [this](const Configuration &running, const std::string &file) {
                             return reload_preview(options_, running, file);
@@ -240,7 +239,7 @@ class Parent {
 
   const Options &options_;
   ServiceManager manager_;
-  SavedConfig record_;
+  std::optional<SavedConfig> saved_config_;
   Logging logging_;
   base::Log log_;
   Launcher launcher_;

@@ -44,7 +44,7 @@ class VrrpObserver final : public vrrp::Observer {
       : io_{io}, log_{log}, options_{options}, handlers_{std::move(handlers)} {}
 
   /// At the start and at every reload, before the engine's; `configuration` must stay
-  /// until the next, as far as its thin_out() leaves it.
+  /// until the next.
   void configure(const Configuration &configuration);
   /// Name servers have told something about it.
   void learn_names();

@@ -95,10 +95,11 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
   }
   engine_ = std::move(*engine);
   configuration_ = &configuration;
+  indexed_config_.emplace(configuration.config);
   hold_ = hold_under(configuration.config);
   know_interfaces(configuration.config);
   handover_client_ = HandoverClient::find(child_pid_path(ChildKind::vrrp, options_, configuration.config.process));
-  if (handover_client_ && !handover_client_->agree(configuration.snapshot.bytes())) {
+  if (handover_client_ && !handover_client_->agree(configuration.snapshot)) {
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
     handover_client_->outlast();
     handover_client_.reset();
@@ -147,6 +148,7 @@ base::Expected<void, std::string> VrrpProcess::reload(const Configuration &confi
   know_interfaces(configuration.config);
   set_up_messenger(configuration);
   configuration_ = &configuration;
+  indexed_config_.emplace(configuration.config);
   hold_ = hold_under(configuration.config);
   observer_.configure(configuration);
   know_sessions(configuration);
@@ -209,7 +211,7 @@ void VrrpProcess::report(const std::string &what, const ReportTo &to) {
   if (what != record_name) return reporter_.report(what, to);
   const auto epoch = base::Clock::now() -
                      std::chrono::duration_cast<base::Duration>(std::chrono::system_clock::now().time_since_epoch());
-  const auto picture = std::make_shared<const netlink::Picture>(engine_->view(configuration_->config).picture);
+  const auto picture = std::make_shared<const netlink::Picture>(engine_->view(*indexed_config_).picture);
   reporter_.tell(
       [picture, epoch, lives = engine_->recorded_lives()] { return to_lines(*picture) + to_lines(lives, epoch); }, to);
 }
@@ -217,7 +219,7 @@ void VrrpProcess::report(const std::string &what, const ReportTo &to) {
 VrrpObserver::Handlers VrrpProcess::observer_handlers() {
   return {.bus = {.request = [this](BusRequest request) { answer(request); },
                   .announce = [this](const std::string &instance) { engine_->announce(instance); }},
-          .status = [this] { return vrrp::take_status(engine_->view(configuration_->config)); },
+          .status = [this] { return vrrp::take_status(engine_->view(*indexed_config_)); },
           .note_event = [this](ChildEvent event) { events_.note(std::move(event)); }};
 }
 
@@ -232,7 +234,7 @@ void VrrpProcess::answer(BusRequest request) {
 }
 
 std::string VrrpProcess::dump_text(DumpKind kind) const {
-  const auto view = engine_->view(configuration_->config);
+  const auto view = engine_->view(*indexed_config_);
   switch (kind) {
     case DumpKind::data: return global_dump(*configuration_, options_, true) + vrrp::data_dump(view);
     case DumpKind::json: return vrrp::json_dump(view);

@@ -41,7 +41,6 @@ class VrrpProcess final : public Engine {
   void hear(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void obey(const ControlOrder &order, const AnswerTo &answer) override;
-  bool hands_over() const override { return true; }
   std::string hand_over() override;
   void report(const std::string &what, const ReportTo &to) override;
   void dump(DumpKind kind) override;
@@ -83,8 +82,9 @@ class VrrpProcess final : public Engine {
   vrrp::Hold hold_ = vrrp::Hold::never;
   /// The child process keeps it as long as it is the one that runs.
   const Configuration *configuration_ = nullptr;
+  std::optional<vrrp::IndexedConfig> indexed_config_;
   DumpWriter dumps_{io_, log_};
-  VrrpReporter reporter_{io_, [this] { return engine_->view(configuration_->config); }};
+  VrrpReporter reporter_{io_, [this] { return engine_->view(*indexed_config_); }};
   boost::asio::steady_timer rest_{io_};
 };
 

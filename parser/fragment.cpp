@@ -77,8 +77,7 @@ std::string_view without_outer_blanks(std::string_view text) {
   return text;
 }
 
-// Flattened: every line comes by, and in a unity build GCC has spent its inlining before it gets here.
-[[gnu::flatten]] Fragment trimmed(const Fragment &fragment) {
+Fragment trimmed(const Fragment &fragment) {
   const auto inner = without_outer_blanks(fragment.text);
   if (inner.size() == fragment.text.size()) return fragment;
   return fragment.sub(static_cast<std::size_t>(inner.data() - fragment.text.data()), inner.size());

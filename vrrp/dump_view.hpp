@@ -3,6 +3,8 @@
 
 #include <memory>
 #include <span>
+#include <string_view>
+#include <unordered_map>
 
 #include "netlink/picture.hpp"
 #include "parser/model.hpp"
@@ -14,6 +16,17 @@
 
 namespace sempervivum::vrrp {
 
+/// A configuration with an index of its instances, which keeps the time of a dump linear.
+struct IndexedConfig {
+  /// `indexed` must outlive the index.
+  explicit IndexedConfig(const parser::Config &indexed) : config{indexed} {
+    for (const auto &instance : config.instances) instances.emplace(instance.name, &instance);
+  }
+
+  const parser::Config &config;
+  std::unordered_map<std::string_view, const parser::VrrpInstance *> instances;
+};
+
 struct DumpView {
   std::span<const std::unique_ptr<Instance>> instances;
   const Groups &groups;
@@ -22,6 +35,7 @@ struct DumpView {
   const netlink::Picture &picture;
   const Plan &plan;
   const parser::Config &config;
+  const decltype(IndexedConfig::instances) &settings;
   const StandingOrders &orders;
 };
 

@@ -217,14 +217,15 @@ const Instance *Engine::find(std::string_view instance) const {
   return at == instances_.end() ? nullptr : at->get();
 }
 
-DumpView Engine::view(const parser::Config &config) {
+DumpView Engine::view(const IndexedConfig &config) const {
   return {.instances = instances_,
           .groups = groups_,
           .scripts = scripts_,
           .trackers = trackers_,
           .picture = monitor_.picture(),
           .plan = plan_,
-          .config = config,
+          .config = config.config,
+          .settings = config.instances,
           .orders = orders_.standing()};
 }
 

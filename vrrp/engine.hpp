@@ -107,7 +107,7 @@ class Engine {
   /// everything in the kernel as it is.
   HandoverState hand_over();
   /// Everything that runs, for the dumps; `config` is what it runs by.
-  DumpView view(const parser::Config &config);
+  DumpView view(const IndexedConfig &config) const;
   /// What the routers were told lately.
   std::vector<RecordedLife> recorded_lives() const { return inputs_.lives(); }
   void clear_counters();

@@ -1,64 +1,45 @@
-/// Reads a configuration in a thread of its own: disks and name services may hang.
+/// Reads the configuration for a reload in a side process.
 ///
-/// The thread stands by between readings, for to start and end one takes as long as to read a small
-/// file; event::fork_alone() ends it. One that hangs is left to itself after its limit, and the
-/// process must then end without the libraries' clean-up (event/side_thread.hpp).
+/// A disk or a name service may hang and the parser may crash; neither affects the daemon. The
+/// result comes back as a snapshot, from which the parent builds the model without reading a file.
 ///
 /// Thread: that of the io_context.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "base/expected.hpp"
-#include "base/lifeline.hpp"
 #include "daemon/config/configuration.hpp"
-#include "event/message_queue.hpp"
+#include "daemon/host/side_process.hpp"
 
 namespace sempervivum::daemon {
 
 class ConfigReading {
  public:
+  /// Runs in the side process.
   using Load = std::function<LoadedConfiguration()>;
-  /// What was read, or why that has ended without a result.
+  /// What was read, without its `text`, or why there is no result.
   using Result = base::Expected<LoadedConfiguration, std::string>;
   using Done = std::function<void(Result result)>;
 
-  /// One for an io_context. What `load` works on must outlive that.
-  ConfigReading(boost::asio::io_context &io, Load load, Done done);
+  ConfigReading(boost::asio::io_context &io, Load load, Done done)
+      : io_{io}, load_{std::move(load)}, done_{std::move(done)} {}
 
-  /// Starts the thread ahead of its need.
-  void stand_by();
-  /// Not while it is busy.
-  base::SystemResult<void> begin(base::Duration limit);
-  bool busy() const { return busy_; }
-  /// Nobody is told what comes of a reading that has begun.
-  void abandon();
+  /// Must not be called while busy().
+  base::SystemResult<void> begin(base::Duration timeout);
+  bool busy() const { return reader_ != nullptr; }
+  /// Ends a reading without calling `done`.
+  void abandon() { reader_.reset(); }
 
  private:
-  class Reader;
-  /// What both threads share.
-  struct Shared {
-    Load load;
-    /// With the number of their reading.
-    event::MessageQueue<std::pair<unsigned, Result>> results;
-  };
-  void await_result();
-  void finish(Result result);
-
-  std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
-  Reader &reader_;
-  boost::asio::posix::stream_descriptor found_;
-  boost::asio::steady_timer limit_;
+  boost::asio::io_context &io_;
+  Load load_;
   Done done_;
-  unsigned number_ = 0;
-  bool busy_ = false;
-  base::Lifeline lifeline_;
+  std::unique_ptr<SideProcess> reader_;
 };
 
 }  // namespace sempervivum::daemon

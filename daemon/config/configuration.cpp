@@ -72,8 +72,8 @@ std::string consolidated(const parser::Source &source) {
   return text;
 }
 
-Snapshot snapshot_of(const parser::Source &source, const ResolvedCommands &commands, const ResolvedNames &names) {
-  return Snapshot::fresh(ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise()).take());
+std::string snapshot_of(const parser::Source &source, const ResolvedCommands &commands, const ResolvedNames &names) {
+  return ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise()).take();
 }
 
 std::vector<std::string> mistakes_of(const parser::Diagnostics &diagnostics) {
@@ -101,14 +101,6 @@ const char *fixed_setting(const parser::ProcessSettings &before, const parser::P
 }
 
 }  // namespace
-
-void Configuration::thin_out() {
-  config.instances = std::vector<parser::VrrpInstance>{};
-  config.virtual_servers = std::vector<parser::VirtualServer>{};
-  config.virtual_server_groups = std::vector<parser::VirtualServerGroup>{};
-  complete = false;
-  snapshot.pack();
-}
 
 parser::SourceOptions source_options(const Options &options) {
   return {.file = options.config_file,
@@ -156,13 +148,11 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
   return sessions;
 }
 
-base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(Snapshot snapshot) {
-  const auto contents = snapshot.contents();
-  if (!contents) return base::unexpected(std::string{"a damaged snapshot"});
+base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot) {
   std::string_view source;
   std::string_view commands;
   std::string_view names;
-  if (!ByteReader{*contents}.read(source, commands, names)) return base::unexpected(std::string{"a damaged snapshot"});
+  if (!ByteReader{snapshot}.read(source, commands, names)) return base::unexpected(std::string{"a damaged snapshot"});
   parser::LoadOptions options;
   options.known = true;
   auto loaded = parser::load_snapshot(source, options);

@@ -13,7 +13,6 @@
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/config/resolved_names.hpp"
 #include "daemon/config/session_report.hpp"
-#include "daemon/config/snapshot.hpp"
 #include "daemon/options/options.hpp"
 #include "parser/load.hpp"
 #include "parser/model.hpp"
@@ -29,18 +28,12 @@ struct Configuration {
   KnownSessions sessions{};
   /// What operators have told an earlier VRRP process (status/order_record.hpp); as the names.
   std::string orders{};
-  /// What from_snapshot() makes the same configuration of.
-  Snapshot snapshot;
+  /// The preprocessed source, commands and names as bytes: the input of from_snapshot().
+  std::string snapshot;
   /// A text for each statement that is wrong, the same wherever it stands; only in the parent.
   std::vector<std::string> mistakes;
   /// It has run here: what is missing now was there once, and may come back.
   bool proven = false;
-  /// Whether `config` still has what is configured in thousands.
-  bool complete = true;
-
-  /// Drops from `config` what only a start or a reload reads: virtual routers and
-  /// virtual servers. Who needs them again takes them from the snapshot.
-  void thin_out();
 };
 
 struct ConfigurationLine {
@@ -68,8 +61,8 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
 /// What those who track sessions begin with. Without BFD (option -B) all count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);
 
-/// In a child: the configuration its parent sent.
-base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(Snapshot snapshot);
+/// Builds a configuration from the snapshot of another process. It reads no file.
+base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot);
 
 /// Whether a configuration that was read may take the place of the one that runs: why a reload refuses it, as the log
 /// says it; empty: it does not. Children may still have reasons of their own.

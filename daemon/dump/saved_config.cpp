@@ -19,13 +19,11 @@ void SavedConfig::note(LoadedConfiguration &loaded) {
   if (reload_file_) unlink(reload_file_->c_str());
 }
 
-void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded) {
+void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded) const {
   constexpr mode_t own_only = 0700;
   // The umask takes away what makes a directory usable.
   if (mkdir(directory.c_str(), own_only) == 0) chmod(directory.c_str(), own_only);
-  auto path = [&, number = 0]() mutable {
-    return fmt::format("{}/keepalived.conf.{}.{}", directory, getpid(), number++);
-  };
+  auto path = [&, number = 0]() mutable { return fmt::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
   auto free = path();
   while (access(free.c_str(), F_OK) == 0) free = path();
   const auto done = write_dump(free, loaded.text);

@@ -2,6 +2,8 @@
 /// and that reload_file is gone, which whoever changed the configuration made before.
 #pragma once
 
+#include <unistd.h>
+
 #include <optional>
 #include <string>
 
@@ -19,9 +21,11 @@ class SavedConfig {
   void note(LoadedConfiguration &loaded);
 
  private:
-  static void save(const std::string &directory, LoadedConfiguration &loaded);
+  void save(const std::string &directory, LoadedConfiguration &loaded) const;
 
   const Options &options_;
+  /// The daemon's, also when a side process saves the copy.
+  pid_t pid_ = getpid();
   std::optional<std::string> reload_file_;
 };
 

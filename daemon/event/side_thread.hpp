@@ -5,9 +5,6 @@
 /// and a process with one left behind must end without the libraries' clean-up.
 #pragma once
 
-#include <sys/types.h>
-
-#include <boost/asio/execution_context.hpp>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -54,11 +51,5 @@ class SideThread {
 
 /// Whether another thread than the calling one is still there.
 bool threads_left_behind();
-
-/// fork() for a process that goes on without exec. What another thread holds at that moment the new
-/// process would wait for for ever, so ours wait for its end; one that takes longer than a second
-/// hangs in the kernel, and holds nothing. The services of `loop` are told, so that threads which only
-/// stand by end; a new process that goes on to use the loop tells them of itself.
-pid_t fork_alone(boost::asio::execution_context &loop);
 
 }  // namespace sempervivum::event

@@ -36,8 +36,7 @@ class SideProcess {
   ~SideProcess();
 
  private:
-  SideProcess(boost::asio::io_context &io, base::UniqueFd word, base::UniqueFd result, base::UniqueFd process,
-              Done done);
+  SideProcess(boost::asio::io_context &io, base::UniqueFd word, base::UniqueFd result, pid_t process, Done done);
   void wait(base::Duration limit);
   void finish(bool in_time);
 
@@ -46,7 +45,7 @@ class SideProcess {
   boost::asio::posix::stream_descriptor word_;
   boost::asio::steady_timer limit_;
   base::UniqueFd result_;
-  base::UniqueFd process_;
+  pid_t process_;
   Done done_;
   base::Lifeline lifeline_;
 };

@@ -50,7 +50,6 @@ int ChildProcess::run() {
                               return handover_server_ || channel_.send({ControlMessage::Kind::events, bytes});
                             }});
   if (status != exit_ok) return status;
-  thin_out_later();
   channel_.send({ControlMessage::Kind::started});
   io_.run();
   log_.info(messages::child_stopped);
@@ -78,18 +77,19 @@ void ChildProcess::on_message(ControlMessage message) {
 }
 
 base::Expected<void, std::string> ChildProcess::reload(const ControlMessage &message) {
+  auto snapshot = read_memory_file(message.file.borrow());
+  if (!snapshot) return base::unexpected(snapshot.error().message());
+  return reload(std::move(*snapshot), FoundNames::deserialise(message.text).value_or(FoundNames{}));
+}
+
+base::Expected<void, std::string> ChildProcess::reload(std::string snapshot, const FoundNames &names) {
   log_.info(messages::child_reloading);
-  auto bytes = read_memory_file(message.file.borrow());
-  if (!bytes) return base::unexpected(bytes.error().message());
-  if (handover_server_ && *bytes == configuration_->snapshot.bytes()) return {};
-  // As Supervisor::tell() sends it, and a successor.
-  auto configuration =
-      from_snapshot(options_.handover ? Snapshot{std::move(*bytes)} : Snapshot::fresh(std::move(*bytes)));
+  if (handover_server_ && snapshot == configuration_->snapshot) return {};
+  auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return base::unexpected(std::move(configuration.error()));
-  (*configuration)->names.learn(FoundNames::deserialise(message.text).value_or(FoundNames{}));
+  (*configuration)->names.learn(names);
   if (auto applied = engine_.reload(**configuration); !applied) return applied;
   configuration_ = std::move(*configuration);
-  thin_out_later();
   return {};
 }
 
@@ -120,21 +120,12 @@ void ChildProcess::obey(const ControlMessage &message) {
   engine_.obey(given->order, answer);
 }
 
-/// Freeing what was read, in thousands of pages shared with the parent, takes as long
-/// as bringing it about. The snapshot is for comparing with a successor's.
-void ChildProcess::thin_out_later() {
-  engine_.when_settled([configuration = configuration_, compared = engine_.hands_over() && options_.handover] {
-    if (!compared) configuration->snapshot.clear();
-    configuration->thin_out();
-  });
-}
-
 /// The parent goes, we stay for a successor. Our pid file is the successor's to write.
 void ChildProcess::hand_over(base::UniqueFd line) {
   if (stopping_ || handover_server_) return;
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
-  HandoverServer::Handlers handlers{[this](const ControlMessage &message) {
-                                      const auto done = reload(message);
+  HandoverServer::Handlers handlers{[this](std::string snapshot) {
+                                      const auto done = reload(std::move(snapshot), {});
                                       return done ? std::string{} : done.error();
                                     },
                                     [this] { return engine_.hand_over(); },

@@ -63,11 +63,6 @@ class Engine {
   /// For the process that takes over from this one: what it needs, and from now on
   /// everything stays as it is. Empty: there is nothing to leave.
   virtual std::string hand_over() { return {}; }
-  /// Whether it ever does.
-  virtual bool hands_over() const { return false; }
-  /// Calls `done` when what start() or reload() began is carried out.
-  // NOLINTNEXTLINE(performance-unnecessary-value-param): who overrides it keeps it
-  virtual void when_settled(std::function<void()> done) { done(); }
   /// Operators ask how it is (`what` is empty), or for the dump of that name. Costs the loop
   /// no more than a copy at a time; the rest is another thread's.
   virtual void report(const std::string &what, const ReportTo &to) {
@@ -94,10 +89,10 @@ class ChildProcess {
   void on_signal(const signalfd_siginfo &info);
   void on_message(ControlMessage message);
   base::Expected<void, std::string> reload(const ControlMessage &message);
+  base::Expected<void, std::string> reload(std::string snapshot, const FoundNames &names);
   void learn_names(const std::string &text);
   void report(const std::string &what);
   void obey(const ControlMessage &message);
-  void thin_out_later();
   void hand_over(base::UniqueFd line);
   void stop();
 

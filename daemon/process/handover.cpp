@@ -10,6 +10,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "daemon/process/handover_snapshot.hpp"
+
 namespace sempervivum::daemon {
 namespace {
 
@@ -92,7 +94,8 @@ void HandoverServer::accept() {
 void HandoverServer::answer(const ControlMessage &message) {
   if (message.kind == Kind::claim) return hand_over();
   if (message.kind != Kind::reload) return;
-  auto refusal = handlers_.reload(message);
+  auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
+  auto refusal = snapshot ? handlers_.reload(std::move(*snapshot)) : "a damaged snapshot";
   const bool agreed = refusal.empty();
   channel_->send({Kind::reloaded, std::move(refusal)});
   if (!agreed) give_up();
@@ -139,7 +142,7 @@ std::optional<ControlMessage> HandoverClient::await(Kind kind, std::chrono::mill
 }
 
 bool HandoverClient::agree(const std::string &snapshot) {
-  auto file = memory_file("keepalived.conf", snapshot);
+  auto file = memory_file("keepalived.conf", encode_handover_snapshot(snapshot));
   if (!file || !send_message(socket_.borrow(), {Kind::reload, {}, std::move(*file)})) return false;
   const auto answer = await(Kind::reloaded, reload_limit);
   return answer && answer->text.empty();

@@ -36,8 +36,8 @@ namespace sempervivum::daemon {
 class HandoverServer {
  public:
   struct Handlers {
-    /// The successor's configuration; an error text refuses it.
-    std::function<std::string(const ControlMessage &message)> reload;
+    /// Gets the snapshot of the successor's configuration; an error text refuses it.
+    std::function<std::string(std::string snapshot)> reload;
     /// What is left; the process ends when it is on its way.
     std::function<std::string()> handover_state;
     std::function<void(pid_t successor)> over;

@@ -13,7 +13,6 @@
 #include "daemon/host/heap.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
-#include "event/side_thread.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -41,7 +40,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
       transcript_{log},
       log_{transcript_.log()},
       manager_{manager},
-      accepted_{edition_of(std::move(configuration))},
+      accepted_{std::move(configuration)},
       dump_{std::move(dump)},
       preview_{std::move(preview)},
       io_{1},
@@ -86,40 +85,35 @@ Outcome Supervisor::run() {
   return status_;
 }
 
-bool Supervisor::Edition::needs(ChildKind kind) const { return std::ranges::find(kinds, kind) != kinds.end(); }
+bool Supervisor::needs(ChildKind kind) const {
+  const auto &config = upcoming()->config;
+  if (kind == ChildKind::bfd) return options_.run_bfd && !config.bfd_instances.empty();
+  if (kind == ChildKind::checkers)
+    return options_.run_checkers && (options_.run_all || !config.virtual_servers.empty());
+  const bool has_statics =
+      !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
+  return options_.run_vrrp && (options_.run_all || !config.instances.empty() || has_statics);
+}
 
-Supervisor::Edition Supervisor::edition_of(std::shared_ptr<Configuration> configuration) const {
-  const auto &config = configuration->config;
-  const bool vrrp = options_.run_all || !config.instances.empty() || !config.static_addresses.empty() ||
-                    !config.static_routes.empty() || !config.static_rules.empty();
-  const bool checkers = options_.run_all || !config.virtual_servers.empty();
-  Edition edition{std::move(configuration), {}};
-  if (options_.run_checkers && checkers) edition.kinds.push_back(ChildKind::checkers);
-  if (options_.run_vrrp && vrrp) edition.kinds.push_back(ChildKind::vrrp);
-  if (options_.run_bfd && !config.bfd_instances.empty()) edition.kinds.push_back(ChildKind::bfd);
-  return edition;
+void Supervisor::warn_if_idle() const {
+  if (std::ranges::none_of(children_, [this](const auto &child) { return needs(child->kind); }))
+    log_.warning(messages::nothing_to_run);
 }
 
 void Supervisor::start_all() {
-  if (accepted_.kinds.empty()) log_.warning(messages::nothing_to_run);
-  for (const auto kind : accepted_.kinds) {
-    spawn(*find(kind));
+  warn_if_idle();
+  for (const auto kind : {ChildKind::checkers, ChildKind::vrrp, ChildKind::bfd}) {
+    if (needs(kind)) spawn(*find(kind));
     if (role_) return;
   }
-  keep_little();
+  trim_heap_later();
   announce_start();
   reload_clock_.follow(running().config.global.files);
   names_.follow(running().config.global);
 }
 
-/// When the children have begun: they need the processors first. A child that is
-/// started later reads the snapshot.
-void Supervisor::keep_little() {
-  lifeline_.call_after(rest_timer_, std::chrono::seconds{1}, [this] {
-    accepted_.configuration->thin_out();
-    trim_heap();
-  });
-}
+/// The delay leaves the CPU to the children while they start.
+void Supervisor::trim_heap_later() { lifeline_.call_after(rest_timer_, std::chrono::seconds{1}, trim_heap); }
 
 void Supervisor::spawn(Child &child) {
   auto ends = make_channel();
@@ -128,12 +122,13 @@ void Supervisor::spawn(Child &child) {
     return stop(exit_fatal);
   }
   const auto parent = getpid();
-  // A child that stays for a successor compares with it, and has no time for packing while routers run.
-  if (child.kind == ChildKind::vrrp && options_.handover) upcoming().configuration->snapshot.pack();
-  const auto pid = event::fork_alone(io_);
+  io_.notify_fork(boost::asio::execution_context::fork_prepare);
+  const auto pid = fork();
+  const int error = errno;
   if (pid == 0) return become(child, std::move(ends->second), parent);
+  io_.notify_fork(boost::asio::execution_context::fork_parent);
   if (pid > 0) return attach(child, std::move(ends->first), pid);
-  log_.error(messages::child_not_started, child.facts().name, std::generic_category().message(errno));
+  log_.error(messages::child_not_started, child.facts().name, std::generic_category().message(error));
   respawn(child, 0);
 }
 
@@ -143,7 +138,7 @@ void Supervisor::become(const Child &child, base::UniqueFd control, pid_t parent
   io_.notify_fork(boost::asio::execution_context::fork_child);
   prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (getppid() != parent) raise(SIGTERM);
-  role_ = ChildRole{child.kind, std::move(control), upcoming().configuration};
+  role_ = ChildRole{child.kind, std::move(control), upcoming()};
   role_->configuration->sessions = sessions_;
   role_->configuration->orders = order_store_.text();
   io_.stop();
@@ -153,7 +148,7 @@ void Supervisor::attach(Child &child, base::UniqueFd control, pid_t pid) {
   child.pid = pid;
   child.started = false;
   child.retired = false;
-  child.configuration = upcoming().configuration;
+  child.configuration = upcoming();
   child.heartbeat.answered();
   child.reports_due.clear();
   child.channel = std::make_unique<ControlChannel>(
@@ -180,7 +175,6 @@ void Supervisor::announce_start() {
   announced_ = true;
   if (any_running()) log_.info(messages::startup_complete);
   manager_.ready();
-  reading_.stand_by();
 }
 
 void Supervisor::on_signal(const signalfd_siginfo &info) {
@@ -214,7 +208,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   orders_.end(child.kind);
   if (stopping_ && child.kind == ChildKind::vrrp) end_others();
   if (stopping_) return finish_if_alone();
-  if (!upcoming().needs(child.kind)) return;
+  if (!needs(child.kind)) return;
   // It was needed no longer, and is again.
   if (child.retired) return spawn(child);
   const auto death = judge_death(pid, wait_status);
@@ -245,7 +239,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
       child.configuration->proven = true;
       announce_start();
       // Else it has still to answer what it was asked after its start.
-      return child.configuration == upcoming().configuration ? answer(child, {}) : void();
+      return child.configuration == upcoming() ? answer(child, {}) : void();
     case ControlMessage::Kind::reloaded: return answer(child, message.text);
     case ControlMessage::Kind::status: return manager_.status(message.text);
     case ControlMessage::Kind::alive: return child.heartbeat.answered();

@@ -5,13 +5,12 @@
 /// that belongs to the parent and becomes that child. Nothing of the parent's is
 /// touched by this: pid files, sockets and loop stay the parent's own.
 ///
-/// Reload (supervisor_reload.cpp): a thread beside the parent's reads and checks the new
+/// Reload (supervisor_reload.cpp): a side process reads and checks the new
 /// configuration, so that nobody waits for disks and name services. With mistakes that the
 /// running one does not have it is refused; otherwise children that run get a snapshot of it
 /// and answer (ReloadCourse). Whoever is started from then on is started with it. If one of
 /// them refuses, the others go back to the old one. A reload that is asked for meanwhile is
-/// queued. While nothing changes the parent keeps the configuration as a snapshot and not as
-/// a model.
+/// queued.
 ///
 /// Under a service manager's watchdog the parent says that it is alive three times
 /// in its time, and asks the children as often; one that does not answer for the
@@ -111,13 +110,6 @@ class Supervisor {
     /// Not running: its restart. Retired, or asked in a reload: its end by force.
     boost::asio::steady_timer timer;
   };
-  /// A configuration, and who is needed for it: once thinned out it no longer tells.
-  struct Edition {
-    std::shared_ptr<Configuration> configuration;
-    std::vector<ChildKind> kinds;
-
-    bool needs(ChildKind kind) const;
-  };
 
   /// Times in seconds since 1970.
   struct ReloadRecord {
@@ -129,12 +121,14 @@ class Supervisor {
     bool ok = true;
   };
 
-  Edition edition_of(std::shared_ptr<Configuration> configuration) const;
+  /// Whether the upcoming configuration needs this child.
+  bool needs(ChildKind kind) const;
+  void warn_if_idle() const;
   void start_all();
-  void keep_little();
+  void trim_heap_later();
   /// What children are started with.
-  const Edition &upcoming() const { return candidate_ ? *candidate_ : accepted_; }
-  const Configuration &running() const { return *accepted_.configuration; }
+  const std::shared_ptr<Configuration> &upcoming() const { return candidate_ ? candidate_ : accepted_; }
+  const Configuration &running() const { return *accepted_; }
   void spawn(Child &child);
   void become(const Child &child, base::UniqueFd control, pid_t parent);
   void attach(Child &child, base::UniqueFd control, pid_t pid);
@@ -204,7 +198,7 @@ class Supervisor {
   ReloadTranscript transcript_;
   base::Log log_;
   const ServiceManager &manager_;
-  Edition accepted_;
+  std::shared_ptr<Configuration> accepted_;
   Dump dump_;
   Preview preview_;
 
@@ -231,7 +225,7 @@ class Supervisor {
   unsigned last_preview_ = 0;
   /// The configuration a reload is about to establish; one that was refused by a child is
   /// followed by the accepted one once more.
-  std::optional<Edition> candidate_;
+  std::shared_ptr<Configuration> candidate_;
   ReloadCourse course_;
   bool going_back_ = false;
   bool reload_again_ = false;

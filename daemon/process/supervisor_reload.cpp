@@ -47,7 +47,6 @@ void Supervisor::begin_reload() {
 void Supervisor::welcome_next(bool taken) {
   manager_.ready();
   note_reload_end(taken);
-  reading_.stand_by();
   if (std::exchange(reload_again_, false)) begin_reload();
 }
 
@@ -56,7 +55,7 @@ void Supervisor::take_reading(ConfigReading::Result loaded) {
   if (loaded)
     for (const auto &line : loaded->lines) log_.write(line.severity, "{}", line.text);
   if (!loaded || !acceptable(*loaded)) return welcome_next(false);
-  candidate_ = edition_of(std::move(loaded->configuration));
+  candidate_ = std::move(loaded->configuration);
   distribute();
 }
 
@@ -69,10 +68,9 @@ bool Supervisor::acceptable(const LoadedConfiguration &loaded) {
 /// Has all children take the candidate.
 void Supervisor::distribute() {
   course_.begin();
-  auto &configuration = *candidate_->configuration;
+  auto &configuration = *candidate_;
   configuration.names.learn(names_.known(configuration.config.global));
-  if (options_.handover) configuration.snapshot.pack();
-  if (candidate_->kinds.empty()) log_.warning(messages::nothing_to_run);
+  warn_if_idle();
   for (const auto &child : children_) {
     bring(*child);
     if (role_ || stopping_) return;
@@ -83,8 +81,8 @@ void Supervisor::distribute() {
 }
 
 void Supervisor::bring(Child &child) {
-  if (!candidate_->needs(child.kind)) return retire(child);
-  if (child.running() && child.configuration == candidate_->configuration) return;
+  if (!needs(child.kind)) return retire(child);
+  if (child.running() && child.configuration == candidate_) return;
   course_.ask(child.kind);
   // One that is about to end is started anew when it has ended.
   if (child.retired && child.running()) return;
@@ -94,9 +92,8 @@ void Supervisor::bring(Child &child) {
 }
 
 void Supervisor::tell(Child &child) {
-  const auto &configuration = *candidate_->configuration;
-  const auto &snapshot = configuration.snapshot;
-  auto file = memory_file("keepalived.conf", options_.handover ? snapshot.bytes() : snapshot.contents().value_or(""));
+  const auto &configuration = *candidate_;
+  auto file = memory_file("keepalived.conf", configuration.snapshot);
   auto names = names_.known(configuration.config.global).serialise();
   if (file && child.channel->send({ControlMessage::Kind::reload, std::move(names), std::move(*file)}))
     return expect_answer(child, answer_rounds);
@@ -130,7 +127,7 @@ void Supervisor::retire(Child &child) {
 void Supervisor::answer(Child &child, const std::string &failure) {
   if (!candidate_) return;
   if (!child.retired) child.timer.cancel();
-  if (failure.empty()) child.configuration = candidate_->configuration;
+  if (failure.empty()) child.configuration = candidate_;
   if (!failure.empty()) log_.error(messages::reload_failed, failure);
   course_.answer(child.kind, failure.empty());
   conclude();
@@ -172,10 +169,9 @@ void Supervisor::go_back() {
 }
 
 void Supervisor::end_reload() {
-  accepted_ = std::move(*candidate_);
-  candidate_.reset();
-  accepted_.configuration->proven = true;
-  keep_little();
+  accepted_ = std::exchange(candidate_, nullptr);
+  accepted_->proven = true;
+  trim_heap_later();
   const bool taken = !std::exchange(going_back_, false);
   if (taken) log_.info(messages::reload_complete);
   reload_clock_.follow(running().config.global.files);
@@ -185,7 +181,7 @@ void Supervisor::end_reload() {
 
 /// Name servers have told something new.
 void Supervisor::take_names() {
-  auto &configuration = *upcoming().configuration;
+  auto &configuration = *upcoming();
   const auto known = names_.known(configuration.config.global);
   configuration.names.learn(known);
   for (const auto &child : children_)

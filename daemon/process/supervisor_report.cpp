@@ -35,14 +35,12 @@ std::string first_line() {
 }
 
 /// Equal secrets have equal marks, short enough for an auth_pass.
-std::string configuration_line(const std::string &snapshot) {
-  const auto configuration = from_snapshot(Snapshot{snapshot});
-  if (!configuration) return text({{"kind", "missing"}, {"text", "configuration: " + configuration.error()}});
+std::string configuration_line(const parser::Config &config) {
   std::map<std::string, std::string, std::less<>> marks;
   const auto conceal = [&](std::string_view secret) {
     return marks.try_emplace(std::string{secret}, fmt::format("secret{}", marks.size() + 1)).first->second;
   };
-  return text({{"kind", "config"}, {"text", parser::dump_text((*configuration)->config, conceal)}});
+  return text({{"kind", "config"}, {"text", parser::dump_text(config, conceal)}});
 }
 
 /// {"kind":"event","event":...}
@@ -70,12 +68,12 @@ void Supervisor::write_report(HttpServer::Respond respond) {
   });
 }
 
-/// Beside the parent, which keeps no more of its configuration than it has to.
+/// A side process writes the report, because that takes long with thousands of instances.
 void Supervisor::finish_report(const std::string &record) {
   report_limit_.cancel();
   if (waiting_for_report_.empty() || writing_report_) return;
   const auto write = [this, record] {
-    return first_line() + configuration_line(running().snapshot.bytes()) + event_lines(events_.after(0)) + record;
+    return first_line() + configuration_line(running().config) + event_lines(events_.after(0)) + record;
   };
   const auto done = [this](const std::optional<std::string> &report) {
     const auto respond_to = std::exchange(waiting_for_report_, {});
@@ -84,7 +82,8 @@ void Supervisor::finish_report(const std::string &record) {
     writing_report_.reset();
   };
   auto begun = SideProcess::begin(io_, write, longest_report, done);
-  begun ? void(writing_report_ = std::move(*begun)) : done(std::nullopt);
+  if (!begun) return done(std::nullopt);
+  writing_report_ = std::move(*begun);
 }
 
 }  // namespace sempervivum::daemon

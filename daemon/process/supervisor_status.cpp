@@ -56,7 +56,7 @@ std::string Supervisor::own_report() const {
   json.key("succeeded_at").raw(fmt::format("{:.3f}", reloads_.succeeded_at)).end_object();
   json.key("processes").begin_array();
   for (const auto &child : children_) {
-    if (!upcoming().needs(child->kind) && !child->running()) continue;
+    if (!needs(child->kind) && !child->running()) continue;
     json.begin_object().member("name", child->facts().pid_file).member("pid", child->pid);
     json.key("started").boolean(child->running() && child->started).end_object();
   }

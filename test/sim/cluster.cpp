@@ -13,7 +13,6 @@ Tally &Tally::operator+=(const Tally &other) {
   adverts += other.adverts;
   missed += other.missed;
   elections += other.elections;
-  stalls += other.stalls;
   return *this;
 }
 
@@ -100,10 +99,7 @@ void Cluster::strike(const Disturbance &disturbance) {
     case Action::call_back: node.call_back(now); break;
     case Action::maintain: node.maintain(now); break;
     case Action::end_maintenance: node.set_fault(FaultReason::maintenance, false, now); break;
-    case Action::stall:
-      ++tally_.stalls;
-      node.stall(now + disturbance.length, disturbance.timers_first, now);
-      break;
+    case Action::stall: node.stall(now + disturbance.length, disturbance.timers_first, now); break;
     default: break;
   }
   post(disturbance.node, now);

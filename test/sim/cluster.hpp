@@ -19,8 +19,6 @@ struct Tally {
   std::uint64_t adverts = 0;
   std::uint64_t missed = 0;
   std::uint64_t elections = 0;
-  /// A process was not scheduled for a while.
-  std::uint64_t stalls = 0;
 
   Tally &operator+=(const Tally &other);
 };

@@ -31,8 +31,10 @@ SECOND = config.instance(
     config.block("virtual_ipaddress", "10.9.0.110/24"), name="VI_2", vrid=52)
 MEMBERS = [config.instance("priority 90", "advert_int 1", config.block("virtual_ipaddress", f"10.9.0.12{number}/24"),
                            name=f"VI_{number}", vrid=60 + number) for number in (3, 4)]
+VMAC = config.instance("state MASTER", "priority 255", "advert_int 1", "use_vmac", "strict_mode on", "debug 2",
+                       config.block("virtual_ipaddress", "10.9.0.130/24"), name="VI_5", vrid=65)
 GROUP = config.block("vrrp_sync_group G1", config.block("group", "VI_3", "VI_4"), 'notify_master "/usr/bin/true"')
-EVERYTHING = config.whole(SCRIPT, FILE, PROCESS, RICH, SECOND, *MEMBERS, GROUP, globals_=(
+EVERYTHING = config.whole(SCRIPT, FILE, PROCESS, RICH, SECOND, *MEMBERS, VMAC, GROUP, globals_=(
     "script_user root", "notification_email_from k@example.org", "smtp_server 127.0.0.1 2525", "smtp_alert", "smtp_helo_name a.example.org",
     config.block("notification_email", "a@example.org", "b@example.org"), "process_names",
     "notify_fifo /run/lab/fifo", "vrrp_notify_priority_changes"))
@@ -172,5 +174,5 @@ def test_the_second_version_of_json_shows_processes(node):
     node.wait_holds(ADDRESS)
     node.daemon.signal(JSON_SIGNAL)
     shown = json.loads(wait_file(node, FILES[3]))
-    assert [one["data"]["iname"] for one in shown["vrrp"]] == ["VI_1", "VI_2", "VI_3", "VI_4"]
+    assert [one["data"]["iname"] for one in shown["vrrp"]] == ["VI_1", "VI_2", "VI_3", "VI_4", "VI_5"]
     assert shown["track_process"][0]["process"] == "sleep"

@@ -24,11 +24,11 @@ std::string_view base_of(const std::vector<VirtualLinkPlan> &links, std::string_
 
 }  // namespace
 
+// An instance that a reload removes can run for a moment longer than its configuration is kept.
 const parser::VrrpInstance &settings_of(const DumpView &view, const Instance &instance) {
-  static const parser::VrrpInstance none;
-  const auto &all = view.config.instances;
-  const auto at = std::ranges::find(all, instance.plan().name, &parser::VrrpInstance::name);
-  return at == all.end() ? none : *at;
+  static const parser::VrrpInstance removed;
+  const auto at = view.settings.find(instance.plan().name);
+  return at == view.settings.end() ? removed : *at->second;
 }
 
 const VirtualLinkPlan *own_link(const DumpView &view, const Instance &instance) {
