@@ -8,6 +8,7 @@
 
 #include "checkers/check_log.hpp"
 #include "checkers/plan/messages.hpp"
+#include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/ipvs_access.hpp"
@@ -20,14 +21,6 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds first_round{5};
-
-/// "status 503 (url /health?...)": a page's query may be a password, and everybody may ask for events.
-std::string without_query(const std::string &why) {
-  const auto query = why.find('?');
-  const auto end = why.rfind(')');
-  const bool has_one = query != std::string::npos && end != std::string::npos && query < end;
-  return has_one ? why.substr(0, query) + "?..." + why.substr(end) : why;
-}
 
 }  // namespace
 
@@ -97,7 +90,7 @@ void CheckersProcess::note(const checkers::TellManagers &change) {
 void CheckersProcess::note(const checkers::CheckPlace &place, const checkers::ProbeReport &report) {
   const auto name = checkers::probe_name(place.check.probe).log;
   const auto text = report.up ? fmt::format("{} succeeds", name)
-                              : fmt::format("{} fails: {}", name, without_query(report.outcome.why));
+                              : fmt::format("{} fails: {}", name, checkers::without_queries(report.outcome.why));
   events_.note({.at = base::Clock::now(), .kind = EventKind::check, .name = std::string{place.server}, .text = text});
 }
 

@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <string_view>
 
+#include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/probes/tls.hpp"
@@ -32,21 +33,12 @@ constexpr std::size_t longest_shown_line = 200;
 constexpr std::array<std::string_view, 5> secret_headers{
     "set-cookie:", "cookie:", "authorization:", "proxy-authorization:", "x-api-key:"};
 
-/// "/health?..." of each URL in the text.
-std::string without_queries(std::string text) {
-  for (auto at = text.find('?'); at != std::string::npos; at = text.find('?', at + 4)) {
-    const auto end = std::min(text.find_first_of(" )\"'<>", at), text.size());
-    if (end > at + 1) text.replace(at, end - at, "?...");
-  }
-  return text;
-}
-
 std::string shown(std::string_view line) {
   std::string lower{line.substr(0, line.find(':') + 1)};
   std::ranges::transform(lower, lower.begin(), [](unsigned char one) { return static_cast<char>(std::tolower(one)); });
   if (std::ranges::find(secret_headers, lower) != secret_headers.end())
     return fmt::format("{} ...", line.substr(0, lower.size()));
-  return parser::printable(without_queries(std::string{line.substr(0, longest_shown_line)}));
+  return parser::printable(checkers::without_queries(std::string{line.substr(0, longest_shown_line)}));
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
@@ -119,7 +111,7 @@ std::string weight(const checkers::Outcome &outcome) {
 }
 
 std::string verdict(const CheckPlan &plan, const Trial &trial) {
-  const auto why = without_queries(trial.outcome.why);
+  const auto why = checkers::without_queries(trial.outcome.why);
   const auto time = base::in_seconds(trial.taken);
   switch (trial.outcome.kind) {
     case checkers::Outcome::Kind::good: return fmt::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
@@ -137,7 +129,7 @@ void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) 
   trial.outcome.kind == checkers::Outcome::Kind::untried
       ? json.raw("null")
       : json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
-  json.member("why", without_queries(trial.outcome.why))
+  json.member("why", checkers::without_queries(trial.outcome.why))
       .key("seconds")
       .raw(fmt::format("{:.6f}", base::in_seconds(trial.taken)));
   json.key("dialogue").begin_array();

@@ -22,7 +22,7 @@ namespace json = boost::json;
 
 /// What the daemon answers to `target`; otherwise says why there is nothing, and returns nothing.
 std::optional<std::string> fetch(const Invocation &invocation, const std::string &target) {
-  const auto socket = invocation.socket.empty() ? usual_status_socket() : invocation.socket;
+  const auto socket = status_socket(invocation.socket);
   const auto reply = ask({.socket = socket, .target = target});
   if (reply.kind == Reply::Kind::answered && reply.status == 200) return reply.body;
   const auto why = reply.kind == Reply::Kind::answered ? reply.body : absence(reply, socket) + "\n";

@@ -14,6 +14,7 @@
 #include <fstream>
 #include <limits>
 
+#include "base/process_identity.hpp"
 #include "daemon/options/install_paths.hpp"
 #include "daemon/status/json.hpp"
 
@@ -102,12 +103,6 @@ int give_up(int status, std::string_view why) {
   return status;
 }
 
-bool is_keepalived(pid_t process) {
-  std::ifstream file{fmt::format("/proc/{}/cmdline", process)};
-  std::string program;
-  return process > 0 && std::getline(file, program, '\0') && program.find("keepalived") != std::string::npos;
-}
-
 std::string usual_status_socket() { return fmt::format("{}/keepalived/status.sock", daemon::run_directory); }
 std::string usual_control_socket() { return fmt::format("{}/keepalived/control.sock", daemon::run_directory); }
 
@@ -127,7 +122,7 @@ pid_t daemon_behind(const std::string &socket) {
   std::ifstream file{pid_file(socket)};
   std::string line;
   const auto process = std::getline(file, line) ? number_in(line) : 0;
-  return is_keepalived(process) ? process : 0;
+  return base::is_keepalived(process) ? process : 0;
 }
 
 std::string absence(const Reply &reply, const std::string &socket) {

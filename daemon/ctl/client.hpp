@@ -66,9 +66,6 @@ std::string absence(const Reply &reply, const std::string &socket);
 /// The parent's pid, by the pid file that belongs to a socket; 0: none runs.
 pid_t daemon_behind(const std::string &socket);
 
-/// Whether a process is one: a pid file that was left behind may name anybody.
-bool is_keepalived(pid_t process);
-
 /// MAINPID, which systemd gives to ExecReload; 0: we are not in one.
 pid_t service_pid();
 

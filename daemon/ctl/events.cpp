@@ -117,7 +117,7 @@ int follow(const std::string &path, Printer &printer) {
 }  // namespace
 
 int events(const Invocation &invocation) {
-  const auto socket = invocation.socket.empty() ? usual_status_socket() : invocation.socket;
+  const auto socket = status_socket(invocation.socket);
   const auto reply = ask({.socket = socket, .target = "/v1/events"});
   if (reply.kind != Reply::Kind::answered) return give_up(exit_no_answer, absence(reply, socket));
   if (reply.status != 200) return give_up(exit_no_answer, "this keepalived keeps no events: it is an older one");

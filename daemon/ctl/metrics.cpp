@@ -82,7 +82,7 @@ int serve(const Invocation &invocation, const std::string &socket) {
 }  // namespace
 
 int metrics(const Invocation &invocation) {
-  const auto socket = invocation.socket.empty() ? usual_status_socket() : invocation.socket;
+  const auto socket = status_socket(invocation.socket);
   if (!invocation.listen.empty()) return serve(invocation, socket);
   const auto reply = ask({.socket = socket, .target = metrics_path});
   const bool answered = reply.kind == Reply::Kind::answered && reply.status == 200;

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "base/process_identity.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/reload_preview.hpp"
@@ -20,7 +21,7 @@ constexpr std::chrono::minutes longest_reload{10};
 
 /// An older daemon, or one that has no socket: nobody will tell how it went.
 int signal_instead(pid_t process) {
-  if (!is_keepalived(process)) return give_up(exit_no_answer, not_running);
+  if (!base::is_keepalived(process)) return give_up(exit_no_answer, not_running);
   if (kill(process, SIGHUP) != 0)
     return give_up(exit_no,
                    fmt::format("cannot signal process {}: {}", process, std::generic_category().message(errno)));

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/process_identity.hpp"
 #include "catch.hpp"
 
 namespace process_test {
@@ -127,6 +128,14 @@ TEST_CASE("a program that still runs is not reaped") {
   pollfd ended{spawned->pidfd.number(), POLLIN, 0};
   REQUIRE(poll(&ended, 1, deadline_ms) == 1);
   CHECK(reap(spawned->pid) == RunResult{Kind::signalled, SIGKILL});
+}
+
+TEST_CASE("the daemon is recognised by the name of its program") {
+  for (const auto *path : {"keepalived", "/usr/sbin/keepalived", "./keepalived.new", "/opt/keepalived-2.2.7"})
+    CHECK(sempervivum::base::is_keepalived_program(path));
+  for (const auto *path : {"", "keepalivedctl", "/usr/bin/keepalived-exporter", "/etc/keepalived/check"})
+    CHECK_FALSE(sempervivum::base::is_keepalived_program(path));
+  CHECK_FALSE(sempervivum::base::is_keepalived(getpid()));
 }
 
 }  // namespace process_test

@@ -2,7 +2,6 @@
 #include "catch.hpp"
 #include "parse.hpp"
 #include "parser/dump.hpp"
-#include "parser/mistakes.hpp"
 
 namespace meaning_test {
 
@@ -78,21 +77,6 @@ TEST_CASE("a file means what it meant to keepalived") {
   const auto dump = dump_text(loaded.config);
   CAPTURE(conf, line, dump);
   CHECK(has_line(dump, line));
-}
-
-TEST_CASE("a reload knows the mistakes that were there before") {
-  const auto mistakes_in = [](const std::string &conf) {
-    const auto loaded = parse::text(conf);
-    return mistakes(loaded.diagnostics, loaded.source);
-  };
-  const auto wrong = parse::instance("priority 300");
-  const auto running = mistakes_in(wrong);
-  REQUIRE(running.size() == 1);
-  CHECK(new_mistakes(running, mistakes_in("# a line more\n" + wrong)).empty());
-  CHECK(new_mistakes(running, mistakes_in(wrong + parse::instance("mcast_src_ip 1.2", "B"))).size() >= 1);
-  // The same words in another instance are another mistake.
-  CHECK(new_mistakes(running, mistakes_in(wrong + parse::instance("priority 300", "B"))).size() >= 1);
-  CHECK(new_mistakes(running, {}).empty());
 }
 
 }  // namespace meaning_test

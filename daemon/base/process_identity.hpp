@@ -1,0 +1,16 @@
+/// Recognises the daemon behind a pid. A stale pid file may name any process.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string_view>
+
+namespace sempervivum::base {
+
+/// Whether the program is called keepalived, or is a copy such as keepalived.new or keepalived-2.2.7.
+bool is_keepalived_program(std::string_view path);
+
+/// Looks at the first word of the process's command line, because process_name changes its comm.
+bool is_keepalived(pid_t pid);
+
+}  // namespace sempervivum::base
