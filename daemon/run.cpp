@@ -105,6 +105,16 @@ void run_and_wait(std::string_view what, const parser::OptionalCommand &script,
   io.run();
 }
 
+/// The children work without threads, each in its own way; the cause is logged once, here.
+void warn_if_threads_fail(base::Log log) {
+  event::SideThread probe;
+  const auto begun = probe.begin([] {});
+  probe.join();
+  if (begun) return;
+  log.warning("Cannot {}. Scripts and log lines can delay adverts, and dumps, D-Bus and SNMP are not available",
+              begun.error().message());
+}
+
 constexpr std::string_view parent_ident = "Keepalived";
 
 /// The parent's life, up to its end or to a fork's return in a child.
@@ -196,6 +206,7 @@ class Parent {
     const auto &global = configuration->config.global;
     const auto &commands = configuration->commands;
     keep_privileges(union_of_privileges(configuration->config.process));
+    warn_if_threads_fail(log_);
     run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
     const auto &process = configuration->config.process;
     Supervisor supervisor{options_,

@@ -26,7 +26,7 @@ Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const
   channel_->complain = in_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
   const auto begun = thread_.begin([channel = channel_] { serve_bus(*channel); });
   channel_->served = begun.has_value();
-  if (!begun) log.error("DBus: none, there is no thread for it: {}", begun.error().message());
+  if (!begun) log.error("DBus is not available: cannot {}", begun.error().message());
 }
 
 Bus::~Bus() {

@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <ctime>
 #include <string>
-#include <system_error>
 #include <utility>
 
 #include "daemon/log/line_stamp.hpp"
@@ -34,13 +33,13 @@ void StreamSink::note(int error) noexcept {
   if (!std::exchange(failing_, true)) failure_ = error;
 }
 
-AsyncSink::AsyncSink(std::unique_ptr<StreamSink> target) : target_{std::move(target)} {
-  if (const auto begun = worker_.begin(); !begun) throw std::system_error{begun.error().code, std::generic_category()};
-}
+AsyncSink::AsyncSink(std::unique_ptr<StreamSink> target)
+    : target_{std::move(target)}, has_thread_{worker_.begin().has_value()} {}
 
 // The stamp is made here, so that a line tells when it was said and not when
 // the disk had time for it.
-void AsyncSink::write(base::Severity, std::string_view line) noexcept {
+void AsyncSink::write(base::Severity severity, std::string_view line) noexcept {
+  if (!has_thread_) return target_->write(severity, line);
   try {
     worker_.put({[this, stamped = stamped_line(std::time(nullptr), line)] {
       target_->write_raw(stamped);

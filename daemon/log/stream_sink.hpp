@@ -42,7 +42,8 @@ class StreamSink final : public base::LogSink {
 ///
 /// Lines go through a bounded queue to one worker thread; when the worker
 /// cannot keep up (a stopped terminal, a full or dead disk) the oldest lines are
-/// lost. Make it after the last fork: a thread does not survive one.
+/// lost. Make it after the last fork: a thread does not survive one. If no thread can
+/// be started, lines are written directly.
 class AsyncSink final : public base::LogSink {
  public:
   explicit AsyncSink(std::unique_ptr<StreamSink> target);
@@ -56,6 +57,7 @@ class AsyncSink final : public base::LogSink {
  private:
   std::unique_ptr<StreamSink> target_;
   event::Worker worker_;
+  bool has_thread_;
 };
 
 }  // namespace sempervivum::daemon

@@ -51,7 +51,8 @@ struct ScriptStarter::Channel {
 };
 
 ScriptStarter::ScriptStarter(boost::asio::io_context &io)
-    : channel_{std::make_shared<Channel>()}, results_{io, dup(channel_->results.descriptor().number())} {}
+    : channel_{std::make_shared<Channel>()},
+      results_{io, fcntl(channel_->results.descriptor().number(), F_DUPFD_CLOEXEC, 0)} {}
 
 ScriptStarter::~ScriptStarter() {
   channel_->orders.put(std::nullopt);
@@ -62,14 +63,14 @@ ScriptStarter::~ScriptStarter() {
 void ScriptStarter::start(const base::Command &command, std::chrono::seconds life, bool want_pidfd, Started started) {
   if (asked_.empty()) listen();
   asked_.push_back(std::move(started));
-  const auto begun = begin_work();
-  if (begun)
-    channel_->orders.put(StartOrder{command, life, want_pidfd});
+  const StartOrder order{command, life, want_pidfd};
+  // Without a thread the loop waits for the exec, which is better than a check that always fails.
+  if (begin_work())
+    channel_->orders.put(order);
   else
-    channel_->results.put(base::unexpected(begun.error()));
+    channel_->carry_out(order);
 }
 
-/// Where there can be no thread there is no script either, this time.
 base::SystemResult<void> ScriptStarter::begin_work() {
   if (thread_.begun()) return {};
   return thread_.begin([channel = channel_] { channel->work(); });

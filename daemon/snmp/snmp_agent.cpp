@@ -25,7 +25,7 @@ SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings se
   };
   const auto begun = thread_.begin([channel = channel_] { serve_snmp(*channel); });
   channel_->served = begun.has_value();
-  if (!begun) log.error("SNMP: none, there is no thread for it: {}", begun.error().message());
+  if (!begun) log.error("SNMP is not available: cannot {}", begun.error().message());
 }
 
 SnmpAgent::~SnmpAgent() {

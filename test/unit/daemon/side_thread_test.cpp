@@ -94,7 +94,7 @@ TEST_CASE("without a thread D-Bus says so, and is none") {
     bus.note("VI_1", 2);
     bus.announce_reload();
   }
-  CHECK(office.said("there is no thread for it: "));
+  CHECK(office.said("is not available: cannot start a thread (a limit of tasks"));
 }
 
 TEST_CASE("without a thread SNMP says so, and is none") {
@@ -104,7 +104,7 @@ TEST_CASE("without a thread SNMP says so, and is none") {
     daemon::SnmpAgent agent{office.io, office.log, {}, {}};
     agent.send([] { return std::vector<daemon::SnmpTrap>{}; });
   }
-  CHECK(office.said("there is no thread for it: "));
+  CHECK(office.said("is not available: cannot start a thread (a limit of tasks"));
 }
 
 TEST_CASE("without a thread there is no dump, and the next one is written") {
@@ -123,12 +123,12 @@ TEST_CASE("without a thread there is no dump, and the next one is written") {
   CHECK(std::filesystem::file_size(directory.path("second")) == 4);
 }
 
-TEST_CASE("without a thread a script does not run, and the next one does") {
+TEST_CASE("without a thread a script is started by the loop") {
   Office office;
   daemon::ScriptRunner runner{office.io};
   {
     const NoThreads none;
-    CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::not_started, EAGAIN});
+    CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
   }
   CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
 }

@@ -1,0 +1,61 @@
+"""Runs a program as on an old kernel or in an old container runtime: old_kernel.py KIND PROGRAM [ARGUMENT ...]
+
+A seccomp filter fails the system calls and socket options that Linux 3.10 lacks ("3.10"), or answers EPERM to all
+calls that are newer than Linux 5.0 ("runtime").
+"""
+
+import ctypes
+import errno
+import os
+import platform
+import socket
+import struct
+import sys
+
+# Calls since Linux 5.1 have the same numbers on all architectures.
+FIRST_COMMON_CALL = 424
+CALLS = {"x86_64": {"setsockopt": 54, "renameat2": 316, "memfd_create": 319},
+         "aarch64": {"setsockopt": 208, "renameat2": 276, "memfd_create": 279}}
+SOL_NETLINK = 270
+NEW_OPTIONS = {"SO_BINDTOIFINDEX": (socket.SOL_SOCKET, 62), "IPV6_MULTICAST_ALL": (socket.IPPROTO_IPV6, 29),
+               "IPV6_FREEBIND": (socket.IPPROTO_IPV6, 78), "NETLINK_CAP_ACK": (SOL_NETLINK, 10),
+               "NETLINK_EXT_ACK": (SOL_NETLINK, 11), "NETLINK_GET_STRICT_CHK": (SOL_NETLINK, 12)}
+LOAD, IF_EQUAL, IF_AT_LEAST, RETURN = 0x20, 0x15, 0x35, 0x06
+ALLOW, FAIL = 0x7FFF0000, 0x00050000
+# Offsets in struct seccomp_data.
+NUMBER, SECOND_ARGUMENT, THIRD_ARGUMENT = 0, 24, 32
+PR_SET_SECCOMP, SECCOMP_MODE_FILTER = 22, 2
+
+
+def fail_if(error, *conditions):
+    """Instructions that return the error if all conditions (offset, comparison, value) hold."""
+    code = [(RETURN, 0, 0, FAIL | error)]
+    for offset, comparison, value in reversed(conditions):
+        code = [(LOAD, 0, 0, offset), (comparison, 0, len(code), value), *code]
+    return code
+
+
+def instructions(kind):
+    if kind == "runtime":
+        return fail_if(errno.EPERM, (NUMBER, IF_AT_LEAST, FIRST_COMMON_CALL))
+    calls = CALLS[platform.machine()]
+    code = fail_if(errno.ENOSYS, (NUMBER, IF_AT_LEAST, FIRST_COMMON_CALL))
+    for name in ("renameat2", "memfd_create"):
+        code += fail_if(errno.ENOSYS, (NUMBER, IF_EQUAL, calls[name]))
+    for level, option in NEW_OPTIONS.values():
+        code += fail_if(errno.ENOPROTOOPT, (NUMBER, IF_EQUAL, calls["setsockopt"]),
+                        (SECOND_ARGUMENT, IF_EQUAL, level), (THIRD_ARGUMENT, IF_EQUAL, option))
+    return code
+
+
+def main():
+    code = [*instructions(sys.argv[1]), (RETURN, 0, 0, ALLOW)]
+    packed = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *instruction) for instruction in code))
+    program = struct.pack("HP", len(code), ctypes.addressof(packed))
+    if ctypes.CDLL(None).prctl(PR_SET_SECCOMP, ctypes.c_ulong(SECCOMP_MODE_FILTER), program) != 0:
+        sys.exit("the kernel refuses the seccomp filter")
+    os.execv(sys.argv[2], sys.argv[2:])
+
+
+if __name__ == "__main__":
+    main()
