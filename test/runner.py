@@ -111,11 +111,11 @@ def build_step(build, *targets, units=True):
     """Configures and builds everything, or some; nothing to count unless it fails."""
     name = f"build {build.name}"
     commands = [["ninja", "-C", build, *targets]]
-    wanted = f"-Dunit_tests={str(units).lower()}"
+    wanted = ("-Dwerror=true", f"-Dunit_tests={str(units).lower()}")
     if not (build / "build.ninja").is_file():
-        commands.insert(0, ["meson", "setup", build, ROOT, *SETUP[build], wanted])
+        commands.insert(0, ["meson", "setup", build, ROOT, *SETUP[build], *wanted])
     else:
-        commands.insert(0, ["meson", "configure", build, wanted])
+        commands.insert(0, ["meson", "configure", build, *wanted])
     return step(name, ["sh", "-c", " && ".join(shlex.join(map(str, command)) for command in commands)], Count, build)
 
 
