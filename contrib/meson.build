@@ -1,5 +1,10 @@
-subdir('man')
-subdir('completions')
+# The manual pages and completions are printed by programs that are linked with the daemon's own tables.
+if meson.can_run_host_binaries()
+  subdir('man')
+  subdir('completions')
+else
+  message('Manual pages and shell completions are left out: this cross build has no exe_wrapper to generate them with.')
+endif
 subdir('docs')
 
 if get_option('systemd').allowed()
