@@ -12,6 +12,8 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUSY_LIMIT = 0.15
+# In seconds. No operator notices a smaller difference in a start, a reload or the time of an advert.
+NOTICEABLE = 0.005
 KINDS = ("ours", "keepalived")
 # The daemon, or what stands in for it, and those who watch: on one, each would delay the other.
 DAEMON_PROCESSOR, WATCHING_PROCESSOR = 0, 1

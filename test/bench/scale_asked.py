@@ -67,7 +67,7 @@ def measure_one(machine, kind, jitter):
         before = [scale_lab.cpu_time(vrrp), sum(map(scale_lab.cpu_time, everybody))]
         machine.watch.observe(WINDOW)
         after = [scale_lab.cpu_time(vrrp), sum(map(scale_lab.cpu_time, everybody))]
-        memory = sum(map(scale_lab.shared_memory, everybody))
+        memory = scale_lab.memory(everybody)
         figures = Figures(*((late - early) / WINDOW for early, late in zip(before, after)), memory, jitter(machine, JITTER_WINDOW))
         assert asker is None or asker.poll() is None, "a question was not answered"
         return figures

@@ -25,8 +25,6 @@ MOST_INTERFACES = 16
 OWN_HOST, OTHER_HOST = 1, 2
 PATIENCE = 90
 START = 20
-# After so many seconds without a change ours has given back the memory it can do without.
-REST = 2.5
 OPTIONS = ("--dont-fork",)
 CONFIG = "/run/lab/keepalived.conf"
 BINARIES = "/run/lab/"
@@ -57,10 +55,10 @@ def tree(pid):
     return [pid, *itertools.chain.from_iterable(map(tree, children(pid)))]
 
 
-def shared_memory(pid):
-    """PSS in bytes: shared pages count in parts."""
-    rows = pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines()
-    return next(int(row.split()[1]) * 1024 for row in rows if row.startswith("Pss:"))
+def memory(pids, field="Pss"):
+    """Bytes of the processes together. "Pss" counts a shared page in parts; "Pss_Anon" leaves out the pages of files."""
+    rows = (row for pid in pids for row in pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines())
+    return sum(int(row.split()[1]) * 1024 for row in rows if row.startswith(field + ":"))
 
 
 @dataclasses.dataclass(frozen=True)
