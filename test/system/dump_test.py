@@ -31,10 +31,8 @@ SECOND = config.instance(
     config.block("virtual_ipaddress", "10.9.0.110/24"), name="VI_2", vrid=52)
 MEMBERS = [config.instance("priority 90", "advert_int 1", config.block("virtual_ipaddress", f"10.9.0.12{number}/24"),
                            name=f"VI_{number}", vrid=60 + number) for number in (3, 4)]
-VMAC = config.instance("state MASTER", "priority 255", "advert_int 1", "use_vmac", "strict_mode on", "debug 2",
-                       config.block("virtual_ipaddress", "10.9.0.130/24"), name="VI_5", vrid=65)
 GROUP = config.block("vrrp_sync_group G1", config.block("group", "VI_3", "VI_4"), 'notify_master "/usr/bin/true"')
-EVERYTHING = config.whole(SCRIPT, FILE, PROCESS, RICH, SECOND, *MEMBERS, VMAC, GROUP, globals_=(
+EVERYTHING = config.whole(SCRIPT, FILE, PROCESS, RICH, SECOND, *MEMBERS, GROUP, globals_=(
     "script_user root", "notification_email_from k@example.org", "smtp_server 127.0.0.1 2525", "smtp_alert", "smtp_helo_name a.example.org",
     config.block("notification_email", "a@example.org", "b@example.org"), "process_names",
     "notify_fifo /run/lab/fifo", "vrrp_notify_priority_changes"))
@@ -133,6 +131,17 @@ def test_passwords_are_masked(node):
     assert not any("s3cr" in text for text in dumped(node))
 
 
+def test_dumps_show_use_vmac_strict_mode_and_the_initial_state(subject):
+    subject.start(config.whole(config.instance("priority 255", "use_vmac", "strict_mode on", "debug 2",
+                                               config.block("virtual_ipaddress", ADDRESS + "/24"), state="MASTER")))
+    subject.wait_holds(ADDRESS)
+    _, data, _, shown = dumped(subject)
+    for line in ("Use VMAC, i/f name vrrp.51", "Enforcing strict VRRP compliance", "Wantstate = MASTER", "Debug level = 2"):
+        assert line in data
+    instance = json.loads(shown)[0]["data"]
+    assert (instance["vmac_ifname"], instance["strict_mode"], instance["wantstate"]) == ("vrrp.51", 1, 2)
+
+
 def test_statistics_count_and_can_be_cleared(subject):
     subject.start(config.pair(config.V3, 1, 100))
     subject.wait_holds(ADDRESS)
@@ -174,5 +183,5 @@ def test_the_second_version_of_json_shows_processes(node):
     node.wait_holds(ADDRESS)
     node.daemon.signal(JSON_SIGNAL)
     shown = json.loads(wait_file(node, FILES[3]))
-    assert [one["data"]["iname"] for one in shown["vrrp"]] == ["VI_1", "VI_2", "VI_3", "VI_4", "VI_5"]
+    assert [one["data"]["iname"] for one in shown["vrrp"]] == ["VI_1", "VI_2", "VI_3", "VI_4"]
     assert shown["track_process"][0]["process"] == "sleep"
