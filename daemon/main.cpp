@@ -1,7 +1,10 @@
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdio>
 #include <exception>
+#include <filesystem>
 #include <new>
 #include <span>
 
@@ -10,6 +13,7 @@
 #include "daemon/genhash.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
+#include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/run.hpp"
 #include "daemon/status/status_server.hpp"
@@ -33,6 +37,21 @@ void report(const ParsedOptions &parsed) {
   for (const auto &word : parsed.unexpected) line += " " + word;
   print(stdout, line + "\n");
   std::fflush(stdout);
+}
+
+/// Without -f, takes the first of the usual files that exists, and says so if that hides the other.
+void find_config_file(ParsedOptions &parsed) {
+  auto &options = parsed.options;
+  const std::array reading{Action::run, Action::check, Action::config_test, Action::dump_config};
+  if (options.config_file_given || std::ranges::find(reading, options.action) == reading.end()) return;
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  const auto [first, second] = usual_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
+  const bool has_first = fs::exists(first, ignored);
+  const bool has_second = fs::exists(second, ignored);
+  if (has_first || has_second) options.config_file = has_first ? first : second;
+  if (has_first && has_second && !fs::equivalent(first, second, ignored))
+    parsed.remarks.push_back("Reading " + first + " and ignoring " + second + "; -f names the file to read");
 }
 
 // A SIGHUP to a daemon that has just been started must not end it: signals are held before
@@ -83,7 +102,8 @@ int main(int argc, char *argv[]) try {
     return run_trial(words);
   }
   if (is_status_server(words)) return run_status_server(words);
-  const auto parsed = parse_options(words);
+  auto parsed = parse_options(words);
+  find_config_file(parsed);
   report(parsed);
   if (is_meant_for_ctl(parsed)) return exit_fatal;
   return parsed.errors.empty() ? perform(parsed.options, words) : usage_status(parsed);

@@ -167,6 +167,9 @@ std::string files_section(std::string_view config_file) {
   const parser::ProcessSettings settings;
   const auto system = config_file.substr(0, config_file.find("/keepalived/"));
   auto text = ".SH FILES\n" + file_entry(config_file, "the configuration");
+  text += file_entry("/usr/local/etc/keepalived/keepalived.conf",
+                     "the configuration if that file is missing; a daemon that is installed under a prefix other than "
+                     "/usr tries PREFIX/etc/keepalived/keepalived.conf first instead");
   text += file_entry(fmt::format("{}/default/keepalived", system), "options of the service, as DAEMON_ARGS");
   text += file_entry(fmt::format("{}/default/sempervivum", system),
                      "the same, as SEMPERVIVUM_ARGS, for options that keepalived does not know");

@@ -32,6 +32,11 @@ static_assert(use_file_help.ends_with(default_config_file));
 constexpr const char *name_dump_conf = "dump-conf";
 constexpr const char *name_pattern = "core-dump-pattern";
 
+void use_file(Parsed &parsed, Value value) {
+  parsed.options.config_file = std::string{value};
+  parsed.options.config_file_given = true;
+}
+
 /// A number as C writes it: 0x, 0 and decimal.
 std::optional<unsigned> parse_number(Value text) {
   int base = 10;
@@ -128,7 +133,7 @@ void apply_genhash(Parsed &parsed, Value) { parsed.errors.emplace_back("--genhas
 
 using enum Argument;
 constexpr std::array table{
-    OptionRow{'f', "use-file", required, "FILE", use_file_help, keep<&Options::config_file>},
+    OptionRow{'f', "use-file", required, "FILE", use_file_help, use_file},
     OptionRow{'P', "vrrp", none, "", "run no health checkers", set<&Options::run_checkers, false>},
     OptionRow{'C', "checkers-only", none, "", "run no VRRP", set<&Options::run_vrrp, false>},
     OptionRow{'B', "no_bfd", none, "", "run no BFD", set<&Options::run_bfd, false>},
@@ -266,8 +271,8 @@ void take_files(Parsed &parsed) {
   auto &files = parsed.unexpected;
   const auto action = parsed.options.action;
   if (files.empty() || (action != Action::check && action != Action::dump_config)) return;
-  if (parsed.options.config_file != default_config_file) files.insert(files.begin(), parsed.options.config_file);
-  parsed.options.config_file = files.front();
+  if (parsed.options.config_file_given) files.insert(files.begin(), parsed.options.config_file);
+  use_file(parsed, files.front());
   parsed.options.files_to_check = std::move(files);
   files.clear();
 }

@@ -27,6 +27,16 @@ std::string socket_path(const Options &options, const parser::ProcessSettings &s
 
 }  // namespace
 
+std::array<std::string, 2> usual_config_files(std::string_view program) {
+  const auto below = [](std::string_view prefix) { return fmt::format("{}/etc/keepalived/keepalived.conf", prefix); };
+  const auto folder = program.substr(0, program.rfind('/'));
+  const auto prefix = folder.substr(0, folder.rfind('/'));
+  // Some distributions make sbin a link to bin.
+  const bool installed = folder.ends_with("/sbin") || folder.ends_with("/bin");
+  if (installed && !prefix.empty() && prefix != "/usr") return {below(prefix), default_config_file};
+  return {default_config_file, below("/usr/local")};
+}
+
 std::string parent_pid_path(const Options &options, const parser::ProcessSettings &settings) {
   return options.parent_pid_file ? *options.parent_pid_file : default_path("keepalived", options, settings);
 }

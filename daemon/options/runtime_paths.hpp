@@ -1,8 +1,10 @@
 /// Where the files of a running daemon are. Pure.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "daemon/options/child.hpp"
@@ -10,6 +12,11 @@
 #include "parser/model.hpp"
 
 namespace sempervivum::daemon {
+
+/// The two configuration files that are tried without -f, in their order, for the program at the absolute path
+/// `program`. Installed under a prefix other than /usr, it tries PREFIX/etc and then /etc, as keepalived does.
+/// Anywhere else it tries /etc and then /usr/local/etc, where a keepalived built from source has its file.
+std::array<std::string, 2> usual_config_files(std::string_view program);
 
 /// -p, or else /run/keepalived.pid, or with use_pid_dir, instance or
 /// net_namespace /run/keepalived[/NETNS]/keepalived[_INSTANCE].pid.

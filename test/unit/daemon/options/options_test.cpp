@@ -4,10 +4,12 @@
 #include <syslog.h>
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <vector>
 
 #include "catch.hpp"
+#include "daemon/options/runtime_paths.hpp"
 
 namespace options_test {
 
@@ -42,6 +44,25 @@ TEST_CASE("without options everything is as keepalived has it") {
   CHECK((!options.foreground && !options.log_console && options.syslog && options.log_detail == 0));
   CHECK(options.facility == LOG_DAEMON);
   CHECK_FALSE(options.umask);
+}
+
+TEST_CASE("a program under a prefix of its own looks there first for its configuration") {
+  using Files = std::array<std::string, 2>;
+  const std::string usual = "/etc/keepalived/keepalived.conf";
+  for (const auto *program : {"/usr/sbin/keepalived", "/usr/bin/keepalived", "/sbin/keepalived",
+                              "/home/me/build/daemon/keepalived", "/opt/cabin/keepalived", ""}) {
+    CAPTURE(program);
+    CHECK(usual_config_files(program) == Files{usual, "/usr/local" + usual});
+  }
+  CHECK(usual_config_files("/usr/local/sbin/keepalived") == Files{"/usr/local" + usual, usual});
+  CHECK(usual_config_files("/usr/local/bin/keepalived") == Files{"/usr/local" + usual, usual});
+  CHECK(usual_config_files("/opt/ha/sbin/keepalived") == Files{"/opt/ha" + usual, usual});
+}
+
+TEST_CASE("a file on the command line is taken as given, even if it is the usual one") {
+  CHECK_FALSE(parse({"--check"}).options.config_file_given);
+  CHECK(parse({"-f", "/etc/keepalived/keepalived.conf"}).options.config_file_given);
+  CHECK(parse({"--check", "/etc/keepalived/keepalived.conf"}).options.config_file_given);
 }
 
 TEST_CASE("letters, long names and abbreviations mean the same") {
