@@ -7,35 +7,68 @@ else
 endif
 subdir('docs')
 
+# Where the service looks for keepalived/keepalived.conf and sysconfig/keepalived, in the order of the daemon's
+# usual_config_files().
+is_system_prefix = get_option('prefix') in ['/usr', '/']
+first_etc = is_system_prefix ? sysconfdir : get_option('prefix') / 'etc'
+second_etc = is_system_prefix ? '/usr/local/etc' : sysconfdir
+
+# Files that belong to the administrator once they are installed: [source, destination, mode].
+editable = [
+  [files('default/keepalived'), sysconfdir / 'default/keepalived', '644'],
+  [files('default/sempervivum'), sysconfdir / 'default/sempervivum', '644'],
+  [files('samples/keepalived.conf.sample'), sysconfdir / 'keepalived/keepalived.conf.sample', '644'],
+]
+
 if get_option('systemd').allowed()
   unit_dir = get_option('systemdsystemunitdir')
   if unit_dir == ''
     unit_dir = get_option('prefix') / 'lib/systemd/system'
   endif
-  configure_file(
-    input: 'systemd/keepalived.service.in',
-    output: 'keepalived.service',
-    configuration: {'sbindir': sbindir, 'sysconfdir': sysconfdir, 'bindir': bindir},
-    install: true,
-    install_dir: unit_dir)
-  configure_file(
-    input: 'systemd/keepalived-metrics.service.in',
-    output: 'keepalived-metrics.service',
-    configuration: {'bindir': bindir},
-    install: true,
-    install_dir: unit_dir)
+  foreach name : ['keepalived.service', 'keepalived-metrics.service']
+    unit = configure_file(
+      input: 'systemd' / name + '.in',
+      output: name,
+      configuration: {'sbindir': sbindir, 'bindir': bindir,
+        'sysconfdir': sysconfdir, 'first_etc': first_etc, 'second_etc': second_etc})
+    if unit_dir.startswith('/etc/')
+      editable += [[unit, unit_dir / name, '644']]
+    else
+      install_data(unit, install_dir: unit_dir, install_tag: 'service')
+    endif
+  endforeach
 endif
 
 if get_option('sysv').disable_auto_if(get_option('prefix') != '/usr').allowed()
-  install_data('sysv/keepalived', install_dir: sysconfdir / 'init.d', install_mode: 'rwxr-xr-x')
+  # The script in the source has the paths of the prefix /usr.
+  set_paths = []
+  foreach name, path : {'DAEMON': sbindir / 'keepalived', 'CONTROL': bindir / 'keepalivedctl',
+                        'ETC': sysconfdir, 'FIRST_ETC': first_etc, 'SECOND_ETC': second_etc}
+    set_paths += ['-e', 's|^' + name + '=.*|' + name + '=' + path + '|']
+  endforeach
+  init_script = configure_file(
+    input: 'sysv/keepalived',
+    output: 'keepalived.init',
+    command: ['sed', set_paths, '@INPUT@'],
+    capture: true)
+  editable += [[init_script, sysconfdir / 'init.d/keepalived', '755']]
 endif
 
+# The system bus reads policies from /usr/share and from /etc, and from no other prefix.
 if libsystemd.found()
-  install_data('dbus/org.keepalived.Vrrp1.conf', install_dir: datadir / 'dbus-1/system.d')
+  policy = files('dbus/org.keepalived.Vrrp1.conf')
+  if datadir == '/usr/share'
+    install_data(policy, install_dir: datadir / 'dbus-1/system.d', install_tag: 'service')
+  else
+    editable += [[policy, sysconfdir / 'dbus-1/system.d/org.keepalived.Vrrp1.conf', '644']]
+  endif
 endif
 
-install_data('default/keepalived', 'default/sempervivum', install_dir: sysconfdir / 'default')
-install_data('samples/keepalived.conf.sample', install_dir: sysconfdir / 'keepalived')
+install_editable = find_program('install-editable')
+foreach file : editable
+  meson.add_install_script(install_editable, file, install_tag: 'service')
+endforeach
+
 install_data('samples/both-at-work.conf', 'samples/ipv6.conf', 'samples/load-balancer.conf', 'samples/notify.conf',
   'samples/router.conf', 'samples/unicast.conf', 'samples/web-server.conf',
   install_dir: datadir / 'doc/sempervivum/samples')

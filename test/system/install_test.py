@@ -1,0 +1,174 @@
+"""What `meson install` puts around the programs, and how these find the files of a keepalived built from source."""
+
+import pathlib
+import re
+import shlex
+import shutil
+import subprocess
+import xml.etree.ElementTree
+
+import pytest
+from conftest import ROOT
+
+from lab import config
+from lab.operator_view import Operator
+
+pytestmark = pytest.mark.ours
+
+CONFIG = "/keepalived/keepalived.conf"
+ETC, LOCAL = "/etc", "/usr/local/etc"
+# The order in which keepalived searches if it is built with this prefix; under /usr it has only the first.
+ORDER = {"/usr": (ETC, LOCAL), "/usr/local": (LOCAL, ETC)}
+# Settings that systemd 219 (RHEL 7) knows, in the sections where it knows them. Look a new one up in that
+# version's src/core/load-fragment-gperf.gperf.m4 before adding it. systemd 239 (RHEL 8) knows them all.
+SYSTEMD_219 = {
+    "Unit": {"Description", "Documentation", "After", "Wants", "ConditionFileNotEmpty"},
+    "Service": {"Type", "EnvironmentFile", "ExecStart", "ExecReload", "KillMode", "Restart", "StartLimitInterval",
+                "WatchdogSec", "FileDescriptorStoreMax", "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
+                "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies"},
+    "Install": {"WantedBy"},
+}
+
+
+def run(*command):
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, timeout=300)
+    assert done.returncode == 0, done.stdout
+    return done.stdout
+
+
+class Installation:
+    """The service's files of a build that is configured and not compiled."""
+
+    def __init__(self, folder, prefix):
+        self.prefix, self.build, self.root = prefix, folder / "build", folder / "root"
+        run("meson", "setup", self.build, ROOT, f"--prefix={prefix}", "--unity=on", "-Dtests=disabled", "-Dsysv=enabled",
+            "-Ddbus=enabled")
+        self.install(self.root)
+
+    def install(self, root):
+        return run("meson", "install", "-C", self.build, "--no-rebuild", "--tags=service", f"--destdir={root}")
+
+    def unit_path(self, name):
+        return self.root / self.prefix[1:] / f"lib/systemd/system/{name}.service"
+
+    def settings(self, name):
+        """(section, setting, value) of a unit, in their order."""
+        parts = re.findall(r"^\[(\w+)\]$([^[]*(?:(?<!\n)\[[^[]*)*)", self.unit_path(name).read_text(), re.M)
+        return [(section, *pair) for section, text in parts for pair in re.findall(r"^(\w+)=(.*)$", text, re.M)]
+
+    def values(self, name, wanted):
+        return [value for _, setting, value in self.settings(name) if setting == wanted]
+
+
+@pytest.fixture(scope="module", params=ORDER)
+def installed(request, tmp_path_factory):
+    return Installation(tmp_path_factory.mktemp("install"), request.param)
+
+
+@pytest.fixture
+def machine(lab, binaries, installed, tmp_path):
+    """A node with the programs and the init script at their places, and without any configuration."""
+    programs = {f"{installed.prefix}/sbin/keepalived": binaries["ours"],
+                f"{installed.prefix}/bin/keepalivedctl": Operator(binaries["ours"], tmp_path).program}
+    node = lab.node("a", binds=programs, layers=("/etc", "/usr"))
+    node.run("rm", "-rf", *(f"{etc}/{name}" for etc in (ETC, LOCAL) for name in ("keepalived", "sysconfig", "default")))
+    node.namespace.write("/etc/init.d/keepalived", (installed.root / "etc/init.d/keepalived").read_text(), 0o755)
+    return node
+
+
+def configure(node, etc):
+    """Writes a configuration below `etc`; returns the address by which it is recognized."""
+    address = {ETC: "10.9.0.101", LOCAL: "10.9.0.102"}[etc]
+    node.namespace.write(etc + CONFIG, config.whole(config.block(
+        "vrrp_instance VI_1", "interface eth0", "virtual_router_id 51", "priority 200", "advert_int 0.1",
+        config.block("virtual_ipaddress", address))))
+    return address
+
+
+@pytest.mark.parametrize("present", [(ETC,), (LOCAL,), (ETC, LOCAL)], ids=["etc", "local", "both"])
+def test_the_service_starts_and_reloads_with_the_first_files_that_exist(machine, installed, present):
+    addresses = {etc: configure(machine, etc) for etc in present}
+    for etc in present:
+        machine.namespace.write(f"{etc}/sysconfig/keepalived", f'KEEPALIVED_OPTIONS="--config-id={addresses[etc]}"\n')
+    first = next(etc for etc in ORDER[installed.prefix] if etc in present)
+    machine.namespace.launch("/etc/init.d/keepalived", "start")
+    machine.wait_holds(addresses[first])
+    assert f"--config-id={addresses[first]}" in machine.run("sh", "-c", "cat /proc/$(cat /run/keepalived.pid)/cmdline")
+
+    text = machine.namespace.path(first + CONFIG).read_text()
+    machine.namespace.write(first + CONFIG, text.replace(addresses[first], "10.9.0.103"))
+    assert "10.9.0.103" in machine.run(f"{installed.prefix}/bin/keepalivedctl", "reload", "--dry-run")
+    machine.run("/etc/init.d/keepalived", "reload")
+    machine.wait_holds("10.9.0.103")
+    machine.run("/etc/init.d/keepalived", "stop")
+
+
+def test_a_hidden_configuration_is_named_unless_it_is_the_same_file_or_f_decides(machine, installed):
+    daemon = f"{installed.prefix}/sbin/keepalived"
+    first, second = ORDER[installed.prefix]
+    assert ETC + CONFIG in machine.run(daemon, "--check", check=False)
+    addresses = {etc: configure(machine, etc) for etc in (first, second)}
+    assert f"Reading {first}{CONFIG} and ignoring {second}{CONFIG}" in machine.run(daemon, "-t")
+    chosen = machine.run(daemon, "--dump-config", "-f", second + CONFIG)
+    assert addresses[second] in chosen and "ignoring" not in chosen
+    machine.run("ln", "-sf", first + CONFIG, second + CONFIG)
+    assert machine.run(daemon, "-t") == ""
+
+
+def test_the_unit_starts_with_either_configuration_and_lets_the_first_options_win(machine, installed):
+    conditions = [f"ConditionFileNotEmpty={value}" for value in installed.values("keepalived", "ConditionFileNotEmpty")]
+    assert "Conditions failed" in machine.run("systemd-analyze", "condition", *conditions, check=False)
+    for etc in (ETC, LOCAL):
+        configure(machine, etc)
+        assert "Conditions succeeded" in machine.run("systemd-analyze", "condition", *conditions)
+        machine.run("rm", etc + CONFIG)
+    files = [name for name in installed.values("keepalived", "EnvironmentFile") if "sysconfig" in name]
+    assert files == [f"-{etc}/sysconfig/keepalived" for etc in reversed(ORDER[installed.prefix])]
+
+
+@pytest.mark.parametrize("unit", ["keepalived", "keepalived-metrics"])
+def test_systemd_219_and_this_machine_s_know_every_setting(machine, installed, unit):
+    settings = installed.settings(unit)
+    assert {section for section, _, _ in settings} == set(SYSTEMD_219)
+    assert [(section, name) for section, name, _ in settings if name not in SYSTEMD_219[section]] == []
+    assert set(installed.values(unit, "ProtectSystem")) <= {"yes", "full"}
+    machine.namespace.write(f"/tmp/{unit}.service", installed.unit_path(unit).read_text())
+    said = machine.run("systemd-analyze", "verify", "--man=no", f"/tmp/{unit}.service").splitlines()
+    # Newer versions would prefer DynamicUser, which systemd 219 lacks.
+    assert [line for line in said if unit in line and "Special user nobody" not in line] == []
+
+
+def test_the_metrics_service_is_not_root_and_reads_the_status_socket(lab, machine, installed):
+    (user,), (command,) = (installed.values("keepalived-metrics", name) for name in ("User", "ExecStart"))
+    uid, gid = (int(machine.run("id", option, user)) for option in ("-u", "-g"))
+    assert uid != 0 and gid != 0
+    address = configure(machine, ETC)
+    machine.namespace.launch("/etc/init.d/keepalived", "start")
+    machine.wait_holds(address)
+    machine.namespace.launch("setsid", "--fork", "setpriv", f"--reuid={uid}", f"--regid={gid}", "--clear-groups",
+                             "--no-new-privs", "--bounding-set=-all", *shlex.split(command))
+    lab.watch.look(lambda: "\nkeepalived_up 1\n" in machine.run("curl", "-s", "http://127.0.0.1:9165/metrics", check=False),
+                   10, "the metrics of a running daemon")
+
+
+def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missing(installed, tmp_path):
+    root = shutil.copytree(installed.root, tmp_path / "root")
+    editable = [path for path in (root / "etc").rglob("*") if path.is_file()]
+    assert {"default/keepalived", "default/sempervivum", "init.d/keepalived", "keepalived/keepalived.conf.sample"} \
+        <= {str(path.relative_to(root / "etc")) for path in editable}
+    assert "Keeping" not in installed.install(root)
+    for path in editable:
+        path.write_text("edited\n")
+    said = installed.install(root)
+    assert [path for path in editable if path.read_text() != "edited\n" or f"Keeping {path}," not in said] == []
+    script = root / "etc/init.d/keepalived"
+    script.unlink()
+    installed.install(root)
+    assert script.read_text().startswith("#!/bin/sh") and script.stat().st_mode & 0o777 == 0o755
+
+
+def test_the_policy_is_in_a_folder_that_the_system_bus_reads(installed):
+    bus = pathlib.Path("/usr/share/dbus-1/system.conf")
+    folders = {bus.parent / element.text for element in xml.etree.ElementTree.parse(bus).iter("includedir")}
+    (policy,) = installed.root.rglob("org.keepalived.Vrrp1.conf")
+    assert "/" / policy.parent.relative_to(installed.root) in folders
