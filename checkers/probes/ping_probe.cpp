@@ -46,7 +46,7 @@ bool write_setting(std::string_view text) {
 
 GroupRange parsed(const std::string &text) {
   GroupRange range;
-  if (std::sscanf(text.c_str(), "%ld %ld", &range.first, &range.last) != 2) return {};
+  if (std::sscanf(text.c_str(), "%lld %lld", &range.first, &range.last) != 2) return {};
   return range;
 }
 
@@ -87,7 +87,7 @@ std::optional<Outcome> send(datagram_protocol::socket &socket, const Target &tar
 
 }  // namespace
 
-GroupRange widened(GroupRange range, long group) {
+GroupRange widened(GroupRange range, long long group) {
   if (range.first > range.last) return {group, group};
   return {std::min(range.first, group), std::max(range.last, group)};
 }

@@ -41,11 +41,12 @@ class PingPermission {
   std::optional<std::string> original_;
 };
 
+/// Wide enough for every gid_t, which long is not on 32-bit machines.
 struct GroupRange {
-  long first = 1;
-  long last = 0;
+  long long first = 1;
+  long long last = 0;
 };
 /// The range with `group` in it. Pure.
-GroupRange widened(GroupRange range, long group);
+GroupRange widened(GroupRange range, long long group);
 
 }  // namespace sempervivum::checkers

@@ -28,12 +28,13 @@ Answer ask(const std::string &name, int flags) {
 }
 
 std::optional<base::IpAddress> address_in(const addrinfo &entry) {
+  const void *found = entry.ai_addr;  // aligned for the structure of its family
   if (entry.ai_family == AF_INET) {
-    const auto &address = reinterpret_cast<const sockaddr_in *>(entry.ai_addr)->sin_addr;
+    const auto &address = static_cast<const sockaddr_in *>(found)->sin_addr;
     return base::IpAddress{base::Family::ipv4, std::as_bytes(std::span{&address, 1})};
   }
   if (entry.ai_family != AF_INET6) return std::nullopt;
-  const auto &address = reinterpret_cast<const sockaddr_in6 *>(entry.ai_addr)->sin6_addr;
+  const auto &address = static_cast<const sockaddr_in6 *>(found)->sin6_addr;
   return base::IpAddress{base::Family::ipv6, std::as_bytes(std::span{&address, 1})};
 }
 
