@@ -2,27 +2,28 @@
 
 Each step writes its whole output to build/logs/STEP.log and one line here; what
 failed is shown at its end. Catch2 and pytest cases are counted one by one, every
-other test as one.
+other test as one. What this machine cannot run is counted as skipped, with its reason.
 """
 
 import argparse
-import dataclasses
 import json
 import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import time
 import xml.etree.ElementTree
 
+import counts
+from counts import Count
 from lab import traces
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 LOGS = ROOT / "build" / "logs"
 TAIL = 60
-CATCH_CASES = re.compile(r'<OverallResultsCases successes="(\d+)" failures="(\d+)"')
 
 RELEASE, SANITIZED, CLANG, FUZZ = (ROOT / name for name in ("build", "build-sanitized", "build-clang", "build-fuzz"))
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
@@ -39,7 +40,9 @@ SETUP = {
     CLANG: (),
     FUZZ: ("--buildtype=debugoptimized", "-Dfuzz=true", *SANITIZERS),
 }
-WITH_CLANG = {"CXX": "clang++-16", "CC": "clang-16"}
+# Debian 13 has no Clang 16.
+CLANG_VERSION = 16 if shutil.which("clang++-16") else 19
+WITH_CLANG = {"CXX": f"clang++-{CLANG_VERSION}", "CC": f"clang-{CLANG_VERSION}"}
 ENVIRONMENT = {
     CLANG: WITH_CLANG,
     FUZZ: WITH_CLANG,
@@ -52,19 +55,8 @@ COUNTING = ("-o", "console_output_style=count")
 WORKERS, SLACK = {RELEASE: "10", SANITIZED: "6"}, {RELEASE: 1, SANITIZED: 3}
 FUZZ_SECONDS = 1800
 SECOND_CHANCES = 4
-# Of a test, whose last line says why.
-EXIT_SKIPPED = 77
 # Finds the processes of this run again, whoever is their parent by then.
 MARK = f"run-{os.getpid()}"
-
-
-@dataclasses.dataclass
-class Count:
-    passed: int = 0
-    failed: int = 0
-
-    def __add__(self, other):
-        return Count(self.passed + other.passed, self.failed + other.failed)
 
 
 def log_of(step):
@@ -84,8 +76,10 @@ def run(step, command, build=RELEASE):
 
 
 def report(step, count, log, begin):
-    """One line for a step; the end of its output if anything failed."""
+    """One line for a step, one for each reason to skip, and the end of its output if anything failed."""
     print(f"{step:36} {count.passed:5} passed {count.failed:4} failed {time.monotonic() - begin:7.1f} s", flush=True)
+    for reason in count.reasons():
+        print(f"    {reason}", flush=True)
     if count.failed:
         print("\n".join("    " + line for line in log.read_text(errors="replace").splitlines()[-TAIL:]))
         print(f"    (all of it: {log})", flush=True)
@@ -94,13 +88,12 @@ def report(step, count, log, begin):
 
 def step(name, command, counter=None, build=RELEASE):
     """Runs and reports. Without a counter it is one test; with one, a non-zero exit
-    status without a counted failure is a failure of its own. What a machine lacks is
-    neither passed nor failed."""
+    status without a counted failure is a failure of its own. Exit status 77 counts
+    as one skipped test."""
     begin = time.monotonic()
     status, log = run(name, command, build)
-    if status == EXIT_SKIPPED:
-        print(f"{name:36} {last_line(name)}", flush=True)
-        return Count()
+    if status == counts.EXIT_SKIPPED:
+        return report(name, counts.of_skipped(log.read_text(errors="replace")), log, begin)
     count = counter() if counter else Count(passed=int(status == 0))
     if status != 0 and count.failed == 0:
         count.failed = 1
@@ -123,19 +116,11 @@ def meson_step(build, suites):
     """meson test; Catch2's own totals where a test prints them."""
     def count():
         lines = (build / "meson-logs/testlog.json").read_text().splitlines()
-        return sum(map(count_meson_test, map(json.loads, lines)), Count())
+        return sum(map(counts.of_meson, map(json.loads, lines)), Count())
     arguments = ["--test-args=--reporter xml"] if suites == ("unit",) else []
     wanted = [argument for suite in suites for argument in ("--suite", suite)]
     return step(f"{build.name}: {', '.join(suites)} tests",
                 ["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", *wanted, *arguments], count, build)
-
-
-def count_meson_test(test):
-    cases = CATCH_CASES.search(test.get("stdout") or "")
-    found = Count(int(cases[1]), int(cases[2])) if cases else Count()
-    if test["result"] != "OK" and found.failed == 0:
-        found.failed = 1
-    return found if cases or found.failed else Count(1, 0)
 
 
 def results_of(name):
@@ -147,18 +132,9 @@ def pytest_step(name, folder, *arguments, build=RELEASE, tests=()):
     results.unlink(missing_ok=True)
 
     def count():
-        if not results.is_file():
-            return Count(0, 1)
-        suites = xml.etree.ElementTree.parse(results).getroot().iter("testsuite")
-        return sum(map(count_pytest_suite, suites), Count())
+        return counts.of_pytest(results) if results.is_file() else Count(0, 1)
     return step(name, ["/usr/bin/python3", "-m", "pytest", "-v", *COUNTING, "-c", f"test/{folder}/pytest.ini",
                        *(tests or [f"test/{folder}"]), f"--junitxml={results}", *arguments], count, build)
-
-
-def count_pytest_suite(suite):
-    """A skipped test has shown nothing and counts as failed."""
-    total, *bad = (int(suite.get(key)) for key in ("tests", "failures", "errors", "skipped"))
-    return Count(total - sum(bad), sum(bad))
 
 
 def failed_tests(results):
@@ -177,7 +153,7 @@ def system_step(name, options, build, *which):
         return count
     print(f"    {len(failed)} of them once more, alone: {', '.join(failed)}", flush=True)
     again = pytest_step(f"{name} alone", "system", *options, build=build, tests=failed)
-    return Count(count.passed + again.passed, again.failed)
+    return Count(count.passed, 0, count.skipped) + again
 
 
 def system_options(build):
@@ -241,16 +217,13 @@ def vm_step(name, command, *arguments):
     return counting_step(name, [ROOT / "test/vm" / command, *arguments])
 
 
-def last_line(name):
-    return "".join(log_of(name).read_text(errors="replace").splitlines()[-1:])
-
-
 def counting_step(name, command):
-    """A program that ends with "N passed, N failed"."""
-    def count():
-        found = re.fullmatch(r"(\d+) passed, (\d+) failed", last_line(name))
-        return Count(int(found[1]), int(found[2])) if found else Count(0, 1)
-    return step(name, command, count)
+    """A program that ends with "N passed, N failed" and perhaps ", N skipped"."""
+    return step(name, command, lambda: counts.of_summary(log_of(name).read_text(errors="replace")))
+
+
+def portability_step(name, program, *arguments):
+    return counting_step(name, [ROOT / "test/portability" / program, *arguments])
 
 
 def tidy_step(*arguments):
@@ -274,6 +247,7 @@ def fuzz_steps():
 def all_steps():
     yield from thorough_steps("--first-cases")
     yield tidy_step()
+    yield portability_step("syntax on Debian 13", "syntax")
     yield twin_step(TWIN)
     yield vm_step(*IN_BRIEF)
 
@@ -286,6 +260,9 @@ def long_steps():
     yield built
     if not built.failed:
         yield meson_step(CLANG, ("unit",))
+    yield portability_step("syntax on Debian 13, with the tests", "syntax", "--tests")
+    yield portability_step("syntax on armhf", "syntax", "--architecture=armhf", "--tests")
+    yield portability_step("unit tests on arm64", "arm64")
     yield from fuzz_steps()
     yield step("the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])
     yield step("50,000 seeds", [RELEASE / "test/sim/sim", "--seeds", "50000"])
@@ -310,7 +287,7 @@ def main():
     total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())
     total += trace_step(before)
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")
-    print(f"{total.passed} passed, {total.failed} failed")
+    print(*total.reasons(), total, sep="\n")
     sys.exit(1 if total.failed else 0)
 
 

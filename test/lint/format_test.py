@@ -1,10 +1,13 @@
 """Every source is as clang-format writes it."""
 
+import shutil
 import subprocess
 
+import pytest
 import tree
 
 
+@pytest.mark.skipif(not shutil.which("clang-format-16"), reason="no clang-format-16, and other versions format differently")
 def test_sources_are_formatted():
     sources = [str(path) for path in tree.files(*tree.CPP)]
     done = subprocess.run(["clang-format-16", "--dry-run", "--Werror", *sources], cwd=tree.ROOT,

@@ -55,7 +55,7 @@ pid_t run_something() {
 void check_hearing() {
   Ear ear;
   if (!ear.events) {
-    WARN("no process events here: " << ear.events.error().message());
+    WARN("skipped: no process events here: " << ear.events.error().message());
     return;
   }
   const auto process = run_something();

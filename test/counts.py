@@ -1,0 +1,86 @@
+"""How many tests passed, failed or were skipped, read from what Catch2, Meson, pytest and our own programs print."""
+
+import collections
+import dataclasses
+import html
+import re
+import xml.etree.ElementTree
+
+# A program that ends with this status could not run here, and its last line says why.
+EXIT_SKIPPED = 77
+SUMMARY = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
+REASON = re.compile(r"^ *(\d+) skipped: (.*)$", re.M)
+CATCH_TOTALS = re.compile(r'<OverallResultsCases successes="(\d+)" failures="(\d+)"')
+# Catch2 2 cannot skip. A case that lacks something says WARN("skipped: WHY"), and passes.
+CATCH_SKIPPED = re.compile(r"<Warning[^>]*>\s*skipped: (.*?)\s*</Warning>", re.S)
+NO_REASON = "the log has the reason"
+
+
+@dataclasses.dataclass
+class Count:
+    passed: int = 0
+    failed: int = 0
+    # A reason for each test that this machine cannot run.
+    skipped: tuple = ()
+
+    def __add__(self, other):
+        return Count(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped)
+
+    def __str__(self):
+        return f"{self.passed} passed, {self.failed} failed" + (f", {len(self.skipped)} skipped" if self.skipped else "")
+
+    def reasons(self):
+        """A line for each reason, with the number of its tests."""
+        return [f"{number} skipped: {reason}" for reason, number in collections.Counter(self.skipped).items()]
+
+
+def last_line(output):
+    return "".join(output.splitlines()[-1:])
+
+
+def of_skipped(output):
+    """A program that ended with EXIT_SKIPPED."""
+    return Count(skipped=(last_line(output).removeprefix("skipped: ") or NO_REASON,))
+
+
+def of_summary(output):
+    """A program that ends with the text of a Count, which its reasons() may precede."""
+    found = SUMMARY.fullmatch(last_line(output))
+    if not found:
+        return Count(0, 1)
+    skipped = int(found[3] or 0)
+    reasons = [reason for number, reason in REASON.findall(output) for _ in range(int(number))]
+    return Count(int(found[1]), int(found[2]), tuple((reasons + [NO_REASON] * skipped)[:skipped]))
+
+
+def of_catch(output):
+    """Catch2's XML, which the tests' own output may interrupt; None if it has no totals."""
+    totals = CATCH_TOTALS.search(output)
+    if not totals:
+        return None
+    passing = [case for case in output.split("<TestCase ")[1:] if '<OverallResult success="true"' in case]
+    reasons = tuple(html.unescape(found[1]) for found in map(CATCH_SKIPPED.search, passing) if found)
+    return Count(int(totals[1]) - len(reasons), int(totals[2]), reasons)
+
+
+def of_meson(test):
+    """One entry of Meson's testlog.json."""
+    output = test.get("stdout") or ""
+    if test["result"] == "SKIP":
+        return of_skipped(output)
+    count = of_catch(output) or Count(passed=int(test["result"] == "OK"))
+    if test["result"] != "OK" and count.failed == 0:
+        count.failed = 1
+    return count
+
+
+def of_pytest(path):
+    """A JUnit file. An expected failure is a failure."""
+    total = Count()
+    for case in xml.etree.ElementTree.parse(path).iter("testcase"):
+        skipped = case.find("skipped")
+        if any(case.find(tag) is not None for tag in ("failure", "error", "skipped[@type='pytest.xfail']")):
+            total += Count(0, 1)
+        else:
+            total += Count(1, 0) if skipped is None else Count(skipped=(skipped.get("message") or NO_REASON,))
+    return total
