@@ -1,0 +1,55 @@
+"""The totals of test/run: a test that could not run is neither passed nor failed, and keeps its reason."""
+
+import subprocess
+import sys
+
+import pytest
+import tree
+
+sys.path.insert(0, str(tree.ROOT / "test"))
+
+import counts  # noqa: E402
+from counts import Count  # noqa: E402
+
+CATCH = """<TestCase name="a"><OverallResult success="true"/></TestCase>
+<TestCase name="b"><Warning>
+  skipped: no &lt;vrf&gt;
+</Warning><Warning>skipped: nor this</Warning><OverallResult success="true"/></TestCase>
+<TestCase name="c"><Warning filename="c.cpp" line="3">skipped: a part</Warning><OverallResult success="false"/></TestCase>
+<OverallResultsCases successes="2" failures="1" expectedFailures="0"/>"""
+PYTEST = """import pytest
+def test_passes(): pass
+def test_fails(): assert False
+def test_skips(): pytest.skip("no qemu")
+@pytest.mark.xfail
+def test_is_known_to_fail(): assert False
+"""
+
+
+def test_the_last_line_names_skipped_tests_only_if_there_are_any():
+    assert str(Count(3, 1)) == "3 passed, 1 failed"
+    assert str(Count(3, 1) + Count(1, 0, ("no qemu", "no qemu"))) == "4 passed, 1 failed, 2 skipped"
+
+
+def test_a_program_s_summary_is_read_with_its_reasons():
+    count = Count(5, 1, ("no netlink", "no netlink", "no ptrace"))
+    assert counts.of_summary("\n".join(["noise", *count.reasons(), str(count)]) + "\n") == count
+    assert counts.of_summary("2 passed, 0 failed, 1 skipped\n") == Count(2, 0, (counts.NO_REASON,))
+    assert counts.of_summary("2 passed, 0 failed\nTraceback\n") == Count(0, 1)
+
+
+@pytest.mark.parametrize("result, output, count", [
+    ("OK", "", Count(1, 0)),
+    ("TIMEOUT", "", Count(0, 1)),
+    ("SKIP", "looking\nskipped: no mandoc\n", Count(0, 0, ("no mandoc",))),
+    ("FAIL", CATCH, Count(1, 1, ("no <vrf>",))),
+    ("FAIL", '<OverallResultsCases successes="2" failures="0"/>', Count(2, 1)),
+], ids=["passed", "timed out", "skipped", "cases", "crashed at its end"])
+def test_a_test_of_meson_is_counted_by_its_cases(result, output, count):
+    assert counts.of_meson({"result": result, "stdout": output}) == count
+
+
+def test_pytest_s_skips_are_skipped_and_its_expected_failures_failed(tmp_path):
+    (tmp_path / "test_some.py").write_text(PYTEST)
+    subprocess.run([sys.executable, "-m", "pytest", "--junitxml=results.xml"], cwd=tmp_path, capture_output=True, check=False)
+    assert counts.of_pytest(tmp_path / "results.xml") == Count(1, 2, ("no qemu",))
