@@ -1,132 +1,257 @@
 #include "netlink/packet_filter.hpp"
 
 #include <arpa/inet.h>
-#include <linux/netlink.h>
-// After what it is made of.
 #include <linux/netfilter/nfnetlink.h>
+#include <linux/netlink.h>
 
 #include <utility>
+
+#include "base/socket_options.hpp"
 
 namespace sempervivum::netlink {
 namespace {
 
-void put_number(Batch &batch, std::uint16_t attribute, std::uint32_t value) { batch.put(attribute, htonl(value)); }
+constexpr int filter_reply_buffer = 1 << 16;
+/// The length of an attribute has 16 bits, and an element takes up to 44 bytes.
+constexpr std::size_t max_elements_per_request = 1000;
+/// The kernel fills a large set much faster if it knows the size. Small sets have none, because nft(8) would list it.
+constexpr std::size_t max_elements_without_size = 256;
 
-void put_mark(Batch &batch, std::uint16_t type) {
+void begin_filter_request(Batch &batch, nf_tables_msg_types type, std::uint16_t flags, int family) {
+  const nfgenmsg header{static_cast<std::uint8_t>(family), NFNETLINK_V0, 0};
+  batch.begin(static_cast<std::uint16_t>(NFNL_SUBSYS_NFTABLES << 8 | type), flags, header);
+}
+
+void put_batch_mark(Batch &batch, std::uint16_t type) {
   batch.begin(type, 0, nfgenmsg{AF_UNSPEC, NFNETLINK_V0, htons(NFNL_SUBSYS_NFTABLES)});
 }
 
-/// One step of a rule; `put` writes its arguments.
-template <class Put>
-void put_step(Batch &batch, const char *name, Put &&put) {
-  const auto step = batch.nest(NFTA_LIST_ELEM);
-  batch.put_text(NFTA_EXPR_NAME, name);
-  const auto arguments = batch.nest(NFTA_EXPR_DATA);
-  put();
+void put_number(Batch &batch, std::uint16_t attribute, std::uint32_t value) { batch.put(attribute, htonl(value)); }
+
+void put_filter_value(Batch &batch, std::uint16_t attribute, const FilterValue &value) {
+  const auto data = batch.nest(attribute);
+  batch.put(NFTA_DATA_VALUE, std::as_bytes(std::span{value}));
 }
+
+/// Adds an expression to a rule. What is put into the batch while it lives are its arguments.
+class FilterExpression {
+ public:
+  FilterExpression(Batch &batch, const char *name)
+      : element_{batch.nest(NFTA_LIST_ELEM)}, arguments_{begin_arguments(batch, name)} {}
+
+ private:
+  static Batch::Nest begin_arguments(Batch &batch, const char *name) {
+    batch.put_text(NFTA_EXPR_NAME, name);
+    return batch.nest(NFTA_EXPR_DATA);
+  }
+
+  Batch::Nest element_;
+  Batch::Nest arguments_;
+};
+
+/// nft(8) reads the byte order of keys (type 0) and values (type 1) from a set's user data. Each record has a type,
+/// a length and a value, where 1 means the host's order.
+void put_host_byte_order(Batch &batch) {
+  const auto host_order = filter_value(std::uint32_t{1});
+  const auto records = FilterValue{'\0', '\4'} + host_order + FilterValue{'\1', '\4'} + host_order;
+  batch.put(NFTA_SET_USERDATA, std::as_bytes(std::span{records}));
+}
+
+void ignore_reply(const Message &) {}
 
 }  // namespace
 
-void begin_filter(Batch &batch) { put_mark(batch, NFNL_MSG_BATCH_BEGIN); }
+FilterRule &FilterRule::load(const PacketField &field) {
+  const FilterExpression payload{batch_, "payload"};
+  put_number(batch_, NFTA_PAYLOAD_DREG, NFT_REG_1);
+  put_number(batch_, NFTA_PAYLOAD_BASE, field.header);
+  put_number(batch_, NFTA_PAYLOAD_OFFSET, field.offset);
+  put_number(batch_, NFTA_PAYLOAD_LEN, field.length);
+  return *this;
+}
 
-// Older kernels acknowledge no mark, so the change before it asks.
-void end_filter(Batch &batch) {
-  batch.slice(0, batch.bytes().size());
-  put_mark(batch, NFNL_MSG_BATCH_END);
+FilterRule &FilterRule::load(nft_meta_keys key, nft_registers target) {
+  const FilterExpression meta{batch_, "meta"};
+  put_number(batch_, NFTA_META_DREG, target);
+  put_number(batch_, NFTA_META_KEY, key);
+  return *this;
+}
+
+FilterRule &FilterRule::mask(const FilterValue &bits) {
+  const FilterExpression bitwise{batch_, "bitwise"};
+  put_number(batch_, NFTA_BITWISE_SREG, NFT_REG_1);
+  put_number(batch_, NFTA_BITWISE_DREG, NFT_REG_1);
+  put_number(batch_, NFTA_BITWISE_LEN, static_cast<std::uint32_t>(bits.size()));
+  put_filter_value(batch_, NFTA_BITWISE_MASK, bits);
+  put_filter_value(batch_, NFTA_BITWISE_XOR, FilterValue(bits.size(), '\0'));
+  return *this;
+}
+
+FilterRule &FilterRule::equals(const FilterValue &value) {
+  const FilterExpression comparison{batch_, "cmp"};
+  put_number(batch_, NFTA_CMP_SREG, NFT_REG_1);
+  put_number(batch_, NFTA_CMP_OP, NFT_CMP_EQ);
+  put_filter_value(batch_, NFTA_CMP_DATA, value);
+  return *this;
+}
+
+FilterRule &FilterRule::in_set(const char *set) {
+  const FilterExpression lookup{batch_, "lookup"};
+  batch_.put_text(NFTA_LOOKUP_SET, set);
+  put_number(batch_, NFTA_LOOKUP_SREG, NFT_REG_1);
+  return *this;
+}
+
+FilterRule &FilterRule::duplicate(const char *map) {
+  {
+    const FilterExpression lookup{batch_, "lookup"};
+    batch_.put_text(NFTA_LOOKUP_SET, map);
+    put_number(batch_, NFTA_LOOKUP_SREG, NFT_REG_2);
+    put_number(batch_, NFTA_LOOKUP_DREG, NFT_REG_2);
+  }
+  const FilterExpression dup{batch_, "dup"};
+  put_number(batch_, NFTA_DUP_SREG_ADDR, NFT_REG_1);
+  put_number(batch_, NFTA_DUP_SREG_DEV, NFT_REG_2);
+  return *this;
+}
+
+FilterRule &FilterRule::count() {
+  const FilterExpression counter{batch_, "counter"};
+  return *this;
+}
+
+void FilterRule::verdict(std::int32_t code, const char *chain) {
+  const FilterExpression immediate{batch_, "immediate"};
+  put_number(batch_, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
+  const auto data = batch_.nest(NFTA_IMMEDIATE_DATA);
+  const auto value = batch_.nest(NFTA_DATA_VERDICT);
+  put_number(batch_, NFTA_VERDICT_CODE, static_cast<std::uint32_t>(code));
+  if (chain != nullptr) batch_.put_text(NFTA_VERDICT_CHAIN, chain);
 }
 
 FilterTable::FilterTable(Batch &batch, base::Family family, std::string name)
     : batch_{batch}, family_{family}, name_{std::move(name)} {}
 
 void FilterTable::begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute) {
-  const auto family = static_cast<std::uint8_t>(base::socket_family(family_));
-  batch_.begin(static_cast<std::uint16_t>(NFNL_SUBSYS_NFTABLES << 8 | type), flags, nfgenmsg{family, NFNETLINK_V0, 0});
+  begin_filter_request(batch_, type, flags, base::socket_family(family_));
   batch_.put_text(name_attribute, name_);
 }
 
 void FilterTable::add() { begin(NFT_MSG_NEWTABLE, NLM_F_CREATE, NFTA_TABLE_NAME); }
 
-void FilterTable::remove() {
-  add();
-  begin(NFT_MSG_DELTABLE, 0, NFTA_TABLE_NAME);
+void FilterTable::remove() { begin(NFT_MSG_DELTABLE, 0, NFTA_TABLE_NAME); }
+
+void FilterTable::add_chain(const char *chain) {
+  begin(NFT_MSG_NEWCHAIN, NLM_F_CREATE, NFTA_CHAIN_TABLE);
+  batch_.put_text(NFTA_CHAIN_NAME, chain);
 }
 
 void FilterTable::add_chain(const char *chain, std::uint32_t hook, std::int32_t priority) {
-  begin(NFT_MSG_NEWCHAIN, NLM_F_CREATE, NFTA_CHAIN_TABLE);
-  batch_.put_text(NFTA_CHAIN_NAME, chain);
+  add_chain(chain);
   batch_.put_text(NFTA_CHAIN_TYPE, "filter");
-  const auto place = batch_.nest(NFTA_CHAIN_HOOK);
+  const auto arguments = batch_.nest(NFTA_CHAIN_HOOK);
   put_number(batch_, NFTA_HOOK_HOOKNUM, hook);
   put_number(batch_, NFTA_HOOK_PRIORITY, static_cast<std::uint32_t>(priority));
 }
 
-Batch::Nest FilterTable::begin_rule(const char *chain) {
+void FilterTable::add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags) {
+  begin(NFT_MSG_NEWSET, NLM_F_CREATE, NFTA_SET_TABLE);
+  batch_.put_text(NFTA_SET_NAME, set);
+  put_number(batch_, NFTA_SET_ID, ++sets_);
+  put_number(batch_, NFTA_SET_FLAGS, flags);
+  put_number(batch_, NFTA_SET_KEY_TYPE, type.id);
+  put_number(batch_, NFTA_SET_KEY_LEN, type.length);
+  if ((flags & NFT_SET_MAP) != 0) {
+    put_number(batch_, NFTA_SET_DATA_TYPE, type.id);
+    put_number(batch_, NFTA_SET_DATA_LEN, type.length);
+  }
+  if (type.host_order) put_host_byte_order(batch_);
+  if (elements.size() > max_elements_without_size) {
+    const auto description = batch_.nest(NFTA_SET_DESC);
+    put_number(batch_, NFTA_SET_DESC_SIZE, static_cast<std::uint32_t>(elements.size()));
+  }
+  add_elements(set, elements);
+}
+
+void FilterTable::add_elements(const char *set, const FilterElements &elements) {
+  for (auto next = elements.begin(); next != elements.end();) {
+    begin(NFT_MSG_NEWSETELEM, NLM_F_CREATE, NFTA_SET_ELEM_LIST_TABLE);
+    batch_.put_text(NFTA_SET_ELEM_LIST_SET, set);
+    const auto list = batch_.nest(NFTA_SET_ELEM_LIST_ELEMENTS);
+    for (std::size_t count = 0; count < max_elements_per_request && next != elements.end(); ++count) {
+      const auto &[key, value] = *next++;
+      const auto element = batch_.nest(NFTA_LIST_ELEM);
+      put_filter_value(batch_, NFTA_SET_ELEM_KEY, key);
+      if (!value.empty()) put_filter_value(batch_, NFTA_SET_ELEM_DATA, value);
+    }
+  }
+}
+
+FilterRule FilterTable::add_rule(const char *chain) {
   begin(NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, NFTA_RULE_TABLE);
   batch_.put_text(NFTA_RULE_CHAIN, chain);
-  return batch_.nest(NFTA_RULE_EXPRESSIONS);
+  return FilterRule{batch_};
 }
 
-FilterRule::FilterRule(FilterTable &table, const char *chain) : batch_{table.batch_}, steps_{table.begin_rule(chain)} {}
+Batch begin_filter_transaction() {
+  Batch batch;
+  put_batch_mark(batch, NFNL_MSG_BATCH_BEGIN);
+  return batch;
+}
 
-void FilterRule::load(const PacketField &field) {
-  put_step(batch_, "payload", [&] {
-    put_number(batch_, NFTA_PAYLOAD_DREG, NFT_REG_1);
-    put_number(batch_, NFTA_PAYLOAD_BASE, field.header);
-    put_number(batch_, NFTA_PAYLOAD_OFFSET, field.offset);
-    put_number(batch_, NFTA_PAYLOAD_LEN, field.length);
+base::SystemResult<void> FilterSocket::commit(Batch transaction) {
+  if (transaction.size() == 1) return {};
+  // Older kernels do not acknowledge the end mark, so the last change asks for the acknowledgement.
+  transaction.slice(0, transaction.bytes().size());
+  put_batch_mark(transaction, NFNL_MSG_BATCH_END);
+  return request(std::move(transaction), ignore_reply);
+}
+
+std::optional<std::uint32_t> FilterSocket::generation() {
+  Batch query;
+  begin_filter_request(query, NFT_MSG_GETGEN, 0, AF_UNSPEC);
+  std::uint32_t id = 0;
+  const auto done = request(std::move(query), [&id](const Message &reply) {
+    const auto read_id = [&id](const Attribute &attribute) {
+      return attribute.type == NFTA_GEN_ID ? read_big_endian(attribute.value, id) : Parsed<void>{};
+    };
+    auto attributes = reply.payload;
+    if (!take<nfgenmsg>(attributes) || !for_each_attribute(attributes, read_id)) id = 0;
   });
+  if (!done || id == 0) return std::nullopt;
+  return id;
 }
 
-void FilterRule::compare(Bytes value) {
-  put_step(batch_, "cmp", [&] {
-    put_number(batch_, NFTA_CMP_SREG, NFT_REG_1);
-    put_number(batch_, NFTA_CMP_OP, NFT_CMP_EQ);
-    const auto data = batch_.nest(NFTA_CMP_DATA);
-    batch_.put(NFTA_DATA_VALUE, value);
-  });
+bool FilterSocket::has_table(base::Family family, const std::string &table) {
+  Batch query;
+  begin_filter_request(query, NFT_MSG_GETTABLE, 0, base::socket_family(family));
+  query.put_text(NFTA_TABLE_NAME, table);
+  return request(std::move(query), ignore_reply).has_value();
 }
 
-FilterRule &FilterRule::when(const PacketField &field, Bytes value) {
-  load(field);
-  compare(value);
-  return *this;
+bool FilterSocket::has_set(base::Family family, const std::string &table, const char *set) {
+  Batch query;
+  begin_filter_request(query, NFT_MSG_GETSET, 0, base::socket_family(family));
+  query.put_text(NFTA_SET_TABLE, table);
+  query.put_text(NFTA_SET_NAME, set);
+  return request(std::move(query), ignore_reply).has_value();
 }
 
-FilterRule &FilterRule::when(nft_meta_keys key, Bytes value) {
-  put_step(batch_, "meta", [&] {
-    put_number(batch_, NFTA_META_DREG, NFT_REG_1);
-    put_number(batch_, NFTA_META_KEY, key);
-  });
-  compare(value);
-  return *this;
-}
-
-FilterRule &FilterRule::copy(const PacketField &destination, std::uint32_t interface) {
-  load(destination);
-  put_step(batch_, "immediate", [&] {
-    put_number(batch_, NFTA_IMMEDIATE_DREG, NFT_REG_2);
-    const auto data = batch_.nest(NFTA_IMMEDIATE_DATA);
-    batch_.put(NFTA_DATA_VALUE, interface);
-  });
-  put_step(batch_, "dup", [&] {
-    put_number(batch_, NFTA_DUP_SREG_ADDR, NFT_REG_1);
-    put_number(batch_, NFTA_DUP_SREG_DEV, NFT_REG_2);
-  });
-  return *this;
-}
-
-FilterRule &FilterRule::count() {
-  put_step(batch_, "counter", [] {});
-  return *this;
-}
-
-void FilterRule::end(std::uint32_t verdict) {
-  put_step(batch_, "immediate", [&] {
-    put_number(batch_, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
-    const auto data = batch_.nest(NFTA_IMMEDIATE_DATA);
-    const auto code = batch_.nest(NFTA_DATA_VERDICT);
-    put_number(batch_, NFTA_VERDICT_CODE, verdict);
-  });
+base::SystemResult<void> FilterSocket::request(Batch batch, const std::function<void(const Message &)> &visit) {
+  if (!channel_) {
+    auto opened = Channel::open(NETLINK_NETFILTER, filter_reply_buffer);
+    if (!opened) return base::unexpected(opened.error());
+    channel_ = std::move(*opened);
+  }
+  // A transaction must be one datagram, however long it is.
+  base::set_send_buffer(channel_->fd(), batch.bytes().size());
+  auto done = inquire(*channel_, std::move(batch), visit);
+  // inquire() stops at the first error. The remaining replies must not be taken for those of the next request.
+  ReceiveBuffer unused;
+  auto arrival = Channel::Arrival::datagram;
+  while (arrival != Channel::Arrival::nothing && arrival != Channel::Arrival::failed)
+    arrival = channel_->receive(unused).arrival;
+  return done;
 }
 
 }  // namespace sempervivum::netlink

@@ -1,42 +1,40 @@
-/// The kernel's packet filter (nf_tables) without a library: tables, chains and the
-/// few steps of a rule that VRRP needs. What is written between begin_filter() and
-/// end_filter() is one transaction.
+/// The kernel's packet filter (nf_tables): the tables, sets, chains and expressions that VRRP needs.
+///
+///     auto batch = begin_filter_transaction();
+///     FilterTable table{batch, base::Family::ipv4, "keepalived"};
+///     table.add();
+///     ...
+///     socket.commit(std::move(batch));
 #pragma once
 
 #include <linux/netfilter/nf_tables.h>
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 
-#include "base/address.hpp"
-#include "netlink/batch.hpp"
-#include "netlink/message.hpp"
+#include "netlink/channel.hpp"
 
 namespace sempervivum::netlink {
 
-void begin_filter(Batch &batch);
-void end_filter(Batch &batch);
+/// A value as the kernel compares it: a string of bytes.
+using FilterValue = std::string;
 
-/// A table of one family, as what is put into the batch for it.
-class FilterTable {
- public:
-  FilterTable(Batch &batch, base::Family family, std::string name);
+template <class T>
+FilterValue filter_value(const T &value) {
+  return {reinterpret_cast<const char *>(&value), sizeof value};
+}
 
-  /// Removes the table with all that is in it, whether it is there or not.
-  void remove();
-  void add();
-  /// `hook` is NF_INET_LOCAL_IN or the like.
-  void add_chain(const char *chain, std::uint32_t hook, std::int32_t priority);
-
- private:
-  friend class FilterRule;
-  void begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute);
-  Batch::Nest begin_rule(const char *chain);
-
-  Batch &batch_;
-  base::Family family_;
-  std::string name_;
+/// The type of a set's keys. The kernel only stores `id`; nft(8) prints the elements by it.
+struct FilterType {
+  std::uint32_t id;
+  std::uint32_t length;
+  bool host_order = false;
 };
+
+/// Keys and their values. The values are empty unless the set is a map.
+using FilterElements = std::map<FilterValue, FilterValue>;
 
 /// Bytes of a packet, counted from the start of a header (NFT_PAYLOAD_*).
 struct PacketField {
@@ -45,27 +43,72 @@ struct PacketField {
   std::uint32_t length;
 };
 
-/// A rule at the end of a chain: conditions first, then what happens. Complete when
-/// it is destroyed.
+/// A rule at the end of a chain, as a sequence of expressions. It is complete when it is destroyed.
+/// The conditions test NFT_REG_1; a key of two parts has its second part in NFT_REG_2.
 class FilterRule {
  public:
-  FilterRule(FilterTable &table, const char *chain);
+  explicit FilterRule(Batch &batch) : batch_{batch}, expressions_{batch.nest(NFTA_RULE_EXPRESSIONS)} {}
 
-  FilterRule &when(const PacketField &field, Bytes value);
-  FilterRule &when(nft_meta_keys key, Bytes value);
-  /// Sends a copy to the address in `destination` by that interface.
-  FilterRule &copy(const PacketField &destination, std::uint32_t interface);
+  FilterRule &load(const PacketField &field);
+  FilterRule &load(nft_meta_keys key, nft_registers target = NFT_REG_1);
+  FilterRule &mask(const FilterValue &bits);
+  FilterRule &equals(const FilterValue &value);
+  FilterRule &in_set(const char *set);
+  /// Sends a copy to the address in NFT_REG_1, through the interface that `map` has for NFT_REG_2.
+  FilterRule &duplicate(const char *map);
   FilterRule &count();
-  /// NF_DROP or NF_ACCEPT.
-  void end(std::uint32_t verdict);
+  /// `code` is NF_DROP, NF_ACCEPT, or NFT_GOTO with a chain.
+  void verdict(std::int32_t code, const char *chain = nullptr);
 
  private:
-  void load(const PacketField &field);
-  void compare(Bytes value);
+  Batch &batch_;
+  Batch::Nest expressions_;
+};
+
+/// Writes the requests for a table of one family into a batch.
+class FilterTable {
+ public:
+  FilterTable(Batch &batch, base::Family family, std::string name);
+
+  void add();
+  /// Removes the table with its contents. The transaction fails if the table does not exist.
+  void remove();
+  /// Adds a chain that is reached by NFT_GOTO.
+  void add_chain(const char *chain);
+  /// Adds a base chain. `hook` is NF_INET_LOCAL_IN or the like.
+  void add_chain(const char *chain, std::uint32_t hook, std::int32_t priority);
+  /// `flags` are NFT_SET_*. With NFT_SET_MAP the values have the type of the keys.
+  void add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags = 0);
+  FilterRule add_rule(const char *chain);
+
+ private:
+  void begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute);
+  void add_elements(const char *set, const FilterElements &elements);
 
   Batch &batch_;
-  /// Of the steps, open until the end.
-  Batch::Nest steps_;
+  base::Family family_;
+  std::string name_;
+  std::uint32_t sets_ = 0;
+};
+
+Batch begin_filter_transaction();
+
+/// A socket to nf_tables. The kernel has carried out each request when the call returns.
+///
+/// It is opened at the first use and stays open, because closing it soon after a commit waits for an RCU grace period.
+class FilterSocket {
+ public:
+  /// Carries out all of the transaction or none of it.
+  base::SystemResult<void> commit(Batch transaction);
+  /// Returns a number that each commit in this network namespace increments, or nothing if the kernel has none.
+  std::optional<std::uint32_t> generation();
+  bool has_table(base::Family family, const std::string &table);
+  bool has_set(base::Family family, const std::string &table, const char *set);
+
+ private:
+  base::SystemResult<void> request(Batch batch, const std::function<void(const Message &)> &visit);
+
+  std::optional<Channel> channel_;
 };
 
 }  // namespace sempervivum::netlink

@@ -48,10 +48,6 @@ vrrp_auth_dep = declare_dependency(
   include_directories: include_roots['vrrp'],
   dependencies: [vrrp_core_dep])
 
-# Its header only: the library is loaded when a configuration wants packets filtered.
-libnftables = dependency('libnftables', required: get_option('nftables'), include_type: 'system')
-nft_source = libnftables.found() ? 'kernel/nft_library.cpp' : 'kernel/nft_absent.cpp'
-
 vrrp_lib = static_library('vrrp',
   'plan/firewall_plan.cpp',
   'plan/host_interfaces.cpp',
@@ -71,9 +67,9 @@ vrrp_lib = static_library('vrrp',
   'announce/pacer.cpp',
   'kernel/clean_up.cpp',
   'kernel/firewall.cpp',
+  'kernel/firewall_rules.cpp',
   'kernel/host_setup.cpp',
   'kernel/interface_settings.cpp',
-  'kernel/nft.cpp',
   'kernel/primary_address.cpp',
   'kernel/reconciler.cpp',
   'kernel/reconciler_changes.cpp',
@@ -118,11 +114,9 @@ vrrp_lib = static_library('vrrp',
   'dump/shown_instance.cpp',
   'dump/statistics.cpp',
   'dump/status.cpp',
-  nft_source,
   include_directories: include_roots['vrrp'],
   implicit_include_directories: false,
-  dependencies: [vrrp_core_dep, vrrp_auth_dep, netlink_dep, parser_dep, event_dep, boost, threads,
-    libnftables.partial_dependency(compile_args: true, includes: true)])
+  dependencies: [vrrp_core_dep, vrrp_auth_dep, netlink_dep, parser_dep, event_dep, boost, threads])
 
 vrrp_dep = declare_dependency(
   link_with: vrrp_lib,

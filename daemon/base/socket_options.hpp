@@ -14,6 +14,8 @@ namespace sempervivum::base {
 /// How much may wait to be read, in bytes. More than the system's limit needs
 /// CAP_NET_ADMIN; without it that limit has to do.
 void set_receive_buffer(Fd socket, std::size_t bytes);
+/// Sets how long a datagram that is sent may be. The system's limit applies in the same way.
+void set_send_buffer(Fd socket, std::size_t bytes);
 
 /// Has the kernel ask `program` (classic BPF, see packet(7)) of every packet from now on.
 /// `action` is what a failure is said to be of.

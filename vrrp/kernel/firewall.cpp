@@ -1,89 +1,85 @@
 #include "vrrp/kernel/firewall.hpp"
 
-#include <algorithm>
-#include <boost/asio/post.hpp>
+#include <cerrno>
+#include <set>
 #include <utility>
-
-#include "vrrp/kernel/nft.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
 
-/// For a filter that does not come.
-constexpr std::chrono::seconds filter_patience{1};
+/// The kernel answers ENOENT to an expression that it does not know, and EOPNOTSUPP to an unknown argument.
+bool lacks_filter_feature(const base::SystemResult<void> &result) {
+  return !result && (result.error().code == ENOENT || result.error().code == EOPNOTSUPP);
+}
 
 }  // namespace
 
 Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log)
-    : io_{io}, monitor_{monitor}, log_{log}, limit_{io}, apply_anew_{io, [this] {
-                                                                       commands_.clear();
-                                                                       apply();
-                                                                       go_on();
-                                                                     }} {}
+    : monitor_{monitor}, log_{log}, flush_later_{io, [this] { flush(); }} {}
 
 void Firewall::want(FirewallPlan plan) {
-  if (plan.empty()) return release();
-  former_ = commands_.empty() || plan.table == plan_.table ? std::string{} : plan_.table;
+  if (plan == plan_ && generation_ && generation_ == socket_.generation()) return;
   plan_ = std::move(plan);
   apply();
 }
 
-void Firewall::release() {
-  if (!commands_.empty()) order(nft_removal(plan_.table), FirewallPlan{.table = plan_.table});
-  commands_.clear();
-  plan_ = {};
+void Firewall::remove_stale(const std::string &table) {
+  if (!socket_.has_set(base::Family::ipv4, table, vip_set) && !socket_.has_set(base::Family::ipv6, table, vip_set))
+    return;
+  installed_table_ = table;
+  apply();
 }
 
-// Several links that come together are one change.
 void Firewall::note(const netlink::Change &change) {
   const auto *added = std::get_if<netlink::LinkAdded>(&change);
-  if (added == nullptr || plan_.empty()) return;
-  const auto named = plan_.interfaces();
-  if (std::ranges::find(named, added->link.name) != named.end()) apply_anew_.ask();
+  if (added == nullptr || has_new_interface_ || !plan_.needs_index_of(added->link.name)) return;
+  has_new_interface_ = true;
+  flush_later_.ask();
+}
+
+void Firewall::flush() {
+  if (has_new_interface_) apply();
 }
 
 void Firewall::apply() {
-  if (plan_.empty()) return;
-  auto commands = (former_.empty() ? std::string{} : nft_removal(former_)) +
-                  nft_commands(plan_, [this](const std::string &name) { return monitor_.link(name) != nullptr; });
-  if (commands == commands_) return;
-  commands_ = commands;
-  order(std::move(commands), plan_);
+  has_new_interface_ = false;
+  generation_.reset();
+  if (plan_.empty() && installed_table_.empty()) return;
+
+  auto rules = vmac_rules_;
+  auto done = commit(rules);
+  const bool has_vmacs = !plan_.vmacs4.empty() || !plan_.vmacs6.empty();
+  while (has_vmacs && rules != VmacRules::none && lacks_filter_feature(done)) {
+    rules = rules == VmacRules::all ? VmacRules::without_oifkind : VmacRules::none;
+    done = commit(rules);
+  }
+  if (!done) {
+    log_.error("Cannot set the nftables rules for no_accept, strict mode and use_vmac: {}{}", done.error().message(),
+               lacks_filter_feature(done) ? " (the kernel lacks nf_tables or a part of it)" : "");
+    return;
+  }
+  if (rules == VmacRules::none && vmac_rules_ != VmacRules::none)
+    log_.warning(
+        "The kernel lacks nf_tables or its dup expression: VMACs send their own IGMP and MLD reports, so a switch may "
+        "learn a virtual MAC at a backup's port");
+  vmac_rules_ = rules;
+  installed_table_ = plan_.empty() ? "" : plan_.table;
 }
 
-void Firewall::when_settled(std::function<void()> then) {
-  then_ = std::move(then);
-  limit_.cancel();
-  if (plan_.vmacs4.empty() || is_settled()) return std::exchange(then_, nullptr)();
-  limit_.expires_after(filter_patience);
-  limit_.async_wait(lifeline_.guard([this](const boost::system::error_code &cancelled) {
-    if (!cancelled && then_) std::exchange(then_, nullptr)();
-  }));
-}
-
-void Firewall::go_on() {
-  if (!then_ || !is_settled()) return;
-  limit_.cancel();
-  std::exchange(then_, nullptr)();
-}
-
-void Firewall::order(std::string commands, FirewallPlan plan) {
-  auto work = [commands = std::move(commands), plan = std::move(plan), former = former_] {
-    const auto by_library = run_nft(commands);
-    const auto done = by_library ? *by_library : run_plain_filter(plan, former);
-    return done ? std::string{} : done.error();
-  };
-  const auto done = [this, number = ++ordered_](const std::string &error) {
-    boost::asio::post(io_, lifeline_.guard([this, number, error] { finish(number, error); }));
-  };
-  worker_.put({std::move(work), done, "filter"});
-  if (const auto begun = worker_.begin(); !begun) finish(ordered_, begun.error().message());
-}
-
-void Firewall::finish(std::uint64_t number, const std::string &error) {
-  finished_ = number;
-  if (!error.empty()) log_.error("Packets are not filtered as no_accept, strict mode or use_vmac want it: {}", error);
-  go_on();
+base::SystemResult<void> Firewall::commit(VmacRules vmac_rules) {
+  // The generation is read first, so that a commit of another program right after ours is not taken for ours.
+  const auto before = socket_.generation();
+  auto batch = netlink::begin_filter_transaction();
+  std::set<std::string> replaced;
+  if (!installed_table_.empty()) replaced.insert(installed_table_);
+  if (!plan_.empty()) replaced.insert(plan_.table);
+  for (const auto &table : replaced)
+    for (const auto family : {base::Family::ipv4, base::Family::ipv6})
+      if (socket_.has_table(family, table)) netlink::FilterTable{batch, family, table}.remove();
+  add_firewall_tables(batch, plan_, monitor_.picture(), vmac_rules);
+  auto done = socket_.commit(std::move(batch));
+  if (done && before) generation_ = *before + 1;
+  return done;
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,22 +1,20 @@
-/// The packet filter as the plan wants it, kept by a thread of its own.
+/// Keeps the kernel's packet filter as the plan wants it.
 ///
-/// Only the latest wish counts: what has not been begun when another comes is never
-/// done. Destruction waits until the last one is.
+/// Each change replaces our tables in one transaction, so no packet sees a state in between. That happens at a start,
+/// at a reload and when an interface of the plan appears, never at a take-over.
 ///
-/// Thread: the protocol thread; nothing here waits but the destructor.
+/// Thread: the protocol thread only.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <functional>
+#include <optional>
 #include <string>
 
-#include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "event/once_per_turn.hpp"
-#include "event/worker.hpp"
 #include "netlink/monitor.hpp"
-#include "vrrp/plan/firewall_plan.hpp"
+#include "netlink/packet_filter.hpp"
+#include "vrrp/kernel/firewall_rules.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -24,40 +22,31 @@ class Firewall {
  public:
   Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log);
 
+  /// Installs the plan's tables before it returns; an empty plan removes ours. A failure is logged.
+  /// The same plan is installed again only if the ruleset has changed since, for example by `nft flush ruleset`.
   void want(FirewallPlan plan);
-  /// Calls `then` when the filter is as wanted or has been refused, at once if it is, and
-  /// after a second whatever it does; instead of what an earlier call gave. Without virtual
-  /// MACs nobody has to wait.
-  void when_settled(std::function<void()> then);
-  /// To be told of every change: rules name interfaces by their indices.
+  /// Removes the tables of that name if they filter VIPs, as those of a daemon that was killed do.
+  void remove_stale(const std::string &table);
+  /// Must be called for every change, because the sets hold interface indexes. They are updated in the next turn.
   void note(const netlink::Change &change);
-  /// Removes our tables.
-  void release();
+  /// Updates the sets now if an interface has appeared.
+  void flush();
 
  private:
   void apply();
-  void order(std::string commands, FirewallPlan plan);
-  void finish(std::uint64_t number, const std::string &error);
-  bool is_settled() const { return !apply_anew_.is_asked() && finished_ == ordered_; }
-  void go_on();
+  base::SystemResult<void> commit(VmacRules vmac_rules);
 
-  boost::asio::io_context &io_;
   const netlink::Monitor &monitor_;
   base::Log log_;
+  netlink::FilterSocket socket_;
   FirewallPlan plan_;
-  /// Another name that its tables had.
-  std::string former_;
-  /// What the filter has been told last.
-  std::string commands_;
-  /// Orders so far, and the last that is done.
-  std::uint64_t ordered_ = 0;
-  std::uint64_t finished_ = 0;
-  std::function<void()> then_;
-  boost::asio::steady_timer limit_;
-  event::OncePerTurn apply_anew_;
-  base::Lifeline lifeline_;
-  /// Goes first: its thread asks the lifeline.
-  event::Worker worker_;
+  /// The name of the tables that the kernel has from us; empty if there are none.
+  std::string installed_table_;
+  /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
+  std::optional<std::uint32_t> generation_;
+  VmacRules vmac_rules_ = VmacRules::all;
+  bool has_new_interface_ = false;
+  event::OncePerTurn flush_later_;
 };
 
 }  // namespace sempervivum::vrrp

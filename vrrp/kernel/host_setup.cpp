@@ -55,14 +55,16 @@ void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   settings_.remember();
   spare_own_addresses(plan);
   static_resources_.want(plan.static_resources);
+  if (first && plan.firewall.empty() && !somebody_speaks_vrrp()) firewall_.remove_stale(plan.firewall.table);
   firewall_.want(plan.firewall);
   // Joining a group is told the network, and from a virtual MAC that would draw the master's traffic here.
   const auto end = [this, ready = std::move(ready)] {
+    firewall_.flush();
     reconciler_.end_change();
     ready();
   };
   reconciler_.begin_change();
-  links_.want(plan.links, [this, end] { firewall_.when_settled(end); });
+  links_.want(plan.links, end);
 }
 
 void HostSetup::settle() {
@@ -139,7 +141,8 @@ void HostSetup::release(bool keep) {
   settings_.share(shared_interfaces());
   if (!keep) static_resources_.release();
   links_.release(keep);
-  if (!keep) firewall_.release();
+  // The filter stays until the kernel has removed the VIPs.
+  if (!keep) socket_.send({}, [this](auto) { firewall_.want({}); });
 }
 
 StaticResources::StaticResource::StaticResource(Reconciler &reconciler, event::Timers &timers, StaticPlan its_plan)

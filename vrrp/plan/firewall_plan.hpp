@@ -13,7 +13,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -45,17 +44,11 @@ struct FirewallPlan {
   LinkLocals link_local_names{};
 
   bool empty() const;
-  /// The interfaces it names.
-  std::vector<std::string> interfaces() const;
+  /// Whether a set holds the index of this interface.
+  bool needs_index_of(const std::string &interface) const;
   bool operator==(const FirewallPlan &) const = default;
 };
 
 FirewallPlan firewall_plan(const parser::Config &config, const Plan &plan);
-
-/// As nft(8) reads it, to be carried out as one transaction: replaces what there
-/// was in the tables. Interfaces that do not exist are left out.
-std::string nft_commands(const FirewallPlan &plan, const std::function<bool(const std::string &)> &exists);
-/// Removes the tables, whether they are there or not.
-std::string nft_removal(const std::string &table);
 
 }  // namespace sempervivum::vrrp

@@ -1,0 +1,216 @@
+#include "vrrp/kernel/firewall_rules.hpp"
+
+#include <net/if.h>
+#include <netinet/in.h>
+// The kernel's header must follow those of the C library.
+#include <linux/netfilter.h>
+
+#include "netlink/packet_filter.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+using netlink::filter_value;
+using netlink::FilterElements;
+using netlink::FilterRule;
+using netlink::FilterType;
+using netlink::FilterValue;
+using netlink::PacketField;
+
+/// The data types of nft(8). A concatenation has 6 bits for the type of each part.
+constexpr FilterType ipv4_addr_type{7, 4};
+constexpr FilterType ipv6_addr_type{8, 16};
+constexpr FilterType iface_index_type{20, 4, true};
+constexpr FilterType icmpv6_type_type{29, 1};
+constexpr FilterType ipv6_and_index_type{8 << 6 | 20, 16 + 4};
+constexpr FilterType ipv6_and_name_type{8 << 6 | 41, 16 + IFNAMSIZ};
+
+/// Types of ICMPv6 (RFC 4861, RFC 9777). The C library's header for them conflicts with the kernel's.
+constexpr std::uint8_t router_solicitation = 133;
+constexpr std::uint8_t neighbour_solicitation = 135;
+constexpr std::uint8_t neighbour_advert = 136;
+constexpr std::uint8_t listener_report = 143;
+
+constexpr PacketField ipv4_protocol{NFT_PAYLOAD_NETWORK_HEADER, 9, 1};
+constexpr PacketField icmpv6_type{NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1};
+
+/// What differs between packets to a VIP and packets from it.
+struct FilterDirection {
+  const char *chain;
+  const char *link_local_chain;
+  std::uint32_t hook;
+  PacketField ipv4_address;
+  PacketField ipv6_address;
+  nft_meta_keys interface_index;
+  nft_meta_keys interface_name;
+};
+constexpr FilterDirection to_vip{.chain = "in",
+                                 .link_local_chain = "in_link_local",
+                                 .hook = NF_INET_LOCAL_IN,
+                                 .ipv4_address = {NFT_PAYLOAD_NETWORK_HEADER, 16, 4},
+                                 .ipv6_address = {NFT_PAYLOAD_NETWORK_HEADER, 24, 16},
+                                 .interface_index = NFT_META_IIF,
+                                 .interface_name = NFT_META_IIFNAME};
+constexpr FilterDirection from_vip{.chain = "out",
+                                   .link_local_chain = "out_link_local",
+                                   .hook = NF_INET_LOCAL_OUT,
+                                   .ipv4_address = {NFT_PAYLOAD_NETWORK_HEADER, 12, 4},
+                                   .ipv6_address = {NFT_PAYLOAD_NETWORK_HEADER, 8, 16},
+                                   .interface_index = NFT_META_OIF,
+                                   .interface_name = NFT_META_OIFNAME};
+
+/// Interface names and IPv6 addresses both have 16 bytes.
+FilterValue padded_to_16(FilterValue value) {
+  value.resize(16);
+  return value;
+}
+
+FilterValue address_value(const base::IpAddress &address) {
+  return {reinterpret_cast<const char *>(address.bytes().data()), address.bytes().size()};
+}
+
+FilterElements address_elements(const std::vector<base::IpAddress> &addresses) {
+  FilterElements elements;
+  for (const auto &address : addresses) elements.try_emplace(address_value(address));
+  return elements;
+}
+
+FilterRule &load_icmpv6_type(FilterRule &&rule) {
+  return rule.load(NFT_META_L4PROTO).equals(filter_value<std::uint8_t>(IPPROTO_ICMPV6)).load(icmpv6_type);
+}
+
+/// Writes the table of one family.
+class FirewallTable {
+ public:
+  FirewallTable(netlink::Batch &batch, base::Family family, const FirewallPlan &plan, const netlink::Picture &links)
+      : table_{batch, family, plan.table}, plan_{plan}, links_{links} {
+    table_.add();
+    table_.add_chain(from_vip.chain, from_vip.hook, plan.priority);
+  }
+
+  void filter_ipv4_vmacs(VmacRules rules) {
+    add_vmac_map(plan_.vmacs4);
+    auto igmp = table_.add_rule(from_vip.chain);
+    igmp.load(ipv4_protocol).equals(filter_value<std::uint8_t>(IPPROTO_IGMP));
+    drop(from_macvlan(igmp, rules).load(to_vip.ipv4_address).load(NFT_META_OIF, NFT_REG_2).duplicate("vmac_map"));
+  }
+
+  void filter_ipv6_vmacs(VmacRules rules) {
+    add_vmac_map(plan_.vmacs6);
+    FilterElements vmacs;
+    for (const auto &[vmac, base] : plan_.vmacs6)
+      if (const auto index = index_of(vmac)) vmacs.try_emplace(*index);
+    table_.add_set("vmac_set", iface_index_type, vmacs);
+
+    const auto icmpv6_from_macvlan = [rules](FilterRule &&rule, std::uint8_t type) -> FilterRule & {
+      return from_macvlan(load_icmpv6_type(std::move(rule)).equals(filter_value(type)), rules);
+    };
+    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), listener_report)
+             .load(to_vip.ipv6_address)
+             .load(NFT_META_OIF, NFT_REG_2)
+             .duplicate("vmac_map"));
+    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), router_solicitation)
+             .load(NFT_META_OIF)
+             .in_set("vmac_set"));
+  }
+
+  void filter_ipv4_vips() {
+    table_.add_set(vip_set, ipv4_addr_type, address_elements(plan_.addresses4));
+    table_.add_chain(to_vip.chain, to_vip.hook, plan_.priority);
+    for (const auto &direction : {to_vip, from_vip})
+      drop(table_.add_rule(direction.chain).load(direction.ipv4_address).in_set(vip_set));
+  }
+
+  void filter_ipv6_vips() {
+    const FilterElements discovery{{filter_value(neighbour_solicitation), {}}, {filter_value(neighbour_advert), {}}};
+    table_.add_set("neighbor-discovery", icmpv6_type_type, discovery, NFT_SET_CONSTANT);
+    table_.add_set(vip_set, ipv6_addr_type, address_elements(plan_.addresses6));
+    table_.add_chain(to_vip.chain, to_vip.hook, plan_.priority);
+    for (const auto &direction : {to_vip, from_vip}) {
+      table_.add_chain(direction.link_local_chain);
+      load_icmpv6_type(table_.add_rule(direction.chain)).in_set("neighbor-discovery").verdict(NF_ACCEPT);
+      table_.add_rule(direction.chain)
+          .load(direction.ipv6_address)
+          .mask(padded_to_16("\xff\xc0"))
+          .equals(padded_to_16("\xfe\x80"))
+          .verdict(NFT_GOTO, direction.link_local_chain);
+      drop(table_.add_rule(direction.chain).load(direction.ipv6_address).in_set(vip_set));
+    }
+    if (!plan_.link_local.empty() || plan_.link_local_names.empty()) filter_link_locals_by_index();
+    if (!plan_.link_local_names.empty()) filter_link_locals_by_name();
+  }
+
+ private:
+  void filter_link_locals_by_index() {
+    FilterElements elements;
+    for (const auto &[address, interface] : plan_.link_local)
+      if (const auto index = index_of(interface)) elements.try_emplace(address_value(address) + *index);
+    table_.add_set("vips_link_local", ipv6_and_index_type, elements);
+    for (const auto &direction : {to_vip, from_vip})
+      drop_link_locals(direction, direction.interface_index, "vips_link_local");
+  }
+
+  void filter_link_locals_by_name() {
+    FilterElements elements;
+    for (const auto &[address, interface] : plan_.link_local_names)
+      elements.try_emplace(address_value(address) + padded_to_16(interface));
+    table_.add_set("vips_link_local_name", ipv6_and_name_type, elements);
+    for (const auto &direction : {to_vip, from_vip})
+      drop_link_locals(direction, direction.interface_name, "vips_link_local_name");
+  }
+
+  void drop_link_locals(const FilterDirection &direction, nft_meta_keys interface, const char *set) {
+    auto rule = table_.add_rule(direction.link_local_chain);
+    drop(rule.load(direction.ipv6_address).load(interface, NFT_REG_2).in_set(set));
+  }
+
+  void add_vmac_map(const std::map<std::string, std::string> &vmacs) {
+    FilterElements elements;
+    for (const auto &[vmac, base] : vmacs) {
+      const auto vmac_index = index_of(vmac);
+      const auto base_index = index_of(base);
+      if (vmac_index && base_index) elements.try_emplace(*vmac_index, *base_index);
+    }
+    table_.add_set("vmac_map", iface_index_type, elements, NFT_SET_MAP);
+  }
+
+  static FilterRule &from_macvlan(FilterRule &rule, VmacRules rules) {
+    return rules == VmacRules::all ? rule.load(NFT_META_OIFKIND).equals(padded_to_16("macvlan")) : rule;
+  }
+
+  void drop(FilterRule &rule) const {
+    if (plan_.counters) rule.count();
+    rule.verdict(NF_DROP);
+  }
+
+  std::optional<FilterValue> index_of(const std::string &interface) const {
+    const auto *link = links_.link(interface);
+    if (link == nullptr) return std::nullopt;
+    return filter_value(static_cast<std::uint32_t>(link->index.value()));
+  }
+
+  netlink::FilterTable table_;
+  const FirewallPlan &plan_;
+  const netlink::Picture &links_;
+};
+
+}  // namespace
+
+void add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan, const netlink::Picture &links,
+                         VmacRules vmac_rules) {
+  const bool has_vmacs4 = vmac_rules != VmacRules::none && !plan.vmacs4.empty();
+  if (has_vmacs4 || !plan.addresses4.empty()) {
+    FirewallTable table{batch, base::Family::ipv4, plan, links};
+    if (has_vmacs4) table.filter_ipv4_vmacs(vmac_rules);
+    if (!plan.addresses4.empty()) table.filter_ipv4_vips();
+  }
+  const bool has_vmacs6 = vmac_rules != VmacRules::none && !plan.vmacs6.empty();
+  const bool has_vips6 = !plan.addresses6.empty() || !plan.link_local.empty() || !plan.link_local_names.empty();
+  if (has_vmacs6 || has_vips6) {
+    FirewallTable table{batch, base::Family::ipv6, plan, links};
+    if (has_vmacs6) table.filter_ipv6_vmacs(vmac_rules);
+    if (has_vips6) table.filter_ipv6_vips();
+  }
+}
+
+}  // namespace sempervivum::vrrp

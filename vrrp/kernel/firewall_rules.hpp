@@ -1,0 +1,30 @@
+/// The nf_tables requests that create the tables of a FirewallPlan. Pure.
+///
+/// Tables, chains, sets and rules are those of keepalived, as `nft list ruleset` shows them.
+#pragma once
+
+#include <cstdint>
+
+#include "netlink/batch.hpp"
+#include "netlink/picture.hpp"
+#include "vrrp/plan/firewall_plan.hpp"
+
+namespace sempervivum::vrrp {
+
+/// The set of VIPs, which the table of either family has if it filters any.
+inline constexpr auto vip_set = "vips";
+
+/// How much of the rules for VMACs the kernel supports.
+enum class VmacRules : std::uint8_t {
+  all,
+  /// `meta oifkind` needs Linux 5.1. It only saves a lookup, so the rules have the same effect without it.
+  without_oifkind,
+  /// `dup` needs Linux 4.3 and a module of its own.
+  none,
+};
+
+/// Elements that need the index of an interface that `links` does not have are left out.
+void add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan, const netlink::Picture &links,
+                         VmacRules vmac_rules);
+
+}  // namespace sempervivum::vrrp
