@@ -1,10 +1,15 @@
 """no_accept, strict mode and what VMACs must not send: the packet filter."""
 
+import json
+import os
+import pathlib
 import re
+import subprocess
 
 import pytest
 
 from lab import config
+from lab.daemon import OPTIONS
 
 
 def instance(*lines, addresses=("10.9.0.100/24",), priority=100, **which):
@@ -109,3 +114,118 @@ def test_packets_are_filtered_in_every_state(node):
     node.wait_lacks("10.9.0.100")
     node.daemon.wait_state("FAULT")
     assert ruleset(node) == as_master
+
+
+def tables(node):
+    """The names of all tables."""
+    listed = json.loads(node.run("nft", "-j", "list", "tables"))["nftables"]
+    return [entry["table"]["name"] for entry in listed if "table" in entry]
+
+
+def wait_rule(node, text):
+    node.lab.watch.until(lambda: text in node.run("nft", "list", "ruleset"), 5, f"{text} in the ruleset")
+
+
+@pytest.mark.parametrize("name", ["1lb", "ha:vrrp", "drop", "k; add table ip stray"])
+def test_any_name_is_the_name_of_a_table(node, name):
+    node.start(config.whole(instance("no_accept"), globals_=(f'nftables "{name}"',)))
+    node.wait_holds("10.9.0.100")
+    assert tables(node) == [name]
+    assert "10.9.0.100" in str(ruleset(node))
+
+
+def test_a_reload_renames_the_table(node):
+    node.start(config.whole(instance("no_accept"), globals_=("nftables one",)))
+    node.wait_holds("10.9.0.100")
+    node.reload(config.whole(instance("no_accept"), globals_=("nftables two",)))
+    node.lab.watch.until(lambda: tables(node) == ["two"], 3, "only the new table")
+
+
+@pytest.mark.parametrize("damage", ["flush ruleset", "flush table ip keepalived", "flush set ip keepalived vips"])
+def test_a_reload_restores_a_flushed_filter(node, damage):
+    node.start(config.whole(instance("no_accept")))
+    node.wait_holds("10.9.0.100")
+    intact = ruleset(node)
+    node.run("nft", damage)
+    assert ruleset(node) != intact
+    node.reload()
+    node.lab.watch.until(lambda: ruleset(node) == intact, 3, "the rules")
+
+
+def test_a_filter_that_a_killed_daemon_left_is_removed_when_none_is_needed(node):
+    node.start(config.whole(instance("no_accept")))
+    node.wait_holds("10.9.0.100")
+    node.daemon.kill()
+    node.start(config.whole(instance()))
+    node.daemon.wait_state("MASTER")
+    assert tables(node) == []
+
+
+def test_an_administrators_table_of_the_same_name_stays_when_no_filter_is_needed(node):
+    node.run("nft", "add table ip keepalived")
+    node.start(config.whole(instance()))
+    node.daemon.wait_state("MASTER")
+    node.daemon.stop()
+    assert tables(node) == ["keepalived"]
+
+
+def test_the_filter_stays_through_a_handover(node):
+    text, options = config.whole(instance("no_accept", "use_vmac")), (*OPTIONS, "--handover=3")
+    old = node.start(text, options=options)
+    node.wait_holds("10.9.0.100")
+    before = ruleset(node)
+    old.signal(15)
+    old.wait_parent_exit()
+    node.start(text, options=options).wait_said("goes on as MASTER")
+    assert old.wait_exit() == 0
+    assert ruleset(node) == before != set()
+
+
+def test_a_vmac_that_is_made_again_is_filtered_again(node):
+    node.start(config.whole(instance("use_vmac")))
+    node.wait_holds("10.9.0.100")
+    node.run("ip", "link", "delete", "vrrp.51")
+    wait_rule(node, '"vrrp.51" : "eth0"')
+
+
+def test_a_transaction_may_be_longer_than_the_default_socket_buffer(node):
+    addresses = [f"fd00:7::{number:x}" for number in range(1, 10001)]
+    excluded = config.block("virtual_ipaddress_excluded", *addresses)
+    # Without carrier the instance stays in FAULT, which saves the time to add the addresses.
+    node.cut()
+    node.start(config.whole(instance("no_accept", excluded)))
+    node.daemon.wait_state("FAULT")
+    assert set(re.findall(r"fd00:7::\w+", node.run("nft", "list", "ruleset"))) == set(addresses)
+
+
+def start_with_old_nftables(lab, binary, directory, lacks):
+    """Starts a master with use_vmac and no_accept on a kernel that refuses the features in `lacks`."""
+    library = directory / "old_nftables.so"
+    source = pathlib.Path(__file__).with_name("old_nftables.c")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
+    node = lab.node("a", binary, binds={"/run/old_nftables.so": str(library)})
+    prefix = ("env", "LD_PRELOAD=/run/old_nftables.so", f"NFTABLES_LACKS={lacks}",
+              f"ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
+    node.start(config.whole(instance("use_vmac", "no_accept")), prefix=prefix)
+    node.daemon.wait_state("MASTER")
+    return node
+
+
+def test_a_kernel_without_oifkind_gets_equivalent_rules(lab, binaries, tmp_path):
+    node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "oifkind")
+    assert "ip protocol igmp dup to ip daddr device oif map @vmac_map drop" in str(ruleset(node))
+    assert "ip daddr @vips drop" in str(ruleset(node))
+    assert not node.daemon.said("nf_tables")
+
+
+def test_a_kernel_without_dup_still_filters_the_vips(lab, binaries, tmp_path):
+    node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "oifkind dup")
+    assert "igmp" not in str(ruleset(node))
+    assert "ip daddr @vips drop" in str(ruleset(node))
+    assert sum("VMACs send their own IGMP and MLD reports" in line for line in node.daemon.log) == 1
+
+
+def test_a_kernel_without_sets_is_named_as_the_cause(lab, binaries, tmp_path):
+    node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "lookup")
+    assert tables(node) == []
+    assert node.daemon.said("Cannot set the nftables rules.*the kernel lacks nf_tables or a part of it")
