@@ -165,10 +165,6 @@ const base::IpAddress &AdvertPort::checksum_destination(const base::IpAddress &d
   return old_checksum_ && owner_.plan.unicast() ? owner_.plan.multicast_group : destination;
 }
 
-void AdvertPort::flush() {
-  if (endpoint_) endpoint_->flush();
-}
-
 void AdvertPort::report(const base::SystemResult<void> &sent) {
   if (sent) {
     if (send_trouble_) owner_.log.info("({}) adverts leave again", owner_.plan.name);

@@ -71,9 +71,8 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// "eth0: join multicast group: No buffer space available": why it has no socket there;
   /// empty if it has one, or no interface.
   std::string trouble() const { return trouble_.value_or({}); }
-  /// At the end of the loop's turn, or at once with flush().
+  /// The advert leaves at the end of the loop's turn.
   void send(base::Priority priority);
-  void flush();
   /// The last sequence number of an authentication header; 0 without them.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
   void resume(std::uint32_t sequence) {
