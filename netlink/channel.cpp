@@ -1,5 +1,6 @@
 #include "netlink/channel.hpp"
 
+#include <fcntl.h>
 #include <libmnl/libmnl.h>
 #include <linux/netlink.h>
 #include <poll.h>
@@ -54,8 +55,11 @@ std::optional<int> read_answer(Bytes datagram, const std::function<void(const Me
 void Channel::Close::operator()(mnl_socket *socket) const { mnl_socket_close(socket); }
 
 base::SystemResult<Channel> Channel::open(int bus, int receive_buffer) {
-  Channel channel{mnl_socket_open2(bus, SOCK_NONBLOCK | SOCK_CLOEXEC)};
-  if (!channel.socket_) return failure("open netlink socket");
+  // RHEL 7 has libmnl 1.0.3, which lacks mnl_socket_open2() and so takes no flags.
+  Channel channel{mnl_socket_open(bus)};
+  if (!channel.socket_ || fcntl(channel.fd().number(), F_SETFD, FD_CLOEXEC) != 0 ||
+      fcntl(channel.fd().number(), F_SETFL, O_NONBLOCK) != 0)
+    return failure("open netlink socket");
   if (mnl_socket_bind(channel.socket_.get(), 0, MNL_SOCKET_AUTOPID) != 0) return failure("bind netlink socket");
   base::set_receive_buffer(channel.fd(), static_cast<std::size_t>(receive_buffer));
   channel.set(NETLINK_EXT_ACK, 1);
