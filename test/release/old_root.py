@@ -1,0 +1,173 @@
+"""The article's pair with the x86-64 release, in a root that has glibc 2.17, libmnl and no other library.
+
+The daemon and keepalivedctl run in that root. The article's check script needs bash, ps and nginx, so the root's
+/bin/bash is a few lines for BusyBox that start the real one in the machine's own root.
+"""
+
+import contextlib
+import hashlib
+import re
+import shutil
+import socket
+import ssl
+import threading
+
+from checks import put, run
+from lab.article import INTERFACE, VIRTUAL_ADDRESS, Article
+from lab.laboratory import Laboratory
+
+INSIDE = "/tmp/root"
+SHARED = ("/proc", "/run", "/dev", "/etc/keepalived", "/usr/local")
+CONFIG = "/etc/keepalived/keepalived.conf"
+BASH = '#!/bin/busybox sh\nexec /bin/busybox chroot /proc/1/root /bin/bash "$@"\n'
+INIT_SCRIPT = f"""#!/bin/sh
+[ "$1" = start ] || start-stop-daemon --stop --pidfile /run/keepalived.pid --retry 10
+[ "$1" = stop ] || exec chroot {INSIDE} /usr/sbin/keepalived
+"""
+AH_ADDRESS = "192.168.11.101"
+AH_INSTANCE = f"""
+vrrp_instance VI_AH {{
+    interface {INTERFACE}
+    virtual_router_id 101
+    priority PRIORITY
+    authentication {{
+        auth_type AH
+        auth_pass secret
+    }}
+    virtual_ipaddress {{
+        {AH_ADDRESS}/24
+    }}
+}}
+"""
+PAGE = b"serial 4711\n"
+DIGEST = hashlib.md5(PAGE).hexdigest()
+SERVICE = """virtual_server 192.0.2.1 443 {{
+    real_server 127.0.0.1 {port} {{
+        SSL_GET {{
+            url {{
+                path /
+                {wanted}
+            }}
+        }}
+    }}
+}}
+"""
+
+
+def copy_libraries(work, machine, root):
+    """glibc from the toolchain's sysroot, and Debian's libmnl, which itself needs no later glibc."""
+    shutil.copytree(work / f"conda/{machine}-conda-linux-gnu/sysroot/lib64", root / "lib64", symlinks=True,
+                    ignore=lambda _, names: [name for name in names if not re.match(r"ld-|lib(c|m|dl|rt|pthread|nss_files)[-.]", name)])
+    shutil.copy(work / machine / f"libraries/usr/lib/{machine}-linux-gnu/libmnl.so.0", root / "lib64")
+    (root / "lib").symlink_to("lib64")
+
+
+def furnish(root):
+    put(root / "etc/passwd", "root:x:0:0::/root:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n")
+    put(root / "etc/group", "root:x:0:\nnobody:x:65534:\n")
+    put(root / "etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n")
+    put(root / "bin/bash", BASH, 0o755)
+    shutil.copy(shutil.which("busybox"), root / "bin")
+    for name in (*SHARED, "/tmp", "/var/lib"):
+        (root / name[1:]).mkdir(parents=True, exist_ok=True)
+
+
+def serve(listener, context):
+    """Answers every request with PAGE, until the listener is shut down."""
+    while True:
+        try:
+            connection, _ = listener.accept()
+        except OSError:
+            return
+        with contextlib.suppress(OSError), context.wrap_socket(connection, server_side=True) as stream:
+            stream.recv(4096)
+            stream.sendall(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(PAGE), PAGE))
+            stream.unwrap()
+
+
+@contextlib.contextmanager
+def tls_server(namespace, folder):
+    """Yields the port of a server on the namespace's loopback."""
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test",
+        "-keyout", "key", "-out", "certificate", cwd=folder)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(folder / "certificate", folder / "key")
+    with namespace.network():
+        listener = socket.create_server(("127.0.0.1", 0))
+    with listener:
+        threading.Thread(target=serve, args=(listener, context), daemon=True).start()
+        try:
+            yield listener.getsockname()[1]
+        finally:
+            listener.shutdown(socket.SHUT_RDWR)
+
+
+def ctl(balancer, *words, check=True):
+    return balancer.namespace.run("chroot", INSIDE, "/usr/bin/keepalivedctl", *words, check=check)
+
+
+def wait_moved(address, source, target):
+    target.node.wait_holds(address, 20)
+    source.node.wait_lacks(address, 20)
+
+
+def the_article_s_pair_serves_its_address(article):
+    article.a.service("start")
+    article.a.node.wait_holds(VIRTUAL_ADDRESS, 30)
+    article.b.service("start")
+    article.b.syslog.wait_said("Entering BACKUP STATE", 30)
+    assert article.request() in ("192.168.11.13", "192.168.11.14")
+    assert not article.b.node.holds(VIRTUAL_ADDRESS)
+
+
+def the_daemon_has_loaded_glibc_2_17(article):
+    pid = article.a.namespace.path("/run/vrrp.pid").read_text().strip()
+    loaded = set(re.findall(r"/\S+\.so\S*", article.a.namespace.run("cat", f"/proc/{pid}/maps")))
+    assert f"{INSIDE}/lib64/libc-2.17.so" in loaded and all(name.startswith(INSIDE) for name in loaded), loaded
+
+
+def a_reload_adds_an_instance_with_ah(article):
+    for balancer, priority in ((article.a, "200"), (article.b, "100")):
+        balancer.namespace.write(CONFIG, balancer.namespace.path(CONFIG).read_text() + AH_INSTANCE.replace("PRIORITY", priority))
+        ctl(balancer, "reload")
+        article.a.node.wait_holds(AH_ADDRESS, 20)
+    assert not any(change.address == VIRTUAL_ADDRESS and not change.added for change in article.a.node.addresses.changes)
+
+
+def failover_moves_both_addresses(article):
+    """The command succeeds only if it hears the next master, so the adverts with AH are accepted as well."""
+    said = ctl(article.a, "failover")
+    assert said.count("192.168.11.11 is master now") == 2, said
+    for address in (VIRTUAL_ADDRESS, AH_ADDRESS):
+        wait_moved(address, article.a, article.b)
+    assert article.request() in ("192.168.11.13", "192.168.11.14")
+
+
+def the_check_script_restarts_the_daemon_when_nginx_stops(article):
+    article.b.stop_nginx()
+    wait_moved(VIRTUAL_ADDRESS, article.b, article.a)
+    article.b.syslog.wait_said("^Starting Keepalived", 30, count=2)
+    assert "restart keepalived" in article.b.monitor_log()
+
+
+def ssl_get_judges_a_page_by_digest_and_regex(article, folder):
+    with tls_server(article.a.namespace, folder) as port:
+        for wanted, verdict in ((f"digest {DIGEST}", "up"), ('regex "serial [0-9]{4}"', "up"), ('regex "serial [a-z]+"', "down")):
+            article.a.namespace.write("/run/try.conf", SERVICE.format(port=port, wanted=wanted))
+            said = ctl(article.a, "try", "/run/try.conf", "192.0.2.1:443", f"127.0.0.1:{port}", check=False)
+            assert "through TLS" in said and "200 OK" in said and said.endswith(f": {verdict}\n"), said
+
+
+def check_pair(tally, root, folder):
+    furnish(root)
+    put(folder / "init", INIT_SCRIPT)
+    with Laboratory() as lab, contextlib.closing(Article(lab, "/bin/false", folder / "init")) as article:
+        lab.watch.report = lambda: "\n".join(f"{one.name}: {line}" for one in (article.a, article.b) for line in one.words())
+        for balancer in (article.a, article.b):
+            shutil.copytree(root, balancer.namespace.path(INSIDE), symlinks=True)
+            for name in SHARED:
+                balancer.namespace.run("mount", "--rbind", name, INSIDE + name)
+        for check in (the_article_s_pair_serves_its_address, the_daemon_has_loaded_glibc_2_17, a_reload_adds_an_instance_with_ah,
+                      failover_moves_both_addresses, the_check_script_restarts_the_daemon_when_nginx_stops):
+            tally.check(check, article)
+        tally.check(ssl_get_judges_a_page_by_digest_and_regex, article, folder)

@@ -1,0 +1,148 @@
+"""Checks of a finished RPM: its format, and what dnf makes of it in a scratch root.
+
+The root has BusyBox as its shell and mocks of systemctl and semodule. keepalived's package is a dummy with
+the file names and the service handling of the real one.
+"""
+
+import shutil
+
+from checks import put, run
+
+PROGRAMS = ("rpm", "rpmbuild", "dnf", "createrepo_c", "busybox")
+# The features of rpm 4.11 that a package may ask for.
+OLD_FEATURES = {f"rpmlib({name})" for name in ("CompressedFileNames", "FileDigests", "PayloadFilesHavePrefix")}
+SETTINGS = ("etc/keepalived/keepalived.conf", "etc/sysconfig/keepalived")
+
+# /state/running has a copy of the program that the service was started with.
+SYSTEMCTL = """#!/bin/sh
+case " $* " in *" keepalived.service "*) ;; *) exit 0 ;; esac
+[ "$1" != --no-reload ] || shift
+case $1 in
+  is-enabled) [ -e /state/enabled ] ;;
+  is-active) [ -e /state/running ] ;;
+  enable) : >/state/enabled ;;
+  disable | preset) rm -f /state/enabled ;;
+  stop) rm -f /state/running ;;
+  restart) cp /usr/sbin/keepalived /state/running ;;
+  try-restart) [ ! -e /state/running ] || cp /usr/sbin/keepalived /state/running ;;
+  *) exit 1 ;;
+esac
+"""
+SEMODULE = """#!/bin/sh
+case $1 in
+  -i) cp "$2" /state/ ;;
+  -r) rm "/state/$2.pp" ;;
+esac
+"""
+HEAD = "Name: {}\nVersion: 2.2.8\nRelease: 1\nSummary: dummy\nLicense: none\nBuildArch: noarch\n{}\n%description\ndummy\n"
+KEEPALIVED = HEAD.format("keepalived", "") + """
+%install
+for file in /usr/sbin/keepalived /usr/bin/genhash /usr/lib/systemd/system/keepalived.service \\
+    /etc/keepalived/keepalived.conf /etc/sysconfig/keepalived; do
+  mkdir -p %{buildroot}$(dirname $file)
+  echo original >%{buildroot}$file
+done
+%post
+[ $1 -ne 1 ] || systemctl preset keepalived.service
+%preun
+[ $1 -ne 0 ] || { systemctl disable keepalived.service; systemctl stop keepalived.service; }
+%files
+/usr/sbin/keepalived
+/usr/bin/genhash
+/usr/lib/systemd/system/keepalived.service
+%dir /etc/keepalived
+%config(noreplace) /etc/keepalived/keepalived.conf
+%config(noreplace) /etc/sysconfig/keepalived
+"""
+
+
+def query(package, tags):
+    return run("rpm", "--dbpath", package.parent / "database", "-qp", "--queryformat", tags, package).splitlines()
+
+
+def requirements(package):
+    return set(query(package, "[%{REQUIRENAME}\n]"))
+
+
+def the_rpm_uses_only_features_of_rhel_7(package):
+    assert query(package, "%{PAYLOADCOMPRESSOR}") == ["gzip"]
+    assert {name for name in requirements(package) if name.startswith(("rpmlib(", "("))} <= OLD_FEATURES
+
+
+def make_repository(folder, package):
+    """keepalived, and a package that claims to provide the libraries."""
+    provides = "\n".join(f"Provides: {name}" for name in requirements(package) if not name.startswith("rpmlib("))
+    for name, text in (("keepalived", KEEPALIVED), ("libraries", HEAD.format("libraries", provides) + "%files\n")):
+        put(folder / f"{name}.spec", text)
+        run("rpmbuild", "-bb", "--define", f"_topdir {folder}", "--define", f"_dbpath {folder}/database", folder / f"{name}.spec")
+    run("createrepo_c", folder / "RPMS")
+    return folder / "RPMS"
+
+
+class Host:
+    """A scratch root on which keepalived is installed and configured."""
+
+    def __init__(self, root, repository):
+        self.root, self.repository = root, repository
+        put(root / "bin/systemctl", SYSTEMCTL, 0o755)
+        put(root / "bin/semodule", SEMODULE, 0o755)
+        put(root / "dnf.conf", "[main]\n")
+        for name in ("etc/selinux/config", "dev/null", "run/utmp", "state/made"):
+            put(root / name, "")
+        shutil.copy(shutil.which("busybox"), root / "bin")
+        for name in ("sh", "cp", "rm"):
+            (root / "bin" / name).symlink_to("busybox")
+        self.dnf("install", "libraries", "keepalived")
+        for name in SETTINGS:
+            put(root / name, "edited\n")
+
+    def dnf(self, *arguments):
+        said = run("unshare", "--net", "dnf", "-y", "--noplugins", "--nogpgcheck", f"--config={self.root}/dnf.conf", "--releasever=9",
+                   f"--installroot={self.root}", "--setopt=reposdir=/dev/null", f"--repofrompath=dummy,{self.repository}", *arguments)
+        assert "scriptlet failed" not in said and "not found" not in said, said
+
+    def start_service(self):
+        for action in ("enable", "restart"):
+            run("chroot", self.root, "/bin/systemctl", action, "keepalived.service")
+
+    def expect(self, ours, service):
+        program = (self.root / "usr/sbin/keepalived").read_bytes()
+        assert program.startswith(b"\x7fELF" if ours else b"original")
+        assert (self.root / "usr/bin/keepalivedctl").exists() == ours
+        assert (self.root / "state/sempervivum.pp").exists() == ours, "the SELinux module comes and goes with the package"
+        assert [(self.root / name).read_text() for name in SETTINGS] == ["edited\n"] * 2
+        assert [(self.root / "state" / name).exists() for name in ("enabled", "running")] == [service] * 2
+        assert not service or (self.root / "state/running").read_bytes() == program
+        assert not list(self.root.glob("run/sempervivum*"))
+
+
+def replacing_and_giving_way_keep_a_running_service_and_its_files(host, package):
+    host.start_service()
+    host.dnf("install", "--allowerasing", package)
+    host.expect(ours=True, service=True)
+    host.dnf("reinstall", package)
+    host.expect(ours=True, service=True)
+    host.dnf("install", "--allowerasing", "keepalived")
+    host.expect(ours=False, service=True)
+
+
+def replacing_and_giving_way_start_no_stopped_service(host, package):
+    host.dnf("install", "--allowerasing", package)
+    host.expect(ours=True, service=False)
+    host.dnf("install", "--allowerasing", "keepalived")
+    host.expect(ours=False, service=False)
+
+
+def removal_stops_the_service_and_keeps_the_configuration(host, package):
+    host.start_service()
+    host.dnf("install", "--allowerasing", package)
+    host.dnf("remove", "sempervivum")
+    assert [path.name for path in (host.root / "state").iterdir()] == ["made"]
+    assert [(host.root / name).read_text() for name in SETTINGS] == ["edited\n"] * 2
+
+
+def check_transactions(tally, package, folder):
+    repository = make_repository(folder / "repository", package)
+    for check in (replacing_and_giving_way_keep_a_running_service_and_its_files, replacing_and_giving_way_start_no_stopped_service,
+                  removal_stops_the_service_and_keeps_the_configuration):
+        tally.check(check, Host(folder / check.__name__, repository), package)
