@@ -97,8 +97,7 @@ virtual_server {SERVICE} {PORT} {{
  sorry_server 10.0.5.9 {PORT}
 {server(SERVERS[0], PORT, "weight 3", "uthreshold 100", "lthreshold 20", "snmp_name one",
         'notify_up "/usr/bin/true a"', "notify_down /usr/bin/true")}
-{server(SERVERS[1], PORT, "weight 2", "inhibit_on_failure", "virtualhost two.example.org", "retry 1", "delay_loop 2",
-        "smtp_alert false")}
+{server(SERVERS[1], PORT, "weight 2", "inhibit_on_failure", "virtualhost two.example.org", "retry 1", "delay_loop 2", "smtp_alert false")}
 {server(SERVERS[2], PORT, "weight 4", "retry 3", "alpha", "delay_before_retry 0.25", "warmup 1.5")}
 }}
 virtual_server fwmark 7 {{
