@@ -41,7 +41,7 @@ class Bus:
         self._daemon.stdout.readline()
         self._monitor = self._popen("busctl", "monitor", "--json=short", "--match=type='signal'")
         node.lab.watch.add(self._monitor.stdout, self._read)
-        node.lab.watch.until(self._monitors, 10, "busctl monitors")
+        node.lab.watch.look(self._monitors, 10, "busctl monitors")
 
     def call(self, path, interface, method, service="org.keepalived.Vrrp1", **how):
         return self.node.namespace.run("busctl", "call", service, path, interface, method, **how)
@@ -75,6 +75,8 @@ class Bus:
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, cwd="/")
 
     def _monitors(self):
+        """Newer versions of busctl print nothing before the first signal. Each client that connects causes one."""
+        self.node.namespace.run("busctl", "call", "org.freedesktop.DBus", "/", "org.freedesktop.DBus", "GetId")
         return self._monitoring
 
     _monitoring = False

@@ -19,7 +19,7 @@ class Wire:
         self._process = subprocess.Popen(
             self._namespace.command("tcpdump", "--immediate-mode", "-U", "-i", "any", "-w", FILE, "udp", "port", "3784"),
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
-        assert "listening" in "".join(self._process.stderr.readline() for _ in range(2))
+        assert any("listening on" in line for line in self._process.stderr)
 
     def close(self):
         self._namespace.run("sh", "-c", "kill -INT $(pgrep -x tcpdump)")

@@ -4,7 +4,7 @@ import pathlib
 
 import pytest
 
-from lab import config
+from lab import config, incumbent
 from lab.bus import Bus
 from lab.laboratory import Laboratory, project_root
 
@@ -86,7 +86,7 @@ def test_clients_see_what_they_see_of_keepalived(binaries):
     name = (INSTANCE, "property", "Name")
     for path in (FIRST, SIXTH):
         # 2.2.7 says "s" of the property and sends "(s)"; later versions and ours say what they send.
-        assert seen["keepalived"]["members"][path].pop(name) == ("s", "read")
+        assert seen["keepalived"]["members"][path].pop(name) == ("(s)" if incumbent.is_2_3(binaries) else "s", "read")
         assert seen["ours"]["members"][path].pop(name) == ("(s)", "read")
     assert seen["ours"] == seen["keepalived"]
 

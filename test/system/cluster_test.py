@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from lab import config
+from lab import config, incumbent
 
 ADDRESS, SECOND = "10.9.0.100", "10.9.0.101"
 HEALTHY = "/run/lab/healthy"
@@ -74,7 +74,13 @@ def test_a_node_with_the_other_ones_source_address_never_takes_over(lab, binarie
     first, second = (lab.node(name, binaries[kind]) for name in ("lb1", "lb2"))
     first.start(texts[0])
     first.wait_holds(ADDRESS, 10 * slack)
-    second.start(texts[1]).wait_said("Entering FAULT STATE|entering FAULT state", 10 * slack)
+    second.start(texts[1])
+    if kind == "keepalived" and incumbent.is_2_3(binaries):
+        # 2.3.3 does not enter FAULT. It listens on the other node's address, hears nothing and becomes a second master.
+        second.wait_holds(ADDRESS, 10 * slack)
+        assert first.holds(ADDRESS)
+        return
+    second.daemon.wait_said("Entering FAULT STATE|entering FAULT state", 10 * slack)
     first.daemon.stop()
     lab.watch.observe(config.PROTOCOLS[0].master_down(100))
     assert not second.holds(ADDRESS)
@@ -171,6 +177,8 @@ MISTAKES = {
     "missing-close-brace": ("".join(two_instances(200)).replace("}\n}\nvrrp_instance", "}\nvrrp_instance"),
                             "".join(two_instances(150)), "1 1", "12 12"),
 }
+# keepalived 2.3.3 obeys an advert whose addresses differ from its own, where 2.2.7 drops it.
+HOLDERS_WITH_2_3 = {"bad-address": "1 ", "extra-open-brace": "1 ", "missing-close-brace": "12 1"}
 
 
 @pytest.mark.parametrize("kind", ("ours", "keepalived"))
@@ -178,6 +186,8 @@ MISTAKES = {
 def test_an_error_in_one_file_changes_who_has_the_addresses(lab, binaries, errors, name, kind, slack):
     """But for the last, which ours makes good."""
     *files, holders = MISTAKES[name][:3] if kind == "ours" else (*MISTAKES[name][:2], MISTAKES[name][-1])
+    if kind == "keepalived" and incumbent.is_2_3(binaries):
+        holders = HOLDERS_WITH_2_3.get(name, holders)
     texts = [config.whole(one, version=2, globals_=("script_user root",)) for one in files]
     assert name in errors(*texts)[0]
     nodes = [lab.node(f"lb{number}", binaries[kind]) for number in (1, 2)]

@@ -5,7 +5,7 @@ import re
 import signal
 import stat
 
-from lab import config, exporter
+from lab import config, exporter, incumbent
 from lab.laboratory import Laboratory
 
 JSON_SIGNAL, CLEAR_SIGNAL = signal.SIGRTMIN + 2, signal.SIGRTMAX - 1
@@ -40,6 +40,11 @@ EVERYTHING = config.whole(SCRIPT, FILE, PROCESS, RICH, SECOND, *MEMBERS, GROUP, 
 # What only we count, at the end; lines about libraries and sysctls that only keepalived has.
 OUR_OWN = "------< VRRP Counters >------"
 ITS_OWN = re.compile(r"libnftnl version|IPv[46] forwarding\. Last checked")
+# Our dumps have the form of keepalived 2.2.7's. These are the lines that 2.3.3 adds to it.
+ADDED_BY_2_3 = re.compile(
+    r"^ +(Replace symlinks in script paths|keep script symlinks|Use VRRPv2 checksum for VRRPv3 IPv4|json_version"
+    r"|SNMP [VR]S stats update interval|DBus no interface name|iproute (usr|etc) directory|Flags of interface faults"
+    r"|Last advert sent|VRRPv3 uses VRRPv2 checksum|Group = \d+$).*\n", re.M)
 
 
 def dumped(node):
@@ -69,6 +74,17 @@ def names(text):
             for line in lines]
 
 
+def in_the_form_of_2_2(dumps):
+    """keepalived 2.3 has more lines, another name for one, and the tracked processes in its JSON."""
+    *texts, instances = dumps
+    texts = [ADDED_BY_2_3.sub("", text).replace("Number of tracker faults", "Number of interface and track script faults")
+             for text in texts]
+    instances = json.loads(instances)
+    for instance in instances:
+        instance["data"].pop("track_process", None)
+    return [*texts, json.dumps(instances)]
+
+
 def run_both(binaries, text):
     """The dumps of each daemon, on a wire of its own."""
     found = []
@@ -80,6 +96,8 @@ def run_both(binaries, text):
             for address in (ADDRESS, "10.9.0.110", "10.9.0.124"):
                 node.wait_holds(address, 20)
             found.append(dumped(node))
+    if incumbent.is_2_3(binaries):
+        found[0] = in_the_form_of_2_2(found[0])
     return found
 
 

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from lab import config
+from lab import config, incumbent
 from lab.daemon import OPTIONS
 
 
@@ -52,6 +52,13 @@ def masters(node, count):
     node.lab.watch.until(lambda: said() == count, 10, "masters")
 
 
+def without_additions_of_2_3(rules):
+    """keepalived 2.3 has two things for IPv6 VMACs that 2.2.7 and ours lack: it drops neighbour advertisements for
+    the parent's link-local address, and it moves MLDv1 reports to the parent as well as those of MLDv2."""
+    return {(table, place, text.replace("@mld-report", "mld2-listener-report")) for table, place, text in rules
+            if place not in ("set parent_link_local {", "set mld-report {") and "@parent_link_local" not in text}
+
+
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_the_rules_are_those_of_keepalived(lab, binaries, case):
     blocks, globals_ = case
@@ -65,6 +72,8 @@ def test_the_rules_are_those_of_keepalived(lab, binaries, case):
         node.daemon.stop()
         assert ruleset(node) == set()
         lab.network.cut(node)
+    if incumbent.is_2_3(binaries):
+        found["keepalived"] = without_additions_of_2_3(found["keepalived"])
     assert found["ours"] == found["keepalived"] != set()
 
 
