@@ -226,6 +226,10 @@ def portability_step(name, program, *arguments):
     return counting_step(name, [ROOT / "test/portability" / program, *arguments])
 
 
+def rpm_step():
+    return counting_step("the RPM", [ROOT / "test/release/rpm", RELEASE])
+
+
 def tidy_step(*arguments):
     return counting_step("clang-tidy", [ROOT / "test/lint/tidy", *arguments])
 
@@ -248,6 +252,7 @@ def all_steps():
     yield from thorough_steps("--first-cases")
     yield tidy_step()
     yield portability_step("syntax on Debian 13", "syntax")
+    yield rpm_step()
     yield twin_step(TWIN)
     yield vm_step(*IN_BRIEF)
 
@@ -263,6 +268,8 @@ def long_steps():
     yield portability_step("syntax on Debian 13, with the tests", "syntax", "--tests")
     yield portability_step("syntax on armhf", "syntax", "--architecture=armhf", "--tests")
     yield portability_step("unit tests on arm64", "arm64")
+    yield rpm_step()
+    yield counting_step("the release", [ROOT / "test/release/portable"])
     yield from fuzz_steps()
     yield step("the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])
     yield step("50,000 seeds", [RELEASE / "test/sim/sim", "--seeds", "50000"])
