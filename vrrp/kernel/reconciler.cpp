@@ -214,6 +214,7 @@ void Reconciler::follow_routes() {
 
 void Reconciler::send(Claim &claim, ResourceBatch request, const std::string &owner, Extent extent) {
   if (request.batch.empty()) return;
+  expected_.expect(request.subjects().removed());
   const auto asked = std::make_shared<Claim::Asked>(claim, owner, request.subjects(), extent);
   const auto done = [this, is_alive = lifeline_.watch(), asked](auto errors) {
     asked->carried_out = true;
@@ -228,6 +229,7 @@ void Reconciler::learn(const Claim::Asked &asked, std::span<const netlink::Reque
   auto *claim = claims_.contains(asked.asker) ? asked.asker : nullptr;
   std::map<std::string, int> refused;
   for (const auto &error : errors) {
+    expected_.cancel(asked.subjects.removed_by(error.index));
     const auto subject = asked.subjects.at(error.index, error.code);
     if (subject.harmless) continue;
     if (claim == nullptr || !subject.adding || !claim->is_refused(subject.text, error.code))

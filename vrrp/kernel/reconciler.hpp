@@ -5,7 +5,7 @@
 /// an election; when that happens too often (restore_limit.hpp) the claim's owner is
 /// told to step down. keepalived steps down the first time. What is not tracked is
 /// left alone until the next reload; what went because its interface was set down
-/// comes back with the interface.
+/// comes back with the interface. Our own removals, and routes that go with an address, do not count.
 ///
 /// What the kernel refuses, or what has no interface yet, stays wanted: it is tried
 /// again when the host has changed, and every few seconds, for not every change is told
@@ -39,6 +39,7 @@
 #include "event/once_per_turn.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/socket.hpp"
+#include "vrrp/kernel/expected_removals.hpp"
 #include "vrrp/kernel/resource_batch.hpp"
 #include "vrrp/plan/resources.hpp"
 #include "vrrp/protocol/restore_limit.hpp"
@@ -157,11 +158,20 @@ class Reconciler {
   static constexpr base::Duration soon = std::chrono::milliseconds{50};
   static constexpr base::Duration later = std::chrono::seconds{2};
 
-  /// What has happened since the loop's last turn, whoever did it.
-  struct Gone {
+  struct Removed {
     std::set<netlink::AddressKey> addresses{};
     std::set<netlink::RouteKey> routes{};
     std::set<netlink::Rule> rules{};
+
+    bool has(const PlannedAddress &planned) const { return addresses.contains(planned.address.key()); }
+    bool has(const PlannedRoute &planned) const { return routes.contains(planned.route.key()); }
+    bool has(const PlannedRule &planned) const { return rules.contains(planned.rule); }
+  };
+  /// What has happened since the loop's last turn.
+  struct Gone {
+    Removed all{};
+    /// The part of `all` that we have not caused.
+    Removed by_others{};
     /// An interface has come up, or it is time: anything may be missing.
     bool everything = false;
     /// Names lead to other interfaces now.
@@ -169,9 +179,6 @@ class Reconciler {
     /// Interfaces on which an address of somebody else's came behind another.
     std::set<base::InterfaceIndex> overtaken{};
 
-    bool has(const PlannedAddress &planned) const { return addresses.contains(planned.address.key()); }
-    bool has(const PlannedRoute &planned) const { return routes.contains(planned.route.key()); }
-    bool has(const PlannedRule &planned) const { return rules.contains(planned.rule); }
     /// Whether it went with something else, not by somebody's will.
     bool explains(const PlannedRoute &planned) const;
     static bool explains(const PlannedAddress &) { return false; }
@@ -198,6 +205,7 @@ class Reconciler {
   bool is_in_place(const Resources &held) const;
   void note(const netlink::Change &change);
   void note(const netlink::RouteChange &change);
+  void note_dropped_routes(const Gone &gone);
   void restore_all();
   template <class Planned>
   void gather(Claim &claim, const std::vector<Planned> &held, const Gone &gone, std::vector<Planned> &missing) const;
@@ -219,8 +227,10 @@ class Reconciler {
   bool follow_failed_ = false;
   bool follows_routes_ = false;
   std::set<OwnAddress> spared_;
-  /// Removed by us, to be set again at once: no news.
-  std::set<netlink::AddressKey> moved_;
+  ExpectedRemovals expected_;
+  /// Held routes that the kernel has dropped with an address. It does not report that; the monitor
+  /// finds it out later by reading all routes.
+  std::set<netlink::RouteKey> dropped_routes_;
   /// Claims of which the kernel has refused something.
   std::set<Claim *> refused_;
   /// All claims are to be looked at, not only those.

@@ -22,15 +22,16 @@ const netlink::Address *overtaken(const netlink::Change &change) {
   return added != nullptr && is_foreign_follower(added->address) ? &added->address : nullptr;
 }
 
-template <class Planned>
-bool says_each(const std::vector<Planned> &missing, const auto &say) {
-  return std::ranges::all_of(missing,
-                             [&say](const Planned &planned) { return !planned.track || say(describe(planned)); });
-}
-
-/// Whether `say` was true of each that is tracked, in order; the rest is not asked.
-bool for_each_description(const Resources &missing, const auto &say) {
-  return says_each(missing.addresses, say) && says_each(missing.routes, say) && says_each(missing.rules, say);
+/// The descriptions of the tracked resources that are among `removed`.
+std::vector<std::string> tracked_among(const Resources &missing, const auto &removed) {
+  std::vector<std::string> found;
+  const auto add = [&](const auto &planned) {
+    if (planned.track && removed.has(planned)) found.push_back(describe(planned));
+  };
+  std::ranges::for_each(missing.addresses, add);
+  std::ranges::for_each(missing.routes, add);
+  std::ranges::for_each(missing.rules, add);
+  return found;
 }
 
 /// Whether addresses stay when the first of their network goes.
@@ -46,10 +47,12 @@ bool promotes_secondaries(const std::string &interface) {
 
 void Reconciler::note(const netlink::Change &change) {
   if (!is_about_addresses(change)) ++generation_;
+  const auto *removed = std::get_if<netlink::AddressRemoved>(&change);
+  const bool is_ours = removed != nullptr && expected_.take(removed->address);
   if (claims_.empty()) return;
-  if (const auto *removed = std::get_if<netlink::AddressRemoved>(&change)) {
-    if (!moved_.empty() && moved_.erase(removed->address.key()) != 0) return;
-    gone_.addresses.insert(removed->address.key());
+  if (removed != nullptr) {
+    gone_.all.addresses.insert(removed->address.key());
+    if (!is_ours) gone_.by_others.addresses.insert(removed->address.key());
     return look_soon_.ask();
   }
   if (!refused_.empty()) try_after(soon);
@@ -63,21 +66,38 @@ void Reconciler::note(const netlink::Change &change) {
 }
 
 void Reconciler::note(const netlink::RouteChange &change) {
-  if (claims_.empty()) return;
-  if (const auto *route = std::get_if<netlink::RouteRemoved>(&change))
-    gone_.routes.insert(route->route.key());
-  else if (const auto *rule = std::get_if<netlink::RuleRemoved>(&change))
-    gone_.rules.insert(rule->rule);
-  else
+  if (const auto *route = std::get_if<netlink::RouteRemoved>(&change)) {
+    gone_.all.routes.insert(route->route.key());
+    if (!expected_.take(route->route)) gone_.by_others.routes.insert(route->route.key());
+  } else if (const auto *rule = std::get_if<netlink::RuleRemoved>(&change)) {
+    gone_.all.rules.insert(rule->rule);
+    if (!expected_.take(rule->rule)) gone_.by_others.rules.insert(rule->rule);
+  } else {
     return;
+  }
   look_soon_.ask();
+}
+
+// The kernel drops an IPv4 route with its source address.
+void Reconciler::note_dropped_routes(const Gone &gone) {
+  std::set<base::IpAddress> sources;
+  for (const auto &key : gone.all.addresses)
+    if (key.address.family() == base::Family::ipv4) sources.insert(key.address);
+  if (sources.empty()) return;
+  for (const auto *claim : claims_)
+    for (const auto &planned : claim->held().routes)
+      if (planned.route.preferred_source && sources.contains(*planned.route.preferred_source))
+        dropped_routes_.insert(planned.route.key());
 }
 
 // Whether something has gone because somebody removed it or because its interface
 // went down is known only after the news that arrived together.
 void Reconciler::restore_all() {
   const auto now = base::Clock::now();
-  const auto gone = std::exchange(gone_, {});
+  auto gone = std::exchange(gone_, {});
+  note_dropped_routes(gone);
+  for (const auto &route : gone.all.routes)
+    if (dropped_routes_.erase(route) != 0) gone.by_others.routes.erase(route);
   const bool follow = gone.names && !changes_;
   gone_.names = gone.names && changes_;
   for (auto *claim : std::vector(claims_.begin(), claims_.end())) {
@@ -90,7 +110,7 @@ void Reconciler::restore_all() {
 }
 
 bool Reconciler::Gone::explains(const PlannedRoute &planned) const {
-  return std::ranges::any_of(addresses, [&](const netlink::AddressKey &address) {
+  return std::ranges::any_of(all.addresses, [&](const netlink::AddressKey &address) {
     const auto is_over = [&](const netlink::NextHop &hop) { return hop.link == address.link; };
     return address.address == planned.route.preferred_source || std::ranges::any_of(planned.route.hops, is_over);
   });
@@ -100,9 +120,10 @@ template <class Planned>
 void Reconciler::gather(Claim &claim, const std::vector<Planned> &held, const Gone &gone,
                         std::vector<Planned> &missing) const {
   for (const auto &planned : held) {
-    const bool has_gone = gone.has(planned);
+    const bool has_gone = gone.all.has(planned);
     if ((!has_gone && !gone.everything) || is_there(planned) || !can_be(planned)) continue;
-    if (!planned.track && claim.leaves_alone(describe(planned), has_gone && !gone.explains(planned))) continue;
+    if (!planned.track && claim.leaves_alone(describe(planned), gone.by_others.has(planned) && !gone.explains(planned)))
+      continue;
     missing.push_back(planned);
   }
 }
@@ -118,7 +139,8 @@ Resources Reconciler::missing(Claim &claim, const Gone &gone) const {
 
 void Reconciler::restore(Claim &claim, Resources missing, const Gone &gone, base::Instant now) {
   const auto insists = [&](const std::string &what) { return insist(claim, what, now); };
-  if (!gone.everything && !for_each_description(missing, insists)) return claim.give_up_(now);
+  if (!gone.everything && !std::ranges::all_of(tracked_among(missing, gone.by_others), insists))
+    return claim.give_up_(now);
   send(claim, {nullptr, share(std::move(missing))}, *claim.owner_,
        gone.everything ? Extent::all_missing : Extent::some);
 }
@@ -196,10 +218,8 @@ void Reconciler::give_way(base::InterfaceIndex index) {
     std::ranges::copy_if(claim->held().addresses, std::back_inserter(moved.addresses), [&](const auto &planned) {
       return planned.address.link == index && networks.contains(network_of(planned.address)) && is_there(planned);
     });
-    for (const auto &planned : moved.addresses) {
-      moved_.insert(planned.address.key());
+    for (const auto &planned : moved.addresses)
       log_.info("({}) {} set again behind the host's own address of that network", *claim->owner_, describe(planned));
-    }
     const auto both = share(std::move(moved));
     if (both) send(*claim, {both, both}, *claim->owner_);
   }

@@ -83,4 +83,14 @@ Part ResourceBatch::Subjects::at(std::size_t index, int code) const {
   return subject(true, added.rules.at(index - added.routes.size()), code);
 }
 
+Resources ResourceBatch::Subjects::removed_by(std::size_t index) const {
+  const auto &all = removed();
+  if (index < all.rules.size()) return {{}, {}, {from_end(all.rules, index)}};
+  index -= all.rules.size();
+  if (index < all.routes.size()) return {{}, {from_end(all.routes, index)}, {}};
+  index -= all.routes.size();
+  if (index < all.addresses.size()) return {{all.addresses[index]}, {}, {}};
+  return {};
+}
+
 }  // namespace sempervivum::vrrp

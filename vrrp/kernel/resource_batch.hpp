@@ -33,6 +33,9 @@ class ResourceBatch {
    public:
     Subjects(Holdings removed, Holdings added) : removed_{std::move(removed)}, added_{std::move(added)} {}
     Subject at(std::size_t index, int code) const;
+    /// What request `index` removes; nothing if it sets something.
+    Resources removed_by(std::size_t index) const;
+    const Resources &removed() const { return contents(removed_); }
     const Resources &added() const { return contents(added_); }
 
    private:
