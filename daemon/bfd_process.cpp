@@ -38,7 +38,10 @@ base::Expected<void, std::string> BfdProcess::reload(const Configuration &config
   return {};
 }
 
-void BfdProcess::stop(std::function<void()> done) { boost::asio::post(io_, std::move(done)); }
+void BfdProcess::stop(std::function<void()> done) {
+  engine_.stop();
+  boost::asio::post(io_, std::move(done));
+}
 
 void BfdProcess::dump(DumpKind kind) {
   if (kind != DumpKind::data || configuration_ == nullptr) return;

@@ -62,6 +62,7 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   if (auto *syslog = logging.syslog()) pump.emplace(io, *syslog);
   ScriptRunner runner{io};
   Messenger messenger{io, log, runner.starter()};
+  allow_many_files();
   tune_process(configuration->config.global.*traits(role.kind).tuning, log);
   const auto process_events = std::move(role.process_events);
   const auto engine = make_engine(role.kind, io, log, runner, messenger, options, process_events.borrow());

@@ -125,7 +125,7 @@ void Instance::lose(const base::IpAddress &router, base::Instant now) {
   if (!plan_.fast_takeover || router_.state() != State::backup) return;
   if (!router_.master() || router_.master()->sender != router) return;
   pass([&](Router &own, Effects &effects) { own.lose_master(now, effects); },
-       [&](SyncGroup &group, std::size_t place, GroupEffects &effects) { group.lose_master(place, now, effects); });
+       [&](SyncGroup &group, std::size_t, GroupEffects &effects) { group.lose_master(now, effects); });
 }
 
 void Instance::stop(Event event, base::Instant now) {

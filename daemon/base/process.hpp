@@ -9,7 +9,7 @@
 /// The program gets: a process group of its own, /dev/null on 0, 1 and 2, nothing
 /// else open, default signal dispositions, an empty signal mask, the identity
 /// asked for with exactly one supplementary group, and the nice value, CPUs and
-/// realtime limit that were ours when its Spawner was made.
+/// limits of realtime and of open files that were ours when its Spawner was made.
 #pragma once
 
 #include <sched.h>
@@ -70,6 +70,7 @@ struct Grants {
   int nice = 0;
   cpu_set_t cpus{};
   rlimit realtime{};
+  rlimit open_files{};
 };
 
 /// The memory a new process runs in until it has executed its program, and the

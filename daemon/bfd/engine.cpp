@@ -1,5 +1,7 @@
 #include "bfd/engine.hpp"
 
+#include <net/if.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <random>
@@ -35,6 +37,7 @@ struct Engine::Running {
   std::optional<Sender> sender{};
   /// errno of the last packet; each kind of trouble is told once.
   int trouble = 0;
+  bool started = false;
   event::Alarm alarm;
 };
 
@@ -63,27 +66,55 @@ void Engine::start(std::vector<SessionPlan> plans, const Told &told, bool succee
     if (succeeds) outcome.excuse(now);
     add(std::move(plan), outcome);
   }
-  open_ports();
+  start_added();
 }
 
 void Engine::reload(std::vector<SessionPlan> plans) {
   auto before = std::exchange(sessions_, {});
   for (auto &plan : plans) {
-    const auto same = [&](const auto &one) { return one && one->plan.name == plan.name && one->plan.is_same(plan); };
-    const auto at = std::ranges::find_if(before, same);
+    const auto at = std::ranges::find_if(before, [&](const auto &one) { return one && one->plan.name == plan.name; });
     if (at == before.end()) {
       add(std::move(plan), Outcome{std::nullopt, base::Clock::now()});
+      continue;
+    }
+    // A process that tracks it since this reload has not heard of it.
+    tell_(plan, (*at)->outcome.told().value_or(base::BfdEvent::signaled));
+    if (!(*at)->plan.is_same(plan)) {
+      auto outcome = (*at)->outcome;
+      outcome.watch(true, base::Clock::now());
+      outcome.excuse(base::Clock::now());
+      add(std::move(plan), outcome);
       continue;
     }
     auto &one = *sessions_.emplace_back(std::move(*at));
     one.plan = std::move(plan);
     drive(one, [&](base::Instant now, Effects &effects) { one.session.reconfigure(one.plan.timing, now, effects); });
-    // Who tracks it since this reload has not heard of it.
-    tell_(one.plan, one.outcome.told().value_or(base::BfdEvent::signaled));
   }
   for (const auto &gone : before)
-    if (gone) by_discriminator_.erase(gone->session.discriminator());
+    if (gone) shut_down(*gone);
+  before.clear();
+  start_added();
+}
+
+void Engine::stop() {
+  for (const auto &one : sessions_) shut_down(*one);
+  sessions_.clear();
+  again_.cancel();
+}
+
+void Engine::shut_down(Running &one) {
+  Effects effects;
+  one.session.shut_down(effects);
+  for (const auto &effect : effects) carry_out(one, effect);
+  by_discriminator_.erase(one.session.discriminator());
+}
+
+// The listeners come first: each session takes a descriptor, and without a listener all count as up.
+void Engine::start_added() {
   open_ports();
+  for (const auto &one : sessions_)
+    if (!std::exchange(one->started, true))
+      drive(*one, [&](base::Instant now, Effects &effects) { one->session.start(now, effects); });
 }
 
 void Engine::add(SessionPlan plan, const Outcome &outcome) {
@@ -93,7 +124,6 @@ void Engine::add(SessionPlan plan, const Outcome &outcome) {
       [this, discriminator](base::Instant due) { pass(*by_discriminator_.at(discriminator), due); });
   auto &one = *sessions_.emplace_back(std::move(added));
   by_discriminator_.emplace(discriminator, &one);
-  drive(one, [&](base::Instant now, Effects &effects) { one.session.start(now, effects); });
 }
 
 std::uint32_t Engine::choose_discriminator() const {
@@ -159,7 +189,8 @@ Engine::Running *Engine::find(std::uint16_t port, const Packet &packet, const Ar
   const auto is_it = [&](const auto &one) {
     const auto &plan = one->plan;
     return plan.port == port && plan.neighbor == arrival.source &&
-           plan.source.value_or(arrival.destination) == arrival.destination;
+           plan.source.value_or(arrival.destination) == arrival.destination &&
+           (plan.interface.empty() || if_nametoindex(plan.interface.c_str()) == arrival.interface);
   };
   const auto at = std::ranges::find_if(sessions_, is_it);
   return at == sessions_.end() ? nullptr : at->get();
@@ -216,6 +247,7 @@ void Engine::apply(Running &one, const SendPacket &effect) {
       trouble = opened.error().code;
   }
   if (one.sender) trouble = one.sender->send(encode(effect.packet));
+  if (trouble != 0 && one.sender && one.sender->is_outdated(one.plan)) one.sender.reset();
   const auto before = std::exchange(one.trouble, trouble);
   if (trouble == before) return;
   if (trouble == 0) return log_.info("({}) packets leave again", one.plan.name);

@@ -42,8 +42,11 @@ class Engine {
   /// `told`: by a process before this one. `succeeds`: there was one whose last word is not
   /// known here, but to those who track its sessions.
   void start(std::vector<SessionPlan> plans, const Told &told, bool succeeds);
-  /// Sessions that stay the same go on, with new times if need be.
+  /// Unchanged sessions go on, with new times if need be. One whose addresses change is begun anew
+  /// and keeps its verdict meanwhile.
   void reload(std::vector<SessionPlan> plans);
+  /// Sends AdminDown to all neighbours, and forgets the sessions.
+  void stop();
 
   /// For the dump, in the order of the plan.
   void for_each(const std::function<void(const SessionPlan &plan, const Session &session)> &visit) const;
@@ -53,7 +56,9 @@ class Engine {
   struct ListenPort;
 
   void add(SessionPlan plan, const Outcome &outcome);
+  void shut_down(Running &one);
   void open_ports();
+  void start_added();
   void try_again();
   void receive(std::uint16_t port, const Arrival &arrival);
   Running *find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const;

@@ -82,8 +82,11 @@ void read_beside(msghdr &header, Arrival &arrival) {
       arrival.ttl = static_cast<unsigned>(value_of<int>(*one));
     if (one->cmsg_level == IPPROTO_IP && one->cmsg_type == IP_PKTINFO)
       arrival.destination = address(base::Family::ipv4, value_of<in_pktinfo>(*one).ipi_addr);
-    if (one->cmsg_level == IPPROTO_IPV6 && one->cmsg_type == IPV6_PKTINFO)
-      arrival.destination = address(base::Family::ipv6, value_of<in6_pktinfo>(*one).ipi6_addr);
+    if (one->cmsg_level == IPPROTO_IPV6 && one->cmsg_type == IPV6_PKTINFO) {
+      const auto info = value_of<in6_pktinfo>(*one);
+      arrival.destination = address(base::Family::ipv6, info.ipi6_addr);
+      arrival.interface = info.ipi6_ifindex;
+    }
   }
 }
 

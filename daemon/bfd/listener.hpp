@@ -29,6 +29,8 @@ struct Arrival {
   std::uint16_t source_port = 0;
   base::IpAddress destination;
   unsigned ttl = 0;
+  /// The index of the interface; IPv6 only.
+  unsigned interface = 0;
   /// Valid during the call.
   std::span<const std::byte> datagram{};
 };

@@ -1,5 +1,7 @@
 #include "bfd/outcome.hpp"
 
+#include <utility>
+
 namespace sempervivum::bfd {
 
 using base::BfdEvent;
@@ -13,18 +15,22 @@ void Outcome::watch(bool watched, base::Instant now) {
   watched_ = watched;
 }
 
-/// Nothing: it is there, and that is all that can be said.
-std::optional<BfdEvent> Outcome::judge(const Session &session) {
+/// Returns nothing while the last verdict holds.
+std::optional<BfdEvent> Outcome::judge(const Session &session, base::Instant now) {
   if (!watched_) return BfdEvent::unwatched;
-  const bool heard = session.hears_neighbor();
-  if (heard) switched_off_ = session.neighbor().state == State::admin_down;
+  if (session.hears_neighbor()) {
+    const bool was_off = std::exchange(switched_off_, session.neighbor().state == State::admin_down);
+    if (was_off && !switched_off_) excuse(now);
+  }
   if (session.state() == State::up) return BfdEvent::up;
-  if (heard && switched_off_ && told_ && is_good(*told_)) return std::nullopt;
-  return heard || switched_off_ ? BfdEvent::signaled : BfdEvent::expired;
+  if (switched_off_ && told_ && is_good(*told_)) return std::nullopt;
+  // Only a neighbour that was heard can be lost; fast_takeover acts on that.
+  const bool is_lost = !switched_off_ && !session.hears_neighbor() && session.last_heard();
+  return is_lost ? BfdEvent::expired : BfdEvent::signaled;
 }
 
 std::optional<BfdEvent> Outcome::look(const Session &session, base::Instant now) {
-  const auto event = judge(session);
+  const auto event = judge(session, now);
   waits_ = event && !is_good(*event) && now < excused_until_;
   // One failure is as good as another.
   if (!event || waits_ || (told_ && is_good(*told_) == is_good(*event))) return std::nullopt;

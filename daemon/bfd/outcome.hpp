@@ -1,8 +1,8 @@
 /// What those who track a session are told of it. Pure.
 ///
 /// Up is told at once, and so is a failure, but for two that are none of the neighbour's:
-///   * It is administratively down: whoever looks after it has switched BFD off there. As long
-///     as it goes on saying so it is there (RFC 5882); when it falls silent it has failed.
+///   * It is administratively down: BFD was switched off or is restarting there (RFC 5882, section 3.2).
+///     The verdict holds, also through silence, until the neighbour speaks again and has had time to come up.
 ///   * We were away: a new process, or one that was not scheduled. The neighbour has missed us,
 ///     and needs a moment to come back.
 #pragma once
@@ -34,7 +34,7 @@ class Outcome {
   const std::optional<base::BfdEvent> &told() const { return told_; }
 
  private:
-  std::optional<base::BfdEvent> judge(const Session &session);
+  std::optional<base::BfdEvent> judge(const Session &session, base::Instant now);
 
   std::optional<base::BfdEvent> told_;
   base::Instant excused_until_{};

@@ -65,7 +65,7 @@ std::optional<Reject> find_fault(Bytes bytes) {
   const auto flags = byte_at(bytes, 1);
   const auto length = byte_at(bytes, 3);
   const auto state = static_cast<State>(flags >> 6U);
-  if (length < packet_size || length != bytes.size())
+  if (length < packet_size || length > bytes.size())
     return Reject{RejectReason::wrong_length, length, static_cast<std::uint32_t>(bytes.size())};
   if (byte_at(bytes, 0) >> 5U != version) return Reject{RejectReason::wrong_version, byte_at(bytes, 0) >> 5U};
   if (byte_at(bytes, 2) == 0) return Reject{RejectReason::no_multiplier};

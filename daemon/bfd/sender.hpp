@@ -19,6 +19,8 @@ class Sender {
 
   /// Never waits. 0, or why the packet has not left.
   int send(std::span<const std::byte> packet);
+  /// Whether the neighbour's interface has been replaced by another one of the same name.
+  bool is_outdated(const SessionPlan &plan) const;
 
  private:
   Sender(base::UniqueFd socket, const SessionPlan &plan);

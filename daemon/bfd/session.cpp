@@ -68,12 +68,13 @@ void Session::hear(const Packet &packet, Instant now, Effects &effects) {
     schedule(now);
 }
 
-// While we are up, what is sent from now on counts only when both ends know of it.
+// While we are up, a shorter interval counts only when both ends know of it; a longer one at once.
 void Session::learn(const Packet &packet) {
   const bool agreed = packet.poll || packet.final;
   const bool becomes_up = state_ != State::up && successor(state_, packet.state) == State::up;
   neighbor_ = packet;
-  if (agreed || (state_ != State::up && !becomes_up)) neighbor_tx_ = packet.desired_min_tx;
+  if (agreed || packet.desired_min_tx > neighbor_tx_ || (state_ != State::up && !becomes_up))
+    neighbor_tx_ = packet.desired_min_tx;
   if (becomes_up && !agreed) neighbor_tx_ = std::max(packet.desired_min_tx, slow);
 }
 
@@ -165,12 +166,27 @@ void Session::expire(Instant now, Effects &effects) {
   if (!sends()) send_at_ = never;
 }
 
+// There is no later packet, so this one is repeated in case one is lost.
+void Session::shut_down(Effects &effects) {
+  constexpr std::size_t repeats = 3;
+  const bool is_known = hears_neighbor();
+  state_ = State::admin_down;
+  diagnostic_ = Diagnostic::administratively_down;
+  send_at_ = expires_at_ = never;
+  if (is_known) effects.insert(effects.end(), repeats, SendPacket{packet()});
+}
+
 void Session::reconfigure(const Timing &timing, Instant now, Effects &effects) {
   const auto expected = detection_time();
   const auto before = std::exchange(timing_, timing);
   const bool changed = before.min_tx != timing.min_tx || before.min_rx != timing.min_rx;
   if (state_ != State::up || !changed) {
     own_rx_ = timing.min_rx;
+    // `passive` may have changed.
+    if (!sends())
+      send_at_ = never;
+    else if (send_at_ == never)
+      send(now, effects);
     return;
   }
   // Faster may be at once, slower only when the other end knows.

@@ -75,6 +75,8 @@ class Session {
   /// When pass() is to be called next; never for one that neither sends nor expects anything.
   base::Instant next() const { return std::min(send_at_, expires_at_); }
   bool expires_by(base::Instant now) const { return expires_at_ <= now; }
+  /// Ends the session on purpose and tells the neighbour so (AdminDown, section 6.8.16).
+  void shut_down(Effects &effects);
   /// A reload: the session stays as it is, and both ends agree on the new times.
   void reconfigure(const Timing &timing, base::Instant now, Effects &effects);
 

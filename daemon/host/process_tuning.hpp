@@ -27,6 +27,8 @@ void raise_priority(int priority, base::Log log);
 void name_parent(const parser::GlobalDefs &global);
 /// Renames a child, if process_names or its own keyword asks for it.
 void name_child(ChildKind kind, const parser::GlobalDefs &global);
+/// Raises the soft limit of open files to the hard one. Each check and each BFD session needs a socket.
+void allow_many_files();
 /// Lets the kernel write a core file of any size.
 void allow_core_dumps();
 

@@ -122,3 +122,96 @@ def test_sessions_are_in_the_dumps(lab, binaries):
     assert "   Neighbor IP = 10.9.0.2" in read("keepalived_bfd.data")
     lab.watch.until(lambda: "   Bfd is up" in read("keepalived.data"), 5, "the other dump")
     assert "     b1: weight 20" in read("keepalived.data")
+
+
+def tracking_pair(lab, binaries):
+    """Node a is master as long as its session with node b is up."""
+    a, b = pair(lab, binaries, "ours")
+    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    b.start(config.whole(session("10.9.0.1")))
+    a.wait_holds("10.9.0.100")
+    a.daemon.wait_state("MASTER")
+    return a, b, a.daemon.states()
+
+
+def times_up(node):
+    return sum("(b1) Entering Up state" in line for line in node.daemon.log)
+
+
+@pytest.mark.parametrize("how", ("stop", "reload"))
+def test_a_session_that_ends_on_purpose_is_no_failure(lab, binaries, how):
+    a, b, states = tracking_pair(lab, binaries)
+    if how == "stop":
+        b.daemon.stop()
+    else:
+        b.reload(config.whole(session("10.9.0.77")))
+    a.daemon.wait_said(r"\(b1\) Entering Down state .*Administratively Down")
+    lab.wait_adverts(40)
+    if how == "stop":
+        b.start(config.whole(session("10.9.0.1")))
+    else:
+        b.reload(config.whole(session("10.9.0.1")))
+    lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
+    assert a.daemon.states() == states
+
+
+def test_a_session_keeps_its_verdict_when_a_reload_changes_its_source(lab, binaries):
+    a, _, states = tracking_pair(lab, binaries)
+    a.reload(config.whole(session("10.9.0.2", "source_ip 10.9.0.1"), follower("b1")))
+    lab.watch.until(lambda: times_up(a) == 2, 10, "the new session is up")
+    lab.wait_adverts(3)
+    assert a.daemon.states() == states
+
+
+def test_a_session_begins_when_a_reload_removes_passive(lab, binaries):
+    a, b = pair(lab, binaries, "ours")
+    a.start(config.whole(session("10.9.0.2", "passive")))
+    b.start(config.whole(session("10.9.0.1", "passive")))
+    a.daemon.wait_said("Startup complete")
+    a.reload(config.whole(session("10.9.0.2")))
+    up(a)
+
+
+def test_a_link_local_session_follows_its_interface_when_that_is_made_anew(lab, binaries):
+    """Both ends of the link are in one namespace, so the two sessions are each other's neighbours."""
+    a, _ = pair(lab, binaries)
+
+    def make_link():
+        a.run("sh", "-ec", "ip link add one type veth peer name two; ip link set one up; ip link set two up;"
+              "ip address add fe80::1/64 dev one nodad; ip address add fe80::2/64 dev two nodad")
+    make_link()
+    a.start(config.whole(session("fe80::2%one", "source_ip fe80::1"),
+                         session("fe80::1%two", "source_ip fe80::2", name="b2")))
+    up(a)
+    a.run("ip", "link", "delete", "one")
+    a.daemon.wait_said(r"\(b1\) Entering Down state")
+    make_link()
+    lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
+
+
+def test_more_sessions_than_the_soft_limit_of_open_files_come_up(lab, binaries):
+    a, b = pair(lab, binaries)
+    silent = (session(f"10.9.0.{number}", name=f"silent{number}") for number in range(100, 200))
+    a.start(config.whole(*silent, session("10.9.0.2")), prefix=("prlimit", "--nofile=64:1024"))
+    b.start(config.whole(session("10.9.0.1")))
+    up(a)
+
+
+def test_a_lost_master_of_one_member_shortens_the_take_over_of_its_sync_group(lab, binaries):
+    a, b = pair(lab, binaries)
+    a.run("ip", "address", "add", "10.9.1.1/24", "dev", "eth0")
+    b.run("ip", "address", "add", "10.9.1.2/24", "dev", "eth0")
+
+    def group(number, priority, *lines):
+        members = (config.instance(f"priority {priority}", "advert_int 2", f"mcast_src_ip 10.9.{net}.{number}", *lines,
+                                   config.block("virtual_ipaddress", f"10.9.{net}.100/24"), name=f"VI_{net + 1}", vrid=51 + net)
+                   for net in (0, 1))
+        return config.whole(session(f"10.9.0.{3 - number}", interval=50), *members,
+                            config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2")), version=2)
+    b.start(group(2, 254))
+    b.wait_holds("10.9.1.100", within=15)
+    a.start(group(1, 253, "fast_takeover"))
+    up(a)
+    lab.wait_adverts(4, "b")
+    b.cut()
+    a.wait_holds("10.9.1.100", within=2)

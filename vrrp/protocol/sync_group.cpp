@@ -83,8 +83,10 @@ void SyncGroup::expire(std::size_t member, Timer timer, Instant now, GroupEffect
   follow(member, before, now, effects);
 }
 
-void SyncGroup::lose_master(std::size_t member, Instant now, GroupEffects &effects) {
-  pass(member, effects, [&](Router &router, Effects &own) { router.lose_master(now, own); });
+// The masters of all members are one host, and the group would otherwise wait for its slowest member.
+void SyncGroup::lose_master(Instant now, GroupEffects &effects) {
+  for (std::size_t member = 0; member < members_.size(); ++member)
+    pass(member, effects, [&](Router &router, Effects &own) { router.lose_master(now, own); });
 }
 
 void SyncGroup::set_priority(std::size_t member, base::Priority effective, Instant now, GroupEffects &effects) {

@@ -37,6 +37,8 @@ void Cluster::share_out_sources(const VirtualRouter &router) {
 }
 
 void Cluster::befall(const Mishap &mishap) {
+  if (mishap.kind == Kind::stops) stopped_.insert(mishap.node);
+  if (mishap.kind == Kind::starts) stopped_.erase(mishap.node);
   strike(mishap);
   post(mishap.node);
   look_at_sessions();
@@ -155,6 +157,8 @@ void Cluster::look_at_sessions() {
     const auto &sessions = plan_->nodes[node].sessions;
     for (std::size_t at = 0; at < sessions.size(); ++at) {
       const auto &other = sessions[at].node;
+      // A stopped neighbour has sent AdminDown, so the verdict holds.
+      if (other && stopped_.contains(*other) && is_reachable(node)) continue;
       const bool up = is_reachable(node) && (!other || (is_reachable(*other) && connected(node, *other)));
       if (sessions_[node][at] == up) continue;
       sessions_[node][at] = up;

@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -122,6 +123,8 @@ class Cluster {
   /// Whether each session has both its ends, and what is still to be told.
   std::vector<std::vector<bool>> sessions_;
   std::vector<Word> words_;
+  /// The nodes whose daemon was stopped on purpose.
+  std::set<std::size_t> stopped_;
   std::vector<std::vector<Moment>> stands_;
   std::vector<Moment> course_;
   /// Who spoke last.

@@ -218,7 +218,7 @@ void Node::set_session(const std::string &session, base::BfdEvent event, Instant
     if (!router.master() || router.master()->sender != lost->neighbor) continue;
     pass(
         at, now, [&](Router &own) { own.lose_master(now, effects_); },
-        [&](SyncGroup &group, std::size_t place) { group.lose_master(place, now, group_effects_); });
+        [&](SyncGroup &group, std::size_t) { group.lose_master(now, group_effects_); });
   }
 }
 

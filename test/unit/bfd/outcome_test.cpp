@@ -28,6 +28,14 @@ Session in_state(State ours, State theirs, bool heard = true) {
   return session;
 }
 
+/// The session after its neighbour has been silent for the detection time.
+Session expired(Session session) {
+  Effects effects;
+  session.pass(start_time + session.detection_time(), effects);
+  REQUIRE_FALSE(session.hears_neighbor());
+  return session;
+}
+
 const auto up = in_state(State::up, State::up);
 const auto silent = in_state(State::down, State::down, false);
 const auto down = in_state(State::down, State::down);
@@ -37,25 +45,34 @@ const auto switched_off = in_state(State::up, State::admin_down);
 
 TEST_CASE("the first word is told, and what changes") {
   Outcome outcome{std::nullopt, start_time};
-  CHECK(outcome.look(silent, start_time) == BfdEvent::expired);
+  CHECK(outcome.look(silent, start_time) == BfdEvent::signaled);
   CHECK_FALSE(outcome.look(down, start_time));
   CHECK(outcome.look(up, start_time) == BfdEvent::up);
   CHECK_FALSE(outcome.look(up, start_time));
   CHECK(outcome.look(down, start_time) == BfdEvent::signaled);
 }
 
-TEST_CASE("a neighbour where BFD is switched off has not failed until it is silent") {
+TEST_CASE("only a neighbour that was heard can expire") {
+  Outcome outcome{std::nullopt, start_time};
+  CHECK(outcome.look(silent, start_time) == BfdEvent::signaled);
+  outcome.look(up, start_time);
+  CHECK(outcome.look(expired(up), start_time) == BfdEvent::expired);
+}
+
+TEST_CASE("after AdminDown the verdict holds until the neighbour speaks again") {
   Outcome outcome{std::nullopt, start_time};
   outcome.look(up, start_time);
   CHECK_FALSE(outcome.look(switched_off, start_time));
-  CHECK(outcome.look(silent, start_time) == BfdEvent::signaled);
+  CHECK_FALSE(outcome.look(expired(switched_off), start_time + 1h));
+  CHECK_FALSE(outcome.look(down, start_time + 2h));
+  CHECK(outcome.look(down, start_time + 2h + Outcome::time_to_return) == BfdEvent::signaled);
 }
 
 TEST_CASE("a process that comes after another gives sessions time to return") {
   Outcome outcome{BfdEvent::up, start_time};
   CHECK_FALSE(outcome.look(silent, start_time));
   CHECK(outcome.next() == start_time + Outcome::time_to_return);
-  CHECK(outcome.look(silent, outcome.next()) == BfdEvent::expired);
+  CHECK(outcome.look(silent, outcome.next()) == BfdEvent::signaled);
   Outcome quick{BfdEvent::up, start_time};
   quick.look(silent, start_time);
   CHECK_FALSE(quick.look(up, start_time + 1s));
@@ -77,7 +94,7 @@ TEST_CASE("while nobody listens a session counts as up") {
   CHECK(outcome.look(silent, start_time) == BfdEvent::unwatched);
   outcome.watch(true, start_time);
   CHECK_FALSE(outcome.look(silent, start_time));
-  CHECK(outcome.look(silent, start_time + Outcome::time_to_return) == BfdEvent::expired);
+  CHECK(outcome.look(silent, start_time + Outcome::time_to_return) == BfdEvent::signaled);
 }
 
 }  // namespace outcome_test

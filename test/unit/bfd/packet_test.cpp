@@ -38,6 +38,12 @@ TEST_CASE("a packet is on the wire as RFC 5880 has it") {
   CHECK(decode(bytes_of(sample)).value() == sample);
 }
 
+TEST_CASE("padding after a packet is ignored") {
+  auto bytes = bytes_of(sample);
+  bytes.resize(64);
+  CHECK(decode(bytes).value() == sample);
+}
+
 TEST_CASE("each fault of a packet has its reason") {
   struct Row {
     const char *words;
@@ -46,8 +52,8 @@ TEST_CASE("each fault of a packet has its reason") {
   };
   const Row rows[] = {
       {"Packet is too small: 23 bytes", RejectReason::too_short, [](auto &bytes) { bytes.pop_back(); }},
-      {"Packet size mismatch: length field: 24 bytes, buffer size: 25 bytes", RejectReason::wrong_length,
-       [](auto &bytes) { bytes.push_back({}); }},
+      {"Packet size mismatch: length field: 25 bytes, buffer size: 24 bytes", RejectReason::wrong_length,
+       [](auto &bytes) { bytes[3] = std::byte{25}; }},
       {"Packet size mismatch: length field: 5 bytes, buffer size: 24 bytes", RejectReason::wrong_length,
        [](auto &bytes) { bytes[3] = std::byte{5}; }},
       {"Packet is of unsupported version: 2", RejectReason::wrong_version,
