@@ -89,7 +89,7 @@ void Engine::start_checks(const std::vector<Service *> &before) {
 }
 
 void Engine::apply_settings(const Plan &plan) {
-  if (plan.timeouts) table_.set_timeouts(*plan.timeouts);
+  table_.set_timeouts(plan.timeouts.value_or(netlink::IpvsTimeouts{}));
   if (const auto configured = tls_.configure(plan.tls); !configured) world_.log.error("{}", configured.error());
   ask_for_pings(plan);
 }

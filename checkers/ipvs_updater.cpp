@@ -137,7 +137,14 @@ void IpvsUpdater::flush() {
 }
 
 void IpvsUpdater::set_timeouts(const netlink::IpvsTimeouts &timeouts) {
-  table_.apply(timeouts, explained("set timeouts"));
+  using netlink::IpvsTimeouts;
+  const auto before = std::exchange(configured_timeouts_, timeouts);
+  if (timeouts == IpvsTimeouts{} && before == IpvsTimeouts{}) return;
+  if (!original_timeouts_) original_timeouts_ = table_.read_timeouts().value_or(IpvsTimeouts{});
+  auto wanted = timeouts;
+  for (const auto timeout : {&IpvsTimeouts::tcp, &IpvsTimeouts::tcp_fin, &IpvsTimeouts::udp})
+    if (wanted.*timeout == 0 && before.*timeout != 0) wanted.*timeout = (*original_timeouts_).*timeout;
+  table_.apply(wanted, explained("set timeouts"));
 }
 
 // An empty batch is answered after those before it.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <span>
 #include <vector>
@@ -31,6 +32,7 @@ class IpvsUpdater {
   const netlink::IpvsPicture &picture() const { return actual_; }
 
   void flush();
+  /// A timeout that is 0, and was set by an earlier call, returns to what it was before that.
   void set_timeouts(const netlink::IpvsTimeouts &timeouts);
 
   /// Calls `done` once everything asked for so far is answered.
@@ -48,6 +50,9 @@ class IpvsUpdater {
   netlink::IpvsTable table_;
   netlink::IpvsPicture actual_;
   std::set<netlink::IpvsServiceKey> ours_;
+  netlink::IpvsTimeouts configured_timeouts_;
+  /// What the kernel had before the first timeout was configured.
+  std::optional<netlink::IpvsTimeouts> original_timeouts_;
   base::Log log_;
 };
 

@@ -63,7 +63,6 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   ScriptRunner runner{io};
   Messenger messenger{io, log, runner.starter()};
   allow_many_files();
-  tune_process(configuration->config.global.*traits(role.kind).tuning, log);
   const auto process_events = std::move(role.process_events);
   const auto engine = make_engine(role.kind, io, log, runner, messenger, options, process_events.borrow());
   ChildProcess process{io, log, std::move(role), *engine, pid_file, options};

@@ -125,11 +125,12 @@ void compare(const Configuration &running, const Configuration &fresh, json::obj
 
 }  // namespace
 
-std::string reload_preview(const Options &options, const Configuration &running, const std::string &file) {
+std::string reload_preview(const Options &options, const Configuration &running, const std::string &file,
+                           ReloadRule rule) {
   auto chosen = options;
   if (!file.empty()) chosen.config_file = file;
-  const auto loaded = load_configuration(chosen);
-  auto why = reason_to_refuse(running, loaded);
+  const auto loaded = load_configuration(chosen, {}, &running);
+  auto why = reason_to_refuse(running, loaded, rule);
   if (why.empty()) why = missing_interface(running.config, loaded.configuration->config);
   json::object told{{"ok", why.empty()},
                     {"file", chosen.config_file},

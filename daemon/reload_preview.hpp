@@ -18,6 +18,7 @@
 namespace sempervivum::daemon {
 
 /// Reads `file`, or the daemon's own if it is empty, as a reload does. May wait for disks and name services.
-std::string reload_preview(const Options &options, const Configuration &running, const std::string &file);
+std::string reload_preview(const Options &options, const Configuration &running, const std::string &file,
+                           ReloadRule rule);
 
 }  // namespace sempervivum::daemon

@@ -158,8 +158,8 @@ class Parent {
   }
 
   /// Runs in a side process.
-  LoadedConfiguration load_again(const ResolvedNames &first) {
-    auto loaded = load_configuration(options_, first);
+  LoadedConfiguration load_again(const ResolvedNames &first, const Configuration &running) {
+    auto loaded = load_configuration(options_, first, &running);
     saved_config_->note(loaded);
     return loaded;
   }
@@ -209,16 +209,17 @@ class Parent {
     warn_if_threads_fail(log_);
     run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
     const auto &process = configuration->config.process;
-    Supervisor supervisor{options_,
-                          {status_place(options_, process, log_), {.path = control_socket_path(options_, process)}},
-                          log_,
-                          manager_,
-                          configuration,
-                          [this, names = configuration->names] { return load_again(names); },
-                          [this](const Configuration &running) { dump(running); },
-                          [this](const Configuration &running, const std::string &file) {
-                            return reload_preview(options_, running, file);
-                          }};
+    Supervisor supervisor{
+        options_,
+        {status_place(options_, process, log_), {.path = control_socket_path(options_, process)}},
+        log_,
+        manager_,
+        configuration,
+        [this, names = configuration->names](const Configuration &running) { return load_again(names, running); },
+        [this](const Configuration &running) { dump(running); },
+        [this](const Configuration &running, const std::string &file, ReloadRule rule) {
+          return reload_preview(options_, running, file, rule);
+        }};
     auto outcome = supervisor.run();
     if (std::holds_alternative<int>(outcome))
       run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, commands, log_);

@@ -71,12 +71,13 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
     vrrp::clean_up(log_, settings_memory_path(options_, configuration.config.process));
     return exit_config;
   }
+  auto_priority_.emplace(configuration.config.global, log_);
   const auto &buffers = configuration.config.global.vrrp_netlink;
   auto engine = vrrp::Engine::open(
       io_, log_, runner_,
       {.keep_addresses_at_stop = !options_.release_vrrp,
        .log_addresses = options_.log_addresses,
-       .late = priority_raiser(configuration.config.global),
+       .late = [this](base::Duration lag) { auto_priority_->note(lag); },
        .command_buffer = buffers.cmd.value_or(0),
        .monitor_buffer = buffers.monitor.value_or(0),
        .settings_memory = settings_memory_path(options_, configuration.config.process),
@@ -136,16 +137,11 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
 
 std::string VrrpProcess::hand_over() { return engine_ ? vrrp::encode(engine_->hand_over()) : std::string{}; }
 
-std::function<void(base::Duration lag)> VrrpProcess::priority_raiser(const parser::GlobalDefs &global) {
-  auto_priority_.emplace(global, global.vrrp_tuning.rt_priority.value_or(0), log_);
-  if (!auto_priority_->is_wanted()) return {};
-  return [this](base::Duration lag) { auto_priority_->note(lag); };
-}
-
 base::Expected<void, std::string> VrrpProcess::reload(const Configuration &configuration) {
   auto obstacle = unrunnable(configuration.config);
   if (!obstacle.empty()) return base::unexpected(std::move(obstacle));
   know_interfaces(configuration.config);
+  auto_priority_->configure(configuration.config.global);
   set_up_messenger(configuration);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);

@@ -54,7 +54,6 @@ class VrrpProcess final : public Engine {
   void trim_heap_later();
   void know_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
-  std::function<void(base::Duration lag)> priority_raiser(const parser::GlobalDefs &global);
   static vrrp::StandingOrders known_orders(const Configuration &configuration);
   std::string dump_text(DumpKind kind) const;
   void set_up_messenger(const Configuration &configuration);

@@ -130,6 +130,8 @@ void IpvsRequests::set_timeouts(const IpvsTimeouts &timeouts) {
 
 void IpvsRequests::flush() { begin(IPVS_CMD_FLUSH); }
 
+void IpvsRequests::get_timeouts() { begin(IPVS_CMD_GET_CONFIG); }
+
 void IpvsRequests::dump_services() { begin(IPVS_CMD_GET_SERVICE, NLM_F_DUMP); }
 
 void IpvsRequests::dump_destinations(const IpvsServiceKey &service) {

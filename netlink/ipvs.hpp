@@ -217,6 +217,7 @@ class IpvsRequests {
   /// Removes every service, whoever made it.
   void flush();
 
+  void get_timeouts();
   void dump_services();
   void dump_destinations(const IpvsServiceKey &service);
 
@@ -236,5 +237,7 @@ class IpvsRequests {
 /// passed over.
 Parsed<IpvsServiceReport> parse_ipvs_service(const Message &message, std::uint16_t family);
 Parsed<IpvsDestinationReport> parse_ipvs_destination(const Message &message, std::uint16_t family);
+/// The answer to get_timeouts().
+Parsed<IpvsTimeouts> parse_ipvs_timeouts(const Message &message, std::uint16_t family);
 
 }  // namespace sempervivum::netlink

@@ -160,6 +160,15 @@ struct DestinationReading {
   }
 };
 
+Parsed<void> take_timeout(const Attribute &attribute, IpvsTimeouts &timeouts) {
+  switch (attribute.type) {
+    case IPVS_CMD_ATTR_TIMEOUT_TCP: return assign(read<std::uint32_t>(attribute.value), timeouts.tcp);
+    case IPVS_CMD_ATTR_TIMEOUT_TCP_FIN: return assign(read<std::uint32_t>(attribute.value), timeouts.tcp_fin);
+    case IPVS_CMD_ATTR_TIMEOUT_UDP: return assign(read<std::uint32_t>(attribute.value), timeouts.udp);
+    default: return {};
+  }
+}
+
 /// The attributes inside the attribute `wrapper` of a message.
 template <class Reading>
 auto read_nested(const Message &message, std::uint16_t family, std::uint16_t wrapper) -> decltype(Reading{}.finish()) {
@@ -183,6 +192,12 @@ Parsed<IpvsServiceReport> parse_ipvs_service(const Message &message, std::uint16
 
 Parsed<IpvsDestinationReport> parse_ipvs_destination(const Message &message, std::uint16_t family) {
   return read_nested<DestinationReading>(message, family, IPVS_CMD_ATTR_DEST);
+}
+
+Parsed<IpvsTimeouts> parse_ipvs_timeouts(const Message &message, std::uint16_t family) {
+  const auto answer = parse_generic(message, family);
+  if (!answer) return base::unexpected(answer.error());
+  return read_attributes(answer->attributes, IpvsTimeouts{}, take_timeout);
 }
 
 }  // namespace sempervivum::netlink

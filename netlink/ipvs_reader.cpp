@@ -58,4 +58,12 @@ base::SystemResult<std::vector<IpvsDestinationReport>> IpvsReader::destinations(
   return collect(channel_, std::move(request), family_, parse_ipvs_destination);
 }
 
+base::SystemResult<IpvsTimeouts> IpvsReader::timeouts() {
+  Batch request;
+  IpvsRequests{request, family_}.get_timeouts();
+  const auto answers = collect(channel_, std::move(request), family_, parse_ipvs_timeouts);
+  if (!answers) return base::unexpected(answers.error());
+  return answers->empty() ? IpvsTimeouts{} : answers->front();
+}
+
 }  // namespace sempervivum::netlink

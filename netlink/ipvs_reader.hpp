@@ -25,6 +25,7 @@ class IpvsReader {
   base::SystemResult<std::vector<IpvsServiceReport>> services();
   /// Of one service.
   base::SystemResult<std::vector<IpvsDestinationReport>> destinations(const IpvsServiceKey &service);
+  base::SystemResult<IpvsTimeouts> timeouts();
 
   std::uint16_t family() const { return family_; }
 

@@ -56,6 +56,7 @@ class IpvsTable {
 
   /// Of the network namespace it was opened in.
   base::SystemResult<IpvsPicture> read();
+  base::SystemResult<IpvsTimeouts> read_timeouts() { return reader_.timeouts(); }
 
   /// `done` gets the failures by position in `changes`.
   void apply(std::span<const IpvsChange> changes, Socket::Done done);

@@ -112,7 +112,7 @@ class RepeatedAddresses {
 void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
   const bool ipv6 = address.prefix.address.family() == base::Family::ipv6;
   if (ipv6 && (address.brd || address.label))
-    diagnostics.add(FindingId::address_family, address.span,
+    diagnostics.add(FindingId::ignored_setting, address.span,
                     fmt::format("{}: brd and label are for IPv4 addresses", address.prefix.address.to_string()));
   const bool other_broadcast = address.brd && address.brd->kind == Broadcast::Kind::given &&
                                address.brd->address.family() != address.prefix.address.family();

@@ -21,7 +21,7 @@ parser_lib = static_library('parser',
   'cluster_nodes.cpp', 'cluster_services.cpp',
   # what there is to say
   'diagnostics.cpp', 'dump.cpp', 'finding_kinds.cpp', 'invisible.cpp', 'json.cpp', 'manual.cpp',
-  'manual_keywords.cpp', 'manual_text.cpp', 'places.cpp', 'render.cpp', 'render_machine.cpp',
+  'manual_keywords.cpp', 'manual_text.cpp', 'places.cpp', 'reload_loss.cpp', 'render.cpp', 'render_machine.cpp',
   'troff.cpp',
   include_directories: include_roots['parser'],
   implicit_include_directories: false,

@@ -73,6 +73,9 @@ struct Grants {
   rlimit open_files{};
 };
 
+/// Those of the calling thread.
+Grants present_grants();
+
 /// The memory a new process runs in until it has executed its program, and the
 /// grants it gets. One Spawner serves any number of runs, one after the other.
 class Spawner {

@@ -10,7 +10,7 @@ namespace {
 
 std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
-  out.put(static_cast<std::uint32_t>(loaded.exit_status), static_cast<std::uint32_t>(loaded.lines.size()));
+  out.put(static_cast<std::uint32_t>(loaded.exit_status), loaded.loss, static_cast<std::uint32_t>(loaded.lines.size()));
   for (const auto &line : loaded.lines) out.put(static_cast<std::uint32_t>(line.severity), line.text);
   if (!loaded.configuration) return out.take();
   out.put(loaded.configuration->snapshot);
@@ -23,7 +23,7 @@ ConfigReading::Result deserialise_reading(std::string_view bytes) {
   LoadedConfiguration loaded;
   std::uint32_t status = 0;
   std::uint32_t count = 0;
-  in.read(status, count);
+  in.read(status, loaded.loss, count);
   loaded.exit_status = static_cast<int>(status);
   std::uint32_t severity = 0;
   for (std::string text; count > 0 && in.read(severity, text); --count)

@@ -17,6 +17,7 @@
 #include "daemon/host/system_view.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "parser/reload_loss.hpp"
 #include "parser/render.hpp"
 
 namespace sempervivum::daemon {
@@ -83,14 +84,11 @@ std::vector<std::string> mistakes_of(const parser::Diagnostics &diagnostics) {
   return texts;
 }
 
-/// How many mistakes a configuration has that the one before did not have. A start goes on
-/// without the wrong statements; a reload does so only with those it knows.
-std::size_t new_mistakes(std::vector<std::string> before, std::vector<std::string> after) {
-  std::ranges::sort(before);
-  std::ranges::sort(after);
-  std::vector<std::string> fresh;
-  std::ranges::set_difference(after, before, std::back_inserter(fresh));
-  return fresh.size();
+/// The running configuration is parsed again from its snapshot, which is needed only for a file with errors.
+std::string loss_by_errors(const Configuration &running, const parser::Loaded &fresh) {
+  std::string_view source;
+  if (fresh.valid() || !ByteReader{running.snapshot}.read(source)) return {};
+  return parser::find_reload_loss(parser::load_snapshot(source, {}), fresh).value_or("");
 }
 
 /// What was configured at the start and cannot be changed, if this changes it.
@@ -112,7 +110,8 @@ parser::SourceOptions source_options(const Options &options) {
               .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
 }
 
-LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier) {
+LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
+                                       const Configuration *running) {
   parser::DiskFiles files;
   auto parsed = parser::load({.source = source_options(options), .net_namespace = options.net_namespace}, files);
   LoadedConfiguration loaded;
@@ -123,6 +122,7 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   if (loaded.lines.size() > 1 && loaded.lines[1].text == loaded.lines[0].text)
     loaded.lines.erase(loaded.lines.begin() + 1);
   if (loaded.exit_status != exit_ok) return loaded;
+  if (running != nullptr) loaded.loss = loss_by_errors(*running, parsed);
   const ThisSystem system;
   ScriptSecurity security{system, parsed.config.global};
   auto survey = survey_commands(parsed.config, security);
@@ -165,14 +165,27 @@ base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::s
       std::move(loaded.config), std::move(*resolved), std::move(*resolved_names), {}, {}, std::move(snapshot), {}});
 }
 
-std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded) {
-  const bool runnable = loaded.exit_status == 0 && loaded.configuration;
-  const auto count = runnable ? new_mistakes(running.mistakes, loaded.configuration->mistakes) : 1;
-  if (count > 0)
+std::size_t new_mistakes(std::vector<std::string> before, std::vector<std::string> after) {
+  std::ranges::sort(before);
+  std::ranges::sort(after);
+  std::vector<std::string> fresh;
+  std::ranges::set_difference(after, before, std::back_inserter(fresh));
+  return fresh.size();
+}
+
+std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded, ReloadRule rule) {
+  const auto refusal = [](std::size_t count) {
     return fmt::format("Reload refused: the new configuration has {} error{}; the running one stays", count,
                        count == 1 ? "" : "s");
-  const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process);
-  return fixed == nullptr ? std::string{} : fmt::format("Reload refused: {} can only be changed by a restart", fixed);
+  };
+  if (loaded.exit_status != 0 || !loaded.configuration) return refusal(1);
+  const auto count = new_mistakes(running.mistakes, loaded.configuration->mistakes);
+  if (count > 0 && !loaded.loss.empty()) return fmt::format("{}, because {}", refusal(count), loaded.loss);
+  if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
+    return fmt::format("Reload refused: {} can only be changed by a restart", fixed);
+  if (count > 0 && rule == ReloadRule::strict)
+    return refusal(count) + ". With --force the wrong lines are skipped and the rest is applied";
+  return {};
 }
 
 }  // namespace sempervivum::daemon

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -50,13 +51,17 @@ struct LoadedConfiguration {
   std::vector<ConfigurationLine> lines;
   /// What the daemon has to leave with when there is no configuration.
   int exit_status = 0;
+  /// What its errors would take away from the running configuration; empty if nothing.
+  std::string loss;
 };
 
 /// How the parser is to read the files the options name.
 parser::SourceOptions source_options(const Options &options);
 
 /// Reads the files the options name, and looks at the scripts they name. `earlier`: see survey_names().
-LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {});
+/// For a reload, `running` is the configuration that it would replace.
+LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
+                                       const Configuration *running = nullptr);
 
 /// What those who track sessions begin with. Without BFD (option -B) all count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);
@@ -64,8 +69,19 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
 /// Builds a configuration from the snapshot of another process. It reads no file.
 base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot);
 
-/// Whether a configuration that was read may take the place of the one that runs: why a reload refuses it, as the log
-/// says it; empty: it does not. Children may still have reasons of their own.
-std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded);
+/// How many errors `after` has that `before` has not.
+std::size_t new_mistakes(std::vector<std::string> before, std::vector<std::string> after);
+
+/// Which new errors make a reload fail.
+enum class ReloadRule : std::uint8_t {
+  /// Any. For an operator who sees the answer and can correct the file.
+  strict,
+  /// Only those that would cost something that runs. A program that sends SIGHUP never learns of a
+  /// refusal, so every later change would be lost with it.
+  tolerant,
+};
+
+/// The log line that says why a reload is refused; empty if it is not. Children may still have reasons of their own.
+std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded, ReloadRule rule);
 
 }  // namespace sempervivum::daemon

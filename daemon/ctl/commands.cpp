@@ -114,7 +114,8 @@ constexpr std::array option_table{
     Option{'N', "dry-run", 0, "", "reload: change nothing, and say what would change, with FILE too",
            set<&Invocation::dry_run>},
     Option{'F', "force", 0, "",
-           "failover, maintenance: also if nobody takes over; server: even if the quorum is lost by it",
+           "reload: skip wrong lines, as SIGHUP does; failover, maintenance: even if no peer takes over; "
+           "server: even if the quorum is lost",
            set<&Invocation::force>},
     Option{'B', "back", 0, "", "failover: this node may be master again", set<&Invocation::back>},
     Option{'T', "for", 1, "TIME", "maintenance on: it ends by itself after 2h, say", choose_duration},

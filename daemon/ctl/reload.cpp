@@ -59,8 +59,10 @@ boost::json::object page_now(const Invocation &invocation) {
 
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
-  const auto preview = give(
-      {.path = "/v1/reload/dry-run", .body = {{"file", whole_path(invocation)}}, .limit = longest_preview}, invocation);
+  const auto preview = give({.path = "/v1/reload/dry-run",
+                             .body = {{"file", whole_path(invocation)}, {"force", invocation.force}},
+                             .limit = longest_preview},
+                            invocation);
   if (!preview) return preview.error();
   const bool good = truth_of(*preview, "ok").value_or(false);
   const auto status = good ? exit_yes : exit_no;
@@ -79,8 +81,12 @@ int reload(const Invocation &invocation) {
     return give_up(exit_usage, "reload reads the daemon's own file; another one only with --dry-run");
   const auto socket = control_socket(invocation.socket);
   const auto service = service_pid();
-  const auto reply =
-      ask({.socket = socket, .target = "/v1/reload", .method = "POST", .limit = longest_reload, .daemon = service});
+  const auto reply = ask({.socket = socket,
+                          .target = "/v1/reload",
+                          .method = "POST",
+                          .limit = longest_reload,
+                          .daemon = service,
+                          .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})});
   switch (reply.kind) {
     case Reply::Kind::answered: return print_result(invocation, reply);
     case Reply::Kind::forbidden: return unheard(reply, socket);

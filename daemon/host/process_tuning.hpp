@@ -8,17 +8,29 @@
 
 #include "base/clock.hpp"
 #include "base/log.hpp"
+#include "base/process.hpp"
 #include "daemon/options/child.hpp"
 #include "parser/model_global.hpp"
 
 namespace sempervivum::daemon {
 
-/// Sets all of it for the calling thread and those it will start; what the kernel
-/// refuses is logged. A realtime thread that runs for longer than rlimit_rttime
-/// without a blocking call gets SIGXCPU, and SIGKILL at twice that, but only if the
-/// limit is configured: keepalived's default of 10 ms would end us in a take-over
-/// with many addresses.
-void tune_process(const parser::ProcessTuning &tuning, base::Log log);
+/// Tunes the calling thread and those it will start; what the kernel refuses is logged.
+///
+/// A realtime thread that runs for longer than rlimit_rttime without a blocking call gets SIGXCPU,
+/// and SIGKILL at twice that, but only if the limit is configured: keepalived's default of 10 ms
+/// would end us in a take-over with many addresses.
+class ProcessTuner {
+ public:
+  explicit ProcessTuner(base::Log log) : log_{log} {}
+
+  /// At the start and at each reload. A setting that is removed returns to its value at the start.
+  void apply(const parser::ProcessTuning &tuning);
+
+ private:
+  base::Log log_;
+  base::Grants original_ = base::present_grants();
+  parser::ProcessTuning applied_;
+};
 
 /// The realtime priority alone, of a process that runs.
 void raise_priority(int priority, base::Log log);
@@ -40,17 +52,18 @@ void allow_core_dumps();
 /// one. It does not come down again: what was too late once will be so again.
 class AutoPriority {
  public:
-  /// `present`: the realtime priority there is already; 0: none.
-  AutoPriority(const parser::GlobalDefs &global, int present, base::Log log);
+  AutoPriority(const parser::GlobalDefs &global, base::Log log) : log_{log} { configure(global); }
 
+  /// A changed vrrp_rt_priority replaces the priority that was reached.
+  void configure(const parser::GlobalDefs &global);
   /// A deadline was served so much too late.
   void note(base::Duration lag);
-  bool is_wanted() const { return most_ > 0; }
 
  private:
-  int most_;
-  base::Duration bearable_;
-  int present_;
+  int most_ = 0;
+  base::Duration bearable_{};
+  int configured_ = 0;
+  int present_ = 0;
   base::Log log_;
 };
 

@@ -54,8 +54,10 @@ void Messenger::configure(const MessengerSettings &settings) {
   // What is no longer there goes before anything of the same path comes.
   fifos_ = std::move(kept);
   for (std::size_t at = 0; at < fifos_.size(); ++at)
-    fifos_[at] ? fifos_[at]->revive()
-               : void(fifos_[at] = std::make_unique<NotifyFifo>(io_, log_, starter_, settings.fifos[at]));
+    if (fifos_[at])
+      fifos_[at]->restart_reader();
+    else
+      fifos_[at] = std::make_unique<NotifyFifo>(io_, log_, starter_, settings.fifos[at]);
   configure_mail(settings.mail);
 }
 

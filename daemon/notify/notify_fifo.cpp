@@ -12,6 +12,9 @@
 namespace sempervivum::daemon {
 namespace {
 
+constexpr std::chrono::seconds time_to_end{1};
+constexpr std::chrono::milliseconds poll_interval{10};
+
 base::SystemError fifo_error(const char *action) { return {errno, action}; }
 
 base::Command with_path(base::Command command, const std::string &path) {
@@ -22,7 +25,7 @@ base::Command with_path(base::Command command, const std::string &path) {
 }  // namespace
 
 FifoReader::FifoReader(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, base::Command command)
-    : log_{log}, starter_{starter}, command_{std::move(command)}, pidfd_{io} {
+    : log_{log}, starter_{starter}, command_{std::move(command)}, pidfd_{io}, timer_{io} {
   start();
 }
 
@@ -31,9 +34,6 @@ FifoReader::~FifoReader() {
 }
 
 void FifoReader::start() {
-  // A kernel without pidfds tells of its end only when asked.
-  if (pid_ > 0 && !pidfd_.is_open()) ended();
-  if (starting_ || pid_ > 0) return;
   starting_ = true;
   starter_.start(command_, {}, true, [this, there = lifeline_.watch()](base::SystemResult<base::Spawned> spawned) {
     if (there()) return begin(std::move(spawned));
@@ -41,14 +41,37 @@ void FifoReader::start() {
   });
 }
 
+void FifoReader::restart(std::function<void()> ended) {
+  const bool was_restarting = is_restarting();
+  ended_ = std::move(ended);
+  if (!was_restarting && !starting_) end_script();
+}
+
+void FifoReader::end_script() {
+  pidfd_.close();
+  if (pid_ > 0) kill(-pid_, SIGTERM);
+  await_end(base::Clock::now() + time_to_end);
+}
+
+// It polls, because old kernels have no pidfds.
+void FifoReader::await_end(base::Instant kill_at) {
+  if (pid_ > 0 && !base::reap(pid_)) {
+    if (base::Clock::now() >= kill_at) kill(-pid_, SIGKILL);
+    return lifeline_.call_after(timer_, poll_interval, [this, kill_at] { await_end(kill_at); });
+  }
+  pid_ = 0;
+  start();
+  std::exchange(ended_, nullptr)();
+}
+
 void FifoReader::begin(base::SystemResult<base::Spawned> spawned) {
   starting_ = false;
-  if (!spawned) {
-    const auto why = std::generic_category().message(spawned.error().code);
-    return log_.error("Cannot start notify FIFO script {}: {}", command_.path, why);
-  }
-  pid_ = spawned->pid;
-  if (!spawned->pidfd) return;
+  if (!spawned)
+    log_.error("Cannot start notify FIFO script {}: {}", command_.path,
+               std::generic_category().message(spawned.error().code));
+  pid_ = spawned ? spawned->pid : 0;
+  if (is_restarting()) return end_script();
+  if (!spawned || !spawned->pidfd) return;
   pidfd_.assign(spawned->pidfd.release());
   wait();
 }
@@ -58,7 +81,8 @@ void FifoReader::wait() {
 }
 
 void FifoReader::ended() {
-  if (!base::reap(pid_)) return pidfd_.is_open() ? wait() : void();
+  if (!pidfd_.is_open()) return;
+  if (!base::reap(pid_)) return wait();
   log_.info("notify FIFO script {} has ended", command_.path);
   pidfd_.close();
   pid_ = 0;
@@ -102,11 +126,14 @@ void NotifyFifo::write(std::string_view line) {
   if (!fifo_.is_open()) return;
   std::string text{line};
   text += '\n';
-  if (!waiting_.empty() || !put(text)) queue(std::move(text));
+  if (is_paused() || !waiting_.empty() || !put(text)) queue(std::move(text));
 }
 
-void NotifyFifo::revive() {
-  if (reader_) reader_->start();
+void NotifyFifo::restart_reader() {
+  if (!reader_) return;
+  reader_->restart([this] {
+    if (!waiting_.empty()) wait();
+  });
 }
 
 /// A line is shorter than PIPE_BUF: it is written whole or not at all.
@@ -129,7 +156,7 @@ void NotifyFifo::queue(std::string line) {
 void NotifyFifo::wait() {
   fifo_.async_wait(boost::asio::posix::stream_descriptor::wait_write,
                    lifeline_.guard([this](const boost::system::error_code &error) {
-                     if (error) return;
+                     if (error || is_paused()) return;
                      flush();
                      if (!waiting_.empty()) wait();
                    }));

@@ -14,8 +14,10 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,8 +36,9 @@ namespace sempervivum::daemon {
 /// The script that reads a notify FIFO: runs as long as we do, and gets the FIFO's
 /// path as its last argument.
 ///
-/// It is not restarted when it ends by itself, but at the next reload. At our end it
-/// gets SIGTERM, and may go on reading what is still in the FIFO.
+/// Each reload ends it and starts it anew, as keepalived does: some scripts read their own settings
+/// only at their start. It is not restarted when it ends by itself. At our end it gets SIGTERM, and
+/// may go on reading what is still in the FIFO.
 ///
 /// Thread: one. Never blocks.
 class FifoReader {
@@ -43,10 +46,14 @@ class FifoReader {
   FifoReader(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, base::Command command);
   ~FifoReader();
 
-  /// Has it started unless it is running.
-  void start();
+  /// Sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old script reads no more.
+  void restart(std::function<void()> ended);
+  bool is_restarting() const { return ended_ != nullptr; }
 
  private:
+  void start();
+  void end_script();
+  void await_end(base::Instant kill_at);
   void begin(base::SystemResult<base::Spawned> spawned);
   void wait();
   void ended();
@@ -55,6 +62,8 @@ class FifoReader {
   ScriptStarter &starter_;
   base::Command command_;
   boost::asio::posix::stream_descriptor pidfd_;
+  boost::asio::steady_timer timer_;
+  std::function<void()> ended_;
   bool starting_ = false;
   pid_t pid_ = 0;
   base::Lifeline lifeline_;
@@ -80,11 +89,13 @@ class NotifyFifo {
   const FifoSettings &settings() const { return settings_; }
   /// One line, without its newline.
   void write(std::string_view line);
-  /// A reload leaves it as it is, but a reader that has ended is started again.
-  void revive();
+  /// For a reload. The FIFO stays open, so other readers see no end of file. Lines wait until the
+  /// old script has ended, because it would read them and not act on them.
+  void restart_reader();
 
  private:
   base::SystemResult<base::UniqueFd> open();
+  bool is_paused() const { return reader_ && reader_->is_restarting(); }
   bool put(std::string_view bytes);
   void queue(std::string line);
   void wait();

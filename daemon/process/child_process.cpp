@@ -19,6 +19,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
                            PidFile &pid_file, const Options &options)
     : io_{io},
       log_{log},
+      kind_{role.kind},
       configuration_{std::move(role.configuration)},
       engine_{engine},
       pid_file_{pid_file},
@@ -31,6 +32,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
                                         }}} {}
 
 int ChildProcess::run() {
+  tune();
   const int status = engine_.start(
       *configuration_, {.show_status =
                             [this](const std::string &line) {
@@ -90,8 +92,11 @@ base::Expected<void, std::string> ChildProcess::reload(std::string snapshot, con
   (*configuration)->names.learn(names);
   if (auto applied = engine_.reload(**configuration); !applied) return applied;
   configuration_ = std::move(*configuration);
+  tune();
   return {};
 }
+
+void ChildProcess::tune() { tuner_.apply(configuration_->config.global.*traits(kind_).tuning); }
 
 void ChildProcess::learn_names(const std::string &text) {
   const auto found = FoundNames::deserialise(text);

@@ -19,6 +19,7 @@
 #include "daemon/dump/dump.hpp"
 #include "daemon/host/control_channel.hpp"
 #include "daemon/host/pid_file.hpp"
+#include "daemon/host/process_tuning.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/process/events.hpp"
 #include "daemon/process/handover.hpp"
@@ -94,10 +95,13 @@ class ChildProcess {
   void report(const std::string &what);
   void obey(const ControlMessage &message);
   void hand_over(base::UniqueFd line);
+  void tune();
   void stop();
 
   boost::asio::io_context &io_;
   base::Log log_;
+  ChildKind kind_;
+  ProcessTuner tuner_{log_};
   std::shared_ptr<Configuration> configuration_;
   Engine &engine_;
   PidFile &pid_file_;

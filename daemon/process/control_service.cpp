@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "daemon/log/messages.hpp"
+#include "daemon/status/json.hpp"
 #include "parser/json.hpp"
 
 namespace sempervivum::daemon {
@@ -59,6 +60,11 @@ std::string words_for(const HttpRequest &request) {
 
 }  // namespace
 
+ReloadRule reload_rule(const HttpRequest &request) {
+  const auto body = read_json(request.body);
+  return truth_of(as_object(body), "force").value_or(false) ? ReloadRule::tolerant : ReloadRule::strict;
+}
+
 std::string to_json(const ReloadResult &result) {
   parser::JsonWriter json;
   json.begin_object().key("ok").boolean(result.taken).key("problems").begin_array();
@@ -99,7 +105,7 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
                    const bool told = answer.body.starts_with('{');
                    respond({answer.status, answer.body, told ? "application/json" : "text/plain; charset=utf-8"});
                  });
-  reload_([respond = std::move(respond)](const ReloadResult &result) {
+  reload_(reload_rule(request), [respond = std::move(respond)](const ReloadResult &result) {
     respond({result.taken ? 200U : 409U, to_json(result), "application/json"});
   });
 }

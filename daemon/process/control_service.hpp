@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "daemon/config/configuration.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/process/order.hpp"
 #include "daemon/status/http_server.hpp"
@@ -32,7 +33,7 @@ class ControlService {
  public:
   using Reloaded = std::function<void(const ReloadResult &)>;
   /// Begins a reload, or queues one behind that under way, and calls back when it is over.
-  using Reload = std::function<void(Reloaded)>;
+  using Reload = std::function<void(ReloadRule, Reloaded)>;
 
   /// Has the process that it concerns carry an order out.
   using Obey = std::function<void(ChildKind kind, ControlOrder order, AnswerTo answer)>;
@@ -61,6 +62,9 @@ class ControlService {
   SocketFile file_;
   std::optional<HttpServer> server_;
 };
+
+/// The rule that a request for a reload or a dry run asks for: tolerant with {"force":true}.
+ReloadRule reload_rule(const HttpRequest &request);
 
 /// {"ok":true,"problems":[]}
 std::string to_json(const ReloadResult &result);

@@ -33,8 +33,7 @@ std::vector<int> all_watched() {
 }  // namespace
 
 Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Log log, const ServiceManager &manager,
-                       std::shared_ptr<Configuration> configuration, ConfigReading::Load load, Dump dump,
-                       Preview preview)
+                       std::shared_ptr<Configuration> configuration, Load load, Dump dump, Preview preview)
     : options_{options},
       sockets_{std::move(sockets)},
       transcript_{log},
@@ -47,16 +46,17 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
       stop_timer_{io_},
       watchdog_timer_{io_},
       rest_timer_{io_},
-      reload_clock_{io_, log, [this] { request_reload(); }},
+      reload_clock_{io_, log, [this] { request_reload(ReloadRule::tolerant); }},
       names_{io_, log, [this] { take_names(); }},
-      reading_{io_, std::move(load), [this](ConfigReading::Result loaded) { take_reading(std::move(loaded)); }},
+      reading_{io_, [this, read = std::move(load)] { return read(running()); },
+               [this](ConfigReading::Result loaded) { take_reading(std::move(loaded)); }},
       order_store_{io_, log, sockets_.control.path},
       report_limit_{io_},
       status_service_{io_, log, [this](const std::string &what) { ask_for_reports(what); }},
       control_service_{io_, log,
-                       [this](ControlService::Reloaded done) {
+                       [this](ReloadRule rule, ControlService::Reloaded done) {
                          waiting_for_next_.push_back(std::move(done));
-                         request_reload();
+                         request_reload(rule);
                        },
                        [this](ChildKind kind, ControlOrder order, AnswerTo answer) {
                          obey(kind, std::move(order), std::move(answer));
@@ -180,7 +180,7 @@ void Supervisor::announce_start() {
 void Supervisor::on_signal(const signalfd_siginfo &info) {
   const int number = static_cast<int>(info.ssi_signo);
   if (number == SIGCHLD) return reap();
-  if (number == SIGHUP) return request_reload();
+  if (number == SIGHUP) return request_reload(ReloadRule::tolerant);
   if (number == SIGTERM || (number == SIGINT && !options_.ignore_sigint)) return stop(exit_ok);
   if (number == SIGUSR1) dump_(running());
   if (number != SIGINT) forward(number);

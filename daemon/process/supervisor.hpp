@@ -6,8 +6,8 @@
 /// touched by this: pid files, sockets and loop stay the parent's own.
 ///
 /// Reload (supervisor_reload.cpp): a side process reads and checks the new
-/// configuration, so that nobody waits for disks and name services. With mistakes that the
-/// running one does not have it is refused; otherwise children that run get a snapshot of it
+/// configuration, so that nobody waits for disks and name services. If its
+/// ReloadRule refuses it, that is all; otherwise children that run get a snapshot of it
 /// and answer (ReloadCourse). Whoever is started from then on is started with it. If one of
 /// them refuses, the others go back to the old one. A reload that is asked for meanwhile is
 /// queued.
@@ -80,10 +80,12 @@ class Supervisor {
   /// Writes the parent's own dump.
   using Dump = std::function<void(const Configuration &)>;
   /// What a reload with this file would change of what runs, as JSON; in a process of its own.
-  using Preview = std::function<std::string(const Configuration &running, const std::string &file)>;
+  using Preview = std::function<std::string(const Configuration &running, const std::string &file, ReloadRule rule)>;
+  /// Reads the files for a reload; in a process of its own.
+  using Load = std::function<LoadedConfiguration(const Configuration &running)>;
 
   Supervisor(const Options &options, OperatorSockets sockets, base::Log log, const ServiceManager &manager,
-             std::shared_ptr<Configuration> configuration, ConfigReading::Load load, Dump dump, Preview preview);
+             std::shared_ptr<Configuration> configuration, Load load, Dump dump, Preview preview);
 
   Outcome run();
 
@@ -119,6 +121,8 @@ class Supervisor {
     double succeeded_at = started;
     double at = started;
     bool ok = true;
+    /// Errors of the running configuration that came with a reload.
+    std::size_t skipped_errors = 0;
   };
 
   /// Whether the upcoming configuration needs this child.
@@ -144,8 +148,8 @@ class Supervisor {
   void on_message(Child &child, ControlMessage message);
   void pass_on(const ControlMessage &message);
 
-  void request_reload();
-  void begin_reload();
+  void request_reload(ReloadRule rule);
+  void begin_reload(ReloadRule rule);
   void welcome_next(bool taken);
   void take_reading(ConfigReading::Result loaded);
   bool acceptable(const LoadedConfiguration &loaded);
@@ -228,7 +232,11 @@ class Supervisor {
   std::shared_ptr<Configuration> candidate_;
   ReloadCourse course_;
   bool going_back_ = false;
-  bool reload_again_ = false;
+  ReloadRule rule_ = ReloadRule::tolerant;
+  /// The rule of the reload that is queued, if there is one.
+  std::optional<ReloadRule> queued_rule_;
+  /// The errors of the configuration at the start.
+  std::vector<std::string> first_mistakes_ = accepted_->mistakes;
 
   ReloadRecord reloads_;
   /// Who waits for the end of this reload, and of the next.

@@ -27,14 +27,16 @@ constexpr std::chrono::seconds longest_preview{30};
 
 }  // namespace
 
-void Supervisor::request_reload() {
+void Supervisor::request_reload(ReloadRule rule) {
   if (stopping_) return;
-  if (!reading_.busy() && !candidate_) return begin_reload();
-  reload_again_ = true;
+  if (!reading_.busy() && !candidate_) return begin_reload(rule);
+  // A signal must not be lost because a strict request shares its reload.
+  if (queued_rule_ != ReloadRule::tolerant) queued_rule_ = rule;
   log_.info("Reload requested while one is in progress: queued");
 }
 
-void Supervisor::begin_reload() {
+void Supervisor::begin_reload(ReloadRule rule) {
+  rule_ = rule;
   const auto begun = reading_.begin(longest_reading);
   log_.info(messages::reloading);
   manager_.reloading();
@@ -47,7 +49,7 @@ void Supervisor::begin_reload() {
 void Supervisor::welcome_next(bool taken) {
   manager_.ready();
   note_reload_end(taken);
-  if (std::exchange(reload_again_, false)) begin_reload();
+  if (const auto rule = std::exchange(queued_rule_, std::nullopt)) begin_reload(*rule);
 }
 
 void Supervisor::take_reading(ConfigReading::Result loaded) {
@@ -60,7 +62,7 @@ void Supervisor::take_reading(ConfigReading::Result loaded) {
 }
 
 bool Supervisor::acceptable(const LoadedConfiguration &loaded) {
-  const auto reason = reason_to_refuse(running(), loaded);
+  const auto reason = reason_to_refuse(running(), loaded, rule_);
   if (!reason.empty()) log_.error("{}", reason);
   return reason.empty();
 }
@@ -173,6 +175,7 @@ void Supervisor::end_reload() {
   accepted_->proven = true;
   trim_heap_later();
   const bool taken = !std::exchange(going_back_, false);
+  reloads_.skipped_errors = new_mistakes(first_mistakes_, running().mistakes);
   if (taken) log_.info(messages::reload_complete);
   reload_clock_.follow(running().config.global.files);
   take_names();
@@ -197,7 +200,7 @@ void Supervisor::preview(const HttpRequest &request, HttpServer::Respond respond
   };
   const auto number = ++last_preview_;
   auto begun = SideProcess::begin(
-      io_, [this, file] { return preview_(running(), file); }, longest_preview,
+      io_, [this, file, rule = reload_rule(request)] { return preview_(running(), file, rule); }, longest_preview,
       [this, number, answer](std::optional<std::string> told) {
         previews_.erase(number);
         answer(std::move(told));

@@ -52,6 +52,7 @@ std::string Supervisor::own_report() const {
   json.key("started").raw(fmt::format("{:.3f}", reloads_.started));
   json.member("file", options_.config_file);
   json.key("reload").begin_object().key("ok").boolean(reloads_.ok);
+  json.member("skipped_errors", static_cast<std::int64_t>(reloads_.skipped_errors));
   json.key("at").raw(fmt::format("{:.3f}", reloads_.at));
   json.key("succeeded_at").raw(fmt::format("{:.3f}", reloads_.succeeded_at)).end_object();
   json.key("processes").begin_array();

@@ -41,7 +41,8 @@ json::object reload_of(const json::object &parent, const PageSite &site) {
   return {{"ok", as_told(reload, "ok")},
           {"at", as_told(reload, "at")},
           {"succeeded_at", as_told(reload, "succeeded_at")},
-          {"file_is_newer", succeeded > 0 && site.file_changed > succeeded}};
+          {"file_is_newer", succeeded > 0 && site.file_changed > succeeded},
+          {"skipped_errors", as_told(reload, "skipped_errors")}};
 }
 
 /// The parent's word on each process, and for how long it has been silent, if it is.

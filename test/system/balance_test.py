@@ -196,3 +196,13 @@ def test_a_file_is_given_its_first_number_at_start(balancer):
     balancer.start(tracking(more=" init_file 7\n"))
     balancer.wait({ONE: 8})
     assert balancer.node.namespace.path(NUMBER).read_text() == "7\n"
+
+
+def test_timeouts_that_a_reload_removes_return_to_what_they_were(balancer, servers):
+    def has_timeouts(*seconds):
+        balancer.watch.until(lambda: tuple(balancer.kernel.timeouts.values()) == seconds, 10, f"timeouts {seconds}")
+    plain = service("192.0.2.1 80", tcp(), ONE)
+    balancer.start("global_defs {\n lvs_timeouts tcp 60 udp 10\n}\n" + plain)
+    has_timeouts(60, 120, 10)
+    balancer.reload(plain)
+    has_timeouts(900, 120, 300)

@@ -121,19 +121,28 @@ def test_a_script_reads_the_fifo(subject):
     assert READER not in alive
 
 
-def test_a_reload_leaves_readers_alone(node):
-    """keepalived closes and reopens its FIFOs, and starts their scripts anew."""
+def test_a_reload_starts_the_script_anew_and_leaves_other_readers_alone(node):
+    """keepalived closes and reopens its FIFOs as well."""
     node.namespace.write(READER, READING, mode=0o755)
     text = telling(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}", f'vrrp_notify_fifo_script "{READER}"')
     node.start(text)
     reader = read_from(node)
     node.wait_holds(ADDRESS)
     node.reload(text.replace("priority 100", "priority 110"))
-    node.daemon.wait_said("Reload complete")
+    node.lab.watch.until(lambda: sum("begin" in line for line in recorded(node)) == 2, 10, "the second script")
     node.daemon.stop()
     reader.wait_line('INSTANCE "VI_1" STOP 110')
     assert reader.lines == [*instance("BACKUP", "MASTER"), *instance("STOP", priority=110)]
-    assert sum("begin" in line for line in recorded(node)) == 1
+
+
+def test_lines_of_a_reload_reach_the_new_script_although_the_old_one_ignores_sigterm(node):
+    node.namespace.write(READER, READING.replace("\n", "\ntrap '' TERM\n", 1), mode=0o755)
+    text = telling(f"notify_fifo {FIFO}", f'notify_fifo_script "{READER}"', "fifo_write_vrrp_states_on_reload")
+    node.start(text)
+    node.lab.watch.until(lambda: any("MASTER" in line for line in recorded(node)), 10, "the first script reads")
+    node.reload(text)
+    node.lab.watch.until(lambda: sum("MASTER" in line for line in recorded(node)) == 2, 10, "the state is read again")
+    assert len({line.split()[0] for line in recorded(node) if "MASTER" in line}) == 2
 
 
 def test_a_reload_tells_unchanged_states_only_if_asked(subject):

@@ -106,7 +106,7 @@ def test_a_mistake_that_the_running_file_has_too_keeps_no_reload_away(node):
     node.wait_holds("10.9.0.101")
     node.reload(with_address(102, mistake))
     node.wait_holds("10.9.0.102")
-    node.reload(with_address(103, mistake, "prioritee 7"))
+    node.reload(with_address(103, mistake).replace("advert_int", "advert_itn"))
     daemon.wait_said("Reload refused: the new configuration has 1 error;")
     assert node.holds("10.9.0.102")
 

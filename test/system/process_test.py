@@ -106,3 +106,19 @@ def test_a_realtime_process_may_work_as_long_as_it_takes(node):
     pid = vrrp_child(node)
     assert os.sched_getparam(pid).sched_priority == 20
     assert resource.prlimit(pid, resource.RLIMIT_RTTIME) == (resource.RLIM_INFINITY, resource.RLIM_INFINITY)
+
+
+def test_a_reload_applies_and_removes_priorities_and_locked_memory(node):
+    def text(*settings):
+        return config.whole(config.pair_instance(config.V3, 1, 100), globals_=settings)
+
+    def tuning():
+        return os.getpriority(os.PRIO_PROCESS, pid), os.sched_getparam(pid).sched_priority, locked(pid) > 0
+    node.start(text())
+    node.wait_holds(config.V3.virtual_address)
+    pid = vrrp_child(node)
+    first = tuning()
+    node.reload(text("vrrp_priority -5", "vrrp_rt_priority 7", "vrrp_no_swap"))
+    node.lab.watch.until(lambda: tuning()[:2] == (-5, 7) and (tuning()[2] or is_sanitized(pid)), 10, "the new settings")
+    node.reload(text())
+    node.lab.watch.until(lambda: tuning() == first, 10, "the settings of the start")

@@ -113,7 +113,7 @@ def test_a_renamed_instance_is_the_same_instance(master):
 @pytest.mark.parametrize("text", (
     "vrrp_instance VI_1 {\n  bogus\n}\n",
     "vrrp_instance VI_1 {\n",
-    config.whole(instance(), "virtual_router_idd 7\n"),
+    config.whole(instance().replace("priority", "prioritty")),
     config.whole(instance().replace("virtual_router_id 51", "virtual_router_id 300")),
     config.whole(instance(addresses=("10.9.0.1000/24",))),
     config.whole(instance().replace("eth0", "eth9")),
@@ -128,6 +128,19 @@ def test_a_file_with_errors_leaves_the_running_configuration(master, text):
     reload(master, config.whole(instance(priority=120)))
     master.lab.wait_adverts(2)
     assert master.lab.capture.adverts()[-1].priority == 120
+
+
+@pytest.mark.parametrize("line", ("garp_interval 1", config.block("virtual_routes", "2001:db8::/64 via 10.9.0.9")),
+                         ids=("misplaced keyword", "route"))
+def test_a_wrong_line_that_costs_nothing_is_skipped(subject, line):
+    """A program that generates the file sends SIGHUP and never learns of a refusal."""
+    def text(address, *lines):
+        return config.whole(config.instance("advert_int 0.1", config.block("virtual_ipaddress", f"{address}/24"), *lines))
+    subject.start(text(ADDRESS))
+    subject.wait_holds(ADDRESS)
+    subject.reload(text(MORE, line))
+    subject.wait_holds(MORE)
+    subject.wait_lacks(ADDRESS)
 
 
 def test_a_missing_file_leaves_the_running_configuration(master):

@@ -211,6 +211,22 @@ def test_a_reload_waits_for_its_result_and_says_it(lab, node):
     assert page(node)["instances"][0]["priority"]["base"] == 210
 
 
+def test_a_reload_refuses_any_new_error_unless_it_is_forced(lab, node):
+    started(node).wait_state("MASTER")
+    node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210, "garp_interval 1"))
+    for words in (("reload", "--dry-run"), ("reload",)):
+        status, _, error = ctl(node, *words)
+        assert status == 1 and "--force" in error
+    assert ctl(node, "reload", "--dry-run", "--force")[0] == 0
+    status, said, error = ctl(node, "reload", "--force")
+    assert (status, said) == (0, "reloaded\n") and "garp_interval" in error
+    lab.watch.until(lambda: page(node)["instances"][0]["priority"]["base"] == 210, 5, "the new priority")
+    assert ctl(node, "health")[0] == 1 and "a reload skipped 1 wrong line" in ctl(node, "health")[1]
+    node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210))
+    assert ctl(node, "reload")[0] == 0
+    lab.watch.until(lambda: page(node)["health"] == "ok", 5, "the warning ends")
+
+
 def test_only_root_gives_orders(node):
     started(node)
     status, _, error = ctl(node, "reload", user=1000)

@@ -17,7 +17,7 @@ std::string refusal(std::vector<std::string> mistakes_before, std::vector<std::s
   LoadedConfiguration loaded;
   loaded.configuration = std::make_shared<Configuration>();
   loaded.configuration->mistakes = std::move(mistakes);
-  return reason_to_refuse(running, loaded);
+  return reason_to_refuse(running, loaded, ReloadRule::strict);
 }
 
 }  // namespace
