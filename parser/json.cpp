@@ -53,6 +53,11 @@ void JsonWriter::separate() {
   if (filled_.empty()) return;
   if (filled_.back()) out_ += ',';
   filled_.back() = true;
+  begin_line();
+}
+
+void JsonWriter::begin_line() {
+  if (!indents_) return;
   out_ += '\n';
   out_.append(filled_.size() * 2, ' ');
 }
@@ -67,17 +72,14 @@ JsonWriter &JsonWriter::open(char bracket) {
 JsonWriter &JsonWriter::close(char bracket) {
   const bool filled = filled_.back();
   filled_.pop_back();
-  if (filled) {
-    out_ += '\n';
-    out_.append(filled_.size() * 2, ' ');
-  }
+  if (filled) begin_line();
   out_ += bracket;
   return *this;
 }
 
 JsonWriter &JsonWriter::key(std::string_view name) {
   string(name);
-  out_ += ": ";
+  out_ += indents_ ? ": " : ":";
   after_key_ = true;
   return *this;
 }

@@ -12,6 +12,10 @@ namespace sempervivum::parser {
 /// Strings are escaped, and bytes that are not UTF-8 become U+FFFD.
 class JsonWriter {
  public:
+  enum class Layout : std::uint8_t { indented, one_line };
+
+  explicit JsonWriter(Layout layout = Layout::indented) : indents_{layout == Layout::indented} {}
+
   JsonWriter &begin_object() { return open('{'); }
   JsonWriter &end_object() { return close('}'); }
   JsonWriter &begin_array() { return open('['); }
@@ -34,7 +38,9 @@ class JsonWriter {
   JsonWriter &close(char bracket);
   /// What stands before a value or key: comma, line end, indentation.
   void separate();
+  void begin_line();
 
+  bool indents_;
   std::string out_;
   /// Whether each open object or array has something in it.
   std::vector<bool> filled_;

@@ -143,6 +143,14 @@ def test_exporters_read_the_same(binaries):
         assert mine == theirs, path
 
 
+def test_the_json_dump_is_one_line_without_blanks(subject):
+    subject.start(config.pair(config.V3, 1, 100))
+    subject.wait_holds(ADDRESS)
+    subject.daemon.signal(JSON_SIGNAL)
+    (line,) = wait_file(subject, FILES[3]).splitlines()
+    assert line.startswith('[{"data":{"iname":"VI_1","dont_track_primary":0,') and ',"state":2,' in line
+
+
 def test_passwords_are_masked(node):
     node.start(EVERYTHING)
     node.wait_holds("10.9.0.110", 20)

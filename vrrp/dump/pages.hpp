@@ -29,7 +29,8 @@ class JsonDump {
   void begin(const DumpView &view);
   void end(const DumpView &view);
 
-  parser::JsonWriter json_;
+  /// Monitoring reads the first line only, or greps for "state":2.
+  parser::JsonWriter json_{parser::JsonWriter::Layout::one_line};
   Commands commands_;
   std::size_t next_ = 0;
   bool second_version_ = false;
