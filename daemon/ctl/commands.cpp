@@ -16,28 +16,29 @@ namespace {
 constexpr std::size_t any = 1000;
 
 constexpr std::array command_table{
-    Command{"show", "[NAME|ADDRESS...]", 0, any, "who is master, since when, and what is wrong (the default)", show},
+    Command{"show", "[NAME|ADDRESS...]", 0, any, "who is master, since when, and what is wrong (the default)", show,
+            "jcaH"},
     Command{"health", "[live|ready]", 0, 1,
-            "whether this node is well; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health},
-    Command{"master", "NAME|ADDRESS", 1, 1, "exit status 0 if this node is master of it, 1 if not", master},
-    Command{"servers", "", 0, 0, "virtual servers and their real servers", servers},
-    Command{"metrics", "", 0, 0, "what Prometheus wants to know; with --listen for scraping over TCP", metrics},
+            "whether this node is well; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health, "jH"},
+    Command{"master", "NAME|ADDRESS", 1, 1, "exit status 0 if this node is master of it, 1 if not", master, "j"},
+    Command{"servers", "", 0, 0, "virtual servers and their real servers", servers, "jca"},
+    Command{"metrics", "", 0, 0, "what Prometheus wants to know; with --listen for scraping over TCP", metrics, "l"},
     Command{"reload", "[--dry-run [FILE]]", 0, 1,
-            "read the configuration again, wait for the result and say it; needs root", reload},
-    Command{"events", "", 0, 0, "what has happened lately, and why", events},
+            "read the configuration again, wait for the result and say it; needs root", reload, "jNF"},
+    Command{"events", "", 0, 0, "what has happened lately, and why", events, "jcnf"},
     Command{"report", "[FILE]", 0, 1,
-            "write all of it into a file to attach to a question, without secrets; needs root", report},
+            "write all of it into a file to attach to a question, without secrets; needs root", report, ""},
     Command{"server", "drain|off|ready SERVICE SERVER", 3, 3,
-            "have a real server get no new connections, or none at all, or its share again; needs root", server},
+            "have a real server get no new connections, or none at all, or its share again; needs root", server, "jwF"},
     Command{"try", "FILE SERVICE SERVER", 3, 3,
-            "check a real server of that configuration once, and show what is asked and answered", trial},
+            "check a real server of that configuration once, and show what is asked and answered", trial, "j"},
     Command{"failover", "[NAME...]", 0, any,
-            "have another router be master; if none takes over this one stays it; needs root", failover},
+            "have another router be master; if none takes over this one stays it; needs root", failover, "jFB"},
     Command{"maintenance", "on|off [NAME...]", 1, any,
-            "take no part until it is off, restarts and reboots included; needs root", maintenance},
+            "take no part until it is off, restarts and reboots included; needs root", maintenance, "jFT"},
     Command{"simulate", "FILE...", 0, any,
             "what a failure will do to the cluster that has these files; with --replay, what a report has recorded",
-            simulate},
+            simulate, "jreg"},
 };
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));
@@ -144,8 +145,8 @@ Parsed wrong(const std::string &text) {
 }
 
 /// The words that are no options: a command and its arguments.
-Parsed choose(Invocation invocation, std::vector<std::string> words) {
-  if (words.empty()) return {.command = command_table.data(), .invocation = std::move(invocation)};
+Parsed choose(Invocation invocation, std::vector<std::string> words, std::span<const Option *const> given) {
+  if (words.empty()) words.emplace_back(command_table.front().name);
   const auto *command = std::ranges::find(command_table, words.front(), &Command::name);
   if (command == command_table.end()) return wrong(fmt::format("there is no command '{}'", words.front()));
   words.erase(words.begin());
@@ -155,6 +156,9 @@ Parsed choose(Invocation invocation, std::vector<std::string> words) {
   const bool joins = command->run == show || (command->run == health && words.empty());
   if (!invocation.hosts.empty() && !joins)
     return wrong(fmt::format("{0} is for one machine: ssh {1} keepalivedctl {0}", command->name, invocation.hosts[0]));
+  for (const auto *option : given)
+    if (option->letter != 's' && command->options.find(option->letter) == std::string_view::npos)
+      return wrong(fmt::format("{} does not take the option --{}", command->name, option->name));
   invocation.arguments = std::move(words);
   return {.command = command, .invocation = std::move(invocation)};
 }
@@ -185,6 +189,7 @@ Parsed parse(std::span<char *const> argv) {
   const auto letters = short_options();
   const auto names = long_options();
   Invocation invocation;
+  std::vector<const Option *> given_options;
   optind = 0;  // glibc: begin afresh
   opterr = 0;
   const auto next = [&] {
@@ -200,8 +205,9 @@ Parsed parse(std::span<char *const> argv) {
     if (given.empty() && !option->need.empty()) return wrong(fmt::format("--{} needs {}", option->name, option->need));
     const auto mistake = option->apply(invocation, given);
     if (!mistake.empty()) return wrong(mistake);
+    given_options.push_back(option);
   }
-  return choose(std::move(invocation), {words.begin() + optind, words.end() - 1});
+  return choose(std::move(invocation), {words.begin() + optind, words.end() - 1}, given_options);
 }
 
 std::string usage_text() {

@@ -61,6 +61,8 @@ struct Command {
   std::string_view help;
   /// Returns the exit status.
   int (*run)(const Invocation &invocation);
+  /// The letters of its options. All commands take --socket and --help.
+  std::string_view options;
 };
 
 struct Option {

@@ -10,6 +10,7 @@
 #include "base/host_name.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/output_file.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/ctl/simulated_pages.hpp"
 #include "parser/cluster.hpp"
@@ -80,6 +81,9 @@ void print_courses(const std::vector<Outlook> &outlooks) {
 int simulate(const Invocation &invocation) {
   if (!invocation.replay.empty()) return replay(invocation, invocation.replay);
   if (invocation.arguments.empty()) return give_up(exit_usage, "simulate needs FILE... or --replay=FILE");
+  if (!may_overwrite(invocation.picture, "<svg"))
+    return give_up(exit_usage,
+                   fmt::format("{} exists and is not an SVG file, so it is not overwritten", invocation.picture));
   std::vector<parser::Loaded> loaded;
   for (const auto &file : invocation.arguments) loaded.push_back(load(file));
   if (!are_runnable(loaded)) return exit_no;

@@ -227,6 +227,19 @@ def test_a_reload_refuses_any_new_error_unless_it_is_forced(lab, node):
     lab.watch.until(lambda: page(node)["health"] == "ok", 5, "the warning ends")
 
 
+def test_a_report_and_a_picture_overwrite_only_their_own_kind(node):
+    started(node)
+    conf = "/run/lab/keepalived.conf"
+    node.namespace.write("/run/lab/peer.conf", config.pair(config.V3, 2, 100))
+    for path in (conf, "/run/lab/picture"):
+        for _ in range(2):
+            assert ctl(node, "simulate", "--svg", path, conf, "/run/lab/peer.conf")[0] == (2 if path == conf else 0)
+    for path in (conf, "/run/lab/report"):
+        for _ in range(2):
+            assert ctl(node, "report", path)[0] == (2 if path == conf else 0)
+    assert node.run("cat", conf) == MASTER
+
+
 def test_only_root_gives_orders(node):
     started(node)
     status, _, error = ctl(node, "reload", user=1000)

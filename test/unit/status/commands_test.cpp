@@ -46,6 +46,13 @@ TEST_CASE("several machines can be asked together") {
   CHECK(parse({"-H", "lb1,root@lb2"}).invocation.hosts == std::vector<std::string>{"lb1", "root@lb2"});
 }
 
+TEST_CASE("a command refuses the options of other commands") {
+  CHECK(complaint({"failover", "--dry-run"}) == "keepalivedctl: failover does not take the option --dry-run");
+  CHECK(complaint({"-N", "maintenance", "on"}) == "keepalivedctl: maintenance does not take the option --dry-run");
+  CHECK(complaint({"server", "off", "a", "b", "-N"}) == "keepalivedctl: server does not take the option --dry-run");
+  CHECK(complaint({"--force"}) == "keepalivedctl: show does not take the option --force");
+}
+
 TEST_CASE("each mistake on the command line is named") {
   CHECK(complaint({"shwo"}) == "keepalivedctl: there is no command 'shwo'");
   CHECK(complaint({"master"}) == "keepalivedctl: master needs NAME|ADDRESS");
