@@ -58,6 +58,7 @@ void Engine::start(Plan plan) {
   plan_ = std::make_shared<const Plan>(std::move(plan));
   orders_.keep_only(*plan_);
   apply_settings(*plan_);
+  files_.watch(plan_->files, true);
   if (plan_->flush_at_start) table_.flush();
   for (std::size_t index = 0; index < plan_->services.size(); ++index) services_.push_back(make_service(plan_, index));
   share_entries();
@@ -73,6 +74,7 @@ void Engine::start(Plan plan) {
 
 void Engine::begin(VirtualServer &virtual_server, Effects &effects) {
   virtual_server.adopt(table_.picture());
+  preset_verdicts(virtual_server);
   virtual_server.start(effects);
 }
 
@@ -82,10 +84,10 @@ void Engine::when_settled(std::function<void()> done) {
 }
 
 void Engine::start_checks(const std::vector<Service *> &before) {
-  const bool at_start = std::exchange(stage_, Stage::checking) == Stage::filling;
+  stage_ = Stage::checking;
   for (std::size_t index = 0; index < services_.size(); ++index) start_checks(*services_[index], before[index]);
   follow_addresses();
-  follow_files(at_start);
+  apply_known_verdicts();
 }
 
 void Engine::apply_settings(const Plan &plan) {
@@ -136,6 +138,7 @@ void Engine::reload(Plan plan) {
   const auto old_plan = std::exchange(plan_, std::make_shared<const Plan>(std::move(plan)));
   orders_.keep_only(*plan_);
   apply_settings(*plan_);
+  files_.watch(plan_->files, false);
   const auto origins = predecessors(*old_plan, *plan_);
   Effects effects;
   const std::set<std::size_t> kept{origins.begin(), origins.end()};
@@ -329,7 +332,7 @@ void Engine::stop(std::function<void()> done) {
   drained_.cancel();
   marked_.clear();
   Effects effects;
-  for (const auto &service : services_) service->virtual_server.stop(effects);
+  for (const auto &service : services_) service->virtual_server.stop(options_.keep_table_at_stop, effects);
   carry_out(effects);
   scripts_.release();
   if (!options_.keep_table_at_stop && plan_) {

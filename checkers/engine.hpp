@@ -89,7 +89,7 @@ class Engine {
   /// What one says now. `forced`: even if the quorum is lost by it. Or why not.
   base::Expected<Obeyed, Refusal> obey(const ServerOrder &order, bool forced);
 
-  /// A BFD session has changed.
+  /// The state of a BFD session; may be called before start().
   void note_bfd(std::string_view session, bool up);
 
  private:
@@ -104,7 +104,10 @@ class Engine {
   /// `before`: the same check before a reload.
   void start_check(Service &service, CheckId id, std::unique_ptr<Checker> before);
   base::Duration first_delay(const CheckPlan &plan, const Assumption &assumed);
-  void follow_files(bool at_start);
+  void preset_verdicts(VirtualServer &virtual_server) const;
+  void apply_known_verdicts();
+  void apply_session(std::string_view session, bool up);
+  FileEffect effect_of(const FileProbe &probe) const;
   void note_file(const std::string &name);
   void follow_addresses();
   void review_local_addresses();
@@ -145,6 +148,8 @@ class Engine {
   std::optional<PingPermission> may_ping_;
   std::shared_ptr<const Plan> plan_;
   ServerOrders orders_;
+  /// Whether each BFD session is up.
+  std::map<std::string, bool, std::less<>> sessions_;
   std::vector<std::unique_ptr<Service>> services_;
   /// By their places in the configuration.
   std::map<std::size_t, Service *> marked_;

@@ -19,19 +19,42 @@ bool is_here(const base::IpAddress &address, const netlink::Picture &host) {
 
 }  // namespace
 
-void Engine::follow_files(bool at_start) {
-  files_.watch(plan_->files, at_start);
-  for (const auto &file : plan_->files) note_file(file.name);
+/// A file that cannot be followed says nothing of its servers.
+FileEffect Engine::effect_of(const FileProbe &probe) const {
+  const auto number = files_.number(probe.name);
+  return number ? file_effect(*number, probe.weight) : FileEffect{};
 }
 
-/// A file that cannot be followed says nothing of its servers.
+// A server that is known to be down must not enter the table, nor count for the quorum, for a moment.
+void Engine::preset_verdicts(VirtualServer &virtual_server) const {
+  const auto &servers = virtual_server.plan().servers;
+  for (std::size_t server = 0; server < servers.size(); ++server)
+    for (std::size_t check = 0; check < servers[server].checks.size(); ++check) {
+      const auto &probe = servers[server].checks[check].probe;
+      if (const auto *bfd = std::get_if<BfdProbe>(&probe)) {
+        const auto session = sessions_.find(bfd->name);
+        if (session != sessions_.end()) virtual_server.preset({server, check}, session->second, {});
+      } else if (const auto *file = std::get_if<FileProbe>(&probe)) {
+        const auto effect = effect_of(*file);
+        if (effect.up) continue;
+        world_.log.info(messages::file_down, servers[server].name(), file->name);
+        virtual_server.preset({server, check}, false, {effect.contribution});
+      }
+    }
+}
+
+/// What was reported before the checks existed.
+void Engine::apply_known_verdicts() {
+  for (const auto &file : plan_->files) note_file(file.name);
+  for (const auto &[session, up] : sessions_) apply_session(session, up);
+}
+
 void Engine::note_file(const std::string &name) {
-  const auto number = files_.number(name);
   for (const auto &service : services_)
     for (const auto &check : service->checks) {
       const auto *probe = std::get_if<FileProbe>(&check->plan().probe);
       if (probe == nullptr || probe->name != name) continue;
-      const auto effect = number ? file_effect(*number, probe->weight) : FileEffect{};
+      const auto effect = effect_of(*probe);
       if (service->virtual_server.check_up(check->id()) != effect.up)
         world_.log.info(fmt::runtime(effect.up ? messages::file_up : messages::file_down),
                         service->server_of(*check).name(), name);
@@ -75,6 +98,11 @@ void Engine::review_local_addresses(Service &service) {
 }
 
 void Engine::note_bfd(std::string_view session, bool up) {
+  sessions_.insert_or_assign(std::string{session}, up);
+  apply_session(session, up);
+}
+
+void Engine::apply_session(std::string_view session, bool up) {
   for (const auto &service : services_)
     for (const auto &check : service->checks) {
       const auto *probe = std::get_if<BfdProbe>(&check->plan().probe);

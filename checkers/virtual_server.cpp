@@ -38,6 +38,12 @@ void VirtualServer::set_alive(Server &server, bool alive) {
   server.alive = alive;
 }
 
+void VirtualServer::preset(CheckId id, bool up, const Contribution &contribution) {
+  checks_[number(id)].up = up;
+  checks_[number(id)].contribution = contribution;
+  judge(id.server);
+}
+
 void VirtualServer::start(Effects &effects) {
   for (std::size_t index = 0; index < servers_.size(); ++index)
     if (settings_.notify_at_start) tell_server(plan_->servers[index], servers_[index].alive, effects);

@@ -44,6 +44,8 @@ class VirtualServer {
   /// Before start(): takes for up what `table` has of the service, and for down what it
   /// lacks. One that has nothing of it tells nothing.
   void adopt(const netlink::IpvsPicture &table);
+  /// After adopt(), before start(): the verdict of a BFD session or a file that is known already.
+  void preset(CheckId id, bool up, const Contribution &contribution);
   /// The beginning of a new service.
   void start(Effects &effects);
   /// After a reload: takes over from the same virtual server under the plan before.
@@ -67,8 +69,8 @@ class VirtualServer {
   /// Whether the quorum would be lost without this server's weight.
   bool depends_on(std::size_t server) const;
 
-  /// The end of the daemon; tells those who asked for it (omega).
-  void stop(Effects &effects);
+  /// The end of the daemon. The scripts of `omega` run unless the service stays in the kernel's table.
+  void stop(bool keeps_table, Effects &effects);
   /// The service is no longer in the configuration.
   void remove(Effects &effects);
 

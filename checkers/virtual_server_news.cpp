@@ -90,7 +90,8 @@ void VirtualServer::mail_quorum(bool up, Effects &effects) const {
                                              plan_->hysteresis, level, live_weight())}});
 }
 
-void VirtualServer::stop(Effects &effects) {
+void VirtualServer::stop(bool keeps_table, Effects &effects) {
+  const bool announces = plan_->omega && !keeps_table;
   for (std::size_t index = 0; index < servers_.size(); ++index) {
     const auto &server = plan_->servers[index];
     const bool alive = servers_[index].alive;
@@ -98,11 +99,11 @@ void VirtualServer::stop(Effects &effects) {
         plan_->name);
     if (!alive) continue;
     set_alive(servers_[index], false);
-    if (plan_->omega) announce_server(server, false, effects);
+    if (announces) announce_server(server, false, effects);
     tell_managers(index, false, true, effects);
   }
   if (!quorum_) return;
-  if (plan_->omega) announce_quorum(false, effects);
+  if (announces) announce_quorum(false, effects);
   tell_managers(std::nullopt, false, true, effects);
 }
 

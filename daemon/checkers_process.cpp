@@ -59,8 +59,6 @@ int CheckersProcess::start(const Configuration &configuration, ParentLine parent
   engine_->recall(orders_file_.read());
   engine_->start(checkers_plan(configuration));
   keep_orders();
-  for (const auto &[session, event] : known_sessions(configuration, options_))
-    engine_->note_bfd(session, is_good(event));
   trim_heap_later();
   return exit_ok;
 }
@@ -98,8 +96,6 @@ base::Expected<void, std::string> CheckersProcess::reload(const Configuration &c
   meet(configuration);
   engine_->reload(checkers_plan(configuration));
   keep_orders();
-  for (const auto &[session, event] : known_sessions(configuration, options_))
-    engine_->note_bfd(session, is_good(event));
   trim_heap_later();
   return {};
 }
@@ -141,6 +137,8 @@ void CheckersProcess::meet(const Configuration &configuration) {
   configuration_ = &configuration;
   messenger_.configure(messenger_settings(configuration, configuration.config.global.lvs_notify_fifo, true));
   observer_.configure(configuration);
+  for (const auto &[session, event] : known_sessions(configuration, options_))
+    engine_->note_bfd(session, is_good(event));
 }
 
 void CheckersProcess::hear(const SessionReport &report) {

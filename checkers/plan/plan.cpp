@@ -57,6 +57,8 @@ namespace {
 /// A netmask or the length of a prefix, as a length.
 std::uint8_t granularity(const std::string &text, base::Family family) {
   if (const auto mask = base::IpAddress::parse(text); mask && mask->family() == base::Family::ipv4) {
+    // A netmask means nothing to an IPv6 service; keepalived keeps each client apart then.
+    if (family != base::Family::ipv4) return static_cast<std::uint8_t>(base::full_prefix(family));
     unsigned bits = 0;
     for (const auto octet : mask->bytes())
       bits += static_cast<unsigned>(std::popcount(std::to_integer<unsigned>(octet)));

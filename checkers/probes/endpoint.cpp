@@ -86,6 +86,10 @@ base::SystemResult<void> prepare(asio::ip::udp::socket &socket, const Target &ta
   const bool short_one = target.address.family() == base::Family::ipv4;
   socket.open(short_one ? asio::ip::udp::v4() : asio::ip::udp::v6(), error);
   if (error) return failure(error.value(), "open a socket");
+  // Without this option the kernel reports only "port unreachable", and not a host that is off.
+  const int yes = 1;
+  setsockopt(socket.native_handle(), short_one ? IPPROTO_IP : IPPROTO_IPV6, short_one ? IP_RECVERR : IPV6_RECVERR, &yes,
+             sizeof yes);
   if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   return bind_socket(socket.native_handle(), target);
 }

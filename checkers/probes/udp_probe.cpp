@@ -16,8 +16,9 @@ std::span<const std::byte> payload_of(const UdpProbe &plan) {
 }  // namespace
 
 Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
-  if (reply.size() < plan.shortest || reply.size() > plan.longest) return bad("reply of the wrong length");
+  // keepalived too looks at the length only if there is a pattern.
   if (!plan.reply) return good();
+  if (reply.size() < plan.shortest || reply.size() > plan.longest) return bad("reply of the wrong length");
   const auto &bytes = plan.reply->bytes;
   const auto &mask = plan.reply->mask;
   if (reply.size() < bytes.size()) return bad("reply data mismatch");

@@ -206,3 +206,42 @@ def test_timeouts_that_a_reload_removes_return_to_what_they_were(balancer, serve
     has_timeouts(60, 120, 10)
     balancer.reload(plain)
     has_timeouts(900, 120, 300)
+
+
+TELLING = 'global_defs {\n script_user root\n}\n'
+QUORUM = ' quorum_up "/usr/bin/touch /run/lab/up"\n quorum_down "/usr/bin/touch /run/lab/down"'
+
+
+def test_a_stop_that_keeps_the_table_runs_no_omega_script(balancer, servers):
+    daemon = balancer.start(TELLING + service("192.0.2.1 80", tcp(), ONE, more=" omega\n" + QUORUM), (*CHECKERS, "--dont-release-ipvs"))
+    balancer.watch.until(balancer.node.namespace.path("/run/lab/up").exists, 10, "quorum_up")
+    daemon.stop()
+    balancer.stays({ONE: 1}, 0.5)
+    assert not balancer.node.namespace.path("/run/lab/down").exists()
+
+
+def test_a_server_whose_file_says_out_never_counts_at_the_start(balancer):
+    balancer.node.namespace.write("/run/lab/number", "1\n")
+    check = "FILE_CHECK {\n track_file number\n weight 0\n }"
+    daemon = balancer.start("track_file number {\n file /run/lab/number\n}\n" + service("192.0.2.1 80", check, ONE))
+    daemon.wait_said("Activating healthchecker")
+    balancer.stays({}, 0.5)
+    assert not daemon.said("Gained quorum")
+    balancer.node.namespace.write("/run/lab/number", "0\n")
+    balancer.wait({ONE: 1})
+
+
+def test_a_bfd_verdict_that_comes_before_the_checks_is_not_lost(balancer):
+    many = [f"127.0.{2 + number // 250}.{1 + number % 250}:80" for number in range(500)]
+    text = "bfd_instance dead {\n neighbor_ip 10.9.0.77\n}\n" + service("192.0.2.1 80", "BFD_CHECK {\n name dead\n }", *many)
+    balancer.start(text, tuple(option for option in CHECKERS if option != "--checkers-only"))
+    balancer.node.daemon.wait_said("Activating healthchecker")
+    balancer.wait({})
+
+
+def test_a_udp_check_notices_a_host_that_is_off(balancer):
+    """Address resolution fails after three seconds."""
+    check = "UDP_CHECK {\n connect_timeout 5\n retry 0\n }"
+    balancer.start(service("192.0.2.1 80", check, "10.9.0.77:53"))
+    balancer.wait({"10.9.0.77:53": 1})
+    balancer.wait({})

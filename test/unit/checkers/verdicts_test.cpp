@@ -147,6 +147,10 @@ TEST_CASE("a UDP reply has to have the length and the beginning wanted") {
   CHECK(judge_reply(probe, bytes("\x2f--")).kind == Outcome::Kind::bad);
 }
 
+TEST_CASE("without a pattern a UDP reply of any length will do") {
+  CHECK(judge_reply(UdpProbe{}, bytes(std::string(600, 'x'))) == good());
+}
+
 TEST_CASE("a tracked file's number weighs or fails its server") {
   CHECK(file_effect(3, {2, false}) == FileEffect{true, 6});
   CHECK(file_effect(3, {2, true}) == FileEffect{true, -6});

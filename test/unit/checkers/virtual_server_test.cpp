@@ -148,7 +148,7 @@ TEST_CASE("managers are told of every change, and of the end") {
   CHECK(told([&](Effects &to) { service.start(to); }) == Lines{"trap quorum up 2"});
   CHECK(told([&](Effects &to) { service.note({0, 0}, false, to); }) == Lines{one + "down 1"});
   CHECK(told([&](Effects &to) { service.note({0, 0}, true, to); }) == Lines{one + "up 2"});
-  CHECK(told([&](Effects &to) { service.stop(to); }) ==
+  CHECK(told([&](Effects &to) { service.stop(false, to); }) ==
         Lines{one + "down 1 stopping", two + "down 0 stopping", "trap quorum down 0 stopping"});
 }
 
@@ -169,11 +169,11 @@ TEST_CASE("the end is told to those with omega") {
   const std::string tail = " real_server 127.0.0.1 1 {\n notify_down \"/n down\"\n }\n}\n";
   const std::string line = "Shutting down service [127.0.0.1]:tcp:1 from VS [10.0.0.1]:tcp:80";
   VirtualServer silent{only_service(head + tail), {}};
-  CHECK(after([&](Effects &to) { silent.stop(to); }) == Lines{line});
+  CHECK(after([&](Effects &to) { silent.stop(false, to); }) == Lines{line});
   VirtualServer loud{only_service(head + " omega\n" + tail), {}};
-  CHECK(after([&](Effects &to) { loud.stop(to); }) == Lines{line, "run down",
-                                                            "> RS [127.0.0.1]:tcp:1 [10.0.0.1]:tcp:80 DOWN",
-                                                            "run qdown", "> VS [10.0.0.1]:tcp:80 DOWN"});
+  CHECK(after([&](Effects &to) { loud.stop(false, to); }) == Lines{line, "run down",
+                                                                   "> RS [127.0.0.1]:tcp:1 [10.0.0.1]:tcp:80 DOWN",
+                                                                   "run qdown", "> VS [10.0.0.1]:tcp:80 DOWN"});
 }
 
 TEST_CASE("however servers come and go, the table is what quorum says") {
