@@ -104,6 +104,7 @@ void Instance::set_health(const Health &health, base::Instant now) {
   if (router_.retires() && std::ranges::none_of(health.faults, cuts_off, &Fault::reason)) return;
   const auto before = std::exchange(health_, health);
   if (health.faults != before.faults) note_faults(health.faults);
+  if (!before.faults.empty() && health.faults.empty()) announce_source();
   log_priority(services_.log, plan_.name, before.priority, health.priority);
   const auto alone = [&](Router &router, Effects &effects) {
     router.set_priority(health.priority, now, effects);
@@ -287,6 +288,12 @@ void Instance::announce(unsigned rounds) {
   if (router_.makes_room()) return;
   claim_.when_carried_out(
       [this, rounds] { burst_ = services_.pacer.announce(announcements(plan_, services_.monitor.picture()), rounds); });
+}
+
+/// A unicast master that has lost our neighbour entry would not reach us before our master down timer expires.
+void Instance::announce_source() {
+  if (!plan_.unicast() || router_.state() == State::master) return;
+  burst_ = services_.pacer.announce(source_announcement(plan_, port_.source(), services_.monitor.picture()), 1);
 }
 
 /// From now on, if it is wanted.

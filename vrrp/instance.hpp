@@ -181,6 +181,7 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   void count(const Explain &decision);
   void hold();
   void announce_extra();
+  void announce_source();
   void fall_silent();
   void answer_itself(bool answers);
   // The priority is what it was when the effect was asked for.

@@ -185,6 +185,31 @@ def flapping(node):
 TRACK = config.block("track_interface", "track0 weight -30")
 
 
+def test_a_virtual_mac_has_the_delays_of_its_base(subject):
+    subject.start(delayed("eth0 2 0", "use_vmac"))
+    subject.wait_holds(ADDRESS)
+    subject.daemon.wait_state("MASTER")
+    states = subject.daemon.states()
+    subject.cut()
+    subject.lab.watch.until(lambda: "NO-CARRIER" in subject.run("ip", "link", "show", "vrrp.51"), 5, "the carrier is lost")
+    subject.mend()
+    subject.lab.wait_adverts(2)
+    assert subject.daemon.states() == states
+    subject.cut()
+    subject.daemon.wait_state("FAULT")
+
+
+def test_a_unicast_node_that_leaves_fault_announces_its_own_address(subject):
+    """Its peer may have lost its ARP entry, and would not be heard before the master down timer expires."""
+    subject.start(config.pair(config.PROTOCOLS[4], 1, 100))
+    subject.wait_holds(ADDRESS)
+    subject.cut()
+    subject.daemon.wait_state("FAULT")
+    subject.lab.capture.clear()
+    subject.mend()
+    subject.lab.watch.until(lambda: subject.lab.capture.announcements("10.9.0.1"), 5, "the own address is announced")
+
+
 def test_a_short_outage_of_a_delayed_link_does_not_count(subject):
     flapping(subject)
     subject.start(delayed("track0 2 0.5", TRACK))

@@ -78,6 +78,15 @@ Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Pict
   return std::make_shared<const std::vector<Announcement>>(builder.take());
 }
 
+Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
+                                         const netlink::Picture &picture) {
+  Builder builder{picture, 1};
+  const auto *link = picture.link(plan.base_interface.view());
+  if (link != nullptr && picture.can_send(link->index, source))
+    builder.add({plan.base_interface, netlink::plain_address({}, source, base::full_prefix(source.family())), false});
+  return std::make_shared<const std::vector<Announcement>>(builder.take());
+}
+
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
                                    const netlink::Picture &picture) {
   std::vector<Announcement> found;

@@ -21,6 +21,10 @@ namespace sempervivum::vrrp {
 /// hardware address, in the plan's order.
 Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture);
 
+/// The source address of the adverts, if it is configured on the instance's base interface.
+Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
+                                         const netlink::Picture &picture);
+
 /// Of all that could be announced, the first of each of `interfaces`.
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
                                    const netlink::Picture &picture);

@@ -57,6 +57,7 @@ void LinkDelays::note(const netlink::Link &link, base::Instant now) {
   const auto at = delayed_.find(link.name);
   if (at == delayed_.end()) return;
   auto &one = at->second;
+  one.index = link.index;
   const bool up = link.is_up();
   if (!std::exchange(one.known, true)) one.counts_as_up = up;
   const auto delay = up ? one.plan.up : one.plan.down;
@@ -70,7 +71,12 @@ void LinkDelays::note(const netlink::Link &link, base::Instant now) {
 
 bool LinkDelays::is_up(const netlink::Link &link) const {
   const auto at = delayed_.find(link.name);
-  return at != delayed_.end() && at->second.known ? at->second.counts_as_up : link.is_up();
+  if (at != delayed_.end() && at->second.known) return at->second.counts_as_up;
+  if (link.kind != netlink::Macvlan::name && link.kind != netlink::Ipvlan::name) return link.is_up();
+  // Its carrier is that of its base.
+  for (const auto &[name, delayed] : delayed_)
+    if (delayed.known && delayed.index == link.lower) return link.has(netlink::LinkFlag::up) && delayed.counts_as_up;
+  return link.is_up();
 }
 
 }  // namespace sempervivum::vrrp

@@ -25,7 +25,7 @@
 namespace sempervivum::vrrp {
 
 /// interface_up_down_delays: a link that goes down or comes up counts as such only
-/// once it has stayed so for a while.
+/// once it has stayed so for a while. A macvlan or ipvlan link has the delays of its base.
 ///
 /// Thread: the protocol thread only.
 class LinkDelays {
@@ -46,6 +46,7 @@ class LinkDelays {
  private:
   struct Delayed {
     LinkDelay plan;
+    base::InterfaceIndex index;
     /// What it counts as while it is something else.
     bool counts_as_up = false;
     bool pending = false;
