@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "vrrp/kernel/primary_address.hpp"
-
 namespace sempervivum::vrrp {
 namespace {
 
@@ -16,10 +14,8 @@ bool erase_one(std::multiset<Key> &keys, const Key &key) {
 }
 
 bool is_in_network_of(const netlink::Address &address, const netlink::AddressKey &other) {
-  if (other.link != address.link || other.prefix_length != address.prefix_length) return false;
-  auto moved = address;
-  moved.address = other.address;
-  return network_of(moved) == network_of(address);
+  return other.link == address.link && other.prefix_length == address.prefix_length &&
+         base::same_prefix(other.address, address.address, address.prefix_length);
 }
 
 }  // namespace
