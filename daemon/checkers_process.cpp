@@ -141,6 +141,11 @@ void CheckersProcess::meet(const Configuration &configuration) {
     engine_->note_bfd(session, is_good(event));
 }
 
+void CheckersProcess::learn_names(const Configuration &configuration) {
+  messenger_.configure_mail(mail_settings(configuration));
+  observer_.learn_names();
+}
+
 void CheckersProcess::hear(const SessionReport &report) {
   log_session(report, log_);
   if (engine_) engine_->note_bfd(report.session, is_good(report.event));

@@ -33,6 +33,7 @@ class CheckersProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentLine parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
+  void learn_names(const Configuration &configuration) override;
   void hear(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void report(const std::string &what, const ReportTo &to) override;

@@ -11,6 +11,7 @@ import pytest
 
 from balancer import BOTH, CHECKERS, ONE, THREE, TWO, Balancer, service, tcp
 from lab.daemon import BINARY
+from lab.mail_server import MailServer
 from lab.namespace import children
 
 
@@ -245,3 +246,15 @@ def test_a_udp_check_notices_a_host_that_is_off(balancer):
     balancer.start(service("192.0.2.1 80", check, "10.9.0.77:53"))
     balancer.wait({"10.9.0.77:53": 1})
     balancer.wait({})
+
+
+def test_mails_of_checks_reach_a_mail_server_that_is_given_by_name(balancer):
+    post = MailServer(balancer.node.namespace, balancer.watch)
+    try:
+        mail = "smtp_server mail.lab 2525\n smtp_alert\n notification_email {\n one@example.org\n }"
+        balancer.node.namespace.write("/run/lab/hosts", "127.0.0.1 mail.lab\n")
+        balancer.node.run("mount", "--bind", "/run/lab/hosts", "/etc/hosts")
+        balancer.start(f"global_defs {{\n {mail}\n}}\n" + service("192.0.2.1 80", tcp(), ONE))
+        post.wait_mails(1)
+    finally:
+        post.close()
