@@ -78,12 +78,11 @@ TEST_CASE("who has slept listens once more before it gives a neighbour up") {
   CHECK(bench.wait(150ms).starts_with("expired"));
 }
 
-TEST_CASE("a slower neighbour is expected to be slow only once both know") {
+TEST_CASE("a slower neighbour is expected to be slow at once, with or without a poll (RFC 5880 section 6.8.4)") {
   Bench bench;
   bench.come_up();
-  CHECK(bench.hear(State::up, {.desired_min_tx = 300ms}).empty());
-  CHECK(bench.session.detection_time() == 150ms);
-  CHECK(bench.hear(State::up, {.poll = true, .desired_min_tx = 300ms}) == "send Up F; detection 900");
+  CHECK(bench.hear(State::up, {.desired_min_tx = 300ms}) == "detection 900");
+  CHECK(bench.hear(State::up, {.poll = true, .desired_min_tx = 400ms}) == "send Up F; detection 1200");
 }
 
 TEST_CASE("a cut is noticed as fast right after the intervals are agreed on as later") {
