@@ -15,7 +15,7 @@ CATCH = """<TestCase name="a"><OverallResult success="true"/></TestCase>
 <TestCase name="b"><Warning>
   skipped: no &lt;vrf&gt;
 </Warning><Warning>skipped: nor this</Warning><OverallResult success="true"/></TestCase>
-<TestCase name="c"><Warning filename="c.cpp" line="3">skipped: a part</Warning><OverallResult success="false"/></TestCase>
+<TestCase name="c"><Warning>skipped: a part</Warning><OverallResult success="false"/></TestCase>
 <OverallResultsCases successes="2" failures="1" expectedFailures="0"/>"""
 PYTEST = """import pytest
 def test_passes(): pass

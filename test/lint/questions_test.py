@@ -11,7 +11,7 @@ QUESTIONS = (
     ("Where do tracked things change the priority?", "vrrp/protocol/tracking.cpp", "base_priority"),
     ("When does a track script run?", "vrrp/track/script_monitor.cpp", "script_skipped"),
     ("What calls notify scripts?", "daemon/event/notify_scripts.cpp", "run("),
-    ("What happens at SIGHUP, the reload?", "daemon/process/supervisor_reload.cpp", "begin_reload()"),
+    ("What happens at SIGHUP, the reload?", "daemon/process/supervisor_reload.cpp", "begin_reload("),
     ("Where is a real server's weight decided?", "checkers/real_server_weight.cpp", "real_server_weight("),
     ("How does HTTP_GET judge a page?", "checkers/probes/http_probe.cpp", "digest"),
     ("What sends smtp_alert's mail?", "daemon/notify/smtp_dialog.cpp", "RCPT TO"),

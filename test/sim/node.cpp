@@ -65,7 +65,8 @@ void Node::restart(Instant now) {
 }
 
 void Node::crash(Instant now) {
-  if (life_) changed(now);
+  if (!life_) return;
+  changed(now);
   machine_.crash();
   const auto life = std::exchange(life_, nullptr);
   if (const auto difference = life->relived.difference(); !difference.empty()) violate(difference);
@@ -207,8 +208,7 @@ bool Node::has_word_of_master(const std::vector<Packet> &backlog) const {
 
 /// Something befalls it that is neither an advert nor a timer.
 void Node::disturb(Instant now) {
-  if (!life_) return;
-  changed(now);
+  if (life_) changed(now);
 }
 
 void Node::changed(Instant now) {
