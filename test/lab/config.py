@@ -1,6 +1,7 @@
 """Configuration texts, as small as the question asked of them allows."""
 
 import dataclasses
+import os
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +46,8 @@ PROTOCOLS = (
 )
 V3 = PROTOCOLS[1]
 OWNER = 255
+# For scripts that keepalived runs too: 2.3.3 refuses /bin/sh, which is reached through symbolic links.
+SHELL = os.path.realpath("/bin/sh")
 
 
 def block(head, *lines):

@@ -106,10 +106,14 @@ def test_an_address_that_only_one_advertises_makes_two_masters_with_keepalived(l
     assert list(found) == ["addresses-differ"] and "keepalived before 2.3.3" in found["addresses-differ"]
     for name, kind, one in zip(("lb1", "lb2"), ("ours", "keepalived"), texts):
         lab.node(name, binaries[kind]).start(one)
-    for node in lab.nodes.values():
-        node.wait_holds(ADDRESS, 12 * slack)
+    # As the finding says, 2.3.3 is the first version that obeys such adverts.
+    masters = ["lb1"] if incumbent.version(binaries["keepalived"]) >= (2, 3, 3) else ["lb1", "lb2"]
+    for name in masters:
+        lab.nodes[name].wait_holds(ADDRESS, 12 * slack)
+    lab.nodes["lb2"].daemon.wait_said("Entering BACKUP STATE", 10 * slack)
+    lab.watch.observe(config.PROTOCOLS[0].master_down(100))
     lab.wait_adverts(4)
-    assert all(node.holds(ADDRESS) for node in lab.nodes.values())
+    assert [name for name, node in lab.nodes.items() if node.holds(ADDRESS)] == masters
 
 
 def checked(priority, weight, *lines):

@@ -96,10 +96,19 @@ def difference(one, other):
                       indent=1)
 
 
+def without_mark_of_2_3(picture):
+    """keepalived 2.3.3 marks the link-local address that it copies to a VMAC as it marks virtual addresses. Ours
+    leaves it unmarked, as 2.2.7 does, because adverts are sent only from unmarked addresses."""
+    vmac = '"dev": "vrrp.51", "family": "inet6", "local": "fe80::1"'
+    addresses = [text.replace('"protocol": "keepalived", ', "") if vmac in text else text for text in picture["addresses"]]
+    return {**picture, "addresses": sorted(addresses)}
+
+
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_the_kernel_looks_as_with_keepalived_in_every_state(lab, binaries, slack, case):
     look = Look(lab, lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"]), case, slack)
     lab.watch.until(lambda: "tentative" not in look.node.run("ip", "address"), 5, "usable addresses")
     theirs, ours = look.live(binaries["keepalived"]), look.live(BINARY)
     for moment, picture in theirs.items():
-        assert ours[moment] == picture, f"{moment}: {difference(ours[moment], picture)}"
+        expected = without_mark_of_2_3(picture)
+        assert ours[moment] == expected, f"{moment}: {difference(ours[moment], expected)}"

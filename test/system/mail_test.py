@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from lab import config, oracle
+from lab import config, incumbent, oracle
 from lab.mail_server import MailServer
 
 ADDRESS = config.V3.virtual_address
@@ -36,7 +36,11 @@ def server(lab, request):
         one.close()
 
 
-def test_mails_are_what_keepalived_sends(subject, server):
+def test_mails_are_what_keepalived_sends(request, subject, server, binaries):
+    recipients = ["To: one@example.org, two@example.org"]
+    if request.node.callspec.params["subject"] == "keepalived" and incumbent.is_2_3(binaries):
+        # It folds the header after each address.
+        recipients = ["To: one@example.org,", " two@example.org"]
     post = server(subject)
     subject.start(writing("smtp_alert"))
     post.wait_mails(2)
@@ -47,7 +51,7 @@ def test_mails_are_what_keepalived_sends(subject, server):
     for mail, (state, body) in zip(post.mails, (("BACKUP", OWNS_NOT), ("MASTER", OWNS), ("FAULT", OWNS_NOT))):
         assert DATE.fullmatch(mail.lines[0])
         assert mail.lines[1:] == ["From: lab@example.org", f"Subject: [lab] VRRP Instance VI_1 - Entering {state} state",
-                                  "X-Mailer: Keepalived", "To: one@example.org, two@example.org", "", body, ""]
+                                  "X-Mailer: Keepalived", *recipients, "", body, ""]
 
 
 @pytest.mark.parametrize("lines, globals_, count", (

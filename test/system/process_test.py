@@ -83,8 +83,8 @@ def test_a_process_that_is_scheduled_too_late_raises_its_priority(node):
 
 
 def test_scripts_run_before_everything_and_after_it(subject):
-    globals_ = ("script_user root", 'startup_script "/bin/sh -c \'ip -o address > /run/lab/before\'"',
-                'shutdown_script "/bin/sh -c \'ip -o address > /run/lab/after\'"')
+    globals_ = ("script_user root", f'startup_script "{config.SHELL} -c \'ip -o address > /run/lab/before\'"',
+                f'shutdown_script "{config.SHELL} -c \'ip -o address > /run/lab/after\'"')
     subject.start(config.whole(config.pair_instance(config.V3, 1, config.OWNER), globals_=globals_))
     subject.wait_holds(ADDRESS)
     subject.daemon.stop()

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from lab import config
+from lab import config, incumbent
 
 ADDRESS = "10.9.0.100/24"
 ROUTES = {
@@ -72,8 +72,8 @@ def present(node):
     return sorted(map(json.dumps, routes(node))), sorted(map(json.dumps, rules(node)))
 
 
-def compare(lab, binaries, block, lines):
-    """Both daemons beside each other as masters of two virtual routers."""
+def compare(lab, binaries, block, lines, untidy=()):
+    """Both daemons beside each other as masters of two virtual routers. The `untidy` ones leave something at a stop."""
     nodes = {kind: lab.node(kind, binaries[kind]) for kind in ("ours", "keepalived")}
     found = {}
     for vrid, (kind, node) in enumerate(nodes.items(), 51):
@@ -85,14 +85,16 @@ def compare(lab, binaries, block, lines):
         lab.wait_adverts(2, node.name)
         found[kind] = present(node)
         node.daemon.stop()
-        assert present(node) == before, "nothing stays behind"
+        assert kind in untidy or present(node) == before, f"nothing of {kind} stays behind"
         assert found[kind] != before
     assert found["ours"] == found["keepalived"]
 
 
 @pytest.mark.parametrize("lines", ROUTES.values(), ids=ROUTES)
 def test_routes_are_those_of_keepalived(lab, binaries, lines):
-    compare(lab, binaries, "virtual_routes", lines)
+    # keepalived 2.3.3 does not remove all of these routes when it stops.
+    stay = lines in (ROUTES["untracked"], ROUTES["IPv6"]) and incumbent.is_2_3(binaries)
+    compare(lab, binaries, "virtual_routes", lines, untidy=("keepalived",) if stay else ())
 
 
 @pytest.mark.parametrize("lines", RULES.values(), ids=RULES)

@@ -82,7 +82,7 @@ def test_a_fault_resigns_exactly_once(node):
 
 def recording(result):
     """A command that notes each of its runs and then exits as `result` does."""
-    return f'"/bin/sh -c \'date +%s.%N >> {RUNS}; {result}\'"'
+    return f'"{config.SHELL} -c \'date +%s.%N >> {RUNS}; {result}\'"'
 
 
 def runs_since(node, moment):
@@ -124,7 +124,7 @@ def processes(node):
 
 
 def test_a_hanging_script_is_ended_with_its_group_and_counts_as_failed(subject):
-    hanging = '"/bin/sh -c \'sleep 1234 & sleep 4321\'"'
+    hanging = f'"{config.SHELL} -c \'sleep 1234 & sleep 4321\'"'
     set_health(subject, True)
     subject.start(tracking("timeout 1", "weight -20", command=hanging))
     wait_priority(subject, 80)

@@ -7,7 +7,7 @@ import socket
 import pytest
 
 from dump_test import EVERYTHING
-from lab import config, oracle
+from lab import config, incumbent, oracle
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp
 
@@ -35,6 +35,12 @@ ROUTES = config.whole(
 UNLIKE = {KEEPALIVED: r"1\.1\.0$|2\.6\.1\.11\.", RFC2787: r"1\.3\.1\.(2|13)\.",
           RFC6527: r"1\.1\.1\.1\.(5|12)\."}
 ROOTS = (KEEPALIVED, RFC2787, RFC6527)
+# The objects that 2.3.3 adds to 2.2.7's: v3ChecksumAsV2, globally and of an instance, and a script's path and times.
+ADDED_BY_2_3 = r"1\.12\.0$|2\.3\.1\.36\.|2\.9\.1\.1[012]\."
+# 2.3.3 does not answer for the table of mail recipients.
+RECIPIENTS = {"1.3.5.1.2.1": 'STRING: "a@example.org"', "1.3.5.1.2.2": 'STRING: "b@example.org"'}
+# It says "unset" of the second IPv6 route of ROUTES, where 2.2.7 says "set".
+ROUTE_IS_SET = {"2.7.1.14.1.2": "INTEGER: 1"}
 
 
 def live(lab, binary, text, addresses):
@@ -68,6 +74,10 @@ def test_managers_read_and_hear_what_they_do_of_keepalived(binaries, text, addre
     for kind in ("keepalived", "ours"):
         with Laboratory() as lab:
             seen[kind] = live(lab, binaries[kind], text, addresses)
+    if incumbent.is_2_3(binaries):
+        walks = seen["keepalived"][0]
+        walks[KEEPALIVED] = {name: value for name, value in walks[KEEPALIVED].items() if not re.match(ADDED_BY_2_3, name)}
+        walks[KEEPALIVED] |= RECIPIENTS if text == WHOLE else ROUTE_IS_SET
     for root in ROOTS:
         assert seen["keepalived"][0][root]
         assert seen["ours"][0][root] == seen["keepalived"][0][root]

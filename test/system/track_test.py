@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab import config
+from lab import config, incumbent
 
 NUMBER = "/run/lab/number"
 ADDRESS = config.V3.virtual_address
@@ -99,11 +99,14 @@ def test_a_file_is_initialised_at_start(subject, before, init, after):
     assert subject.namespace.path(NUMBER).read_text().strip() == after
 
 
-def test_without_its_directory_a_file_is_not_tracked(subject):
+def test_without_its_directory_a_file_is_not_tracked(request, subject, binaries):
     own = config.pair_instance(config.V3, 1, 100, config.block("track_file", "tf"))
     subject.start(config.whole(config.block("track_file tf", "file /run/nowhere/number", "weight 0"), own))
     subject.wait_holds(ADDRESS)
-    assert subject.daemon.said("Track file directory for tf does not exist - removing")
+    if request.node.callspec.params["subject"] == "keepalived" and incumbent.is_2_3(binaries):
+        assert subject.daemon.said(r"realpath\(\) error 2 .* for tf") and subject.daemon.said("track file tf not found, ignoring")
+    else:
+        assert subject.daemon.said("Track file directory for tf does not exist - removing")
 
 
 def test_a_file_system_that_does_not_tell_of_changes_is_refused(node):

@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from lab import config, oracle
+from lab import config, incumbent, oracle
 from lab.echo_client import EchoClient
 
 SETTINGS = ("net.ipv4.conf.{}.arp_ignore", "net.ipv4.conf.{}.arp_filter", "net.ipv4.conf.{}.rp_filter",
@@ -65,6 +65,13 @@ def picture(node):
     return links(node), sorted(entry.replace(f'"{own[1]}"', '"own"') for entry in found), told
 
 
+def as_2_2_sets(told):
+    """keepalived 2.3 sets arp_ignore on the VMACs of IPv6 too; 2.2.7 and ours set it only on those of IPv4, which
+    are the ones with accept_local."""
+    return [line.replace("= 1", "= 0") if ".vrrp" in line and "arp_ignore" in line
+            and line.replace("arp_ignore", "accept_local") not in told else line for line in told]
+
+
 def masters(node, count):
     node.lab.watch.until(lambda: sum("Entering MASTER STATE" in line for line in node.daemon.log) == count, 10, "masters")
     node.lab.wait_adverts(3, node.name)
@@ -88,6 +95,8 @@ def test_links_and_addresses_are_those_of_keepalived(lab, binaries, blocks):
         if kind == "ours":
             assert (links(node), settings(node), addresses(node)) == before, "nothing stays behind"
         lab.network.cut(node)
+    if incumbent.is_2_3(binaries):
+        found["keepalived"] = (*found["keepalived"][:2], as_2_2_sets(found["keepalived"][2]))
     for ours, theirs in zip(found["ours"], found["keepalived"]):
         assert ours == theirs
 
