@@ -46,7 +46,7 @@ class Installation:
         self.install(self.root)
 
     def install(self, root):
-        return run("meson", "install", "-C", self.build, "--no-rebuild", "--tags=service", f"--destdir={root}")
+        run("meson", "install", "-C", self.build, "--no-rebuild", "--tags=service", f"--destdir={root}")
 
     def unit_path(self, name):
         return self.root / self.prefix[1:] / f"lib/systemd/system/{name}.service"
@@ -156,11 +156,14 @@ def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missin
     editable = [path for path in (root / "etc").rglob("*") if path.is_file()]
     assert {"default/keepalived", "default/sempervivum", "init.d/keepalived", "keepalived/keepalived.conf.sample"} \
         <= {str(path.relative_to(root / "etc")) for path in editable}
-    assert "Keeping" not in installed.install(root)
     for path in editable:
         path.write_text("edited\n")
-    said = installed.install(root)
-    assert [path for path in editable if path.read_text() != "edited\n" or f"Keeping {path}," not in said] == []
+    installed.install(root)
+    assert [path for path in editable if path.read_text() != "edited\n"] == []
+    # Meson 1.0 does not show what an install script prints.
+    step = (ROOT / "contrib/install-editable", ROOT / "contrib/default/keepalived")
+    assert run(*step, root / "etc/default/keepalived", "644").startswith(f"Keeping {root}/etc/default/keepalived,")
+    assert run(*step, installed.root / "etc/default/keepalived", "644") == ""
     script = root / "etc/init.d/keepalived"
     script.unlink()
     installed.install(root)
