@@ -31,12 +31,14 @@ def private_memory(daemon):
 
 
 def reload_times(node, count):
-    """`count` reloads, each after the one before has completed."""
+    """`count` reloads, each after the one before has completed. The processes that read the file must be gone then."""
+    lasting = processes(node.daemon)
     for _ in range(count):
         before = node.daemon.log.count("Reload complete")
         node.daemon.reload()
         node.lab.watch.until(lambda: node.daemon.log.count("Reload complete") > before, 10, "reload")
         node.daemon.log[:] = ["(VI_1) Entering MASTER STATE"]
+    node.lab.watch.look(lambda: processes(node.daemon) == lasting, 5, "the end of the last reader")
 
 
 @pytest.mark.alone
