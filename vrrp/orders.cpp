@@ -223,20 +223,22 @@ void Orders::follow_reserves() {
 void Orders::changed(Instant now) {
   if (standing_ == kept_) return;
   const auto before = std::exchange(kept_, standing_);
-  const auto end = standing_.next_end();
-  if (end > 0) {
-    const auto left = std::chrono::duration<double>{end - base::seconds_since_1970()};
-    end_.arm(now + std::chrono::duration_cast<base::Duration>(left));
-  } else {
-    end_.cancel();
-  }
+  arm_for_next_end();
   site_.keep(standing_);
   if (before.maintenance() == standing_.maintenance()) return;
   for (const auto &instance : site_.instances()) site_.refresh(*instance, now);
 }
 
+void Orders::arm_for_next_end() {
+  const auto end = standing_.next_end();
+  if (end <= 0) return end_.cancel();
+  const auto left = std::chrono::duration<double>{end - base::seconds_since_1970()};
+  end_.arm(base::Clock::now() + std::chrono::ceil<base::Duration>(left));
+}
+
+// An end is a time of day, so the timer can fire before it if the clock was set back.
 void Orders::expire(Instant now) {
-  standing_.expire(base::seconds_since_1970());
+  if (!standing_.expire(base::seconds_since_1970())) arm_for_next_end();
   changed(now);
 }
 

@@ -100,6 +100,7 @@ class Orders {
   void conclude(Pending &pending, Waiting &waiting, const Instance &instance, base::Instant now);
   void follow_reserves();
   void changed(base::Instant now);
+  void arm_for_next_end();
   void expire(base::Instant now);
 
   Site site_;
