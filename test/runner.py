@@ -6,6 +6,7 @@ other test as one. What this machine cannot run is counted as skipped, with its 
 """
 
 import argparse
+import contextlib
 import json
 import os
 import pathlib
@@ -63,15 +64,17 @@ def log_of(step):
     return LOGS / (re.sub(r"\W+", "-", step) + ".log")
 
 
+def environment_of(build):
+    # What another checkout has compiled is good for this one too.
+    return traces.marked({**os.environ, **ENVIRONMENT.get(build, {}), "PYTHONDONTWRITEBYTECODE": "1", "CCACHE_NOHASHDIR": "1"}, MARK)
+
+
 def run(step, command, build=RELEASE):
     """Runs a command with its output in the step's log, and says how far it is; returns (exit status, log path)."""
     LOGS.mkdir(parents=True, exist_ok=True)
     log = log_of(step)
-    # What another checkout has compiled is good for this one too.
-    environment = {**os.environ, **ENVIRONMENT.get(build, {}), "PYTHONDONTWRITEBYTECODE": "1", "CCACHE_NOHASHDIR": "1"}
-    environment = traces.marked(environment, MARK)
     done = subprocess.run([ROOT / "contrib/progress", log, step, *map(str, command)], stdin=subprocess.DEVNULL,
-                          cwd=ROOT, env=environment, check=False)
+                          cwd=ROOT, env=environment_of(build), check=False)
     return done.returncode, log
 
 
@@ -100,16 +103,32 @@ def step(name, command, counter=None, build=RELEASE):
     return report(name, count, log, begin)
 
 
-def build_step(build, *targets, units=True):
-    """Configures and builds everything, or some; nothing to count unless it fails."""
-    name = f"build {build.name}"
+def build_command(build, *targets, units=True):
     commands = [["ninja", "-C", build, *targets]]
     wanted = ("-Dwerror=true", f"-Dunit_tests={str(units).lower()}")
     if not (build / "build.ninja").is_file():
         commands.insert(0, ["meson", "setup", build, ROOT, *SETUP[build], *wanted])
     else:
         commands.insert(0, ["meson", "configure", build, *wanted])
-    return step(name, ["sh", "-c", " && ".join(shlex.join(map(str, command)) for command in commands)], Count, build)
+    return ["sh", "-c", " && ".join(shlex.join(map(str, command)) for command in commands)]
+
+
+def build_step(build, *targets, units=True):
+    """Configures and builds everything, or some; nothing to count unless it fails."""
+    return step(f"build {build.name}", build_command(build, *targets, units=units), Count, build)
+
+
+@contextlib.contextmanager
+def building_meanwhile(build):
+    """Compiles a later step's build in the time that the processors are idle, and waits for it at the end of the block.
+    Its errors are reported by that build's own step."""
+    if build is None:
+        yield
+        return
+    with subprocess.Popen(["chrt", "--idle", "0", *build_command(build)], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                          stderr=subprocess.DEVNULL, cwd=ROOT, env=environment_of(build)):
+        yield
+        print(f"    waiting for the rest of {build.name}", flush=True)
 
 
 def meson_step(build, suites):
@@ -144,10 +163,11 @@ def failed_tests(results):
             if case.find("failure") is not None or case.find("error") is not None]
 
 
-def system_step(name, options, build, *which):
+def system_step(name, options, build, *which, next_build=None):
     """What other work on the machine may have made late has a second chance alone: a few
     tests only, named, and counted as passed only if they pass there."""
-    count = pytest_step(name, "system", *which, *options, build=build)
+    with building_meanwhile(next_build):
+        count = pytest_step(name, "system", *which, *options, build=build)
     failed = failed_tests(results_of(name)) if results_of(name).is_file() else []
     if not 0 < len(failed) <= SECOND_CHANCES or count.failed != len(failed):
         return count
@@ -160,7 +180,7 @@ def system_options(build):
     return f"--daemon={build}/daemon/keepalived", f"--slack={SLACK[build]}"
 
 
-def build_steps(build, *options, units=True):
+def build_steps(build, *options, units=True, next_build=None):
     """Builds, and runs all tests but those that measure time; `options` are the system tests'."""
     built = build_step(build, units=units)
     yield built
@@ -170,14 +190,14 @@ def build_steps(build, *options, units=True):
         yield meson_step(build, ("unit",))
     yield meson_step(build, ("sim", "fuzz"))
     yield meson_step(build, ("corpus", "manual"))
-    # Many at once, so that the machine is never idle.
+    # Many at once, because they mostly wait.
     yield system_step(f"{build.name}: system tests", system_options(build), build,
-                      "-n", WORKERS[build], "-m", "not alone and not long", *options)
+                      "-n", WORKERS[build], "-m", "not alone and not long", *options, next_build=next_build)
 
 
-def quick_steps(units=True):
+def quick_steps(units, next_build):
     yield pytest_step("house rules", "lint")
-    yield from build_steps(RELEASE, units=units)
+    yield from build_steps(RELEASE, units=units, next_build=next_build)
 
 
 def thorough_steps(*options):
@@ -290,7 +310,7 @@ def main():
     options = parser.parse_args()
     begin, before = time.monotonic(), traces.picture()
     # They compile longer than the daemon does: where there is time for one build of them, it is the stricter one.
-    total = sum(quick_steps(units=not options.all), Count())
+    total = sum(quick_steps(units=not options.all, next_build=SANITIZED if options.all or options.long else None), Count())
     total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())
     total += trace_step(before)
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")
