@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "daemon/child_main.hpp"
 #include "daemon/config/configuration.hpp"
@@ -25,6 +26,7 @@
 #include "daemon/logging.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "daemon/options/socket_paths.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/process/privileges.hpp"
 #include "daemon/process/supervisor.hpp"
@@ -42,6 +44,20 @@ std::string command_line(std::span<char *const> argv) {
   std::string line;
   for (const char *word : argv) line += fmt::format(" '{}'", word);
   return line;
+}
+
+/// Earlier releases had the sockets of a daemon with `-p /run/keepalived.pid` beside that file. Links keep those
+/// paths working for as long as the result lives.
+std::vector<SocketFile> link_former_sockets(const Options &options, const parser::ProcessSettings &settings) {
+  std::vector<SocketFile> links;
+  const auto usual = usual_sockets();
+  if (!options.parent_pid_file || control_socket_path(options, settings) != usual.control) return links;
+  const auto former = sockets_beside(*options.parent_pid_file);
+  for (const auto socket : {&SocketPaths::status, &SocketPaths::control}) {
+    unlink((former.*socket).c_str());
+    if (symlink((usual.*socket).c_str(), (former.*socket).c_str()) == 0) links.emplace_back(former.*socket);
+  }
+  return links;
 }
 
 /// Who may ask is a matter of the socket's mode.
@@ -209,6 +225,7 @@ class Parent {
     warn_if_threads_fail(log_);
     run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
     const auto &process = configuration->config.process;
+    const auto links = link_former_sockets(options_, process);
     Supervisor supervisor{
         options_,
         {status_place(options_, process, log_), {.path = control_socket_path(options_, process)}},

@@ -76,7 +76,7 @@ int health(const Invocation &invocation) {
   if (!invocation.hosts.empty()) return health_of_hosts(invocation);
   const std::string which = invocation.arguments.empty() ? "" : invocation.arguments.front();
   if (!which.empty() && which != "live" && which != "ready")
-    return give_up(exit_usage, fmt::format("health is live or ready, not '{}'", which));
+    return give_up(exit_no_answer, fmt::format("health is live or ready, not '{}'", which));
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
   if (invocation.format != Format::text) {

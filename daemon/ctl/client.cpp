@@ -2,20 +2,20 @@
 
 #include <fmt/format.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/json/serialize.hpp>
+#include <cerrno>
 #include <charconv>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
 #include <limits>
+#include <thread>
 
-#include "base/process_identity.hpp"
-#include "daemon/options/install_paths.hpp"
 #include "daemon/status/json.hpp"
 
 namespace sempervivum::ctl {
@@ -24,10 +24,16 @@ namespace {
 namespace http = boost::beast::http;
 using boost::asio::local::stream_protocol;
 
-Reply::Kind kind_of(const boost::system::error_code &error) {
-  if (error == boost::asio::error::access_denied || error == boost::system::errc::operation_not_permitted)
-    return Reply::Kind::forbidden;
-  return error == boost::asio::error::try_again ? Reply::Kind::silent : Reply::Kind::nobody;
+/// What the daemon says to a client that is above its limit of connections.
+Reply too_busy() { return {Reply::Kind::answered, 503, "too many open connections\n"}; }
+
+/// Nothing: it is connected. It does not wait for room in the backlog, which a daemon that hangs never makes.
+std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_protocol::endpoint &place) {
+  socket.open();
+  socket.native_non_blocking(true);
+  if (connect(socket.native_handle(), place.data(), static_cast<socklen_t>(place.size())) == 0) return std::nullopt;
+  if (errno == EAGAIN) return Reply{Reply::Kind::silent};
+  return Reply{errno == EACCES || errno == EPERM ? Reply::Kind::forbidden : Reply::Kind::nobody};
 }
 
 /// Who has called listen(2).
@@ -44,19 +50,6 @@ pid_t number_in(std::string_view text) {
   return number;
 }
 
-/// Of the daemon that has the socket.
-std::string pid_file(const std::string &socket) {
-  if (socket == usual_status_socket() || socket == usual_control_socket())
-    return fmt::format("{}/keepalived.pid", daemon::run_directory);
-  for (const std::string_view extension : {".control.sock", ".sock"})
-    if (socket.ends_with(extension)) return socket.substr(0, socket.size() - extension.size()) + ".pid";
-  return {};
-}
-
-std::string replaced_end(const std::string &path, std::string_view end, std::string_view fresh) {
-  return path.ends_with(end) ? path.substr(0, path.size() - end.size()).append(fresh) : path;
-}
-
 /// 404 is also what a daemon says that knows no such order at all.
 int refused(const Reply &reply) {
   if (reply.status == 404 && reply.body == "there is no such order\n")
@@ -65,17 +58,15 @@ int refused(const Reply &reply) {
   return give_up(reply.status == 503 ? exit_no_answer : exit_no, reply.body);
 }
 
-}  // namespace
-
-Reply ask(const Question &question) {
-  // The longest path that fits, and the zero behind it.
-  if (question.socket.size() >= sizeof(sockaddr_un{}.sun_path)) return {};
+/// The error is a reply as well, of a daemon that has not seen the question because it has no room for it.
+base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant end) {
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
-  boost::system::error_code error;
-  socket.connect(stream_protocol::endpoint{question.socket}, error);
-  if (error) return {kind_of(error)};
-  if (question.daemon != 0 && daemon_of(socket) != question.daemon) return {Reply::Kind::stranger};
+  if (auto failed = connect_now(socket, stream_protocol::endpoint{question.socket})) {
+    if (failed->kind == Reply::Kind::silent) return base::unexpected(std::move(*failed));
+    return std::move(*failed);
+  }
+  if (question.daemon != 0 && daemon_of(socket) != question.daemon) return Reply{Reply::Kind::stranger};
 
   http::request<http::string_body> request{http::string_to_verb(question.method), question.target, 11, question.body};
   request.set(http::field::host, "keepalived");
@@ -90,8 +81,32 @@ Reply ask(const Question &question) {
       if (!failed) reply = {Reply::Kind::answered, parser.get().result_int(), std::move(parser.get().body())};
     });
   });
-  io.run_for(question.limit);
+  io.run_for(end - base::Clock::now());
+  if (reply.status == too_busy().status && reply.body == too_busy().body) return base::unexpected(std::move(reply));
   return reply;
+}
+
+}  // namespace
+
+Reply ask(const Question &question) {
+  // The longest path that fits, and the zero behind it.
+  if (question.socket.size() >= sizeof(sockaddr_un{}.sun_path)) return {};
+  // The pauses differ between processes, so that clients that came together do not return together.
+  const std::chrono::milliseconds pause{10 + getpid() % 20};
+  const auto end = base::Clock::now() + question.limit;
+  auto reply = ask_once(question, end);
+  while (!reply && base::Clock::now() + 2 * pause < end) {
+    std::this_thread::sleep_for(pause);
+    reply = ask_once(question, end);
+  }
+  return reply ? std::move(*reply) : std::move(reply.error());
+}
+
+Reply ask_patiently(const Question &question, base::Duration sign_of_life) {
+  // Every release answers a path that it does not know at once, and logs nothing.
+  auto probe = ask({.socket = question.socket, .target = "/", .limit = sign_of_life, .daemon = question.daemon});
+  if (probe.kind == Reply::Kind::silent) return {Reply::Kind::hung};
+  return probe.kind == Reply::Kind::answered && probe.body != too_busy().body ? ask(question) : probe;
 }
 
 void print(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
@@ -103,41 +118,24 @@ int give_up(int status, std::string_view why) {
   return status;
 }
 
-std::string usual_status_socket() { return fmt::format("{}/keepalived/status.sock", daemon::run_directory); }
-std::string usual_control_socket() { return fmt::format("{}/keepalived/control.sock", daemon::run_directory); }
-
-std::string status_socket(const std::string &given) {
-  if (given.empty()) return usual_status_socket();
-  return replaced_end(replaced_end(given, "/control.sock", "/status.sock"), ".control.sock", ".sock");
-}
-
-std::string control_socket(const std::string &given) {
-  if (given.empty()) return usual_control_socket();
-  if (given.ends_with("control.sock")) return given;
-  const auto beside = replaced_end(given, "/status.sock", "/control.sock");
-  return beside != given ? beside : replaced_end(given, ".sock", ".control.sock");
-}
-
-pid_t daemon_behind(const std::string &socket) {
-  std::ifstream file{pid_file(socket)};
-  std::string line;
-  const auto process = std::getline(file, line) ? number_in(line) : 0;
-  return base::is_keepalived(process) ? process : 0;
-}
-
 std::string absence(const Reply &reply, const std::string &socket) {
   if (reply.kind == Reply::Kind::forbidden) return fmt::format("{} is not for this user", socket);
   const auto process = daemon_behind(socket);
-  if (reply.kind == Reply::Kind::silent) return fmt::format("keepalived ({}) does not answer", process);
-  if (process == 0) return std::string{not_running};
+  if (reply.kind == Reply::Kind::silent || reply.kind == Reply::Kind::hung)
+    return fmt::format("keepalived{} does not answer", process == 0 ? "" : fmt::format(" ({})", process));
+  if (process == 0) {
+    const auto others = running_daemons();
+    if (others.empty()) return std::string{not_running};
+    return fmt::format("no keepalived listens at {}; choose one of those that run:{}", socket, daemon_list(others));
+  }
   return fmt::format(
       "the keepalived that runs ({}) has no socket {}: it is an older one or Debian's, or was told to have none",
       process, socket);
 }
 
-pid_t service_pid() {
+std::optional<pid_t> service_pid() {
   const char *given = std::getenv("MAINPID");
-  return given == nullptr ? 0 : number_in(given);
+  return given == nullptr ? std::nullopt : std::optional{number_in(given)};
 }
 
 int unheard(const Reply &reply, const std::string &socket) {
@@ -147,11 +145,11 @@ int unheard(const Reply &reply, const std::string &socket) {
 
 base::Expected<boost::json::object, int> give(const Order &order, const Invocation &invocation) {
   const auto socket = control_socket(invocation.socket);
-  const auto reply = ask({.socket = socket,
-                          .target = order.path,
-                          .method = "POST",
-                          .limit = order.limit,
-                          .body = boost::json::serialize(order.body)});
+  const auto reply = ask_patiently({.socket = socket,
+                                    .target = order.path,
+                                    .method = "POST",
+                                    .limit = order.limit,
+                                    .body = boost::json::serialize(order.body)});
   if (reply.kind != Reply::Kind::answered) return base::unexpected(unheard(reply, socket));
   if (reply.status != 200) return base::unexpected(refused(reply));
   return as_object(read_json(reply.body));

@@ -4,12 +4,14 @@
 #include <sys/types.h>
 
 #include <boost/json/object.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
+#include "daemon/ctl/daemons.hpp"
 
 namespace sempervivum::ctl {
 
@@ -35,6 +37,8 @@ struct Reply {
     stranger,
     /// It took longer than the limit, or ended in the middle.
     silent,
+    /// It gave no sign of life, so the command was not sent.
+    hung,
   };
   Kind kind = Kind::nobody;
   /// As HTTP has it, and the body that came with it.
@@ -42,7 +46,12 @@ struct Reply {
   std::string body = {};
 };
 
+/// Asks again while the daemon has too many connections, until the limit is over.
 Reply ask(const Question &question);
+
+/// For a command whose answer may take minutes: finds out first whether the daemon answers at all. The reply is
+/// `silent` only if it did so, and then never told the result; a daemon that hangs makes it `hung`.
+Reply ask_patiently(const Question &question, base::Duration sign_of_life = std::chrono::seconds{3});
 
 /// On standard output, JSON in one line.
 void print(std::string_view text);
@@ -52,22 +61,12 @@ void complain(std::string_view text);
 /// Says why on standard error, and returns the exit status.
 int give_up(int status, std::string_view why);
 
-/// /run/keepalived/status.sock and control.sock.
-std::string usual_status_socket();
-std::string usual_control_socket();
-
-/// The one meant by `-s`, whichever of a daemon's two it names; without it the usual one.
-std::string status_socket(const std::string &given);
-std::string control_socket(const std::string &given);
 inline constexpr std::string_view not_running = "keepalived is not running";
 /// Why nobody has answered at a socket.
 std::string absence(const Reply &reply, const std::string &socket);
 
-/// The parent's pid, by the pid file that belongs to a socket; 0: none runs.
-pid_t daemon_behind(const std::string &socket);
-
-/// MAINPID, which systemd gives to ExecReload; 0: we are not in one.
-pid_t service_pid();
+/// MAINPID, which systemd and the init script set for a reload; 0 if it is empty, nothing if it is not set.
+std::optional<pid_t> service_pid();
 
 /// An order over control.sock, and what to say if it is not carried out.
 struct Order {

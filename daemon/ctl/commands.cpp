@@ -35,7 +35,7 @@ constexpr std::array command_table{
     Command{"failover", "[NAME...]", 0, any,
             "have another router be master; if none takes over this one stays it; needs root", failover, "jFB"},
     Command{"maintenance", "on|off [NAME...]", 1, any,
-            "take no part until it is off, restarts and reboots included; needs root", maintenance, "jFT"},
+            "take no part until it is off, restarts and reboots included; needs root", maintenance, "jFTC"},
     Command{"simulate", "FILE...", 0, any,
             "what a failure will do to the cluster that has these files; with --replay, what a report has recorded",
             simulate, "jreg"},
@@ -120,6 +120,9 @@ constexpr std::array option_table{
            set<&Invocation::force>},
     Option{'B', "back", 0, "", "failover: this node may be master again", set<&Invocation::back>},
     Option{'T', "for", 1, "TIME", "maintenance on: it ends by itself after 2h, say", choose_duration},
+    Option{'C', "config", 1, "FILE", "maintenance: the configuration of a daemon that is stopped",
+           keep<&Invocation::config>, "the name of a file"},
+    Option{'v', "version", 0, "", "print the version", nullptr},
     Option{'h', "help", 0, "", "print this help", nullptr},
 };
 
@@ -178,12 +181,7 @@ std::optional<unsigned long> seconds_in(char unit) {
   }
 }
 
-}  // namespace
-
-std::span<const Command> commands() { return command_table; }
-std::span<const Option> options() { return option_table; }
-
-Parsed parse(std::span<char *const> argv) {
+Parsed parse_words(std::span<char *const> argv) {
   std::vector<char *> words{argv.begin(), argv.end()};
   words.push_back(nullptr);
   const auto letters = short_options();
@@ -200,6 +198,7 @@ Parsed parse(std::span<char *const> argv) {
     if (value == '?') return wrong(fmt::format("there is no option {}", spelling(word)));
     if (value == ':') return wrong(fmt::format("{} needs a value", spelling(word)));
     if (value == 'h') return {.text = usage_text()};
+    if (value == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
     const auto *option = std::ranges::find(option_table, static_cast<char>(value), &Option::letter);
     const std::string_view given = optarg != nullptr ? optarg : "";
     if (given.empty() && !option->need.empty()) return wrong(fmt::format("--{} needs {}", option->name, option->need));
@@ -208,6 +207,21 @@ Parsed parse(std::span<char *const> argv) {
     given_options.push_back(option);
   }
   return choose(std::move(invocation), {words.begin() + optind, words.end() - 1}, given_options);
+}
+
+}  // namespace
+
+std::span<const Command> commands() { return command_table; }
+std::span<const Option> options() { return option_table; }
+
+Parsed parse(std::span<char *const> argv) {
+  auto parsed = parse_words(argv);
+  if (parsed.status != exit_usage) return parsed;
+  // Monitoring takes 2 for CRITICAL, and a mistyped check must not wake anybody.
+  const auto words = argv.subspan(1);
+  const auto command = std::ranges::find_if(words, is_command);
+  if (command != words.end() && *command == std::string_view{"health"}) parsed.status = exit_no_answer;
+  return parsed;
 }
 
 std::string usage_text() {

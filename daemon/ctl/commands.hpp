@@ -14,7 +14,7 @@
 namespace sempervivum::ctl {
 
 /// Of all commands but `health`, which answers as Nagios wants it: 0 OK, 1 WARNING, 2 CRITICAL,
-/// 3 UNKNOWN.
+/// 3 UNKNOWN, which is its status for wrong usage too.
 inline constexpr int exit_yes = 0;
 inline constexpr int exit_no = 1;
 inline constexpr int exit_usage = 2;
@@ -50,6 +50,8 @@ struct Invocation {
   bool force = false;
   bool back = false;
   double duration = 0;
+  /// --config; empty: the system's file.
+  std::string config = {};
 };
 
 struct Command {

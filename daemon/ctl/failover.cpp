@@ -8,8 +8,8 @@
 #include "base/clock.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/stopped_maintenance.hpp"
 #include "daemon/status/json.hpp"
-#include "daemon/status/order_record.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -20,7 +20,9 @@ namespace json = boost::json;
 constexpr std::chrono::minutes longest_move{10};
 constexpr unsigned not_written = 507;
 
-std::string socket_of(const Invocation &invocation) { return control_socket(invocation.socket); }
+bool found_no_successor(const json::value &outcome) {
+  return text_of(as_object(outcome), "text").starts_with("nobody took over");
+}
 
 int print_outcomes(const Invocation &invocation, const Reply &reply, std::string_view if_none) {
   const auto value = read_json(reply.body);
@@ -34,30 +36,29 @@ int print_outcomes(const Invocation &invocation, const Reply &reply, std::string
     const auto line = fmt::format("{}: {}\n", text_of(outcome, "instance"), text_of(outcome, "text"));
     truth_of(outcome, "done").value_or(false) ? print(line) : complain(line);
   }
+  if (!invocation.force && std::ranges::any_of(outcomes, found_no_successor))
+    complain("--force gives the addresses up even if no peer takes over\n");
   if (reply.status == not_written)
     complain("this will be forgotten at a restart: keepalived cannot write it down, and its log says why\n");
   return ok ? exit_yes : exit_no;
 }
 
 /// Whatever is not an answer in JSON says in words why nothing was done.
-int conclude(const Invocation &invocation, const Reply &reply, std::string_view if_none) {
+int conclude(const Invocation &invocation, const std::string &socket, const Reply &reply, std::string_view if_none) {
   switch (reply.kind) {
     case Reply::Kind::silent:
       return give_up(exit_no_answer, "keepalived has not said how it ended: look with 'keepalivedctl'");
     case Reply::Kind::answered: break;
-    default: return unheard(reply, socket_of(invocation));
+    default: return unheard(reply, socket);
   }
   if (reply.body.starts_with('{')) return print_outcomes(invocation, reply, if_none);
   const auto line = reply.body.substr(0, reply.body.find('\n'));
   return give_up(reply.status >= 500 ? exit_no_answer : exit_usage, line);
 }
 
-Reply order(const Invocation &invocation, const char *target, const json::object &body) {
-  return ask({.socket = socket_of(invocation),
-              .target = target,
-              .method = "POST",
-              .limit = longest_move,
-              .body = json::serialize(body)});
+Reply order(const std::string &socket, const char *target, const json::object &body) {
+  return ask_patiently(
+      {.socket = socket, .target = target, .method = "POST", .limit = longest_move, .body = json::serialize(body)});
 }
 
 json::object body_of(const Invocation &invocation, const std::vector<std::string> &names) {
@@ -72,29 +73,34 @@ bool names_nobody(const Invocation &invocation) {
   return std::ranges::find(invocation.arguments, "") != invocation.arguments.end();
 }
 
-/// Nobody runs who could be told: it is read at the next start.
-int write_down(const Invocation &invocation, const std::vector<std::string> &names, bool on, double until) {
-  const auto files = daemon::order_files(socket_of(invocation));
-  auto orders = daemon::load_orders(files).orders;
-  const auto chosen = names.empty() ? std::vector<std::string>{{}} : names;
-  for (const auto &name : chosen) {
-    if (!on) orders.end_maintenance(name);
-    if (on) orders.maintain({.instance = name, .by = "root", .since = base::seconds_since_1970(), .until = until});
-  }
-  const auto saved = daemon::save_orders(files, orders);
-  if (!saved) return give_up(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
-  print(fmt::format("{}: it will take {}part when it starts\n", not_running, on ? "no " : ""));
-  return exit_yes;
+/// `maintenance on && reboot` must not go on while a keepalived that the command has not reached may have addresses.
+int fail_if_others_run(int status, pid_t reached) {
+  if (status != exit_yes) return status;
+  auto others = all_daemons();
+  std::erase_if(others, [reached](const RunningDaemon &one) { return one.pid == reached; });
+  if (others.empty()) return status;
+  return give_up(exit_no, "these daemons run, and this command has not put them in maintenance:" + daemon_list(others));
+}
+
+/// No daemon listens at the socket.
+int maintain_stopped(const Invocation &invocation, const std::string &socket, const MaintenanceChange &change) {
+  if (daemon_behind(socket) != 0) return unheard({}, socket);
+  // Without -s the user means a daemon that runs, if there is any.
+  if (const auto others = all_daemons(); invocation.socket.empty() && !others.empty())
+    return give_up(exit_no_answer,
+                   fmt::format("no keepalived listens at {}, but these run:{}", socket, daemon_list(others)));
+  const int status = store_maintenance(invocation, change);
+  return change.on ? fail_if_others_run(status, 0) : status;
 }
 
 }  // namespace
 
 int failover(const Invocation &invocation) {
   if (names_nobody(invocation)) return give_up(exit_usage, "a NAME is empty");
-  if (invocation.duration > 0) return give_up(exit_usage, "--for belongs to maintenance; a failover ends with --back");
   auto body = body_of(invocation, invocation.arguments);
   body["back"] = invocation.back;
-  return conclude(invocation, order(invocation, "/v1/failover", body),
+  const auto socket = control_socket(invocation.socket);
+  return conclude(invocation, socket, order(socket, "/v1/failover", body),
                   invocation.back ? "nothing is held" : "there are no instances");
 }
 
@@ -103,18 +109,22 @@ int maintenance(const Invocation &invocation) {
   const auto &word = invocation.arguments.front();
   const bool on = word == "on";
   if (!on && word != "off") return give_up(exit_usage, fmt::format("maintenance is on or off, not '{}'", word));
-  if (invocation.back) return give_up(exit_usage, "--back belongs to failover; maintenance ends with off");
   if (!on && invocation.duration > 0) return give_up(exit_usage, "--for belongs to maintenance on");
   const std::vector<std::string> names{invocation.arguments.begin() + 1, invocation.arguments.end()};
   const auto until = invocation.duration > 0 ? base::seconds_since_1970() + invocation.duration : 0;
   auto body = body_of(invocation, names);
   body["on"] = on;
   if (on) body["until"] = until;
-  const auto reply = order(invocation, "/v1/maintenance", body);
-  if (reply.kind == Reply::Kind::nobody && daemon_behind(socket_of(invocation)) == 0)
-    return write_down(invocation, names, on, until);
-  return conclude(invocation, reply,
-                  on ? "there are no instances; what a reload brings takes no part" : "nothing is in maintenance");
+  const auto socket = control_socket(invocation.socket);
+  const auto reply = order(socket, "/v1/maintenance", body);
+  if (reply.kind == Reply::Kind::nobody) return maintain_stopped(invocation, socket, {names, on, until});
+  const int status =
+      conclude(invocation, socket, reply,
+               on ? "there are no instances; what a reload brings takes no part" : "nothing is in maintenance");
+  const bool whole_machine = on && names.empty() && invocation.socket.empty();
+  const auto reached = whole_machine ? daemon_behind(socket) : 0;
+  // From another pid namespace we cannot tell which process has answered.
+  return reached != 0 ? fail_if_others_run(status, reached) : status;
 }
 
 }  // namespace sempervivum::ctl

@@ -42,7 +42,8 @@ std::string last_line(std::string text) {
 
 std::string why_not(const RemoteRun &run) {
   if (run.status == -1) return fmt::format("nothing within {} s", host_patience.count());
-  const auto words = last_line(run.error.empty() ? run.output : run.error);
+  // keepalivedctl gives its reason in the first line; ssh gives it in the last.
+  const auto words = run.error.empty() ? run.output.substr(0, run.output.find('\n')) : last_line(run.error);
   return words.empty() ? fmt::format("exit status {}", run.status) : words;
 }
 
@@ -80,7 +81,8 @@ std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
   for (const auto &run : run_on(invocation.hosts, status_command(invocation), host_patience)) {
     answers.push_back(answer_of(run, status_page));
     if (run.status == no_such_program) answers.back().why = no_keepalivedctl;
-    if (may_be_keepalived(run)) others.push_back(run.host);
+    // The dump is that of the system's daemon, which -s does not mean.
+    if (invocation.socket.empty() && may_be_keepalived(run)) others.push_back(run.host);
   }
   for (const auto &run : run_on(others, dump_command(), host_patience)) {
     auto answer = answer_of(run, page_from_dump);

@@ -36,6 +36,9 @@ no answer.
 .PP
 .B health
 alone answers as monitoring wants it: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.
+Wrong usage of
+.B health
+is 3.
 .SH FILES
 .TP
 .I /run/keepalived/status.sock

@@ -60,7 +60,7 @@ boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint
   return error;
 }
 
-int serve(const Invocation &invocation, const std::string &socket) {
+int serve(const Invocation &invocation) {
   const auto wanted = endpoint(invocation.listen);
   if (!wanted) return give_up(exit_usage, fmt::format("--listen is [ADDRESS:]PORT, not '{}'", invocation.listen));
   boost::asio::io_context io{1};
@@ -70,11 +70,13 @@ int serve(const Invocation &invocation, const std::string &socket) {
   if (error == boost::asio::error::address_family_not_supported && wanted->address().is_unspecified())
     error = listen_at(acceptor, {tcp::v4(), wanted->port()});
   if (error) return give_up(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
-  const daemon::HttpServer server{
-      io,
-      base::UniqueFd{acceptor.release()},
-      {.time = std::chrono::seconds{5}},
-      [&socket](const daemon::HttpRequest &request, const auto &respond) { respond(pass_on(socket, request)); }};
+  const daemon::HttpServer server{io,
+                                  base::UniqueFd{acceptor.release()},
+                                  {.time = std::chrono::seconds{5}},
+                                  [&invocation](const daemon::HttpRequest &request, const auto &respond) {
+                                    // The daemon may start after us, so it is looked for each time.
+                                    respond(pass_on(status_socket(invocation.socket), request));
+                                  }};
   io.run();
   return exit_yes;
 }
@@ -82,8 +84,8 @@ int serve(const Invocation &invocation, const std::string &socket) {
 }  // namespace
 
 int metrics(const Invocation &invocation) {
+  if (!invocation.listen.empty()) return serve(invocation);
   const auto socket = status_socket(invocation.socket);
-  if (!invocation.listen.empty()) return serve(invocation, socket);
   const auto reply = ask({.socket = socket, .target = metrics_path});
   const bool answered = reply.kind == Reply::Kind::answered && reply.status == 200;
   print(answered ? reply.body : daemon::metrics_of_nobody());

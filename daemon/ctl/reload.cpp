@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 
 #include "base/process_identity.hpp"
@@ -18,6 +19,9 @@ namespace {
 
 /// As long as the daemon itself waits for disks and name services, several times over.
 constexpr std::chrono::minutes longest_reload{10};
+
+/// A service manager has a time limit of its own, and nobody repeats its reload.
+constexpr std::chrono::seconds service_patience{30};
 
 /// An older daemon, or one that has no socket: nobody will tell how it went.
 int signal_instead(pid_t process) {
@@ -73,28 +77,49 @@ int dry_run(const Invocation &invocation) {
   return status;
 }
 
+/// The control socket of the service's daemon, whatever -p, `instance` or `net_namespace` it has.
+std::string socket_of_service(pid_t service) {
+  for (const auto &one : running_daemons())
+    if (one.pid == service) return one.sockets.control;
+  return daemon::usual_sockets().control;
+}
+
+/// What `health` says if a child process hangs, for which a reload would wait. Nothing if all answer, or if the daemon
+/// has no status socket.
+std::optional<std::string> hanging_child(const std::string &socket) {
+  auto reply = ask({.socket = status_socket(socket), .target = "/livez"});
+  const bool hangs = reply.status == 503 && reply.body.starts_with("CRITICAL");
+  return hangs ? std::optional{std::move(reply.body)} : std::nullopt;
+}
+
 }  // namespace
 
 int reload(const Invocation &invocation) {
   if (invocation.dry_run) return dry_run(invocation);
   if (!invocation.arguments.empty())
     return give_up(exit_usage, "reload reads the daemon's own file; another one only with --dry-run");
-  const auto socket = control_socket(invocation.socket);
   const auto service = service_pid();
-  const auto reply = ask({.socket = socket,
+  const auto socket =
+      service && invocation.socket.empty() ? socket_of_service(*service) : control_socket(invocation.socket);
+  if (const auto why = service ? std::nullopt : hanging_child(socket))
+    return give_up(exit_no_answer, "nothing was reloaded: " + *why);
+  const Question question{.socket = socket,
                           .target = "/v1/reload",
                           .method = "POST",
                           .limit = longest_reload,
-                          .daemon = service,
-                          .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})});
+                          .daemon = service.value_or(0),
+                          .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})};
+  const auto reply = service ? ask_patiently(question, service_patience) : ask_patiently(question);
   switch (reply.kind) {
     case Reply::Kind::answered: return print_result(invocation, reply);
+    case Reply::Kind::hung:
     case Reply::Kind::forbidden: return unheard(reply, socket);
     case Reply::Kind::silent: return give_up(exit_no_answer, "keepalived has not said how the reload went");
     case Reply::Kind::nobody:
     case Reply::Kind::stranger: break;
   }
-  return signal_instead(service != 0 ? service : daemon_behind(socket));
+  const auto process = question.daemon != 0 ? question.daemon : daemon_behind(socket);
+  return process == 0 ? unheard(reply, socket) : signal_instead(process);
 }
 
 }  // namespace sempervivum::ctl

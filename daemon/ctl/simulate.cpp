@@ -7,9 +7,9 @@
 #include <fstream>
 #include <vector>
 
-#include "base/host_name.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/config_file.hpp"
 #include "daemon/ctl/output_file.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/ctl/simulated_pages.hpp"
@@ -21,17 +21,6 @@ namespace sempervivum::ctl {
 namespace {
 
 using simulation::Outlook;
-
-parser::Loaded load(const std::string &argument) {
-  auto [file, config_id] = parser::read_as(argument);
-  std::error_code none;
-  parser::LoadOptions options;
-  options.source.file = std::move(file);
-  options.source.working_directory = std::filesystem::current_path(none).string();
-  options.source.built_ins.config_id = config_id.empty() ? parser::config_id_of(base::host_name()) : config_id;
-  parser::DiskFiles files;
-  return parser::load(options, files);
-}
 
 /// With one of them that no daemon would run there is nothing to simulate.
 bool are_runnable(const std::vector<parser::Loaded> &nodes) {
@@ -85,7 +74,7 @@ int simulate(const Invocation &invocation) {
     return give_up(exit_usage,
                    fmt::format("{} exists and is not an SVG file, so it is not overwritten", invocation.picture));
   std::vector<parser::Loaded> loaded;
-  for (const auto &file : invocation.arguments) loaded.push_back(load(file));
+  for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
   if (!are_runnable(loaded)) return exit_no;
   auto outlooks = look_ahead(invocation.arguments, loaded);
   if (outlooks.empty()) return fmt::print(stderr, "keepalivedctl: these files share no virtual router\n"), exit_no;

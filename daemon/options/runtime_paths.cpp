@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "daemon/options/install_paths.hpp"
+#include "daemon/options/socket_paths.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -11,18 +12,13 @@ std::string default_path(std::string_view name, const Options &options, const pa
   const auto space = network_namespace(options, settings);
   if (space.empty() && !settings.instance && !settings.use_pid_dir)
     return fmt::format("{}/{}.pid", run_directory, name);
-  const auto suffix = settings.instance ? "_" + *settings.instance : "";
-  const auto folder = space.empty() ? "" : "/" + space;
-  return fmt::format("{}/keepalived{}/{}{}.pid", run_directory, folder, name, suffix);
+  return pid_path_in_directory(name, space, settings.instance);
 }
 
-std::string socket_path(const Options &options, const parser::ProcessSettings &settings, std::string_view usual,
-                        std::string_view extension) {
-  const bool alone = !options.parent_pid_file && !settings.instance && network_namespace(options, settings).empty();
-  if (alone) return fmt::format("{}/keepalived/{}", run_directory, usual);
-  auto path = parent_pid_path(options, settings);
-  if (path.ends_with(".pid")) path.resize(path.size() - 4);
-  return path.append(extension);
+SocketPaths socket_paths(const Options &options, const parser::ProcessSettings &settings) {
+  const auto usual = default_sockets(network_namespace(options, settings), settings.instance);
+  const bool is_system = usual == usual_sockets() && options.parent_pid_file == usual_pid_path();
+  return !options.parent_pid_file || is_system ? usual : sockets_beside(*options.parent_pid_file);
 }
 
 }  // namespace
@@ -47,11 +43,11 @@ std::string child_pid_path(ChildKind kind, const Options &options, const parser:
 }
 
 std::string status_socket_path(const Options &options, const parser::ProcessSettings &settings) {
-  return socket_path(options, settings, "status.sock", ".sock");
+  return socket_paths(options, settings).status;
 }
 
 std::string control_socket_path(const Options &options, const parser::ProcessSettings &settings) {
-  return socket_path(options, settings, "control.sock", ".control.sock");
+  return socket_paths(options, settings).control;
 }
 
 std::string settings_memory_path(const Options &options, const parser::ProcessSettings &settings) {

@@ -27,7 +27,7 @@ std::string child_pid_path(ChildKind kind, const Options &options, const parser:
 
 /// Where operators ask, and where root gives orders: /run/keepalived/status.sock and control.sock;
 /// for a daemon with -p, instance or net_namespace beside its pid file, as NAME.sock and
-/// NAME.control.sock.
+/// NAME.control.sock. `-p /run/keepalived.pid` is the default, and changes nothing.
 std::string status_socket_path(const Options &options, const parser::ProcessSettings &settings);
 std::string control_socket_path(const Options &options, const parser::ProcessSettings &settings);
 

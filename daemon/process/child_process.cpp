@@ -122,6 +122,9 @@ void ChildProcess::obey(const ControlMessage &message) {
     channel_.send(to_message(NumberedAnswer{number, told}));
   });
   if (stopping_) return answer({503, "this process is about to end\n"});
+  if (is_abandoned(*given, base::Clock::now()))
+    return answer({503, "this process did not answer in time, so the command is cancelled\n"});
+  channel_.send(to_message(NumberedAnswer{given->number, {order_begun, {}}}));
   engine_.obey(given->order, answer);
 }
 

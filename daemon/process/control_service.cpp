@@ -100,7 +100,7 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   log_.info(messages::ordered, reloads ? "Reload" : route->name, request.user, login_of(request.process),
             request.process);
   if (!reloads)
-    return obey_(route->kind, {request.target, request.body, words_for(request)},
+    return obey_(route->kind, {request.target, request.body, words_for(request), request.process},
                  [respond = std::move(respond)](const OrderAnswer &answer) {
                    const bool told = answer.body.starts_with('{');
                    respond({answer.status, answer.body, told ? "application/json" : "text/plain; charset=utf-8"});

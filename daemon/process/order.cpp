@@ -1,7 +1,10 @@
 #include "daemon/process/order.hpp"
 
 #include <fmt/format.h>
+#include <signal.h>
 
+#include <cerrno>
+#include <charconv>
 #include <utility>
 #include <vector>
 
@@ -24,6 +27,9 @@ bool read_body(const ControlMessage &message, std::string &body) {
 }
 
 constexpr unsigned unavailable = 503;
+constexpr std::chrono::seconds time_to_begin{2};
+/// For the message of a child that has begun at the last moment.
+constexpr std::chrono::milliseconds time_to_tell{500};
 
 OrderAnswer absence(ChildKind kind, std::string_view how) {
   return {unavailable, fmt::format("the {} process {}\n", traits(kind).name, how)};
@@ -32,14 +38,24 @@ OrderAnswer absence(ChildKind kind, std::string_view how) {
 }  // namespace
 
 ControlMessage to_message(const NumberedOrder &order) {
-  auto text = ByteWriter{}.put(order.number, order.order.path, order.order.by).take();
+  const auto client = static_cast<std::uint32_t>(order.order.client);
+  const auto begin_by = std::to_string(order.begin_by.time_since_epoch().count());
+  auto text = ByteWriter{}.put(order.number, order.order.path, order.order.by, client, begin_by).take();
   return {ControlMessage::Kind::order, std::move(text), as_file(order.order.body)};
 }
 
 std::optional<NumberedOrder> order_of(const ControlMessage &message) {
   NumberedOrder read;
-  auto &[path, body, by] = read.order;
-  if (!ByteReader{message.text}.read(read.number, path, by) || !read_body(message, body)) return std::nullopt;
+  auto &order = read.order;
+  std::uint32_t client = 0;
+  std::string begin_by;
+  if (!ByteReader{message.text}.read(read.number, order.path, order.by, client, begin_by) ||
+      !read_body(message, order.body))
+    return std::nullopt;
+  order.client = static_cast<pid_t>(client);
+  base::Instant::rep ticks = 0;
+  std::from_chars(begin_by.data(), begin_by.data() + begin_by.size(), ticks);
+  read.begin_by = base::Instant{base::Instant::duration{ticks}};
   return read;
 }
 
@@ -55,20 +71,35 @@ std::optional<NumberedAnswer> answer_of(const ControlMessage &message) {
   return read;
 }
 
+bool is_abandoned(const NumberedOrder &order, base::Instant now) {
+  const auto client = order.order.client;
+  return now > order.begin_by || (client > 0 && kill(client, 0) != 0 && errno == ESRCH);
+}
+
 void PendingOrders::give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer) {
-  const auto number = ++last_;
-  const bool given = channel != nullptr && channel->send(to_message(NumberedOrder{number, std::move(order)}));
-  if (!given) return answer(absence(kind, "does not run"));
-  pending_.emplace(number, Pending{kind, std::move(answer)});
+  const NumberedOrder numbered{++last_, std::move(order), base::Clock::now() + time_to_begin};
+  if (channel == nullptr || !channel->send(to_message(numbered))) return answer(absence(kind, "does not run"));
+  const auto number = numbered.number;
+  auto &pending =
+      pending_.emplace(number, Pending{kind, std::move(answer), boost::asio::steady_timer{io_}}).first->second;
+  lifeline_.call_after(pending.limit, time_to_begin + time_to_tell, [this, kind, number] {
+    const auto found = pending_.find(number);
+    if (found != pending_.end() && !found->second.begun)
+      finish(number, absence(kind, "does not answer, so the command is cancelled"));
+  });
 }
 
 void PendingOrders::take(const ControlMessage &message) {
   const auto told = answer_of(message);
   const auto found = told ? pending_.find(told->number) : pending_.end();
   if (found == pending_.end()) return;
-  const auto answer = std::move(found->second.answer);
-  pending_.erase(found);
-  answer(told->answer);
+  if (told->answer.status != order_begun) return finish(told->number, told->answer);
+  found->second.begun = true;
+  found->second.limit.cancel();
+}
+
+void PendingOrders::finish(std::uint32_t number, const OrderAnswer &answer) {
+  pending_.extract(number).mapped().answer(answer);
 }
 
 void PendingOrders::end(ChildKind kind) {

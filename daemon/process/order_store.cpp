@@ -12,7 +12,7 @@ constexpr std::chrono::seconds longest_writing{5};
 OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
     : io_{io}, log_{log} {
   if (control_socket.empty()) return;
-  files_ = order_files(control_socket);
+  files_ = adopted_order_files(control_socket);
   const auto record = load_orders(files_);
   if (!record.damaged.empty())
     log_.warning("What keepalivedctl was told before is lost: {} is damaged", record.damaged);

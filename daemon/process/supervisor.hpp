@@ -243,7 +243,7 @@ class Supervisor {
   std::vector<ControlService::Reloaded> waiting_;
   std::vector<ControlService::Reloaded> waiting_for_next_;
   base::Instant asked_for_reports_{};
-  PendingOrders orders_;
+  PendingOrders orders_{io_};
   OrderStore order_store_;
   EventHistory events_;
   /// Whoever answers operators waits for what comes after this one.

@@ -70,6 +70,7 @@ void Supervisor::obey(ChildKind kind, ControlOrder order, AnswerTo answer) {
   const bool runs = child.running() && child.started && !child.retired && !stopping_;
   orders_.give(kind, runs ? child.channel.get() : nullptr, std::move(order),
                [this, answer = std::move(answer)](const OrderAnswer &told) {
+                 status_service_.pass_on(outdated_name, {});
                  order_store_.when_written([answer, told](bool written) {
                    auto result = told;
                    if (!written && result.status == 200) result.status = not_written;
@@ -97,6 +98,7 @@ void Supervisor::note_reload_end(bool taken) {
   const ReloadResult result{taken, transcript_.end()};
   // Its problems name words of the configuration, which are not for everybody.
   note_event(EventKind::reload, {}, taken ? "reloaded" : "refused: the log says why");
+  status_service_.pass_on(outdated_name, {});
   for (const auto &done : std::exchange(waiting_, {})) done(result);
 }
 

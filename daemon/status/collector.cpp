@@ -25,10 +25,25 @@ Collector::Collector(boost::asio::io_context &io, base::UniqueFd parent, std::fu
           ControlChannel::Handlers{[this](const ControlMessage &message) { hear(message); }, std::move(abandoned)}} {}
 
 void Collector::collect(Done done) {
+  if (outdated_) {
+    waiting_for_next_.push_back(std::move(done));
+    return ask_after_command();
+  }
   const bool fresh = finished_ && base::Clock::now() - *finished_ < pause();
   if (!asking_ && fresh) return done(reports_);
   waiting_.push_back(std::move(done));
   if (!asking_) ask();
+}
+
+/// The parent ignores questions that come faster than the shortest pause.
+void Collector::ask_after_command() {
+  if (asking_ || waiting_for_next_.empty()) return;
+  lifeline_.call_after(rest_, finished_.value_or(base::Instant{}) + shortest_pause - base::Clock::now(), [this] {
+    if (asking_ || waiting_for_next_.empty()) return;
+    outdated_ = false;
+    waiting_ = std::exchange(waiting_for_next_, {});
+    ask();
+  });
 }
 
 base::Duration Collector::pause() const {
@@ -47,6 +62,10 @@ void Collector::ask() {
 
 void Collector::hear(const ControlMessage &message) {
   if (message.kind != ControlMessage::Kind::report) return;
+  if (message.text == outdated_name) {
+    outdated_ = true;
+    return dump_.reset();
+  }
   const auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{};
   if (message.text == events_name) return hear_events_ ? hear_events_(text.value_or("")) : void();
   if (message.text == json_dump_name) return finish_dump(text ? std::optional{*text} : std::nullopt);
@@ -98,6 +117,7 @@ void Collector::finish() {
     reports_[std::string{text_of(as_object(process), "name")}];
   for (auto &[name, report] : reports_) report.silent = !answered(report);
   for (const auto &done : std::exchange(waiting_, {})) done(reports_);
+  ask_after_command();
 }
 
 }  // namespace sempervivum::daemon

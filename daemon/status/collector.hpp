@@ -67,6 +67,7 @@ class Collector {
 
  private:
   void ask();
+  void ask_after_command();
   base::Duration pause() const;
   void hear(const ControlMessage &message);
   bool answered(const Report &report) const { return report.answered && *report.answered >= asked_; }
@@ -78,10 +79,14 @@ class Collector {
 
   boost::asio::steady_timer limit_;
   boost::asio::steady_timer dump_limit_;
+  boost::asio::steady_timer rest_{limit_.get_executor()};
   ControlChannel parent_;
   Reports reports_;
   std::function<void(std::string_view lines)> hear_events_;
   std::vector<Done> waiting_;
+  /// A command has ended since the last question began. Who comes now waits for the next one.
+  bool outdated_ = false;
+  std::vector<Done> waiting_for_next_;
   std::vector<DumpDone> waiting_for_dump_;
   std::optional<std::string> dump_;
   base::Instant dumped_{};

@@ -1,5 +1,6 @@
 #include "daemon/status/http_server.hpp"
 
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <boost/asio/generic/stream_protocol.hpp>
@@ -37,6 +38,12 @@ int family_of(base::Fd connection) {
   socklen_t size = sizeof family;
   getsockopt(connection.number(), SOL_SOCKET, SO_DOMAIN, &family, &size);
   return family;
+}
+
+/// Whether the client of a Unix socket has closed it. One that has only finished sending is still there.
+bool has_hung_up(int connection) {
+  pollfd state{connection, 0, 0};
+  return poll(&state, 1, 0) > 0 && (state.revents & POLLHUP) != 0;
 }
 
 /// Without waiting for anybody: who is turned away may never read it.
@@ -91,6 +98,8 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
  private:
   void take(const boost::system::error_code &error, const Handler &handler) {
     if (error) return is_about_http(error) ? respond(refusal(error)) : close();
+    // A command may have waited in the socket while this process was stopped, and its client has given up.
+    if (has_hung_up(socket_.native_handle())) return close();
     const auto &message = parser_.get();
     const HttpRequest request{std::string{message.method_string()}, std::string{message.target()}, peer_.user,
                               peer_.process, message.body()};

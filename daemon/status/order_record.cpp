@@ -11,6 +11,7 @@
 
 #include "base/whole_file.hpp"
 #include "daemon/options/install_paths.hpp"
+#include "daemon/options/socket_paths.hpp"
 #include "daemon/status/json.hpp"
 
 namespace sempervivum::daemon {
@@ -61,6 +62,22 @@ OrderFiles order_files(const std::string &control_socket) {
   for (const std::string_view extension : {".control.sock", ".sock"})
     if (base.ends_with(extension)) base.resize(base.size() - extension.size());
   return {base + ".held", kept + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
+}
+
+OrderFiles adopted_order_files(const std::string &control_socket) {
+  const auto former_socket = sockets_beside(usual_pid_path()).control;
+  if (control_socket != usual_sockets().control && control_socket != former_socket) return order_files(control_socket);
+  const auto adopt = [](const std::string &former, const std::filesystem::path &usual) {
+    std::error_code error;
+    if (!std::filesystem::exists(former, error)) return usual.string();
+    std::filesystem::create_directories(usual.parent_path(), error);
+    std::filesystem::rename(former, usual, error);
+    // On a read-only disk the file stays in use where it is.
+    return error ? former : usual.string();
+  };
+  const auto former = order_files(former_socket);
+  const auto usual = order_files(usual_sockets().control);
+  return {adopt(former.held, usual.held), adopt(former.maintenance, usual.maintenance)};
 }
 
 std::string to_json(const StandingOrders &orders) {

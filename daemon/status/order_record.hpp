@@ -21,6 +21,9 @@ struct OrderFiles {
 /// /run/keepalived/held and /var/lib/keepalived/maintenance; for a daemon with sockets of its own
 /// NAME.held beside them, and below /var/lib/keepalived the same path with NAME.maintenance.
 OrderFiles order_files(const std::string &control_socket);
+/// The same, for who is about to use the files. Earlier releases had other sockets and files for a daemon with
+/// `-p /run/keepalived.pid`; what they stored there is moved to the usual files.
+OrderFiles adopted_order_files(const std::string &control_socket);
 
 /// Both kinds in one text, as the processes tell one another.
 std::string to_json(const vrrp::StandingOrders &orders);

@@ -9,6 +9,9 @@ namespace sempervivum::daemon {
 /// then the answer comes when there are others.
 inline constexpr std::string_view events_name = "events";
 
+/// Sent by the parent unasked: a command has changed something, so earlier reports are not to be used again.
+inline constexpr std::string_view outdated_name = "outdated";
+
 /// The dump that SIGJSON writes, but for the arguments of commands.
 inline constexpr const char *json_dump_name = "keepalived.json";
 

@@ -69,6 +69,18 @@ TEST_CASE("each mistake on the command line is named") {
         "keepalivedctl: reload is for one machine: ssh lb1 keepalivedctl reload");
 }
 
+TEST_CASE("wrong usage of health is UNKNOWN to monitoring, not CRITICAL") {
+  CHECK(parse({"health", "--sockt=/run/x"}).status == 3);
+  CHECK(parse({"--force", "health"}).status == 3);
+  CHECK(parse({"health", "live", "ready"}).status == 3);
+  CHECK(parse({"master", "health", "x"}).status == ctl::exit_usage);
+}
+
+TEST_CASE("the version needs no daemon") {
+  CHECK(parse({"--version"}).text.starts_with("keepalivedctl (Sempervivum) "));
+  CHECK(parse({"--version"}).status == ctl::exit_yes);
+}
+
 TEST_CASE("words for a shell have plain quotes in the manual, not typographic ones") {
   CHECK(ctl::manual_page("1.2.3").find("such as \\(aqlb1 dies\\(aq") != std::string::npos);
 }

@@ -1,0 +1,50 @@
+/// How the names of a daemon's pid files and sockets follow from each other. The daemon and keepalivedctl share them.
+/// Pure.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "daemon/options/install_paths.hpp"
+
+namespace sempervivum::daemon {
+
+struct SocketPaths {
+  std::string status;
+  std::string control;
+
+  bool operator==(const SocketPaths &) const = default;
+};
+
+/// The pid file of the system's daemon: /run/keepalived.pid.
+inline std::string usual_pid_path() { return fmt::format("{}/keepalived.pid", run_directory); }
+
+/// The sockets of the system's daemon: /run/keepalived/status.sock and control.sock.
+inline SocketPaths usual_sockets() {
+  return {fmt::format("{}/keepalived/status.sock", run_directory),
+          fmt::format("{}/keepalived/control.sock", run_directory)};
+}
+
+/// The sockets of any other daemon: NAME.sock and NAME.control.sock for NAME.pid.
+inline SocketPaths sockets_beside(std::string_view pid_file) {
+  if (pid_file.ends_with(".pid")) pid_file.remove_suffix(4);
+  return {fmt::format("{}.sock", pid_file), fmt::format("{}.control.sock", pid_file)};
+}
+
+/// /run/keepalived[/NETNS]/PROCESS[_INSTANCE].pid
+inline std::string pid_path_in_directory(std::string_view process, const std::string &net_namespace,
+                                         const std::optional<std::string> &instance) {
+  return fmt::format("{}/keepalived{}/{}{}.pid", run_directory, net_namespace.empty() ? "" : "/" + net_namespace,
+                     process, instance ? "_" + *instance : "");
+}
+
+/// The sockets of a daemon that has no -p.
+inline SocketPaths default_sockets(const std::string &net_namespace, const std::optional<std::string> &instance) {
+  if (net_namespace.empty() && !instance) return usual_sockets();
+  return sockets_beside(pid_path_in_directory("keepalived", net_namespace, instance));
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,54 @@
+#include "daemon/ctl/daemons.hpp"
+
+#include "catch.hpp"
+#include "daemon/ctl/stopped_maintenance.hpp"
+#include "daemon/options/runtime_paths.hpp"
+#include "daemon/process/order.hpp"
+
+namespace daemons_test {
+
+using namespace sempervivum;
+using Words = std::vector<std::string>;
+
+TEST_CASE("the pid file is read from a command line in each of its spellings") {
+  for (const auto &words : std::vector<Words>{{"keepalived", "-n", "-p", "/x.pid", "-r", "/y.pid"},
+                                              {"keepalived", "-p/x.pid"},
+                                              {"keepalived", "-nlp", "/x.pid"},
+                                              {"keepalived", "--pid", "/x.pid"},
+                                              {"keepalived", "--pid=/w.pid", "--pid=/x.pid"}})
+    CHECK(ctl::pid_file_option(words) == "/x.pid");
+  for (const auto &words : std::vector<Words>{
+           {}, {"keepalived", "-p"}, {"keepalived", "--vrrp_pid=/y.pid"}, {"keepalived", "-f/etc/keepalived.conf"}})
+    CHECK(ctl::pid_file_option(words).empty());
+}
+
+TEST_CASE("-p with the default path does not move the sockets") {
+  daemon::Options options;
+  options.parent_pid_file = daemon::usual_pid_path();
+  CHECK(daemon::status_socket_path(options, {}) == daemon::usual_sockets().status);
+  options.parent_pid_file = "/run/x/lb.pid";
+  CHECK(daemon::control_socket_path(options, {}) == "/run/x/lb.control.sock");
+}
+
+TEST_CASE("the name of a sync group or of one member means all members") {
+  parser::Config config;
+  for (const char *name : {"A", "B", "C"}) config.instances.emplace_back().name = name;
+  auto &group = config.sync_groups.emplace_back();
+  group.name = "G";
+  for (const char *name : {"A", "B"}) group.group.emplace_back().name = name;
+  CHECK(*ctl::instances_named(config, {"G"}) == Words{"A", "B"});
+  CHECK(*ctl::instances_named(config, {"B"}) == Words{"A", "B"});
+  CHECK(*ctl::instances_named(config, {"C"}) == Words{"C"});
+  CHECK(ctl::instances_named(config, {"C", "D"}).error() == "D");
+}
+
+TEST_CASE("a child drops a command that it gets to too late") {
+  const auto now = base::Clock::now();
+  const auto order =
+      daemon::order_of(daemon::to_message(daemon::NumberedOrder{7, {"/v1/failover", "{}", "root"}, now}));
+  REQUIRE(order);
+  CHECK_FALSE(daemon::is_abandoned(*order, now));
+  CHECK(daemon::is_abandoned(*order, now + std::chrono::milliseconds{1}));
+}
+
+}  // namespace daemons_test
