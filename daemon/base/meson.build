@@ -2,6 +2,7 @@
 
 base_lib = static_library('base',
   'address.cpp',
+  'escape.cpp',
   'fd.cpp',
   'host_name.cpp',
   'log.cpp',

@@ -1,4 +1,4 @@
 unit_tests += {'base': {
-  'sources': files('address_test.cpp', 'lifeline_test.cpp', 'process_test.cpp', 'rare_test.cpp'),
+  'sources': files('address_test.cpp', 'escape_test.cpp', 'lifeline_test.cpp', 'process_test.cpp', 'rare_test.cpp'),
   'dependencies': [base_dep],
 }}
