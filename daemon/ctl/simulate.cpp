@@ -1,6 +1,7 @@
 // `keepalivedctl simulate`: what a failure will do, from the nodes' files alone.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <filesystem>
@@ -22,15 +23,12 @@ namespace {
 
 using simulation::Outlook;
 
-/// With one of them that no daemon would run there is nothing to simulate.
-bool are_runnable(const std::vector<parser::Loaded> &nodes) {
-  bool good = true;
-  for (const auto &node : nodes) {
-    if (node.runnable()) continue;
-    fmt::print(stderr, "{}", parser::render(node.diagnostics, node.source));
-    good = false;
-  }
-  return good;
+/// Prints the errors of a file, because the forecast is of what the daemon would run in spite of them.
+void print_errors(const parser::Loaded &node) {
+  if (!node.runnable()) return fmt::print(stderr, "{}", parser::render(node.diagnostics, node.source));
+  for (const auto &finding : node.diagnostics.findings())
+    if (finding.kind().severity == parser::Severity::error && !finding.implied)
+      fmt::print(stderr, "{}\n", parser::render_line(finding, node.source));
 }
 
 std::vector<Outlook> look_ahead(const std::vector<std::string> &files, const std::vector<parser::Loaded> &loaded) {
@@ -44,8 +42,11 @@ std::vector<Outlook> look_ahead(const std::vector<std::string> &files, const std
 bool choose(std::vector<Outlook> &outlooks, const std::string &event) {
   std::string known;
   for (auto &outlook : outlooks) {
-    for (const auto &forecast : outlook.forecasts) known += fmt::format("  {}\n", forecast.scenario.name);
-    std::erase_if(outlook.forecasts, [&](const auto &forecast) { return forecast.scenario.name != event; });
+    for (const auto &forecast : outlook.forecasts)
+      known += fmt::format("  {}\n", title_of(outlook.plan, forecast.scenario));
+    std::erase_if(outlook.forecasts, [&](const auto &forecast) {
+      return forecast.scenario.name != event && title_of(outlook.plan, forecast.scenario) != event;
+    });
   }
   std::erase_if(outlooks, [](const Outlook &outlook) { return outlook.forecasts.empty(); });
   if (outlooks.empty()) fmt::print(stderr, "keepalivedctl: there is no event '{}'; there are\n{}", event, known);
@@ -55,7 +56,8 @@ bool choose(std::vector<Outlook> &outlooks, const std::string &event) {
 bool draw(const std::vector<Outlook> &outlooks, const std::string &path) {
   std::ofstream file{path};
   file << simulated_picture(outlooks);
-  if (file.close(), file.good()) return true;
+  file.close();
+  if (file.good()) return true;
   fmt::print(stderr, "keepalivedctl: {} cannot be written\n", path);
   return false;
 }
@@ -75,9 +77,10 @@ int simulate(const Invocation &invocation) {
                    fmt::format("{} exists and is not an SVG file, so it is not overwritten", invocation.picture));
   std::vector<parser::Loaded> loaded;
   for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
-  if (!are_runnable(loaded)) return exit_no;
+  std::ranges::for_each(loaded, print_errors);
+  if (!std::ranges::all_of(loaded, &parser::Loaded::runnable)) return exit_no;
   auto outlooks = look_ahead(invocation.arguments, loaded);
-  if (outlooks.empty()) return fmt::print(stderr, "keepalivedctl: these files share no virtual router\n"), exit_no;
+  if (outlooks.empty()) return give_up(exit_no, "these files share no virtual router");
   if (!invocation.event.empty() && !choose(outlooks, invocation.event)) return exit_usage;
   if (!invocation.picture.empty()) return draw(outlooks, invocation.picture) ? exit_yes : exit_no;
   if (invocation.format != Format::text)

@@ -117,21 +117,21 @@ std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Course &c
 }
 
 std::string simulated_course(const simulation::Outlook &outlook, const simulation::Forecast &forecast) {
-  const auto &plan = outlook.plans.front();
+  const auto &plan = outlook.plan;
   const auto spans = spans_of(plan, forecast.worst);
   std::size_t widest = 0;
   for (const auto &node : plan.nodes) widest = std::max(widest, node.name.size());
   const double length = last_change(plan, forecast.worst) + 2;
   const Lanes lanes{length + lead};
-  std::string text =
-      fmt::format("{}: {}\n\n{:{}}  {}\n", title_of(outlook), forecast.scenario.name, "", widest, lanes.ticks(length));
+  std::string text = fmt::format("{}: {}\n\n{:{}}  {}\n", title_of(outlook), title_of(plan, forecast.scenario), "",
+                                 widest, lanes.ticks(length));
   for (const auto &place : plan.routers.front())
     text += fmt::format("{:{}}  {}\n", plan.nodes[place.node].name, widest, lanes.lane(spans[place.node]));
   text += "\nM master  b backup  F fault  I waits for its first checks  x gone\n\n";
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
     text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
   const auto words = words_of(outlook, forecast);
-  text += fmt::format("\nmaster then: {}   after: {}   nobody: {}   two: {}\n", words.masters, words.after,
+  text += fmt::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters, words.after,
                       words.nobody, words.two);
   return words.remark.empty() ? text : text + words.remark + "\n";
 }

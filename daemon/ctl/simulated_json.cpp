@@ -55,6 +55,7 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
     for (auto &said : words(plan, step)) before.push_back(std::move(said));
   return {{"event", scenario.name},
           {"moves", forecast.moves()},
+          {"masters_before", names(plan, forecast.before)},
           {"masters", masters(plan, forecast)},
           {"after", forecast.after ? json::value(range(*forecast.after)) : json::value(nullptr)},
           {"nobody", range(forecast.nobody)},
@@ -69,13 +70,11 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
 
 json::array routers(const simulation::Outlook &outlook) {
   json::array routers;
-  for (const auto &plan : outlook.plans)
-    for (const auto &router : plan.routers) {
-      const auto &instance = plan.instance(router.front());
-      json::array addresses;
-      for (const auto &planned : instance.addresses) addresses.emplace_back(planned.address.address.to_string());
-      routers.push_back(json::object{{"name", instance.name}, {"addresses", std::move(addresses)}});
-    }
+  for (const auto &router : outlook.routers) {
+    json::array addresses;
+    for (const auto &address : router.addresses) addresses.emplace_back(address.to_string());
+    routers.push_back(json::object{{"name", router.name}, {"addresses", std::move(addresses)}});
+  }
   return routers;
 }
 
@@ -84,12 +83,15 @@ json::array routers(const simulation::Outlook &outlook) {
 json::value simulated_json(Outlooks outlooks) {
   json::array clusters;
   for (const auto &outlook : outlooks) {
-    const auto &plan = outlook.plans.front();
+    const auto &plan = outlook.plan;
     json::array events;
     for (const auto &forecast : outlook.forecasts) events.emplace_back(event(plan, forecast));
+    json::array successions;
+    for (const auto &order : outlook.successions) successions.emplace_back(names(plan, order));
     clusters.push_back(json::object{{"routers", routers(outlook)},
                                     {"masters", names(plan, outlook.at_rest)},
-                                    {"succession", names(plan, outlook.succession)},
+                                    {"succession", names(plan, outlook.successions.front())},
+                                    {"successions", std::move(successions)},
                                     {"events", std::move(events)}});
   }
   return json::object{{"version", 1}, {"clusters", std::move(clusters)}, {"note", not_simulated}};

@@ -34,7 +34,7 @@ std::string title_of(const simulation::Outlook &outlook);
 std::string order_of(const simulation::Outlook &outlook);
 
 struct ForecastWords {
-  /// "lb2", "lb2, lb1", "both", "nobody", "lb1 still"
+  /// "lb2", "lb2, lb1", "both", "nobody", "lb1 stays"
   std::string masters;
   /// "2.6-3.7 s", or "-"
   std::string after;

@@ -1,8 +1,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cmath>
 #include <set>
 
+#include "base/escape.hpp"
 #include "daemon/ctl/simulated_pages.hpp"
 
 namespace sempervivum::ctl {
@@ -12,10 +15,12 @@ using simulation::Forecast;
 using simulation::Outlook;
 
 // Everything in pixels at the size the picture has by itself.
-constexpr double width = 960;
 constexpr double margin = 24;
-constexpr double lanes_from = 372;
-constexpr double lanes_to = width - margin;
+constexpr double lanes_width = 564;
+/// Generous widths of one character in the sizes 18, 13 and 11, since the viewer chooses the font.
+constexpr double title_character = 12;
+constexpr double text_character = 8.5;
+constexpr double small_character = 7;
 constexpr double lane_height = 12;
 constexpr double lane_pitch = 18;
 constexpr double text_pitch = 17;
@@ -24,32 +29,43 @@ constexpr double panel_gap = 18;
 /// What lasts longer than this has a scale of its own.
 constexpr double longest_shared = 40;
 
-constexpr std::string_view style = R"(<style>
-svg{--paper:#fff;--ink:#1d2733;--soft:#5f6b7a;--line:#e3e8ee;--master:#2463c4;--backup:#c3d0e0;--fault:#d97a1a;--bad:#c62f2f;--badly:#c62f2f1f;--two:#8a4fc9;--twice:#8a4fc933}
-@media(prefers-color-scheme:dark){svg{--paper:#11161d;--ink:#e7ecf2;--soft:#9aa7b6;--line:#28313c;--master:#6ba4f5;--backup:#3d4c5f;--fault:#f0a050;--bad:#ff7b72;--badly:#ff7b7226;--two:#c79bf5;--twice:#c79bf548}}
-text{font:13px system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;fill:var(--ink)}
-.title{font-size:18px;font-weight:600}.event{font-weight:600}.soft{fill:var(--soft)}.small{font-size:11px}.small:not(.bad){fill:var(--soft)}
-.bad{fill:var(--bad);font-weight:600}.two{fill:var(--two);font-weight:600}.end{text-anchor:end}.middle{text-anchor:middle}
-.MASTER{fill:var(--master)}.early{fill:var(--master);opacity:.35}.BACKUP,.INIT{fill:var(--backup)}.FAULT{fill:var(--fault)}
-.none{fill:var(--badly)}.both{fill:var(--twice)}.grid{stroke:var(--line)}.now{stroke:var(--ink);stroke-dasharray:2 2}.gone{stroke:var(--soft);stroke-dasharray:1 4}
-</style>
-)";
+/// One colour of the style sheet. Viewers other than browsers do not support CSS variables, so it has none.
+struct Colour {
+  std::string_view selector;
+  std::string_view property;
+  std::string_view light;
+  std::string_view dark;
+};
+constexpr std::array colours{
+    Colour{".paper", "fill", "#fff", "#11161d"},           Colour{"text", "fill", "#1d2733", "#e7ecf2"},
+    Colour{".soft,.small", "fill", "#5f6b7a", "#9aa7b6"},  Colour{".bad,.none", "fill", "#c62f2f", "#ff7b72"},
+    Colour{".two,.both", "fill", "#8a4fc9", "#c79bf5"},    Colour{".MASTER,.early", "fill", "#2463c4", "#6ba4f5"},
+    Colour{".BACKUP,.INIT", "fill", "#c3d0e0", "#3d4c5f"}, Colour{".FAULT", "fill", "#d97a1a", "#f0a050"},
+    Colour{".grid", "stroke", "#e3e8ee", "#28313c"},       Colour{".now", "stroke", "#1d2733", "#e7ecf2"},
+    Colour{".gone", "stroke", "#5f6b7a", "#9aa7b6"}};
 
-std::string escaped(std::string_view text) {
-  std::string safe;
-  for (const char one : text) {
-    if (one == '<')
-      safe += "&lt;";
-    else if (one == '&')
-      safe += "&amp;";
-    else
-      safe += one;
+constexpr std::string_view shapes =
+    R"(text{font-size:13px;font-family:system-ui,"Segoe UI",Roboto,"DejaVu Sans",sans-serif}
+.title{font-size:18px}.small{font-size:11px}.title,.event,.bad,.two{font-weight:600}
+.end{text-anchor:end}.middle{text-anchor:middle}.early{opacity:.35}.none{opacity:.15}.both{opacity:.25}
+.now{stroke-dasharray:2 2}.gone{stroke-dasharray:1 4})";
+
+std::string style_sheet() {
+  std::string light;
+  std::string dark;
+  for (const auto &colour : colours) {
+    light += fmt::format("{}{{{}:{}}}", colour.selector, colour.property, colour.light);
+    dark += fmt::format("{}{{{}:{}}}", colour.selector, colour.property, colour.dark);
   }
-  return safe;
+  return fmt::format("<style>\n{}\n{}\n@media(prefers-color-scheme:dark){{{}}}\n</style>\n", shapes, light, dark);
+}
+
+double width_of(std::string_view words, double character) {
+  return character * static_cast<double>(base::columns(words));
 }
 
 std::string text(double x, double y, std::string_view kind, std::string_view words) {
-  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" class=\"{}\">{}</text>\n", x, y, kind, escaped(words));
+  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" class=\"{}\">{}</text>\n", x, y, kind, base::for_xml(words));
 }
 
 std::string bar(double x, double y, double length, double height, std::string_view kind) {
@@ -64,11 +80,11 @@ std::string line(double x, double y, double to_x, double to_y, std::string_view 
 
 /// Seconds since the event to places.
 struct Scale {
+  /// Where the lanes begin.
+  double left = 0;
   double end = 1;
 
-  double at(double second) const {
-    return lanes_from + (std::min(second, end) + lead) / (end + lead) * (lanes_to - lanes_from);
-  }
+  double at(double second) const { return left + (std::min(second, end) + lead) / (end + lead) * lanes_width; }
   double step() const {
     for (const double step : {0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1000.0})
       if (end / step <= 16) return step;
@@ -173,22 +189,43 @@ std::vector<Caption> captions(const Outlook &outlook, const Forecast &forecast) 
     all.push_back(
         {"soft", words.after == "-" ? words.masters : fmt::format("{} after {}", words.masters, words.after)});
   if (!words.remark.empty()) all.push_back({"bad small", words.remark.substr(words.remark.find(": ") + 2)});
-  if (words.nobody != "-") all.push_back({"bad", fmt::format("nobody: {}", words.nobody)});
-  if (words.two != "-" && words.two != "< 0.1 s") all.push_back({"two", fmt::format("two: {}", words.two)});
+  if (words.nobody != "-") all.push_back({"bad", fmt::format("outage: {}", words.nobody)});
+  if (words.two != "-" && words.two != "< 0.1 s") all.push_back({"two", fmt::format("split brain: {}", words.two)});
   return all;
+}
+
+/// Returns where the lanes begin: after the longest caption and the longest node name.
+double lanes_left(Outlooks outlooks) {
+  double caption_width = 0;
+  double name_width = 0;
+  for (const auto &outlook : outlooks) {
+    for (const auto &node : outlook.plan.nodes) name_width = std::max(name_width, width_of(node.name, small_character));
+    for (const auto &forecast : outlook.forecasts) {
+      caption_width = std::max(caption_width, width_of(title_of(outlook.plan, forecast.scenario), text_character));
+      for (const auto &[kind, words] : captions(outlook, forecast))
+        caption_width =
+            std::max(caption_width, width_of(words, kind.ends_with("small") ? small_character : text_character));
+    }
+  }
+  return std::ceil(2 * margin + caption_width + name_width);
 }
 
 /// Grows downwards.
 class Drawing {
  public:
+  explicit Drawing(double left) : left_{left}, right_{left + lanes_width} {}
+
   void add(const Outlook &outlook) {
-    const auto &plan = outlook.plans.front();
+    const auto &plan = outlook.plan;
     y_ += 26;
     body_ += text(margin, y_, "title", title_of(outlook));
     y_ += 20;
     body_ += text(margin, y_, "soft", order_of(outlook));
+    right_ = std::max({right_, margin + width_of(title_of(outlook), title_character),
+                       margin + width_of(order_of(outlook), text_character)});
+    y_ += 18;
     std::vector<Spans> courses;
-    Scale shared;
+    Scale shared{left_};
     for (const auto &forecast : outlook.forecasts) {
       courses.push_back(spans_of(plan, forecast.worst));
       if (const double end = end_of(courses.back()); end <= longest_shared) shared.end = std::max(shared.end, end);
@@ -204,17 +241,20 @@ class Drawing {
     return fmt::format(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {0:g} {1:g}\" width=\"{0:g}\" "
         "height=\"{1:g}\" role=\"img\">\n<title>What a failure will do</title>\n{2}"
-        "<rect width=\"100%\" height=\"100%\" style=\"fill:var(--paper)\"/>\n{3}</svg>\n",
-        width, y_, style, body_);
+        "<rect width=\"100%\" height=\"100%\" class=\"paper\"/>\n{3}</svg>\n",
+        std::ceil(right_ + margin), y_, style_sheet(), body_);
   }
 
  private:
   void add(const Outlook &outlook, const Forecast &forecast, const Spans &course, const Scale &shared) {
-    const auto &plan = outlook.plans.front();
+    const auto &plan = outlook.plan;
     const bool is_long = end_of(course) > longest_shared;
-    const Scale scale = is_long ? Scale{end_of(course)} : shared;
+    const Scale scale = is_long ? Scale{left_, end_of(course)} : shared;
     const auto spans = lasting(course, scale.end);
-    if (is_long) body_ += axis(scale, y_ += 8), y_ += 8;
+    if (is_long) {
+      body_ += axis(scale, y_ + 8);
+      y_ += 16;
+    }
     const auto said = captions(outlook, forecast);
     const double lanes = static_cast<double>(spans.size()) * lane_pitch;
     const double height = std::max(lanes, static_cast<double>(said.size() + 1) * text_pitch);
@@ -222,10 +262,10 @@ class Drawing {
     body_ += earliest(forecast, spans, scale, y_ + 3);
     for (std::size_t node = 0; node < spans.size(); ++node) {
       const double top = y_ + 3 + static_cast<double>(node) * lane_pitch;
-      body_ += text(lanes_from - 8, top + 10, "small end", plan.nodes[node].name) + lane(spans[node], scale, top);
+      body_ += text(left_ - 8, top + 10, "small end", plan.nodes[node].name) + lane(spans[node], scale, top);
     }
     body_ += line(scale.at(0), y_ - 2, scale.at(0), y_ + lanes + 2, "now");
-    body_ += text(margin, y_ + 13, "event", forecast.scenario.name);
+    body_ += text(margin, y_ + 13, "event", title_of(plan, forecast.scenario));
     for (std::size_t at = 0; at < said.size(); ++at)
       body_ += text(margin, y_ + 13 + static_cast<double>(at + 1) * text_pitch, said[at].kind, said[at].words);
     y_ += height + panel_gap;
@@ -238,17 +278,18 @@ class Drawing {
     };
     double x = margin;
     for (const auto &[kind, words] :
-         {Entry{"MASTER", "master"}, Entry{"early", "master, if it happens late in an interval"},
-          Entry{"BACKUP", "backup"}, Entry{"FAULT", "fault"}, Entry{"none", "nobody answers"},
-          Entry{"both", "two answer"}}) {
+         {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"}, Entry{"BACKUP", "backup"},
+          Entry{"FAULT", "fault"}, Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
       body_ += bar(x, y_, 16, lane_height, kind) + text(x + 22, y_ + 10, "small", words);
-      x += 42 + 6.0 * static_cast<double>(words.size());
+      x += 42 + width_of(words, small_character);
     }
     y_ += 30;
     body_ += text(margin, y_, "small", not_simulated);
     y_ += margin;
   }
 
+  double left_;
+  double right_;
   std::string body_;
   double y_ = 10;
 };
@@ -256,7 +297,7 @@ class Drawing {
 }  // namespace
 
 std::string simulated_picture(Outlooks outlooks) {
-  Drawing drawing;
+  Drawing drawing{lanes_left(outlooks)};
   for (const auto &outlook : outlooks) drawing.add(outlook);
   return drawing.finish();
 }

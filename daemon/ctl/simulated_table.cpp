@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -15,7 +16,7 @@ using simulation::Holders;
 using simulation::Outlook;
 using simulation::Range;
 
-constexpr std::string_view for_ever = "until mended";
+constexpr std::string_view for_ever = "until fixed";
 
 /// Outwards, so that what happens lies within; two digits where a second is long.
 std::string in_words(const Range &range) {
@@ -47,7 +48,7 @@ std::string names_of(const ClusterPlan &plan, const simulation::Succession &succ
 }
 
 std::string masters_of(const ClusterPlan &plan, const Forecast &forecast) {
-  if (!forecast.moves()) return names_of(plan, forecast.before) + " still";
+  if (!forecast.moves()) return names_of(plan, forecast.before) + " stays";
   std::string names;
   for (const auto &succession : forecast.masters) names += (names.empty() ? "" : " or ") + names_of(plan, succession);
   return names;
@@ -67,7 +68,7 @@ std::string why_it_stays(const ClusterPlan &plan, const Forecast &forecast) {
     const auto &priorities = forecast.worst.priorities[place.node];
     if (place.node == forecast.before.front() || priorities.empty()) continue;
     if (ends_in_fault(forecast.worst, place))
-      others += fmt::format(", {} is in fault", name);
+      others += fmt::format(", {} is in FAULT", name);
     else
       others += fmt::format(", {} {}{}", name, priorities[place.instance].value(),
                             plan.instance(place).router.nopreempt ? " with nopreempt" : "");
@@ -75,20 +76,19 @@ std::string why_it_stays(const ClusterPlan &plan, const Forecast &forecast) {
   const auto master = std::ranges::find(plan.routers.front(), forecast.before.front(), &simulation::Place::node);
   const auto &own = forecast.worst.priorities[master->node];
   if (own.empty() || others.empty()) return {};
-  return fmt::format("nothing moves: {} has priority {}{}", plan.nodes[master->node].name,
-                     own[master->instance].value(), others);
+  return fmt::format("no failover: {} has priority {}{}", plan.nodes[master->node].name, own[master->instance].value(),
+                     others);
 }
 
-std::string router_name(const ClusterPlan &plan, const simulation::VirtualRouter &router) {
-  const auto &instance = plan.instance(router.front());
-  if (instance.addresses.empty()) return instance.name;
-  return fmt::format("{} ({})", instance.addresses.front().address.address.to_string(), instance.name);
+std::string router_name(const simulation::RouterName &router) {
+  if (router.addresses.empty()) return router.name;
+  return fmt::format("{} ({})", router.addresses.front().to_string(), router.name);
 }
 
 Row row_of(const Outlook &outlook, const Forecast &forecast) {
   auto words = words_of(outlook, forecast);
-  Row row{{forecast.scenario.name, std::move(words.masters), std::move(words.after), std::move(words.nobody),
-           std::move(words.two)}};
+  Row row{{title_of(outlook.plan, forecast.scenario), std::move(words.masters), std::move(words.after),
+           std::move(words.nobody), std::move(words.two)}};
   if (!words.remark.empty()) row.notes.push_back(std::move(words.remark));
   return row;
 }
@@ -98,8 +98,7 @@ Row row_of(const Outlook &outlook, const Forecast &forecast) {
 std::string title_of(const Outlook &outlook) {
   constexpr std::size_t most = 3;
   std::vector<std::string> names;
-  for (const auto &plan : outlook.plans)
-    for (const auto &router : plan.routers) names.push_back(router_name(plan, router));
+  for (const auto &router : outlook.routers) names.push_back(router_name(router));
   const auto shown = names.size() > most + 1 ? most : names.size();
   std::string title;
   for (std::size_t at = 0; at < shown; ++at) title += (at == 0 ? "" : ", ") + names[at];
@@ -107,19 +106,23 @@ std::string title_of(const Outlook &outlook) {
 }
 
 std::string order_of(const Outlook &outlook) {
-  const auto &plan = outlook.plans.front();
-  if (outlook.at_rest.empty()) return "nobody is master, whatever happens";
+  const auto &plan = outlook.plan;
+  if (outlook.at_rest.empty()) return "no node becomes master, although all are healthy";
   if (outlook.at_rest.size() > 1)
     return fmt::format(
-        "{} are master at once: they do not hear each other, and `keepalived --check` of these files says why",
+        "{} are master at once: they reject each other's adverts; `keepalived --check` of these files names the cause",
         names_of(plan, outlook.at_rest));
-  std::string order;
-  for (const auto node : outlook.succession) order += (order.empty() ? "" : ", then ") + plan.nodes[node].name;
-  return order;
+  std::vector<std::string> orders;
+  for (const auto &succession : outlook.successions) {
+    auto &order = orders.emplace_back();
+    for (const auto node : succession) order += (order.empty() ? "" : ", then ") + plan.nodes[node].name;
+  }
+  if (orders.size() == 1) return orders.front();
+  return fmt::format("{} (a tie: timing or the higher address decides)", fmt::join(orders, "; or "));
 }
 
 ForecastWords words_of(const Outlook &outlook, const Forecast &forecast) {
-  const auto &plan = outlook.plans.front();
+  const auto &plan = outlook.plan;
   ForecastWords words{.masters = masters_of(plan, forecast),
                       .after = forecast.after && forecast.moves() ? in_words(*forecast.after) : "-",
                       .nobody = brief(forecast.nobody),
@@ -138,7 +141,7 @@ std::string simulated_table(Outlooks outlooks) {
   std::string text;
   for (const auto &outlook : outlooks) {
     text += fmt::format("{}: {}\n", title_of(outlook), order_of(outlook));
-    std::vector<Row> rows{{{"WHAT HAPPENS", "MASTER THEN", "AFTER", "NOBODY", "TWO"}}};
+    std::vector<Row> rows{{{"EVENT", "NEW MASTER", "AFTER", "OUTAGE", "SPLIT BRAIN"}}};
     for (const auto &forecast : outlook.forecasts) rows.push_back(row_of(outlook, forecast));
     if (rows.size() > 1) text += layout(rows);
     text += "\n";

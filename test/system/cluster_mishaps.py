@@ -100,6 +100,7 @@ class Cluster:
                 (r"(?P<name>\w) stands still", self.freeze),
                 (r"(?P<name>\w)'s (?P<link>\w+) fails", self.fail_link),
                 (r"chk fails on (?P<name>\w)", lambda name: self.nodes[name].namespace.write(TROUBLE, "")),
+                (r"chk succeeds on (?P<name>\w)", lambda name: self.nodes[name].namespace.path(TROUBLE).unlink()),
                 (r"service ends on (?P<name>\w)", self.end_service),
                 (r"number says 1 on (?P<name>\w)", lambda name: self.nodes[name].namespace.path(NUMBER).write_text("1")),
                 (r"b1 is down on (?P<name>\w)", self.end_session),
@@ -115,7 +116,7 @@ class Cluster:
         if words.endswith("stands still"):
             self.wake(words[0])
         else:
-            for end in self.ends("a"):
+            for end in self.ends(words[0] if words.endswith("is cut off") else "a"):
                 self.lab.network.join(end)
 
     def note(self, name, away, link=None):

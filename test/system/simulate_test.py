@@ -109,7 +109,7 @@ def test_forty_routers_on_three_nodes_are_foreseen_at_once(binaries, slack, tmp_
         begun = time.monotonic()
         told = subprocess.run([*command, *files], check=True, capture_output=True, text=True).stdout
         assert time.monotonic() - begun < limit * slack
-    assert told.count("WHAT HAPPENS") == 40
+    assert told.count("NEW MASTER") == 40
 
 
 def test_the_picture_in_the_documents_is_the_one_that_is_drawn(binaries, tmp_path):

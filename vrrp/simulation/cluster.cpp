@@ -11,6 +11,8 @@ using base::Instant;
 using Kind = Mishap::Kind;
 
 constexpr std::chrono::microseconds way{200};
+/// Longer than an advert takes to arrive.
+constexpr std::chrono::microseconds timer_lag{300};
 
 }  // namespace
 
@@ -39,6 +41,8 @@ void Cluster::share_out_sources(const VirtualRouter &router) {
 void Cluster::befall(const Mishap &mishap) {
   if (mishap.kind == Kind::stops) stopped_.insert(mishap.node);
   if (mishap.kind == Kind::starts) stopped_.erase(mishap.node);
+  if (mishap.kind == Kind::session_ends) ended_sessions_.emplace(mishap.node, mishap.object);
+  if (mishap.kind == Kind::session_returns) ended_sessions_.erase({mishap.node, mishap.object});
   strike(mishap);
   post(mishap.node);
   look_at_sessions();
@@ -71,9 +75,16 @@ void Cluster::strike(const Mishap &mishap) {
 
 // Time.
 
+Instant Cluster::next_of(std::size_t node) {
+  const auto due = nodes_[node].next();
+  if (!favoured_ || node == favoured_ || due == Instant::max()) return due;
+  const auto rank = node < favoured_ ? node + 1 : node;
+  return due + timer_lag * static_cast<int>(rank);
+}
+
 Instant Cluster::next() {
   auto earliest = under_way_.empty() ? Instant::max() : under_way_.front().arrives;
-  for (auto &node : nodes_) earliest = std::min(earliest, node.next());
+  for (std::size_t node = 0; node < nodes_.size(); ++node) earliest = std::min(earliest, next_of(node));
   for (const auto &word : words_) earliest = std::min(earliest, word.at);
   return earliest;
 }
@@ -99,7 +110,7 @@ void Cluster::step() {
   if (!under_way_.empty() && under_way_.front().arrives <= now_) return deliver();
   if (std::ranges::any_of(words_, [this](const Word &word) { return word.at <= now_; })) return tell_session();
   for (std::size_t node = 0; node < nodes_.size(); ++node) {
-    if (nodes_[node].next() > now_) continue;
+    if (next_of(node) > now_) continue;
     nodes_[node].run(now_);
     return post(node);
   }
@@ -159,6 +170,7 @@ void Cluster::look_at_sessions() {
       const auto &other = sessions[at].node;
       // A stopped neighbour has sent AdminDown, so the verdict holds.
       if (other && stopped_.contains(*other) && is_reachable(node)) continue;
+      if (ended_sessions_.contains({node, sessions[at].name})) continue;
       const bool up = is_reachable(node) && (!other || (is_reachable(*other) && connected(node, *other)));
       if (sessions_[node][at] == up) continue;
       sessions_[node][at] = up;

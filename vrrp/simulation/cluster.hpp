@@ -13,9 +13,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "vrrp/simulation/cluster_plan.hpp"
@@ -77,6 +79,9 @@ class Cluster {
   Cluster &operator=(const Cluster &) = delete;
 
   void befall(const Mishap &mishap);
+  /// From now on the timers of all other nodes fire a little late, each later than the one before it, so
+  /// that `node` wins every race.
+  void favour(std::size_t node) { favoured_ = node; }
   void run_for(base::Duration length) { run_until(now_ + length); }
   void run_until(base::Instant end);
   /// Until just after the next advert of this instance; no longer than `limit`.
@@ -107,6 +112,7 @@ class Cluster {
   void share_out_sources(const VirtualRouter &router);
   void strike(const Mishap &mishap);
   base::Instant next();
+  base::Instant next_of(std::size_t node);
   void step();
   void deliver();
   void post(std::size_t node);
@@ -119,10 +125,13 @@ class Cluster {
   const ClusterPlan *plan_;
   std::vector<Node> nodes_;
   std::vector<bool> cut_off_;
+  std::optional<std::size_t> favoured_;
   std::deque<Packet> under_way_;
   /// Whether each session has both its ends, and what is still to be told.
   std::vector<std::vector<bool>> sessions_;
   std::vector<Word> words_;
+  /// The sessions to hosts outside the cluster that are down, by node and name.
+  std::set<std::pair<std::size_t, std::string>> ended_sessions_;
   /// The nodes whose daemon was stopped on purpose.
   std::set<std::size_t> stopped_;
   std::vector<std::vector<Moment>> stands_;

@@ -1,26 +1,39 @@
 #include "vrrp/simulation/cluster_plan.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
-#include <tuple>
+#include <string_view>
 #include <utility>
 
 #include "parser/cluster_nodes.hpp"
 #include "vrrp/simulation/hearing.hpp"
 #include "vrrp/simulation/node.hpp"
+#include "vrrp/simulation/plan_index.hpp"
 
 namespace sempervivum::simulation {
 namespace {
 
+/// The bfd_instance blocks of one node.
+struct Sessions {
+  explicit Sessions(const parser::Config &config) {
+    for (const auto &session : config.bfd_instances) {
+      by_name.emplace(session.name, &session);
+      if (session.neighbor_ip) by_neighbour.emplace(*session.neighbor_ip, &session);
+    }
+  }
+
+  std::map<std::string_view, const parser::BfdInstance *> by_name;
+  std::map<base::IpAddress, const parser::BfdInstance *> by_neighbour;
+};
+
 /// A cluster before it is divided.
 struct Whole {
   std::vector<std::string> names;
-  std::vector<const parser::Config *> configs;
+  std::vector<Sessions> sessions;
   std::vector<vrrp::Plan> plans;
   std::vector<VirtualRouter> routers{};
-
-  const vrrp::InstancePlan &instance(const Place &place) const { return plans[place.node].instances[place.instance]; }
 };
 
 std::size_t place_in(const parser::Config &config, const parser::VrrpInstance &instance) {
@@ -31,7 +44,7 @@ Whole to_whole(const parser::Cluster &cluster) {
   Whole whole;
   for (const auto *node : cluster.nodes) {
     whole.names.push_back(node->name());
-    whole.configs.push_back(&node->config());
+    whole.sessions.emplace_back(node->config());
     whole.plans.push_back(plan_of(node->config()));
   }
   for (const auto &members : cluster.routers) {
@@ -46,7 +59,8 @@ Whole to_whole(const parser::Cluster &cluster) {
 }
 
 Whole lone(const parser::NodeFile &file) {
-  Whole whole{.names = {file.name}, .configs = {&file.loaded->config}, .plans = {plan_of(file.loaded->config)}};
+  Whole whole{
+      .names = {file.name}, .sessions = {Sessions{file.loaded->config}}, .plans = {plan_of(file.loaded->config)}};
   for (std::size_t at = 0; at < whole.plans.front().instances.size(); ++at) whole.routers.push_back({{0, at}});
   return whole;
 }
@@ -67,96 +81,80 @@ parser::Groups ties(const Whole &whole) {
   return ties;
 }
 
-// Whose address is whose.
+// Source addresses.
 
-/// Addresses by which a node knows others: unicast peers and BFD neighbours.
-std::vector<base::IpAddress> acquaintances(const Whole &whole, const Place &place) {
+/// Returns the addresses by which an instance knows other nodes: its unicast peers and its node's BFD neighbours.
+std::vector<base::IpAddress> known_addresses(const ClusterPlan &plan, const Place &place) {
   std::vector<base::IpAddress> known;
-  for (const auto &peer : whole.instance(place).peers) known.push_back(peer.address);
-  for (const auto &session : whole.plans[place.node].trackers.sessions) known.push_back(session.neighbor);
+  for (const auto &peer : plan.instance(place).peers) known.push_back(peer.address);
+  for (const auto &session : plan.nodes[place.node].plan.trackers.sessions) known.push_back(session.neighbor);
   return known;
 }
 
-/// Of no network; later nodes have higher ones.
-base::IpAddress made_up(base::Family family, std::size_t node) {
+/// Returns an address that belongs to no network. It is the higher, the higher `rank` is.
+base::IpAddress placeholder(base::Family family, std::size_t rank) {
   std::array<std::byte, 16> bytes{};
   const bool ipv4 = family == base::Family::ipv4;
   bytes[0] = ipv4 ? std::byte{240} : std::byte{0xfe};
   bytes[1] = ipv4 ? std::byte{0} : std::byte{0x80};
-  bytes[base::address_size(family) - 1] = static_cast<std::byte>(node + 1);
+  bytes[base::address_size(family) - 1] = static_cast<std::byte>(rank + 1);
   return {family, bytes};
 }
 
-/// What the file says; else an address by which others know a node, and that is nobody else's.
-std::map<Place, base::IpAddress> sources(const Whole &whole, const VirtualRouter &router) {
-  std::map<Place, base::IpAddress> found;
+/// Returns an address that another node knows and this one does not, or a placeholder if there is none.
+base::IpAddress guess_source(const ClusterPlan &plan, const VirtualRouter &router, const Place &place,
+                             std::set<base::IpAddress> excluded) {
+  const auto family = plan.instance(place).family;
+  for (const auto &address : known_addresses(plan, place)) excluded.insert(address);
+  for (const auto &other : router)
+    for (const auto &address : known_addresses(plan, other))
+      if (address.family() == family && !excluded.contains(address)) return address;
+  return placeholder(family, place.node);
+}
+
+void assign_sources(ClusterPlan &plan, const VirtualRouter &router) {
   std::set<base::IpAddress> taken;
   for (const auto &place : router)
-    if (const auto &source = whole.instance(place).source) found.emplace(place, *source), taken.insert(*source);
+    if (const auto &source = plan.instance(place).source) taken.insert(*source);
   for (const auto &place : router) {
-    if (found.contains(place)) continue;
-    const auto own = acquaintances(whole, place);
-    auto source = made_up(whole.instance(place).family, place.node);
-    for (const auto &other : router)
-      for (const auto &address : other == place ? std::vector<base::IpAddress>{} : acquaintances(whole, other))
-        if (source.family() == address.family() && !taken.contains(address) && !taken.contains(source) &&
-            std::ranges::find(own, address) == own.end() && source == made_up(source.family(), place.node))
-          source = address;
+    const auto &configured = plan.instance(place).source;
+    const auto source = configured ? *configured : guess_source(plan, router, place, taken);
     taken.insert(source);
-    found.emplace(place, source);
+    plan.nodes[place.node].sources[place.instance] = source;
   }
-  return found;
 }
 
-// One part of it.
+// BFD sessions.
 
-/// The same plan with some of its instances, in their order, and what these need.
-vrrp::Plan excerpt(const vrrp::Plan &plan, const std::vector<std::size_t> &instances) {
-  vrrp::Plan part;
-  part.trackers = plan.trackers;
-  part.tells_fifos = plan.tells_fifos;
-  part.startup_delay = plan.startup_delay;
-  for (const auto at : instances) part.instances.push_back(plan.instances[at]);
-  for (const auto &script : plan.scripts)
-    if (std::ranges::any_of(part.instances,
-                            [&](const auto &one) { return one.tracks(vrrp::TrackKind::script, script.name); }))
-      part.scripts.push_back(script);
-  for (const auto &group : plan.groups) {
-    if (std::ranges::find(instances, group.members.front()) == instances.end()) continue;
-    auto &kept = part.groups.emplace_back(group);
-    for (auto &member : kept.members)
-      member = static_cast<std::size_t>(std::ranges::find(instances, member) - instances.begin());
-  }
-  return part;
+const parser::BfdInstance *session_with(const Sessions &sessions, const std::vector<base::IpAddress> &addresses) {
+  for (const auto &address : addresses)
+    if (const auto found = sessions.by_neighbour.find(address); found != sessions.by_neighbour.end())
+      return found->second;
+  return nullptr;
 }
 
-const parser::BfdInstance *session_with(const parser::Config &config, const std::vector<base::IpAddress> &addresses) {
-  const auto leads_there = [&](const parser::BfdInstance &one) {
-    return one.neighbor_ip && std::ranges::find(addresses, *one.neighbor_ip) != addresses.end();
-  };
-  const auto found = std::ranges::find_if(config.bfd_instances, leads_there);
-  return found == config.bfd_instances.end() ? nullptr : &*found;
-}
-
-/// RFC 5880, 6.8.4: as many as the other end says, at the slower of both paces. One that is in no file has ours.
+/// The detection time is the neighbour's multiplier times the slower of both intervals (RFC 5880, 6.8.4). A neighbour
+/// that is in no file is assumed to have our settings.
 Session session(const Whole &whole, const ClusterPlan &plan, std::size_t node, const vrrp::SessionPlan &planned) {
   Session session{.name = planned.name, .node = std::nullopt};
   for (std::size_t other = 0; other < plan.nodes.size(); ++other) {
     const auto &addresses = plan.nodes[other].sources;
     if (other != node && std::ranges::find(addresses, planned.neighbor) != addresses.end()) session.node = other;
   }
-  const auto &own = whole.configs[node]->bfd_instances;
-  const auto configured = std::ranges::find(own, planned.name, &parser::BfdInstance::name);
-  if (configured == own.end()) return session;
-  const auto *end = session.node ? session_with(*whole.configs[*session.node], plan.nodes[node].sources) : nullptr;
-  const auto &other = end == nullptr ? *configured : *end;
-  session.interval = std::max(configured->min_rx, other.min_tx);
+  const auto found = whole.sessions[node].by_name.find(planned.name);
+  if (found == whole.sessions[node].by_name.end()) return session;
+  const auto &own = *found->second;
+  const auto *end = session.node ? session_with(whole.sessions[*session.node], plan.nodes[node].sources) : nullptr;
+  const auto &other = end == nullptr ? own : *end;
+  session.interval = std::max(own.min_rx, other.min_tx);
   session.detection = session.interval * other.multiplier;
-  session.set_up = std::max(configured->idle_tx, other.idle_tx);
+  session.set_up = std::max(own.idle_tx, other.idle_tx);
   return session;
 }
 
-void find_ears(ClusterPlan &plan) {
+// Parts of a cluster.
+
+void find_receivers(ClusterPlan &plan) {
   const auto speaker = [&](const Place &place) {
     return Speaker{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
   };
@@ -169,30 +167,37 @@ void find_ears(ClusterPlan &plan) {
         if (from != to && hears(speaker(to), speaker(from))) plan.receivers[from.node][from.instance].push_back(to);
 }
 
-ClusterPlan part_of(const Whole &whole, const std::vector<VirtualRouter> &routers) {
+/// Returns a cluster of these virtual routers alone. Names, sources, sessions and receivers are left to the caller.
+ClusterPlan excerpt(std::span<const PlanIndex> nodes, const std::vector<VirtualRouter> &routers) {
   ClusterPlan plan;
-  std::vector<std::vector<std::size_t>> kept(whole.plans.size());
-  std::map<Place, base::IpAddress> all_sources;
-  for (const auto &router : routers) {
-    all_sources.merge(sources(whole, router));
+  std::vector<std::vector<std::size_t>> kept(nodes.size());
+  for (const auto &router : routers)
     for (const auto &place : router) kept[place.node].push_back(place.instance);
-  }
-  for (std::size_t node = 0; node < whole.plans.size(); ++node) {
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
     std::ranges::sort(kept[node]);
-    auto &one =
-        plan.nodes.emplace_back(NodePlan{.name = whole.names[node], .plan = excerpt(whole.plans[node], kept[node])});
-    for (const auto instance : kept[node]) one.sources.push_back(all_sources.at({node, instance}));
+    plan.nodes.push_back({.name = {}, .plan = nodes[node].excerpt(kept[node])});
+    plan.nodes.back().sources.resize(kept[node].size());
   }
-  for (std::size_t node = 0; node < whole.plans.size(); ++node)
-    for (const auto &planned : whole.plans[node].trackers.sessions)
-      plan.nodes[node].sessions.push_back(session(whole, plan, node, planned));
-  for (auto router : routers) {
-    for (auto &place : router)
-      place.instance =
-          static_cast<std::size_t>(std::ranges::find(kept[place.node], place.instance) - kept[place.node].begin());
-    plan.routers.push_back(std::move(router));
+  plan.routers = routers;
+  for (auto &router : plan.routers)
+    for (auto &[node, instance] : router)
+      instance = static_cast<std::size_t>(std::ranges::lower_bound(kept[node], instance) - kept[node].begin());
+  return plan;
+}
+
+ClusterPlan part_of(const Whole &whole, std::span<const PlanIndex> nodes, const std::vector<VirtualRouter> &routers) {
+  auto plan = excerpt(nodes, routers);
+  for (const auto &router : plan.routers) assign_sources(plan, router);
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
+    plan.nodes[node].name = whole.names[node];
+    for (const auto &planned : plan.nodes[node].plan.trackers.sessions) {
+      auto one = session(whole, plan, node, planned);
+      const auto is_tracking = [&](const auto &instance) { return instance.tracks(vrrp::TrackKind::bfd, one.name); };
+      if (one.node || std::ranges::any_of(plan.nodes[node].plan.instances, is_tracking))
+        plan.nodes[node].sessions.push_back(std::move(one));
+    }
   }
-  find_ears(plan);
+  find_receivers(plan);
   return plan;
 }
 
@@ -200,37 +205,11 @@ std::vector<ClusterPlan> divide(const Whole &whole) {
   std::map<std::size_t, std::vector<VirtualRouter>> parts;
   const auto home = ties(whole);
   for (std::size_t at = 0; at < whole.routers.size(); ++at) parts[home.of(at)].push_back(whole.routers[at]);
+  const std::vector<PlanIndex> nodes(whole.plans.begin(), whole.plans.end());
   std::vector<ClusterPlan> plans;
-  for (const auto &[first, routers] : parts) plans.push_back(part_of(whole, routers));
+  plans.reserve(parts.size());
+  for (const auto &[first, routers] : parts) plans.push_back(part_of(whole, nodes, routers));
   return plans;
-}
-
-/// Without what makes no difference to who is master when. Who hears whom is compared by itself.
-vrrp::InstancePlan essence(const vrrp::InstancePlan &plan) {
-  vrrp::InstancePlan kept;
-  kept.router = plan.router;
-  kept.router.vrid = {};
-  kept.fault_without_peer = plan.fault_without_peer && !plan.unicast();
-  kept.track_primary = plan.track_primary;
-  kept.scripts = plan.scripts;
-  kept.interfaces = plan.interfaces;
-  kept.files = plan.files;
-  kept.processes = plan.processes;
-  kept.bfds = plan.bfds;
-  kept.fast_takeover = plan.fast_takeover;
-  return kept;
-}
-
-bool are_alike(const NodePlan &left, const NodePlan &right) {
-  const auto same = [](const vrrp::InstancePlan &one, const vrrp::InstancePlan &other) {
-    return one.notify.tells_stop() == other.notify.tells_stop() && essence(one) == essence(other);
-  };
-  const auto same_group = [](const vrrp::GroupPlan &one, const vrrp::GroupPlan &other) {
-    return one.members == other.members && one.notify.tells_stop() == other.notify.tells_stop();
-  };
-  return left.plan.scripts == right.plan.scripts &&
-         std::ranges::equal(left.plan.instances, right.plan.instances, same) &&
-         std::ranges::equal(left.plan.groups, right.plan.groups, same_group);
 }
 
 }  // namespace
@@ -245,10 +224,34 @@ std::vector<ClusterPlan> cluster_plans(std::span<const parser::NodeFile> files) 
   return plans;
 }
 
-bool are_alike(const ClusterPlan &left, const ClusterPlan &right) {
-  return left.routers == right.routers && left.receivers == right.receivers &&
-         std::ranges::equal(left.nodes, right.nodes,
-                            [](const NodePlan &one, const NodePlan &other) { return are_alike(one, other); });
+ClusterPlan with_routers(const ClusterPlan &plan, const std::vector<VirtualRouter> &routers) {
+  std::vector<PlanIndex> nodes;
+  nodes.reserve(plan.nodes.size());
+  for (const auto &node : plan.nodes) nodes.emplace_back(node.plan);
+  auto part = excerpt(nodes, routers);
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
+    part.nodes[node].name = plan.nodes[node].name;
+    part.nodes[node].sessions = plan.nodes[node].sessions;
+  }
+  for (std::size_t router = 0; router < routers.size(); ++router)
+    for (std::size_t member = 0; member < routers[router].size(); ++member) {
+      const auto &[node, instance] = routers[router][member];
+      part.nodes[node].sources[part.routers[router][member].instance] = plan.nodes[node].sources[instance];
+    }
+  find_receivers(part);
+  return part;
+}
+
+ClusterPlan with_highest_address(ClusterPlan plan, std::size_t node) {
+  for (auto &source : plan.nodes[node].sources)
+    if (source == placeholder(source.family(), node)) source = placeholder(source.family(), plan.nodes.size());
+  return plan;
+}
+
+std::set<std::string> links_of(const vrrp::Plan &plan) {
+  std::set<std::string> links;
+  for (const auto &instance : plan.instances) links.insert(instance.base_interface.text());
+  return links;
 }
 
 }  // namespace sempervivum::simulation

@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -30,6 +31,8 @@ struct Session {
   base::Duration interval{0};
   /// Until a session is up again.
   base::Duration set_up{0};
+
+  bool operator==(const Session &) const = default;
 };
 
 struct NodePlan {
@@ -65,7 +68,13 @@ struct ClusterPlan {
 /// A single file makes a cluster of one node.
 std::vector<ClusterPlan> cluster_plans(std::span<const parser::NodeFile> files);
 
-/// Whether the same befalls both: they differ in names, addresses, VRIDs and interfaces only.
-bool are_alike(const ClusterPlan &left, const ClusterPlan &right);
+/// Returns the cluster with only these of its virtual routers.
+ClusterPlan with_routers(const ClusterPlan &plan, const std::vector<VirtualRouter> &routers);
+
+/// Returns the cluster in which `node` has the highest of the source addresses that no file states.
+ClusterPlan with_highest_address(ClusterPlan plan, std::size_t node);
+
+/// Returns the interfaces on which a node sends adverts.
+std::set<std::string> links_of(const vrrp::Plan &plan);
 
 }  // namespace sempervivum::simulation

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "vrrp/simulation/similarity.hpp"
+
 namespace sempervivum::simulation {
 namespace {
 
@@ -23,6 +25,8 @@ struct Phases {
   double second_check = 0;
   /// A network is whole again at its time, or right after an advert of the node with this number, from 1.
   std::size_t end = 0;
+  /// The node that wins ties from the event on.
+  std::size_t favoured = 0;
 };
 
 /// How it went for one virtual router.
@@ -34,14 +38,13 @@ struct Outcome {
   Duration two{0};
 };
 
-std::size_t count_checks(const Scenario &scenario) {
-  const auto is_check = [](const Mishap &one) { return one.kind == Mishap::Kind::script_fails; };
-  return static_cast<std::size_t>(std::ranges::count_if(scenario.event, is_check));
+bool is_check(const Mishap &mishap) {
+  return mishap.kind == Mishap::Kind::script_fails || mishap.kind == Mishap::Kind::script_recovers;
 }
 
 std::vector<Phases> phases(const Scenario &scenario, std::size_t nodes) {
   const std::span all{parts};
-  const auto checks = count_checks(scenario);
+  const auto checks = std::ranges::count_if(scenario.event, is_check);
   std::vector<Phases> found;
   for (const auto advert : all)
     for (const auto first : all.first(checks > 0 ? all.size() : 1))
@@ -80,7 +83,7 @@ void await_advert(Cluster &cluster, const Place &place) {
 void strike(Cluster &cluster, const std::vector<Mishap> &event, const Phases &phases) {
   auto check = phases.first_check;
   for (auto mishap : event) {
-    if (mishap.kind == Mishap::Kind::script_fails) {
+    if (is_check(mishap)) {
       mishap.next_run = std::chrono::duration_cast<Duration>(check_interval(cluster.plan(), mishap) * check);
       check = phases.second_check;
     }
@@ -92,6 +95,7 @@ Course live(const ClusterPlan &plan, const Scenario &scenario, const Phases &pha
   Cluster cluster{plan};
   Course course;
   prepare(cluster, scenario.before);
+  cluster.favour(phases.favoured);
   await_phase(cluster, phases.advert);
   course.event_at = cluster.now();
   strike(cluster, scenario.event, phases);
@@ -229,9 +233,9 @@ Holders at_rest(const ClusterPlan &plan) {
 }
 
 /// One master after the other dies.
-std::vector<std::size_t> succession(const ClusterPlan &plan) {
+std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t favoured) {
   Cluster cluster{plan};
-  prepare(cluster, {});
+  prepare(cluster, {}, favoured);
   std::vector<std::size_t> all;
   for (auto master = master_of(cluster); master; master = master_of(cluster)) {
     all.push_back(*master);
@@ -239,6 +243,23 @@ std::vector<std::size_t> succession(const ClusterPlan &plan) {
     cluster.run_for(time_to_settle(plan));
   }
   return all;
+}
+
+Outlook outlook_of(const ClusterPlan &cluster) {
+  Outlook outlook{.plan = without_duplicates(cluster)};
+  const auto &plan = outlook.plan;
+  outlook.at_rest = at_rest(plan);
+  for (std::size_t node = 0; node < plan.nodes.size(); ++node)
+    if (auto order = succession(plan, node); std::ranges::find(outlook.successions, order) == outlook.successions.end())
+      outlook.successions.push_back(std::move(order));
+  for (const auto &scenario : scenarios(plan)) outlook.forecasts.push_back(foresee(plan, scenario));
+  return outlook;
+}
+
+RouterName name_of(const vrrp::InstancePlan &instance) {
+  RouterName name{instance.name, {}};
+  for (const auto &planned : instance.addresses) name.addresses.push_back(planned.address.address);
+  return name;
 }
 
 }  // namespace
@@ -277,24 +298,24 @@ Forecast foresee(const ClusterPlan &plan, const Scenario &scenario) {
     take(live(plan, scenario, one));
     if (fast) take(live(*fast, scenario, one));
   }
+  for (std::size_t node = 0; node < plan.nodes.size(); ++node)
+    take(live(with_highest_address(plan, node), scenario, {.advert = 0.5, .favoured = node}));
   if (scenario.is_parting && forecast.may_end_with(2))
     forecast.two = {Duration{0}, forecast.two.most + neighbour_delay(plan)};
   return forecast;
 }
 
-std::vector<Outlook> outlooks(std::vector<ClusterPlan> plans) {
+std::vector<Outlook> outlooks(const std::vector<ClusterPlan> &plans) {
   std::vector<Outlook> all;
-  for (auto &plan : plans) {
-    const auto same = [&](const Outlook &one) { return are_alike(one.plans.front(), plan); };
-    const auto known = std::ranges::find_if(all, same);
-    auto &home = known == all.end() ? all.emplace_back() : *known;
-    home.plans.push_back(std::move(plan));
-  }
-  for (auto &outlook : all) {
-    const auto &plan = outlook.plans.front();
-    outlook.at_rest = at_rest(plan);
-    outlook.succession = succession(plan);
-    for (const auto &scenario : scenarios(plan)) outlook.forecasts.push_back(foresee(plan, scenario));
+  std::vector<const ClusterPlan *> simulated;
+  for (const auto &plan : plans) {
+    const auto known = std::ranges::find_if(simulated, [&](const ClusterPlan *one) { return are_alike(*one, plan); });
+    const auto index = static_cast<std::size_t>(known - simulated.begin());
+    if (index == simulated.size()) {
+      simulated.push_back(&plan);
+      all.push_back(outlook_of(plan));
+    }
+    for (const auto &router : plan.routers) all[index].routers.push_back(name_of(plan.instance(router.front())));
   }
   return all;
 }

@@ -6,10 +6,12 @@
 ///         if (forecast.after) …
 ///
 /// Each scenario is lived through several times: right after an advert of the master, right before the next,
-/// and in between, and likewise for the runs of the checks that fail.
+/// and in between, and likewise for the runs of the checks that fail. It is also run once for each node with that
+/// node winning every tie, so a result that depends on chance is listed with all its alternatives.
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "vrrp/simulation/scenarios.hpp"
@@ -67,17 +69,25 @@ struct Forecast {
 
 Forecast foresee(const ClusterPlan &plan, const Scenario &scenario);
 
+struct RouterName {
+  /// The name of the instance on the first node.
+  std::string name;
+  std::vector<base::IpAddress> addresses;
+};
+
 /// All that can happen to a cluster, and what comes of it: what `keepalivedctl simulate` shows.
 struct Outlook {
-  /// Those to which the same happens; all but the first need no simulation of their own.
-  std::vector<ClusterPlan> plans;
-  /// Who has the addresses while all is well: one node, unless something is wrong with the files.
+  /// The cluster that was simulated.
+  ClusterPlan plan;
+  /// All virtual routers that behave as those of `plan` do.
+  std::vector<RouterName> routers{};
+  /// The nodes that have the VIPs while all nodes are healthy: one, unless the files do not match.
   Holders at_rest{};
-  /// Who is master, who when that one is gone, and so on.
-  std::vector<std::size_t> succession{};
+  /// The nodes in the order in which they become master when each master dies. There are several orders if nodes tie.
+  std::vector<std::vector<std::size_t>> successions{};
   std::vector<Forecast> forecasts{};
 };
 
-std::vector<Outlook> outlooks(std::vector<ClusterPlan> plans);
+std::vector<Outlook> outlooks(const std::vector<ClusterPlan> &plans);
 
 }  // namespace sempervivum::simulation

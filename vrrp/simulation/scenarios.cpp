@@ -14,10 +14,43 @@ using base::Duration;
 using Kind = Mishap::Kind;
 using Steps = std::vector<std::vector<Mishap>>;
 
-std::set<std::string> links_of(const vrrp::Plan &plan) {
-  std::set<std::string> links;
-  for (const auto &instance : plan.instances) links.insert(instance.base_interface.text());
-  return links;
+/// One tracked object of a node.
+struct Tracked {
+  /// What puts it into its bad state (a script fails, a link goes down), and what puts it into its good state.
+  Mishap to_bad;
+  Mishap to_good;
+  /// All instances track it with `reverse`, so the node is healthy while the object is bad.
+  bool is_reversed = true;
+};
+
+bool leads_out(const NodePlan &node, const std::string &session) {
+  const auto found = std::ranges::find(node.sessions, session, &Session::name);
+  return found != node.sessions.end() && !found->node;
+}
+
+/// Returns what the instances of a node track, each object once. Their own links and the BFD sessions within the
+/// cluster are left out, because other events cover them.
+std::vector<Tracked> tracked_objects(const ClusterPlan &plan, std::size_t node) {
+  const auto own_links = links_of(plan.nodes[node].plan);
+  std::vector<Tracked> all;
+  const auto add = [&](Kind to_bad, Kind to_good, const std::string &object, bool reverse) {
+    const Mishap failure{to_bad, node, object};
+    const auto known = std::ranges::find(all, failure, &Tracked::to_bad);
+    auto &tracked = known == all.end() ? all.emplace_back(Tracked{failure, {to_good, node, object}}) : *known;
+    tracked.is_reversed = tracked.is_reversed && reverse;
+  };
+  for (const auto &instance : plan.nodes[node].plan.instances) {
+    for (const auto &one : instance.scripts) add(Kind::script_fails, Kind::script_recovers, one.name, one.reverse);
+    for (const auto &one : instance.interfaces)
+      if (!own_links.contains(one.name)) add(Kind::link_fails, Kind::link_returns, one.name, one.reverse);
+    for (const auto &one : instance.processes) add(Kind::process_ends, Kind::process_returns, one.name, one.reverse);
+    // With a weight, `reverse` only changes the sign of a file's number, and 0 remains neutral.
+    for (const auto &one : instance.files)
+      add(Kind::file_says_one, Kind::file_says_nothing, one.name, one.reverse && one.weight == 0);
+    for (const auto &one : instance.bfds)
+      if (leads_out(plan.nodes[node], one.name)) add(Kind::session_ends, Kind::session_returns, one.name, one.reverse);
+  }
+  return all;
 }
 
 Duration down_interval(const vrrp::InstancePlan &plan) {
@@ -73,31 +106,11 @@ class Author {
     return std::ranges::none_of(plan_.nodes[master_].plan.instances, owns);
   }
 
-  /// What its instances track, each object once; a link of their own has a line anyway.
+  /// Returns, for each tracked object, the change that makes the node less healthy.
   std::vector<Mishap> tracked_failures(std::size_t node) const {
-    const auto &plan = plan_.nodes[node].plan;
-    const auto own_links = links_of(plan);
     std::vector<Mishap> failures;
-    const auto add = [&](Kind kind, const std::string &object) {
-      const Mishap failure{kind, node, object};
-      if (std::ranges::find(failures, failure) == failures.end()) failures.push_back(failure);
-    };
-    for (const auto &instance : plan.instances) {
-      for (const auto &one : instance.scripts) add(Kind::script_fails, one.name);
-      for (const auto &one : instance.interfaces)
-        if (!own_links.contains(one.name)) add(Kind::link_fails, one.name);
-      for (const auto &one : instance.processes) add(Kind::process_ends, one.name);
-      for (const auto &one : instance.files) add(Kind::file_says_one, one.name);
-      for (const auto &one : instance.bfds)
-        if (leads_out(node, one.name)) add(Kind::session_ends, one.name);
-    }
+    for (const auto &one : tracked_objects(plan_, node)) failures.push_back(one.is_reversed ? one.to_good : one.to_bad);
     return failures;
-  }
-
-  bool leads_out(std::size_t node, const std::string &session) const {
-    const auto &sessions = plan_.nodes[node].sessions;
-    const auto found = std::ranges::find(sessions, session, &Session::name);
-    return found != sessions.end() && !found->node;
   }
 
   /// On the master, and then on the next one too.
@@ -169,6 +182,11 @@ std::string words_of(const ClusterPlan &plan, const Mishap &mishap) {
     case Kind::freezes: return name + " stands still";
     case Kind::link_fails:
       return fmt::format("{}'s {} fails", name, links_of(machine) == std::set{object} ? "link" : object);
+    case Kind::link_returns: return fmt::format("{}'s {} comes up", name, object);
+    case Kind::script_recovers: return fmt::format("{} succeeds on {}", object, name);
+    case Kind::process_returns: return fmt::format("{} starts on {}", object, name);
+    case Kind::file_says_nothing: return fmt::format("{} says 0 on {}", object, name);
+    case Kind::session_returns: return fmt::format("{} is up on {}", object, name);
     case Kind::script_fails: return fmt::format("{} fails on {}", object, name);
     case Kind::process_ends: return fmt::format("{} ends on {}", object, name);
     case Kind::file_says_one: return fmt::format("{} says 1 on {}", object, name);
@@ -176,6 +194,16 @@ std::string words_of(const ClusterPlan &plan, const Mishap &mishap) {
     case Kind::cut_off: return plan.nodes.size() == 2 ? "nothing passes between them" : name + " is cut off";
     default: return {};
   }
+}
+
+std::string title_of(const ClusterPlan &plan, const Scenario &scenario) {
+  const auto &event = scenario.event.front();
+  const auto &node = plan.nodes[event.node].name;
+  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(scenario.length).count();
+  if (event.kind == Kind::gives_way) return "manual failover on " + node;
+  if (event.kind == Kind::freezes) return fmt::format("{} freezes for {} s", node, seconds);
+  if (event.kind == Kind::cut_off && plan.nodes.size() == 2) return "network partition";
+  return scenario.name;
 }
 
 Duration time_to_settle(const ClusterPlan &plan) {
@@ -196,9 +224,14 @@ Duration time_to_settle(const ClusterPlan &plan) {
   return begins + waits + checks + 1s;
 }
 
-void prepare(Cluster &cluster, const Steps &before) {
-  const auto pause = time_to_settle(cluster.plan());
-  for (std::size_t node = 0; node < cluster.plan().nodes.size(); ++node) cluster.befall({Kind::starts, node});
+void prepare(Cluster &cluster, const Steps &before, std::size_t favoured) {
+  const auto &plan = cluster.plan();
+  const auto pause = time_to_settle(plan);
+  cluster.favour(favoured);
+  for (std::size_t node = 0; node < plan.nodes.size(); ++node)
+    for (const auto &tracked : tracked_objects(plan, node))
+      if (tracked.is_reversed) cluster.befall(tracked.to_bad);
+  for (std::size_t node = 0; node < plan.nodes.size(); ++node) cluster.befall({Kind::starts, node});
   cluster.run_for(pause);
   for (const auto &step : before) {
     for (const auto &mishap : step) cluster.befall(mishap);

@@ -15,7 +15,7 @@
 namespace sempervivum::simulation {
 
 struct Scenario {
-  /// "lb1 dies"
+  /// Identifies the event in JSON and for `--event`, as in "lb1 dies". Programs compare it.
   std::string name;
   /// What has happened before, one after the other, each with time to settle.
   std::vector<std::vector<Mishap>> before{};
@@ -28,14 +28,17 @@ struct Scenario {
   bool is_parting = false;
 };
 
-/// "lb1 dies"; nothing for what only mends a mishap.
+/// Returns a text such as "lb1 dies", which is empty for the end of a freeze or partition.
 std::string words_of(const ClusterPlan &plan, const Mishap &mishap);
+
+/// Returns what tables and pictures call an event.
+std::string title_of(const ClusterPlan &plan, const Scenario &scenario);
 
 /// By when a cluster has come to rest, whatever has befallen it.
 base::Duration time_to_settle(const ClusterPlan &plan);
 
-/// Starts all nodes, and lets all this happen.
-void prepare(Cluster &cluster, const std::vector<std::vector<Mishap>> &before);
+/// Starts all nodes healthy and then runs the steps of `before`. The node `favoured` wins every tie.
+void prepare(Cluster &cluster, const std::vector<std::vector<Mishap>> &before, std::size_t favoured = 0);
 
 /// Who has the addresses of the first virtual router; nothing if nobody has, or several.
 std::optional<std::size_t> master_of(const Cluster &cluster);

@@ -2,6 +2,7 @@
 
 #include "catch.hpp"
 #include "simulation/files.hpp"
+#include "vrrp/simulation/similarity.hpp"
 
 namespace cluster_plan_test {
 

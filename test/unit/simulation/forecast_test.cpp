@@ -154,6 +154,26 @@ TEST_CASE("with three nodes two fail at once") {
   CHECK(foresee(files.plans()[0], "lb1 and lb2 die").masters == std::vector<Succession>{{Holders{2}}});
 }
 
+TEST_CASE("either of two backups with one priority may take over") {
+  const Files files{{instance("priority 100"), instance("priority 90"), instance("priority 90")}};
+  CHECK(foresee(files.plans()[0], "lb1 dies").masters == std::vector<Succession>{{Holders{1}}, {Holders{2}}});
+}
+
+TEST_CASE("a tracker with reverse is bad while the node is healthy") {
+  const std::string weight = GENERATE("0", "60", "-60");
+  const auto [definition, track, event] = GENERATE(table<std::string, std::string, std::string>({
+      {script(""), "track_script { chk", "chk succeeds on lb1"},
+      {"", "track_interface { eth1", "lb1's eth1 comes up"},
+      {"vrrp_track_process web { process web }\n", "track_process { web", "web starts on lb1"},
+      {"bfd_instance gate { neighbor_ip 10.0.0.9 }\n", "track_bfd { gate", "gate is up on lb1"},
+  }));
+  const auto lines = track + " weight " + weight + " reverse }\n priority ";
+  const Files files{{definition + instance(lines + "150"), definition + instance(lines + "100")}};
+  const auto forecast = foresee(files.plans()[0], event);
+  CHECK(forecast.before == Holders{0});
+  CHECK(forecast.masters == std::vector<Succession>{{Holders{1}}});
+}
+
 TEST_CASE("BFD makes a take-over fast") {
   const auto node = [](const std::string &own, const std::string &other, const std::string &priority) {
     return "bfd_instance link { neighbor_ip " + other + "\n source_ip " + own +

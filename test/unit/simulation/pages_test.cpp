@@ -33,26 +33,54 @@ std::string line_of(const std::string &table, const std::string &event) {
 TEST_CASE("the table of a pair") {
   const auto table = ctl::simulated_table(outlooks(tracked("weight -20", "100"), tracked("weight -20", "90")));
   CHECK(table.starts_with("10.0.0.51 (VI_1): lb1, then lb2\n"));
-  CHECK(line_of(table, "lb1 dies") == "lb1 dies                     lb2          2.6-3.7 s  2.6-3.7 s  -");
-  CHECK(line_of(table, "lb1 comes back") == "lb1 comes back               lb1          3.6 s      -          < 0.1 s");
+  CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2         2.6-3.7 s  2.6-3.7 s  -");
+  CHECK(line_of(table, "lb1 comes back") == "lb1 comes back            lb1         3.6 s      -          < 0.1 s");
   CHECK(table.ends_with("\n\n" + std::string{ctl::not_simulated} + "\n"));
 }
 
 TEST_CASE("a failure that moves nothing says why") {
   const auto table = ctl::simulated_table(outlooks(tracked("weight 2", "200"), tracked("weight 2", "100")));
-  CHECK(line_of(table, "chk fails on lb1").ends_with("\n      nothing moves: lb1 has priority 200, lb2 102"));
+  CHECK(line_of(table, "chk fails on lb1").ends_with("\n      no failover: lb1 has priority 200, lb2 102"));
 }
 
 TEST_CASE("who is in fault takes over from nobody, whatever its priority") {
   const std::string own = "unicast_src_ip 10.0.0.1\n unicast_peer { 10.0.0.2 }\n priority ";
   const auto table = ctl::simulated_table(outlooks(instance(own + "100"), instance(own + "90")));
-  CHECK(line_of(table, "lb1 gives way by order")
-            .ends_with("\n      nothing moves: lb1 has priority 100, lb2 is in fault"));
+  CHECK(
+      line_of(table, "manual failover on lb1").ends_with("\n      no failover: lb1 has priority 100, lb2 is in FAULT"));
 }
 
 TEST_CASE("nodes that do not hear each other are both master from the beginning") {
   const auto table = ctl::simulated_table(outlooks(instance("advert_int 1"), instance("advert_int 2")));
   CHECK(table.find("both are master at once") != std::string::npos);
+}
+
+TEST_CASE("a sync group with crossed priorities elects the node that is first") {
+  const auto node = [](const std::string &first, const std::string &second) {
+    return instance("priority " + first) + instance("priority " + second, "VI_2", 52) +
+           "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
+  };
+  const auto all = outlooks(node("150", "100"), node("100", "150"));
+  CHECK(ctl::order_of(all[0]) == "lb1, then lb2; or lb2, then lb1 (a tie: timing or the higher address decides)");
+}
+
+TEST_CASE("members of a sync group that behave identically are simulated once") {
+  std::string members;
+  std::string text;
+  for (int vrid = 1; vrid <= 40; ++vrid) {
+    members += "VI_" + std::to_string(vrid) + "\n";
+    text += instance(vrid == 7 ? "advert_int 2" : "", "VI_" + std::to_string(vrid), vrid);
+  }
+  text += "vrrp_sync_group G { group {\n" + members + "} }\n";
+  const auto all = outlooks(text, text);
+  CHECK(all[0].plan.routers.size() == 2);
+  CHECK(all[0].routers.size() == 40);
+}
+
+TEST_CASE("the picture needs no CSS variables, and has any name as text") {
+  const auto picture = ctl::simulated_picture(outlooks(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
+  CHECK(picture.find("var(") == std::string::npos);
+  CHECK(picture.find("(a]]&gt;&#xfffd;)") != std::string::npos);
 }
 
 TEST_CASE("routers to which the same happens share a table") {
@@ -85,7 +113,7 @@ TEST_CASE("a course has the spans and the reasons") {
   const auto course = ctl::simulated_course(all[0], dies);
   CHECK(course.find("lb1  MMMMM") != std::string::npos);
   CHECK(course.find(" s  lb2  master is silent: taking over with priority 90") != std::string::npos);
-  const auto spans = ctl::spans_of(all[0].plans[0], dies.worst);
+  const auto spans = ctl::spans_of(all[0].plan, dies.worst);
   CHECK(spans[0].back().state == "gone");
   CHECK(spans[1].back().state == "MASTER");
 }

@@ -1,0 +1,112 @@
+#include "vrrp/simulation/similarity.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace sempervivum::simulation {
+namespace {
+
+/// The settings of an instance that decide who is master when.
+struct Behaviour {
+  vrrp::InstancePlan settings;
+  bool notifies_stop = false;
+  /// The down and up delay of its interface.
+  std::pair<base::Duration, base::Duration> link_delays{};
+
+  bool operator==(const Behaviour &) const = default;
+};
+
+Behaviour behaviour_of(const vrrp::Plan &plan, const vrrp::InstancePlan &instance) {
+  Behaviour behaviour{.settings = {}, .notifies_stop = instance.notify.tells_stop()};
+  auto &kept = behaviour.settings;
+  kept.router = instance.router;
+  kept.router.vrid = {};
+  kept.fault_without_peer = instance.fault_without_peer && !instance.unicast();
+  kept.track_primary = instance.track_primary;
+  kept.scripts = instance.scripts;
+  kept.interfaces = instance.interfaces;
+  kept.files = instance.files;
+  kept.processes = instance.processes;
+  kept.bfds = instance.bfds;
+  kept.fast_takeover = instance.fast_takeover;
+  for (const auto &delay : plan.trackers.delays)
+    if (delay.interface == instance.base_interface.view()) behaviour.link_delays = {delay.down, delay.up};
+  return behaviour;
+}
+
+/// The names of a node's interfaces appear in its events only if it has several.
+bool have_same_link_events(const vrrp::Plan &left, const vrrp::Plan &right) {
+  const auto left_links = links_of(left);
+  const auto right_links = links_of(right);
+  return left_links == right_links || (left_links.size() == 1 && right_links.size() == 1);
+}
+
+bool are_alike(const NodePlan &left, const NodePlan &right) {
+  const auto same_instance = [&](const vrrp::InstancePlan &one, const vrrp::InstancePlan &other) {
+    return behaviour_of(left.plan, one) == behaviour_of(right.plan, other);
+  };
+  const auto same_group = [](const vrrp::GroupPlan &one, const vrrp::GroupPlan &other) {
+    return one.members == other.members && one.notify.tells_stop() == other.notify.tells_stop();
+  };
+  return left.plan.scripts == right.plan.scripts && left.sessions == right.sessions &&
+         std::ranges::equal(left.plan.instances, right.plan.instances, same_instance) &&
+         std::ranges::equal(left.plan.groups, right.plan.groups, same_group) &&
+         have_same_link_events(left.plan, right.plan);
+}
+
+/// One instance of a virtual router, as far as it matters within its cluster.
+struct Role {
+  std::size_t node = 0;
+  std::string interface;
+  std::optional<std::size_t> group;
+  base::IpAddress source;
+  /// The nodes that accept its adverts.
+  std::vector<std::size_t> receivers;
+  Behaviour behaviour;
+
+  bool operator==(const Role &) const = default;
+};
+
+/// Returns the index of each instance's sync group.
+std::vector<std::optional<std::size_t>> group_indexes(const vrrp::Plan &plan) {
+  std::vector<std::optional<std::size_t>> indexes(plan.instances.size());
+  for (std::size_t group = 0; group < plan.groups.size(); ++group)
+    for (const auto member : plan.groups[group].members) indexes[member] = group;
+  return indexes;
+}
+
+}  // namespace
+
+bool are_alike(const ClusterPlan &left, const ClusterPlan &right) {
+  return left.routers == right.routers && left.receivers == right.receivers &&
+         std::ranges::equal(left.nodes, right.nodes,
+                            [](const NodePlan &one, const NodePlan &other) { return are_alike(one, other); });
+}
+
+ClusterPlan without_duplicates(const ClusterPlan &plan) {
+  std::vector<std::vector<std::optional<std::size_t>>> groups;
+  groups.reserve(plan.nodes.size());
+  for (const auto &node : plan.nodes) groups.push_back(group_indexes(node.plan));
+  std::vector<std::vector<Role>> known;
+  std::vector<VirtualRouter> kept;
+  for (const auto &router : plan.routers) {
+    std::vector<Role> roles;
+    for (const auto &[node, index] : router) {
+      const auto &[name, node_plan, sources, sessions] = plan.nodes[node];
+      const auto &instance = node_plan.instances[index];
+      std::vector<std::size_t> receivers;
+      for (const auto &receiver : plan.receivers[node][index]) receivers.push_back(receiver.node);
+      roles.push_back({node, instance.base_interface.text(), groups[node][index], sources[index], std::move(receivers),
+                       behaviour_of(node_plan, instance)});
+    }
+    if (std::ranges::find(known, roles) != known.end()) continue;
+    known.push_back(std::move(roles));
+    kept.push_back(router);
+  }
+  return with_routers(plan, kept);
+}
+
+}  // namespace sempervivum::simulation
