@@ -1,19 +1,19 @@
 #include "daemon/vrrp_reporter.hpp"
 
 #include <boost/asio/post.hpp>
+#include <deque>
 #include <iterator>
-#include <vector>
 
-#include "base/clock.hpp"
+#include "daemon/status/record.hpp"
 #include "daemon/status/report_names.hpp"
-#include "vrrp/dump/instance_report.hpp"
 #include "vrrp/dump/pages.hpp"
+#include "vrrp/dump/status.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 /// Of each turn: some 0.1 ms.
-constexpr std::size_t copied_at_once = 64;
+constexpr std::size_t copied_at_once = 32;
 constexpr std::size_t dumped_at_once = 4;
 
 }  // namespace
@@ -28,11 +28,11 @@ void VrrpReporter::take_turns(const std::shared_ptr<const Step> &step) {
 }
 
 VrrpReporter::Step VrrpReporter::copying(const ReportTo &to) {
-  return [this, to, all = std::make_shared<std::vector<vrrp::InstanceReport>>()] {
-    auto part = vrrp::take_reports(view_(), all->size(), copied_at_once);
+  return [this, to, all = std::make_shared<std::deque<vrrp::InstanceStatus>>()] {
+    auto part = vrrp::take_instances(view_(), all->size(), copied_at_once);
     const bool last = part.size() < copied_at_once;
     std::ranges::move(part, std::back_inserter(*all));
-    if (last) write([to, all] { to(vrrp::to_json(*all, base::seconds_since_1970())); });
+    if (last) write([to, all] { to(record::to_json(*all)); });
     return last;
   };
 }

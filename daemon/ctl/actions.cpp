@@ -3,22 +3,35 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <array>
-#include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <string>
 
 #include "base/host_name.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/status/health.hpp"
-#include "daemon/status/json.hpp"
 #include "daemon/status/report_names.hpp"
 #include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
-namespace {
 
-namespace json = boost::json;
+/// The output of `health --json`.
+struct HealthOutput {
+  std::string node;
+  daemon::HealthLevel health;
+  bool live, ready;
+  std::vector<daemon::Problem> problems;
+};
+BOOST_DESCRIBE_STRUCT(HealthOutput, (), (node, health, live, ready, problems))
+
+/// The output of `master --json`.
+struct MasterOutput {
+  std::string name;
+  vrrp::State state;
+  bool master;
+};
+BOOST_DESCRIBE_STRUCT(MasterOutput, (), (name, state, master))
+
+namespace {
 
 /// What the daemon answers to `target`; otherwise says why there is nothing, and returns nothing.
 std::optional<std::string> fetch(const Invocation &invocation, const std::string &target) {
@@ -33,22 +46,14 @@ std::optional<std::string> fetch(const Invocation &invocation, const std::string
   return std::nullopt;
 }
 
-std::optional<json::object> fetch_page(const Invocation &invocation) {
+std::optional<daemon::StatusPage> fetch_page(const Invocation &invocation) {
   const auto body = fetch(invocation, "/v1/status");
   if (!body) return std::nullopt;
-  return as_object(read_json(*body));
+  return record::from_json<daemon::StatusPage>(*body).value_or(daemon::StatusPage{});
 }
 
-std::string title(const json::object &page) {
-  const auto node = text_of(page, "node");
-  return fmt::format("{}: {}\n", node.empty() ? base::short_host_name() : node, daemon::headline(page));
-}
-
-int level_of(const json::object &page) {
-  constexpr std::array<std::string_view, 3> levels{"ok", "warning", "critical"};
-  for (int at = 0; at < static_cast<int>(levels.size()); ++at)
-    if (text_of(page, "health") == levels[static_cast<std::size_t>(at)]) return at;
-  return exit_no_answer;
+std::string title(const daemon::StatusPage &page) {
+  return fmt::format("{}: {}\n", page.node.empty() ? base::short_host_name() : page.node, daemon::headline(page));
 }
 
 }  // namespace
@@ -62,14 +67,18 @@ int show(const Invocation &invocation) {
   }
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
-  if (invocation.format == Format::json) return print_json(*page), exit_yes;
+  if (invocation.format == Format::json) {
+    print(record::to_json(*page));
+    return exit_yes;
+  }
   auto style = invocation.style;
   style.only = invocation.arguments;
   const auto table = instance_table(*page, style);
   if (!style.csv) print(title(*page));
   print(table);
   if (!table.empty() || style.only.empty()) return exit_yes;
-  return complain("no instance and no address is called so\n"), exit_no;
+  complain("no instance and no address is called so\n");
+  return exit_no;
 }
 
 int health(const Invocation &invocation) {
@@ -80,18 +89,13 @@ int health(const Invocation &invocation) {
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
   if (invocation.format != Format::text) {
-    json::object told;
-    for (const char *key : {"node", "health", "live", "ready", "problems"})
-      told[key] = page->contains(key) ? page->at(key) : nullptr;
-    print_json(told);
+    print(record::to_json(HealthOutput{page->node, page->health, page->live, page->ready, page->problems}));
   } else {
     print(daemon::headline(*page) + "\n");
-    const auto &problems = array_of(*page, "problems");
-    for (std::size_t at = 1; at < problems.size(); ++at)
-      print(fmt::format("{}\n", text_of(as_object(problems[at]), "text")));
+    for (std::size_t at = 1; at < page->problems.size(); ++at) print(page->problems[at].text + "\n");
   }
-  if (which.empty()) return level_of(*page);
-  return truth_of(*page, which).value_or(false) ? exit_yes : exit_no;
+  if (which.empty()) return static_cast<int>(page->health);
+  return (which == "live" ? page->live : page->ready) ? exit_yes : exit_no;
 }
 
 int master(const Invocation &invocation) {
@@ -99,20 +103,26 @@ int master(const Invocation &invocation) {
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
   const auto state = daemon::state_of(*page, name);
-  if (!truth_of(*page, "live").value_or(false)) return print(daemon::headline(*page) + "\n"), exit_no_answer;
-  if (state.empty()) return complain(fmt::format("no instance and no address is called {}\n", name)), exit_usage;
-  if (invocation.format == Format::text)
-    print(fmt::format("{}\n", state));
-  else
-    print_json(json::object{{"name", name}, {"state", state}, {"master", state == "MASTER"}});
-  return state == "MASTER" ? exit_yes : exit_no;
+  if (!page->live) {
+    print(daemon::headline(*page) + "\n");
+    return exit_no_answer;
+  }
+  if (!state) {
+    complain(fmt::format("no instance and no address is called {}\n", name));
+    return exit_usage;
+  }
+  const MasterOutput output{name, *state, state == vrrp::State::master};
+  print(invocation.format == Format::text ? record::to_text(*state) + "\n" : record::to_json(output));
+  return output.master ? exit_yes : exit_no;
 }
 
 int servers(const Invocation &invocation) {
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
-  if (invocation.format != Format::text)
-    return print_json(page->contains("services") ? page->at("services") : json::array{}), exit_yes;
+  if (invocation.format != Format::text) {
+    print(record::to_json(page->services));
+    return exit_yes;
+  }
   if (!invocation.style.csv) print(title(*page));
   print(server_table(*page, invocation.style));
   return exit_yes;

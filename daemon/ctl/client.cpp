@@ -17,6 +17,7 @@
 #include <thread>
 
 #include "daemon/status/json.hpp"
+#include "daemon/status/record.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -110,7 +111,7 @@ Reply ask_patiently(const Question &question, base::Duration sign_of_life) {
 }
 
 void print(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
-void print_json(const boost::json::value &value) { print(boost::json::serialize(value) + "\n"); }
+void print_json(const boost::json::value &value) { print(record::to_json(value)); }
 void complain(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stderr); }
 
 int give_up(int status, std::string_view why) {

@@ -6,33 +6,62 @@
 #include <algorithm>
 #include <map>
 #include <set>
-
-#include "daemon/status/json.hpp"
+#include <utility>
 
 namespace sempervivum::ctl {
+
+// The output of `-H --json`.
+
+struct ClusterNode {
+  std::string node;
+  bool answers;
+  std::string why;
+};
+BOOST_DESCRIBE_STRUCT(ClusterNode, (), (node, answers, why))
+
+struct ClusterRole {
+  std::string node;
+  std::optional<vrrp::State> state{};
+  std::optional<base::Priority> priority{};
+};
+BOOST_DESCRIBE_STRUCT(ClusterRole, (), (node, state, priority))
+
+struct ClusterAddress {
+  std::string address, vrid;
+  daemon::HealthLevel health;
+  std::string why;
+  std::vector<ClusterRole> nodes{};
+};
+BOOST_DESCRIBE_STRUCT(ClusterAddress, (), (address, vrid, health, why, nodes))
+
+struct ClusterPage {
+  int version = 1;
+  std::vector<ClusterNode> nodes{};
+  std::vector<ClusterAddress> addresses{};
+};
+BOOST_DESCRIBE_STRUCT(ClusterPage, (), (version, nodes, addresses))
+
 namespace {
 
-namespace json = boost::json;
 using daemon::HealthLevel;
 
 /// What a node has to do with an address.
 struct View {
   const NodeAnswer *node = nullptr;
   /// Null: it has not this address, or has not answered.
-  const json::object *instance = nullptr;
+  const vrrp::InstanceStatus *instance = nullptr;
 
   bool answers() const { return node->page.has_value(); }
-  bool is_master() const { return instance != nullptr && text_of(*instance, "state") == "MASTER"; }
-  std::string vrid() const { return fmt::format("{:.0f}", number_of(*instance, "vrid").value_or(0)); }
+  bool is_master() const { return instance != nullptr && instance->is_master(); }
+  std::string vrid() const { return std::to_string(instance->vrid.value()); }
 };
 using Views = std::vector<View>;
 
-std::string_view without_prefix(std::string_view address) { return address.substr(0, address.find('/')); }
+/// Identifies a VIP across nodes. Virtual routers may share an IPv6 link-local address, so its key has the VRID.
+using AddressKey = std::pair<base::IpAddress, base::Vrid>;
 
-/// Every virtual router may have the same link-local one.
-std::string key_of(std::string_view address, const json::object &instance) {
-  const std::string key{without_prefix(address)};
-  return address.starts_with("fe80:") ? fmt::format("{} {}", key, number_of(instance, "vrid").value_or(0)) : key;
+AddressKey key_of(const base::IpAddress &address, base::Vrid vrid) {
+  return {address, address.family() == base::Family::ipv6 && address.is_link_local() ? vrid : base::Vrid{}};
 }
 
 struct Address {
@@ -44,15 +73,13 @@ std::vector<Address> collect(const std::vector<NodeAnswer> &nodes) {
   Views nobody;
   for (const auto &node : nodes) nobody.push_back({&node});
   std::vector<Address> all;
-  std::map<std::string, std::size_t> places;
+  std::map<AddressKey, std::size_t> places;
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     if (!nodes[node].page) continue;
-    for (const auto &each : array_of(*nodes[node].page, "instances")) {
-      const auto &instance = as_object(each);
-      for (const auto &one : array_of(instance, "addresses")) {
-        const auto address = text_of(as_object(one), "address");
-        const auto [place, fresh] = places.try_emplace(key_of(address, instance), all.size());
-        if (fresh) all.push_back({std::string{address}, nobody});
+    for (const auto &instance : nodes[node].page->instances) {
+      for (const auto &vip : instance.addresses) {
+        const auto [place, fresh] = places.try_emplace(key_of(vip.address.ip, instance.vrid), all.size());
+        if (fresh) all.push_back({vip.address.to_string(), nobody});
         all[place->second].views[node].instance = &instance;
       }
     }
@@ -60,20 +87,13 @@ std::vector<Address> collect(const std::vector<NodeAnswer> &nodes) {
   return all;
 }
 
-/// By which address the others know it.
-std::string_view source_of(const View &view) {
-  const auto source = text_of(*view.instance, "source");
-  return source.empty() ? text_of(object_of(*view.instance, "master"), "address") : source;
-}
-
-/// Why `one` does not give way to `other`; empty if it does not say.
+/// Why `one` does not give way to `other`. Empty if that is not known, as for a page made of keepalived's dump.
 std::string deafness(const View &one, const View &other) {
-  if (!one.instance->contains("heard") || source_of(other).empty()) return {};
-  for (const auto &each : array_of(*one.instance, "heard")) {
-    const auto &router = as_object(each);
-    if (text_of(router, "address") != source_of(other)) continue;
-    const auto why = text_of(router, "rejected");
-    return why.empty() ? "" : fmt::format("{} drops {}'s adverts: {}", one.node->host, other.node->host, why);
+  if (!one.instance->source || !other.instance->source) return {};
+  for (const auto &router : one.instance->heard) {
+    if (router.address != *other.instance->source) continue;
+    if (!router.rejected) return {};
+    return fmt::format("{} drops {}'s adverts: {}", one.node->host, other.node->host, *router.rejected);
   }
   return fmt::format("{} does not hear {}", one.node->host, other.node->host);
 }
@@ -96,9 +116,7 @@ std::string different_vrids(const Views &views) {
 /// For how long there has been more than one: since the last but one came.
 double seconds_together(const Views &masters) {
   std::vector<double> ages;
-  for (const auto &master : masters)
-    ages.push_back(number_of(*master.node->page, "time").value_or(0) -
-                   number_of(*master.instance, "since").value_or(0));
+  for (const auto &master : masters) ages.push_back(master.node->page->time - master.instance->since.value_or(0));
   std::ranges::sort(ages, std::ranges::greater{});
   return ages[1];
 }
@@ -118,10 +136,9 @@ std::string judge_absence(const Views &views) {
   std::string text = "no master";
   for (const auto &view : views) {
     if (view.instance == nullptr) continue;
-    const auto &faults = array_of(*view.instance, "faults");
-    const auto *fault = faults.empty() ? nullptr : faults.front().if_string();
+    const auto &faults = view.instance->faults;
     text += fmt::format(", {}: {}", view.node->host,
-                        fault != nullptr ? std::string_view{*fault} : text_of(*view.instance, "state"));
+                        faults.empty() ? record::to_text(view.instance->state) : faults.front());
   }
   return text;
 }
@@ -157,9 +174,7 @@ SharedAddress shared(const Address &address) {
   SharedAddress found{address.text, fmt::format("{}", fmt::join(vrids_of(address.views), "/")), {}, {}, {}};
   for (const auto &view : address.views) {
     auto &role = found.roles.emplace_back();
-    if (view.instance == nullptr) continue;
-    const auto priority = number_of(object_of(*view.instance, "priority"), "effective").value_or(0);
-    role = SharedAddress::Role{std::string{text_of(*view.instance, "state")}, priority};
+    if (view.instance != nullptr) role = SharedAddress::Role{view.instance->state, view.instance->priority.effective};
   }
   judge(address.views, found);
   return found;
@@ -167,7 +182,7 @@ SharedAddress shared(const Address &address) {
 
 std::string role_words(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
   if (!node.page) return "?";
-  return role ? fmt::format("{} {:.0f}", role->state, role->priority) : "-";
+  return role ? fmt::format("{} {}", to_words(role->state), role->priority.value()) : "-";
 }
 
 std::string verdict_words(const SharedAddress &address) {
@@ -186,22 +201,6 @@ Row heading(const std::vector<NodeAnswer> &nodes) {
   Row row{{"ADDRESS", "VRID"}};
   for (const auto &node : nodes) row.cells.push_back(node.host);
   return row;
-}
-
-json::object role_json(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
-  json::object told{{"node", node.host}, {"state", nullptr}, {"priority", nullptr}};
-  if (role) told["state"] = role->state, told["priority"] = role->priority;
-  return told;
-}
-
-json::object address_json(const std::vector<NodeAnswer> &nodes, const SharedAddress &address) {
-  json::array roles;
-  for (std::size_t at = 0; at < nodes.size(); ++at) roles.push_back(role_json(nodes[at], address.roles[at]));
-  return {{"address", address.address},
-          {"vrid", address.vrid},
-          {"health", daemon::to_key(address.level)},
-          {"why", address.verdict},
-          {"nodes", std::move(roles)}};
 }
 
 }  // namespace
@@ -226,11 +225,8 @@ std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
       all.push_back({HealthLevel::warning, fmt::format("{} does not answer: {}", node.host, node.why)});
       continue;
     }
-    for (const auto &problem : array_of(*node.page, "problems")) {
-      const auto level =
-          text_of(as_object(problem), "level") == "critical" ? HealthLevel::critical : HealthLevel::warning;
-      all.push_back({level, fmt::format("{}: {}", node.host, text_of(as_object(problem), "text"))});
-    }
+    for (const auto &problem : node.page->problems)
+      all.push_back({problem.level, fmt::format("{}: {}", node.host, problem.text)});
   }
   std::ranges::stable_sort(all, std::ranges::greater{}, &daemon::Problem::level);
   return all;
@@ -255,13 +251,18 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
   return text;
 }
 
-json::object cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses) {
-  json::array answers;
-  for (const auto &node : nodes)
-    answers.push_back(json::object{{"node", node.host}, {"answers", node.page.has_value()}, {"why", node.why}});
-  json::array all;
-  for (const auto &address : addresses) all.push_back(address_json(nodes, address));
-  return {{"version", 1}, {"nodes", std::move(answers)}, {"addresses", std::move(all)}};
+std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses) {
+  ClusterPage page;
+  for (const auto &node : nodes) page.nodes.push_back({node.host, node.page.has_value(), node.why});
+  for (const auto &address : addresses) {
+    page.addresses.push_back({address.address, address.vrid, address.level, address.verdict});
+    for (std::size_t at = 0; at < nodes.size(); ++at) {
+      const auto &role = address.roles[at];
+      const auto &host = nodes[at].host;
+      page.addresses.back().nodes.push_back(role ? ClusterRole{host, role->state, role->priority} : ClusterRole{host});
+    }
+  }
+  return record::to_json(page);
 }
 
 }  // namespace sempervivum::ctl

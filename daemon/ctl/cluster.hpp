@@ -1,10 +1,9 @@
 /// What several nodes say of the same virtual addresses. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "daemon/ctl/tables.hpp"
@@ -16,22 +15,22 @@ struct NodeAnswer {
   /// As it was asked for.
   std::string host;
   /// Its status page; nothing if it has not answered.
-  std::optional<boost::json::object> page = {};
+  std::optional<daemon::StatusPage> page = {};
   /// Why not.
   std::string why = {};
 };
 
 /// A status page, as far as it can be made of what keepalived writes on SIGJSON. Nothing if
 /// `dump` is not that.
-std::optional<boost::json::object> page_from_dump(const boost::json::value &dump);
+std::optional<daemon::StatusPage> page_from_dump(std::string_view dump);
 
 struct SharedAddress {
   std::string address;
   /// "51"; "51/52" where the nodes do not agree.
   std::string vrid;
   struct Role {
-    std::string state;
-    double priority = 0;
+    vrrp::State state;
+    base::Priority priority;
   };
   /// Node by node; nothing where it has no such address, or has not answered.
   std::vector<std::optional<Role>> roles;
@@ -49,6 +48,7 @@ std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
 
 std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses,
                           const TableStyle &style);
-boost::json::object cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses);
+/// One line.
+std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses);
 
 }  // namespace sempervivum::ctl

@@ -1,56 +1,62 @@
 // The dump of keepalived that other programs read, as if it were a status page.
-#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
 
 #include "daemon/ctl/cluster.hpp"
-#include "daemon/status/json.hpp"
 
 namespace sempervivum::ctl {
+
+/// The members of keepalived.json that a status page has too.
+struct DumpedData {
+  std::string iname{}, ifp_ifname{};
+  base::Vrid vrid{};
+  /// keepalived has the numbers of vrrp::State, and higher ones for an instance that stops.
+  std::uint8_t state = 0;
+  double last_transition = 0;
+  base::Priority base_priority{}, effective_priority{};
+  /// "10.0.0.100/24 dev eth0 scope global set"
+  std::vector<std::string> vips{}, evips{};
+};
+BOOST_DESCRIBE_STRUCT(DumpedData, (),
+                      (iname, ifp_ifname, vrid, state, last_transition, base_priority, effective_priority, vips, evips))
+
+struct DumpedInstance {
+  DumpedData data{};
+};
+BOOST_DESCRIBE_STRUCT(DumpedInstance, (), (data))
+
+/// With json_version 1 the file is the array alone.
+struct DumpedFile {
+  std::vector<DumpedInstance> vrrp{};
+};
+BOOST_DESCRIBE_STRUCT(DumpedFile, (), (vrrp))
+
 namespace {
 
-namespace json = boost::json;
-
-/// As keepalived numbers them.
-std::string_view state_of(const json::object &data) {
-  constexpr std::array<std::string_view, 4> states{"INIT", "BACKUP", "MASTER", "FAULT"};
-  const auto number = static_cast<std::size_t>(number_of(data, "state").value_or(0));
-  return states[number < states.size() ? number : 0];
-}
-
-/// Of "10.0.0.100/24 dev eth0 scope global set"; a single address has no prefix there.
-json::object address_of(std::string_view words, bool excluded) {
-  std::string address{words.substr(0, words.find(' '))};
-  if (address.find('/') == std::string::npos) address += address.find(':') == std::string::npos ? "/32" : "/128";
-  return {{"address", address}, {"present", words.ends_with(" set")}, {"excluded", excluded}};
-}
-
-json::array addresses_of(const json::object &data) {
-  json::array all;
+vrrp::InstanceStatus instance_of(const DumpedData &data) {
+  vrrp::InstanceStatus instance{.name = data.iname,
+                                .interface = data.ifp_ifname,
+                                .vrid = data.vrid,
+                                .state = data.state < vrrp::state_count ? vrrp::State{data.state} : vrrp::State::init,
+                                .since = data.last_transition,
+                                .priority = {data.base_priority, data.effective_priority}};
   for (const bool excluded : {false, true})
-    for (const auto &each : array_of(data, excluded ? "evips" : "vips"))
-      if (const auto *words = each.if_string()) all.push_back(address_of(*words, excluded));
-  return all;
-}
-
-json::object instance_of(const json::object &data) {
-  return {{"name", text_of(data, "iname")},
-          {"interface", text_of(data, "ifp_ifname")},
-          {"vrid", number_of(data, "vrid").value_or(0)},
-          {"state", state_of(data)},
-          {"since", number_of(data, "last_transition").value_or(0)},
-          {"priority", json::object{{"base", number_of(data, "base_priority").value_or(0)},
-                                    {"effective", number_of(data, "effective_priority").value_or(0)}}},
-          {"addresses", addresses_of(data)}};
+    for (const auto &words : excluded ? data.evips : data.vips)
+      if (const auto address = vrrp::Cidr::parse(words.substr(0, words.find(' '))))
+        instance.addresses.push_back({.address = *address, .present = words.ends_with(" set"), .excluded = excluded});
+  return instance;
 }
 
 }  // namespace
 
-std::optional<json::object> page_from_dump(const json::value &dump) {
-  // With json_version 2 the array is a member.
-  const auto *all = dump.is_object() ? &array_of(as_object(dump), "vrrp") : dump.if_array();
-  if (all == nullptr) return std::nullopt;
-  json::array instances;
-  for (const auto &each : *all) instances.push_back(instance_of(object_of(as_object(each), "data")));
-  return json::object{{"version", 1}, {"live", true}, {"instances", std::move(instances)}};
+std::optional<daemon::StatusPage> page_from_dump(std::string_view dump) {
+  auto instances = record::from_json<std::vector<DumpedInstance>>(dump);
+  if (const auto file = record::from_json<DumpedFile>(dump)) instances = file->vrrp;
+  if (!instances) return std::nullopt;
+  daemon::StatusPage page{.live = true, .time = base::seconds_since_1970()};
+  for (const auto &instance : *instances) page.instances.push_back(instance_of(instance.data));
+  return page;
 }
 
 }  // namespace sempervivum::ctl

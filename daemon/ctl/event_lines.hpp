@@ -1,11 +1,11 @@
 /// What has happened, as lines for people. Pure but for the time zone.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstddef>
 #include <string>
 
 #include "daemon/ctl/commands.hpp"
+#include "daemon/status/event.hpp"
 
 namespace sempervivum::ctl {
 
@@ -17,10 +17,10 @@ class EventLines {
   explicit EventLines(double now);
 
   /// So that all names are above one another.
-  void make_room(const boost::json::object &event);
-  std::string line(const boost::json::object &event);
+  void make_room(const daemon::EventRecord &event);
+  std::string line(const daemon::EventRecord &event);
   /// A line of whatever kind is asked for.
-  std::string text(const boost::json::object &event, const Invocation &invocation);
+  std::string text(const daemon::EventRecord &event, const Invocation &invocation);
 
  private:
   std::string day_;
@@ -28,6 +28,6 @@ class EventLines {
 };
 
 /// Time in seconds since 1970, kind, name, states and text, comma-separated.
-std::string event_csv(const boost::json::object &event);
+std::string event_csv(const daemon::EventRecord &event);
 
 }  // namespace sempervivum::ctl

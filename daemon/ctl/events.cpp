@@ -12,7 +12,6 @@
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/event_lines.hpp"
-#include "daemon/status/json.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -38,39 +37,33 @@ class Printer {
  public:
   explicit Printer(const Invocation &invocation) : invocation_{invocation}, lines_{base::seconds_since_1970()} {}
 
-  std::int64_t last() const { return last_; }
+  std::uint64_t last() const { return last_; }
 
   void print_last(std::string text, std::size_t count) {
-    std::vector<boost::json::object> all;
-    take_lines(text, [&](std::string_view line) { all.push_back(as_object(read_json(line))); });
-    if (!all.empty()) note(all.back());
+    std::vector<daemon::EventRecord> all;
+    take_lines(text, [&](std::string_view line) {
+      if (auto event = record::from_json<daemon::EventRecord>(line)) all.push_back(std::move(*event));
+    });
+    if (!all.empty()) last_ = all.back().id.value_or(last_);
     if (all.size() > count) all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(count));
     for (const auto &event : all) lines_.make_room(event);
     for (const auto &event : all) put(event);
   }
 
   void print(std::string_view line) {
-    const auto value = read_json(line);
-    const auto &event = as_object(value);
-    if (event.empty()) return;
-    note(event);
-    put(event);
+    if (const auto event = record::from_json<daemon::EventRecord>(line)) put(*event);
   }
 
  private:
-  void note(const boost::json::object &event) {
-    const auto *id = event.if_contains("id");
-    if (id != nullptr && id->is_int64()) last_ = id->get_int64();
-  }
-
-  void put(const boost::json::object &event) {
+  void put(const daemon::EventRecord &event) {
+    last_ = event.id.value_or(last_);
     ctl::print(lines_.text(event, invocation_));
     std::fflush(stdout);
   }
 
   const Invocation &invocation_;
   EventLines lines_;
-  std::int64_t last_ = 0;
+  std::uint64_t last_ = 0;
 };
 
 /// Prints what comes until the daemon ends; returns whether it was there, or why it refuses.

@@ -2,14 +2,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 #include <cstdio>
 
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/cluster.hpp"
 #include "daemon/ctl/remote.hpp"
-#include "daemon/status/json.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -51,14 +49,9 @@ std::string why_not(const RemoteRun &run) {
 template <class Read>
 NodeAnswer answer_of(const RemoteRun &run, Read read) {
   NodeAnswer answer{run.host};
-  if (run.status == 0) answer.page = read(read_json(run.output));
-  if (answer.page && !answer.page->contains("time")) (*answer.page)["time"] = base::seconds_since_1970();
+  if (run.status == 0) answer.page = read(run.output);
   if (!answer.page) answer.why = run.status == 0 ? "what it says is no status" : why_not(run);
   return answer;
-}
-
-std::optional<boost::json::object> status_page(const boost::json::value &value) {
-  return value.is_object() ? std::optional{value.as_object()} : std::nullopt;
 }
 
 std::string status_command(const Invocation &invocation) {
@@ -79,7 +72,7 @@ std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
   std::vector<NodeAnswer> answers;
   std::vector<std::string> others;
   for (const auto &run : run_on(invocation.hosts, status_command(invocation), host_patience)) {
-    answers.push_back(answer_of(run, status_page));
+    answers.push_back(answer_of(run, record::from_json<daemon::StatusPage>));
     if (run.status == no_such_program) answers.back().why = no_keepalivedctl;
     // The dump is that of the system's daemon, which -s does not mean.
     if (invocation.socket.empty() && may_be_keepalived(run)) others.push_back(run.host);
@@ -106,11 +99,11 @@ int show_hosts(const Invocation &invocation) {
   const auto addresses = join(nodes, invocation.arguments);
   auto style = invocation.style;
   style.only = invocation.arguments;
-  invocation.format == Format::text ? print(cluster_table(nodes, addresses, style))
-                                    : print_json(cluster_json(nodes, addresses));
+  print(invocation.format == Format::text ? cluster_table(nodes, addresses, style) : cluster_json(nodes, addresses));
   if (!anybody(nodes)) return exit_no_answer;
   if (!addresses.empty() || style.only.empty()) return exit_yes;
-  return complain("no instance and no address is called so\n"), exit_no;
+  complain("no instance and no address is called so\n");
+  return exit_no;
 }
 
 int health_of_hosts(const Invocation &invocation) {
@@ -122,7 +115,7 @@ int health_of_hosts(const Invocation &invocation) {
     return exit_no_answer;
   }
   if (invocation.format != Format::text) {
-    print_json(cluster_json(nodes, addresses));
+    print(cluster_json(nodes, addresses));
   } else if (problems.empty()) {
     print(fmt::format("OK, {} addresses have one master each\n", addresses.size()));
   } else {

@@ -7,23 +7,16 @@
 
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
+#include "daemon/status/event.hpp"
 #include "vrrp/protocol/input_record.hpp"
 
 namespace sempervivum::ctl {
-
-struct RecordedDecision {
-  /// Seconds since 1970.
-  double at = 0;
-  std::string name;
-  /// "BACKUP -> MASTER: master is silent ..."
-  std::string text;
-};
 
 struct Report {
   std::string node;
   std::vector<vrrp::RecordedLife> lives;
   /// As the daemon told them, from the oldest on that it still knew.
-  std::vector<RecordedDecision> decisions;
+  std::vector<daemon::EventRecord> decisions;
   /// Lines that could not be read; the last may have been cut off.
   std::size_t damaged = 0;
 };

@@ -1,12 +1,12 @@
 #include "daemon/ctl/tables.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <map>
 
-#include "daemon/status/json.hpp"
 #include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
@@ -37,7 +37,8 @@ struct Unit {
 };
 constexpr std::array units{Unit{"d", 86400}, Unit{"h", 3600}, Unit{"m", 60}, Unit{"s", 1}};
 
-namespace json = boost::json;
+using daemon::ServerReport;
+using vrrp::InstanceStatus;
 
 constexpr std::size_t most_addresses = 3;
 
@@ -49,166 +50,116 @@ constexpr std::size_t brief_columns = 8;
 std::string or_none(std::string_view text) { return std::string{text.empty() ? "-" : text}; }
 
 /// "100", or "70 (90-20)"
-std::string priority(const json::object &instance, bool raw) {
-  const auto &told = object_of(instance, "priority");
-  const auto base = number_of(told, "base").value_or(0);
-  const auto effective = number_of(told, "effective").value_or(0);
-  if (raw || base == effective) return fmt::format("{:.0f}", effective);
-  return fmt::format("{:.0f} ({:.0f}{:+.0f})", effective, base, effective - base);
+std::string priority(const InstanceStatus &instance, bool raw) {
+  const int base = instance.priority.base.value();
+  const int effective = instance.priority.effective.value();
+  if (raw || base == effective) return std::to_string(effective);
+  return fmt::format("{} ({}{:+})", effective, base, effective - base);
 }
 
-std::string master(const json::object &instance, bool raw) {
-  const auto &told = object_of(instance, "master");
-  if (told.empty()) return "-";
-  if (text_of(instance, "state") == "MASTER" && !raw) return "this node";
-  if (raw) return std::string{text_of(told, "address")};
-  return fmt::format("{} ({})", text_of(told, "address"), count_of(told, "priority"));
+std::string master(const InstanceStatus &instance, bool raw) {
+  if (!instance.master) return "-";
+  if (raw) return instance.master->address.to_string();
+  if (instance.is_master()) return "this node";
+  return fmt::format("{} ({})", instance.master->address.to_string(), instance.master->priority.value());
 }
 
-std::string addresses(const json::object &instance, bool all) {
-  const auto &told = array_of(instance, "addresses");
-  const auto shown = all ? told.size() : std::min(told.size(), most_addresses);
+std::string addresses(const InstanceStatus &instance, bool all) {
+  const auto &vips = instance.addresses;
+  const auto shown = all ? vips.size() : std::min(vips.size(), most_addresses);
   std::string text;
-  for (std::size_t at = 0; at < shown; ++at)
-    text += fmt::format("{}{}", at > 0 ? " " : "", text_of(as_object(told[at]), "address"));
-  if (shown < told.size()) text += fmt::format(" and {} more", told.size() - shown);
+  for (std::size_t at = 0; at < shown; ++at) text += (at > 0 ? " " : "") + vips[at].address.to_string();
+  if (shown < vips.size()) text += fmt::format(" and {} more", vips.size() - shown);
   return or_none(text);
 }
 
-std::string heard_router(const json::object &router, double now) {
-  auto text = fmt::format("{} {} ago", text_of(router, "address"),
-                          duration_in_words(now - number_of(router, "at").value_or(now)));
-  const auto rejected = text_of(router, "rejected");
-  return rejected.empty() ? text : text + fmt::format(" ({})", rejected);
-}
+std::string age(std::optional<double> at, double now) { return duration_in_words(now - at.value_or(now)); }
 
 /// Other routers, when they were heard last, and the peers that never were.
-std::string heard(const json::object &instance, double now) {
-  std::string text;
-  const auto add = [&text](const std::string &one) { text += (text.empty() ? "" : ", ") + one; };
-  const auto &told = array_of(instance, "heard");
-  for (const auto &router : told) add(heard_router(as_object(router), now));
-  for (const auto &peer : array_of(instance, "peers")) {
-    const auto *address = peer.if_string();
-    if (address == nullptr) continue;
-    const bool known = std::ranges::any_of(told, [&](const json::value &router) {
-      return text_of(as_object(router), "address") == std::string_view{*address};
-    });
-    if (!known) add(fmt::format("{} never", address->c_str()));
+std::string heard(const InstanceStatus &instance, double now) {
+  std::vector<std::string> all;
+  for (const auto &router : instance.heard) {
+    all.push_back(fmt::format("{} {} ago", router.address.to_string(), age(router.at, now)));
+    if (router.rejected) all.back() += fmt::format(" ({})", *router.rejected);
   }
-  return or_none(text);
+  for (const auto &peer : instance.peers)
+    if (std::ranges::count(instance.heard, peer, &vrrp::HeardStatus::address) == 0)
+      all.push_back(peer.to_string() + " never");
+  return or_none(fmt::format("{}", fmt::join(all, ", ")));
 }
 
-std::string failing(const json::object &tracked, double now) {
-  auto text = fmt::format("{} fails", text_of(tracked, "name"));
-  if (const auto at = number_of(tracked, "since")) text += " for " + duration_in_words(now - *at);
-  const auto why = text_of(tracked, "why");
-  return why.empty() ? text : text + fmt::format(": {}", why);
-}
-
-/// Whose adverts come and are of no use.
-std::string dropping(const json::object &router, double now) {
-  return fmt::format("drops the adverts of {}: {}, {} ago", text_of(router, "address"), text_of(router, "rejected"),
-                     duration_in_words(now - number_of(router, "at").value_or(now)));
-}
-
-/// What operators have said of it.
-void add_orders(const json::object &instance, double now, std::vector<std::string> &lines) {
-  const auto &held = object_of(instance, "held");
-  if (!held.empty())
-    lines.push_back(fmt::format("held as a reserve for {} by {}: preempts nobody until it has been master",
-                                duration_in_words(now - number_of(held, "since").value_or(now)), text_of(held, "by")));
-  if (const auto until = number_of(object_of(instance, "maintenance"), "until"))
-    lines.push_back(fmt::format("maintenance ends in {}", duration_in_words(*until - now)));
+std::string failing(const vrrp::TrackerStatus &tracker, double now) {
+  auto text = tracker.name + " fails";
+  if (tracker.since) text += " for " + age(tracker.since, now);
+  return tracker.why.empty() ? text : text + ": " + tracker.why;
 }
 
 /// What is wrong with it, a line each.
-std::vector<std::string> notes(const json::object &instance, double now) {
-  std::vector<std::string> lines;
-  const auto add_all = [&](std::string_view key) {
-    for (const auto &line : array_of(instance, key))
-      if (const auto *text = line.if_string()) lines.emplace_back(text->c_str());
-  };
-  add_all("faults");
-  add_orders(instance, now, lines);
-  for (const auto &tracked : array_of(instance, "tracked"))
-    if (!truth_of(as_object(tracked), "ok").value_or(true)) lines.push_back(failing(as_object(tracked), now));
-  add_all("refused");
-  for (const auto &router : array_of(instance, "heard"))
-    if (!text_of(as_object(router), "rejected").empty()) lines.push_back(dropping(as_object(router), now));
-  if (truth_of(instance, "second_master").value_or(false)) lines.emplace_back("another master is heard");
-  if (text_of(instance, "state") != "MASTER") return lines;
-  for (const auto &address : array_of(instance, "addresses"))
-    if (!truth_of(as_object(address), "present").value_or(true))
-      lines.push_back(fmt::format("{} is not there", text_of(as_object(address), "address")));
+std::vector<std::string> notes(const InstanceStatus &instance, double now) {
+  auto lines = instance.faults;
+  if (const auto &held = instance.held)
+    lines.push_back(fmt::format("held as a reserve for {} by {}: preempts nobody until it has been master",
+                                age(held->since, now), held->by));
+  if (instance.maintenance && instance.maintenance->until)
+    lines.push_back("maintenance ends in " + duration_in_words(*instance.maintenance->until - now));
+  for (const auto &tracker : instance.tracked)
+    if (tracker.ok == false) lines.push_back(failing(tracker, now));
+  lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
+  for (const auto &router : instance.heard)
+    if (router.rejected)
+      lines.push_back(fmt::format("drops the adverts of {}: {}, {} ago", router.address.to_string(), *router.rejected,
+                                  age(router.at, now)));
+  if (instance.second_master) lines.emplace_back("another master is heard");
+  for (const auto &vip : instance.addresses)
+    if (instance.is_master() && !vip.present) lines.push_back(vip.address.to_string() + " is not there");
   return lines;
 }
 
-Row row_of(const json::object &instance, double now, const TableStyle &style) {
+Row row_of(const InstanceStatus &instance, double now, const TableStyle &style) {
   const bool raw = style.csv;
-  Row row{{std::string{text_of(instance, "name")}, or_none(text_of(instance, "interface")), count_of(instance, "vrid"),
-           or_none(text_of(instance, "state")), priority(instance, raw), since(number_of(instance, "since"), now, raw),
-           master(instance, raw), addresses(instance, style.all || raw), or_none(text_of(instance, "source")),
-           heard(instance, now)},
+  Row row{{instance.name, or_none(instance.interface), std::to_string(instance.vrid.value()),
+           record::to_text(instance.state), priority(instance, raw), since(instance.since, now, raw),
+           master(instance, raw), addresses(instance, style.all || raw),
+           instance.source ? instance.source->to_string() : "-", heard(instance, now)},
           raw ? std::vector<std::string>{} : notes(instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
   return row;
 }
 
-/// The state that most are in, and how long the last one has been in it.
-struct Majority {
-  std::string_view state;
-  std::size_t count = 0;
-};
-
-Majority majority(const std::vector<const json::object *> &instances) {
-  std::map<std::string_view, std::size_t> states;
-  for (const auto *instance : instances) ++states[text_of(*instance, "state")];
-  const auto most = std::ranges::max_element(states, {}, [](const auto &state) { return state.second; });
-  return most == states.end() ? Majority{} : Majority{most->first, most->second};
-}
-
-std::vector<const json::object *> chosen(const json::object &page, const std::vector<std::string> &only) {
-  std::vector<const json::object *> all;
-  for (const auto &each : array_of(page, "instances")) {
-    const auto &instance = as_object(each);
-    if (is_wanted(instance, only)) all.push_back(&instance);
-  }
-  return all;
+/// The state that most instances are in. `instances` must not be empty.
+vrrp::State usual_state(const std::vector<const InstanceStatus *> &instances) {
+  std::map<vrrp::State, std::size_t> states;
+  for (const auto *instance : instances) ++states[instance->state];
+  return std::ranges::max_element(states, {}, [](const auto &state) { return state.second; })->first;
 }
 
 const Row server_headings{{"SERVICE / SERVER", "STATE", "WEIGHT", "ACTIVE", "SINCE", "WHY"}};
 
-/// How it is written in a table; its name in logs where nothing else is told.
-std::string title(const json::object &object, std::string_view name) {
-  const auto title = text_of(object, "title");
-  return std::string{title.empty() ? text_of(object, name) : title};
+template <class Number>
+std::string count_or_none(const std::optional<Number> &count) {
+  return count ? std::to_string(*count) : "-";
 }
 
-/// Of all its servers that are there; "-" if nobody has told.
-std::string sum_of(const json::object &service, std::string_view key) {
-  std::optional<double> sum;
-  for (const auto &server : array_of(service, "servers"))
-    if (const auto number = number_of(as_object(server), key))
-      sum = sum.value_or(0) + (text_of(as_object(server), "state") == "down" ? 0 : *number);
-  return sum ? fmt::format("{:.0f}", *sum) : "-";
+/// "10.0.0.100:443 tcp wrr", with the sums of the servers that are not down.
+Row service_row(const daemon::ServiceReport &service) {
+  auto name = service.title.empty() ? service.service : service.title;
+  for (const auto &word : {service.protocol.value_or(""), service.scheduler.value_or("")})
+    if (!word.empty() && word != "none") name += " " + word;
+  std::optional<std::int64_t> weight;
+  std::optional<std::uint64_t> active;
+  for (const auto &server : service.servers) {
+    const bool down = server.state == daemon::ServerState::down;
+    weight = weight.value_or(0) + (down ? 0 : server.weight);
+    if (server.active) active = active.value_or(0) + (down ? 0 : *server.active);
+  }
+  return {{name, service.quorum ? "up" : "down", count_or_none(weight), count_or_none(active), "",
+           fmt::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost")}};
 }
 
-/// "10.0.0.100:443 tcp wrr"
-Row service_row(const json::object &service) {
-  auto name = title(service, "service");
-  for (const auto *key : {"protocol", "scheduler"})
-    if (const auto word = text_of(service, key); !word.empty() && word != "none") name += fmt::format(" {}", word);
-  const bool up = truth_of(service, "quorum").value_or(true);
-  const auto needed = number_of(service, "needs").value_or(1);
-  return {{name, up ? "up" : "down", sum_of(service, "weight"), sum_of(service, "active"), "",
-           fmt::format(fmt::runtime(up ? "quorum {:.0f}" : "quorum {:.0f} is lost"), needed)}};
-}
-
-Row server_row(const json::object &server, double now, bool raw) {
-  return {{raw ? std::string{text_of(server, "server")} : "  " + title(server, "server"),
-           std::string{text_of(server, "state")}, count_of(server, "weight"), count_of(server, "active"),
-           since(number_of(server, "since"), now, raw), std::string{text_of(server, "why")}}};
+Row server_row(const ServerReport &server, double now, bool raw) {
+  const auto &title = server.title.empty() ? server.server : server.title;
+  return {{raw ? server.server : "  " + title, record::to_text(server.state), std::to_string(server.weight),
+           count_or_none(server.active), since(server.since, now, raw), server.why}};
 }
 
 }  // namespace
@@ -252,24 +203,21 @@ std::string since(std::optional<double> at, double now, bool raw) {
   return raw ? fmt::format("{:.3f}", *at) : duration_in_words(now - *at);
 }
 
-std::string count_of(const json::object &object, std::string_view key) {
-  const auto number = number_of(object, key);
-  return number ? fmt::format("{:.0f}", *number) : "-";
-}
-
-bool is_wanted(const json::object &instance, const std::vector<std::string> &only) {
+bool is_wanted(const InstanceStatus &instance, const std::vector<std::string> &only) {
   const auto is_it = [&](const std::string &name) {
-    return text_of(instance, "name") == name || daemon::has_address(instance, name);
+    return instance.name == name || daemon::has_address(instance, name);
   };
   return only.empty() || std::ranges::any_of(only, is_it);
 }
 
-std::string instance_table(const json::object &page, const TableStyle &style) {
-  const auto now = number_of(page, "time").value_or(0);
-  const auto instances = chosen(page, style.only);
+std::string instance_table(const daemon::StatusPage &page, const TableStyle &style) {
+  const auto now = page.time;
+  std::vector<const InstanceStatus *> instances;
+  for (const auto &instance : page.instances)
+    if (is_wanted(instance, style.only)) instances.push_back(&instance);
   if (instances.empty()) return {};
   const bool brief = instances.size() > most_rows && !style.all && !style.csv && style.only.empty();
-  const auto usual = brief ? majority(instances).state : std::string_view{};
+  const auto usual = usual_state(instances);
   std::vector<Row> rows;
   if (!style.csv) rows.push_back(headings);
   if (!style.csv && !style.all && style.only.empty()) rows.front().cells.resize(brief_columns);
@@ -277,29 +225,28 @@ std::string instance_table(const json::object &page, const TableStyle &style) {
   double shortest = now;
   for (const auto *instance : instances) {
     auto row = row_of(*instance, now, style);
-    if (!brief || text_of(*instance, "state") != usual || !row.notes.empty()) {
+    if (!brief || instance->state != usual || !row.notes.empty()) {
       rows.push_back(std::move(row));
       continue;
     }
     ++left_out;
-    shortest = std::min(shortest, now - number_of(*instance, "since").value_or(0));
+    shortest = std::min(shortest, now - instance->since.value_or(0));
   }
   if (style.csv) return csv(rows);
   if (left_out == 0) return layout(rows);
-  return layout(rows) + fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, usual,
+  return layout(rows) + fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(usual),
                                     duration_in_words(shortest));
 }
 
-std::string server_table(const json::object &page, const TableStyle &style) {
-  const auto now = number_of(page, "time").value_or(0);
+std::string server_table(const daemon::StatusPage &page, const TableStyle &style) {
+  const auto now = page.time;
   std::vector<Row> rows;
   if (!style.csv) rows.push_back(server_headings);
-  for (const auto &each : array_of(page, "services")) {
-    const auto &service = as_object(each);
+  for (const auto &service : page.services) {
     if (!style.csv) rows.push_back(service_row(service));
-    for (const auto &server : array_of(service, "servers")) {
-      auto row = server_row(as_object(server), now, style.csv);
-      if (style.csv) row.cells.insert(row.cells.begin(), std::string{text_of(service, "service")});
+    for (const auto &server : service.servers) {
+      auto row = server_row(server, now, style.csv);
+      if (style.csv) row.cells.insert(row.cells.begin(), service.service);
       rows.push_back(std::move(row));
     }
   }

@@ -3,11 +3,12 @@
 /// Columns are only ever added at the end.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "daemon/status/page.hpp"
 
 namespace sempervivum::ctl {
 
@@ -34,17 +35,14 @@ std::string layout(const std::vector<Row> &rows);
 /// As RFC 4180 has it.
 std::string csv(const std::vector<Row> &rows);
 
-/// A whole number as people read it; "-" if there is none.
-std::string count_of(const boost::json::object &object, std::string_view key);
-
 /// Whether it has one of these names or addresses; if there are none, all do.
-bool is_wanted(const boost::json::object &instance, const std::vector<std::string> &only);
+bool is_wanted(const vrrp::InstanceStatus &instance, const std::vector<std::string> &only);
 
 /// Virtual routers of a status page; empty if none is as `only` says. With `all`, and for
 /// those in `only`, also the address they speak from and whom they hear.
-std::string instance_table(const boost::json::object &page, const TableStyle &style);
+std::string instance_table(const daemon::StatusPage &page, const TableStyle &style);
 /// Virtual servers and their real servers.
-std::string server_table(const boost::json::object &page, const TableStyle &style);
+std::string server_table(const daemon::StatusPage &page, const TableStyle &style);
 
 /// "12d4h", "3m12s", "0.4s"
 std::string duration_in_words(double seconds);

@@ -4,20 +4,16 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/object.hpp>
-#include <boost/json/serialize.hpp>
 #include <chrono>
-#include <cmath>
 #include <cstring>
 #include <limits>
 #include <type_traits>
 #include <utility>
 
+#include "base/wall_time.hpp"
+
 namespace sempervivum::daemon {
 namespace {
-
-constexpr std::array<std::string_view, 9> event_words{"decision", "fault",  "second_master", "check", "server",
-                                                      "bfd",      "reload", "process",       "lost"};
 
 struct Header {
   base::Instant at;
@@ -38,30 +34,17 @@ constexpr std::size_t most_at_once = 20;
 /// With another event a message still has room for them.
 constexpr std::size_t enough = 2500;
 
-namespace json = boost::json;
-
-/// The wall clock's time of an instant.
-double since_1970(base::Instant at) { return base::seconds_since_1970() - base::in_seconds(base::Clock::now() - at); }
-
-json::value state(const ChildEvent &event, vrrp::State vrrp::Explain::*which) {
-  return event.decision ? json::value(to_words((*event.decision).*which)) : json::value(nullptr);
-}
-
-std::string event_line(EventHistory::Id id, double at, const ChildEvent &event) {
-  constexpr double precision = 1e6;
-  const json::object line{{"id", id},
-                          {"at", std::round(at * precision) / precision},
-                          {"kind", to_words(event.kind)},
-                          {"name", event.name},
-                          {"from", state(event, &vrrp::Explain::from)},
-                          {"to", state(event, &vrrp::Explain::to)},
-                          {"text", event.decision ? to_words(*event.decision) : event.text}};
-  return json::serialize(line) + "\n";
+EventRecord event_record(EventHistory::Id id, double at, const ChildEvent &event) {
+  EventRecord line{.id = id, .at = at, .kind = event.kind, .name = event.name, .text = event.text};
+  if (event.decision) {
+    line.from = event.decision->from;
+    line.to = event.decision->to;
+    line.text = to_words(*event.decision);
+  }
+  return line;
 }
 
 }  // namespace
-
-std::string_view to_words(EventKind kind) { return event_words[static_cast<std::size_t>(kind)]; }
 
 void append(std::string &bytes, const ChildEvent &event) {
   constexpr std::size_t longest_text = 1000;
@@ -81,8 +64,7 @@ std::vector<ChildEvent> read_events(std::string_view bytes) {
     std::memcpy(&header, bytes.data(), sizeof header);
     bytes.remove_prefix(sizeof header);
     const std::size_t name_size = header.name_size;
-    if (static_cast<std::size_t>(header.kind) >= event_words.size() || bytes.size() < name_size + header.text_size)
-      break;
+    if (header.kind > EventKind::lost || bytes.size() < name_size + header.text_size) break;
     all.push_back({header.at, header.kind, std::string{bytes.substr(0, name_size)},
                    std::string{bytes.substr(name_size, header.text_size)}, header.decision});
     bytes.remove_prefix(name_size + header.text_size);
@@ -120,15 +102,15 @@ void EventSender::send() {
 
 void EventHistory::add(ChildEvent event) {
   const auto now = static_cast<Id>(base::seconds_since_1970() * 1e6);
-  entries_.push_back({std::max(now, last() + 1), since_1970(event.at), std::move(event)});
+  entries_.push_back({std::max(now, last() + 1), base::wall_time(event.at), std::move(event)});
   if (entries_.size() > most) entries_.pop_front();
 }
 
-std::string EventHistory::after(Id known) const {
-  std::string text;
+std::vector<EventRecord> EventHistory::after(Id known) const {
+  std::vector<EventRecord> all;
   for (const auto &[id, at, event] : entries_)
-    if (id > known) text += event_line(id, at, event);
-  return text;
+    if (id > known) all.push_back(event_record(id, at, event));
+  return all;
 }
 
 }  // namespace sempervivum::daemon

@@ -14,27 +14,10 @@
 
 #include "base/clock.hpp"
 #include "base/lifeline.hpp"
+#include "daemon/status/event.hpp"
 #include "vrrp/protocol/effect.hpp"
 
 namespace sempervivum::daemon {
-
-enum class EventKind : std::uint8_t {
-  /// Of a virtual router.
-  decision,
-  fault,
-  second_master,
-  /// A tracked script, or a check of a real server, says otherwise than before.
-  check,
-  /// A real server, or a service's quorum.
-  server,
-  bfd,
-  reload,
-  process,
-  /// So many were too many to be told.
-  lost,
-};
-/// "decision", "second_master" ...
-std::string_view to_words(EventKind kind);
 
 struct ChildEvent {
   base::Instant at{};
@@ -95,8 +78,8 @@ class EventHistory {
   void add(ChildEvent event);
   /// 0: there is none.
   Id last() const { return entries_.empty() ? 0 : entries_.back().id; }
-  /// Those behind `known`, a JSON object a line (contrib/docs/keepalivedctl.md).
-  std::string after(Id known) const;
+  /// The events with an id above `known`.
+  std::vector<EventRecord> after(Id known) const;
 
  private:
   /// Put into words when somebody asks: mostly nobody does.

@@ -1,14 +1,14 @@
 // What the parent tells operators, and how it asks its children.
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <charconv>
 #include <utility>
 
+#include "base/wall_time.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/process/supervisor.hpp"
+#include "daemon/status/page.hpp"
 #include "daemon/status/report_names.hpp"
-#include "parser/json.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -47,22 +47,17 @@ void Supervisor::take_report(Child &child, const std::string &what, base::Unique
 }
 
 std::string Supervisor::own_report() const {
-  parser::JsonWriter json;
-  json.begin_object().member("version", own_version()).member("pid", getpid());
-  json.key("started").raw(fmt::format("{:.3f}", reloads_.started));
-  json.member("file", options_.config_file);
-  json.key("reload").begin_object().key("ok").boolean(reloads_.ok);
-  json.member("skipped_errors", static_cast<std::int64_t>(reloads_.skipped_errors));
-  json.key("at").raw(fmt::format("{:.3f}", reloads_.at));
-  json.key("succeeded_at").raw(fmt::format("{:.3f}", reloads_.succeeded_at)).end_object();
-  json.key("processes").begin_array();
+  ParentReport report{.daemon = {std::string{own_version()}, getpid(), base::rounded(reloads_.started)},
+                      .file = options_.config_file,
+                      .reload = {.ok = reloads_.ok,
+                                 .at = base::rounded(reloads_.at),
+                                 .succeeded_at = base::rounded(reloads_.succeeded_at),
+                                 .skipped_errors = reloads_.skipped_errors}};
   for (const auto &child : children_) {
     if (!needs(child->kind) && !child->running()) continue;
-    json.begin_object().member("name", child->facts().pid_file).member("pid", child->pid);
-    json.key("started").boolean(child->running() && child->started).end_object();
+    report.processes.push_back({std::string{child->facts().pid_file}, child->pid, child->running() && child->started});
   }
-  json.end_array().end_object();
-  return json.take();
+  return record::to_json(report);
 }
 
 void Supervisor::obey(ChildKind kind, ControlOrder order, AnswerTo answer) {
@@ -125,7 +120,9 @@ void Supervisor::tell_events(std::string_view after) {
 /// All at once, and then not before they ask again.
 void Supervisor::tell_followers() {
   if (!awaited_after_ || events_.last() <= *awaited_after_) return;
-  auto file = memory_file("events", events_.after(*std::exchange(awaited_after_, std::nullopt)));
+  std::string lines;
+  for (const auto &event : events_.after(*std::exchange(awaited_after_, std::nullopt))) lines += record::to_json(event);
+  auto file = memory_file("events", lines);
   if (file) status_service_.pass_on(events_name, std::move(*file));
 }
 

@@ -38,7 +38,7 @@ Cell rejected(const InstanceRow &row) {
 
 template <auto Member>
 Cell counter(const InstanceRow &row) {
-  return cell(row.status.counters.*Member);
+  return cell(row.status.statistics.*Member);
 }
 
 /// How long the process has run its instances.
@@ -52,7 +52,7 @@ Cell all_rejected(const VrrpView &view) {
   return cell(sum);
 }
 
-using C = vrrp::Counters;
+using C = vrrp::Statistics;
 
 // RFC 2787.
 
@@ -63,7 +63,7 @@ Cell rfc_auth_type(const InstanceRow &row) {
 
 /// 0.0.0.0 while it is ourselves.
 Cell master_address(const InstanceRow &row) {
-  return address_bytes(row.is_master() ? base::IpAddress::any(base::Family::ipv4) : row.status.master);
+  return address_bytes(row.is_master() ? base::IpAddress::any(base::Family::ipv4) : row.master());
 }
 
 constexpr auto node_columns = std::to_array<Column<VrrpView>>({
@@ -78,7 +78,7 @@ constexpr auto operation_columns = std::to_array<Column<InstanceRow>>({
     {5, integer, [](const auto &row) { return row.plan.router.priority.value(); }},
     {6, integer, [](const auto &row) { return row.plan.addresses.size(); }},
     {7, address, master_address},
-    {8, address, [](const auto &row) { return row.status.source; }},
+    {8, address, [](const auto &row) { return row.source(); }},
     {9, integer, rfc_auth_type},
     {11, integer, [](const auto &row) { return seconds(row.plan.router.advert_interval); }},
     {12, integer, [](const auto &row) { return !row.plan.router.nopreempt; }},
@@ -88,13 +88,13 @@ constexpr auto operation_columns = std::to_array<Column<InstanceRow>>({
 });
 
 constexpr auto statistics_columns = std::to_array<Column<InstanceRow>>({
-    {1, counter32, counter<&C::became_master>},
-    {2, counter32, counter<&C::adverts_received>},
+    {1, counter32, counter<&C::become_master>},
+    {2, counter32, counter<&C::advert_rcvd>},
     {3, counter32, rejected<Reject::interval>},
     {4, counter32, rejected<Reject::auth_failure, Reject::auth_sequence>},
     {5, counter32, rejected<Reject::ttl>},
-    {6, counter32, counter<&C::zero_priority_received>},
-    {7, counter32, counter<&C::zero_priority_sent>},
+    {6, counter32, counter<&C::pri_zero_rcvd>},
+    {7, counter32, counter<&C::pri_zero_sent>},
     {8, counter32, rejected<Reject::type>},
     {9, counter32, rejected<Reject::address_count, Reject::address_list>},
     {10, counter32, rejected<Reject::auth_type_unknown>},
@@ -147,8 +147,8 @@ void fill_statistics(const VrrpView &view, const Oid &root, SnmpRows &rows) {
 // RFC 6527.
 
 constexpr auto v3_operation_columns = std::to_array<Column<InstanceRow>>({
-    {3, octets, [](const auto &row) { return row.status.master; }},
-    {4, octets, [](const auto &row) { return row.status.source; }},
+    {3, octets, [](const auto &row) { return row.master(); }},
+    {4, octets, [](const auto &row) { return row.source(); }},
     {5, octets, hardware_address},
     {6, integer, rfc_state},
     {7, gauge, [](const auto &row) { return row.plan.router.priority.value(); }},
@@ -169,7 +169,7 @@ constexpr auto v3_router_columns = std::to_array<Column<VrrpView>>({
 
 /// noError(0), ipTtlError(1), versionError(2), checksumError(3), vrIdError(4)
 Cell protocol_error(const InstanceRow &row) {
-  const auto &last = row.status.counters.last_rejected;
+  const auto &last = row.status.last_rejected;
   if (last == Reject::ttl) return 1;
   if (last == Reject::version) return 2;
   if (last == Reject::checksum) return 3;
@@ -177,14 +177,14 @@ Cell protocol_error(const InstanceRow &row) {
 }
 
 constexpr auto v3_statistics_columns = std::to_array<Column<InstanceRow>>({
-    {1, counter32, counter<&C::became_master>},
+    {1, counter32, counter<&C::become_master>},
     {2, integer, [](const auto &row) { return master_reason(row.status.mastered_by); }},
-    {3, counter64, counter<&C::adverts_received>},
+    {3, counter64, counter<&C::advert_rcvd>},
     {4, counter64, rejected<Reject::interval>},
     {5, counter64, rejected<Reject::ttl>},
     {6, integer, protocol_error},
-    {7, counter64, counter<&C::zero_priority_received>},
-    {8, counter64, counter<&C::zero_priority_sent>},
+    {7, counter64, counter<&C::pri_zero_rcvd>},
+    {8, counter64, counter<&C::pri_zero_sent>},
     {9, counter64, rejected<Reject::type>},
     {10, counter64, rejected<Reject::address_count, Reject::address_list>},
     {11, counter64, rejected<Reject::truncated, Reject::length>},

@@ -56,7 +56,10 @@ struct InstanceRow {
   const vrrp::InstanceStatus &status;
   const VrrpView &view;
 
-  bool is_master() const { return status.state == vrrp::State::master; }
+  bool is_master() const { return status.is_master(); }
+  /// The MIBs show an unknown address as all zeros.
+  base::IpAddress source() const { return status.source.value_or(base::IpAddress::any(plan.family)); }
+  base::IpAddress master() const { return status.master ? status.master->address : base::IpAddress::any(plan.family); }
   const vrrp::LinkStatus *link(const std::string &name) const;
 };
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "daemon/status/json.hpp"
 #include "daemon/status/report_names.hpp"
 
 namespace sempervivum::daemon {
@@ -14,6 +13,11 @@ constexpr base::Duration little_patience = std::chrono::milliseconds{50};
 constexpr base::Duration dump_pause = std::chrono::seconds{1};
 /// So much longer than it works it rests.
 constexpr int rest_for_work = 25;
+
+template <class T>
+void read_part(std::string_view text, T &part) {
+  part = record::from_json<T>(text).value_or(T{});
+}
 
 }  // namespace
 
@@ -55,7 +59,7 @@ void Collector::ask() {
   asking_ = true;
   spent_ = std::clock();
   asked_ = base::Clock::now();
-  reports_[parent_report];
+  reports_.processes[parent_report];
   parent_.send({ControlMessage::Kind::report_wanted});
   limit(patience);
 }
@@ -69,7 +73,10 @@ void Collector::hear(const ControlMessage &message) {
   const auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{};
   if (message.text == events_name) return hear_events_ ? hear_events_(text.value_or("")) : void();
   if (message.text == json_dump_name) return finish_dump(text ? std::optional{*text} : std::nullopt);
-  reports_[message.text] = {text ? read_json(*text) : boost::json::value{}, base::Clock::now(), false};
+  if (message.text == parent_report) read_part(text.value_or(""), reports_.parent);
+  if (message.text == "vrrp") read_part(text.value_or(""), reports_.instances);
+  if (message.text == "checkers") read_part(text.value_or(""), reports_.services);
+  reports_.processes[message.text] = {base::Clock::now(), false};
   if (!asking_) return;
   if (is_complete(true)) return finish();
   if (is_complete(false)) limit(little_patience);
@@ -92,12 +99,11 @@ void Collector::finish_dump(const std::optional<std::string> &text) {
 
 /// The parent says who there is to wait for.
 bool Collector::is_complete(bool all) const {
-  const auto &parent = reports_.find(parent_report)->second;
-  if (!answered(parent)) return false;
-  return std::ranges::all_of(array_of(as_object(parent.value), "processes"), [&](const boost::json::value &process) {
-    if (!truth_of(as_object(process), "started").value_or(false)) return true;
-    const auto found = reports_.find(text_of(as_object(process), "name"));
-    if (found == reports_.end()) return false;
+  if (!answered(reports_.processes.at(parent_report))) return false;
+  return std::ranges::all_of(reports_.parent.processes, [&](const ProcessReport &process) {
+    if (!process.started) return true;
+    const auto found = reports_.processes.find(process.name);
+    if (found == reports_.processes.end()) return false;
     return answered(found->second) || (!all && found->second.silent);
   });
 }
@@ -113,9 +119,8 @@ void Collector::finish() {
   ++turn_;
   finished_ = base::Clock::now();
   limit_.cancel();
-  for (const auto &process : array_of(as_object(reports_[parent_report].value), "processes"))
-    reports_[std::string{text_of(as_object(process), "name")}];
-  for (auto &[name, report] : reports_) report.silent = !answered(report);
+  for (const auto &process : reports_.parent.processes) reports_.processes[process.name];
+  for (auto &[name, process] : reports_.processes) process.silent = !answered(process);
   for (const auto &done : std::exchange(waiting_, {})) done(reports_);
   ask_after_command();
 }

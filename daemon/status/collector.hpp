@@ -10,7 +10,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/json/value.hpp>
 #include <ctime>
 #include <functional>
 #include <map>
@@ -24,21 +23,26 @@
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "daemon/host/control_channel.hpp"
+#include "daemon/status/page.hpp"
 
 namespace sempervivum::daemon {
 
-/// What one process says, or that it does not.
-struct Report {
-  /// Null as long as it has said nothing, or has nothing to say.
-  boost::json::value value{};
-  /// When it answered last.
+/// Whether a process replies.
+struct Liveness {
+  /// The time of its last reply.
   std::optional<base::Instant> answered{};
-  /// It has not answered in time.
+  /// It has not replied in time.
   bool silent = false;
 };
 
-/// By "parent", "vrrp", "checkers" ...
-using Reports = std::map<std::string, Report, std::less<>>;
+/// The last report of each process.
+struct Reports {
+  ParentReport parent{};
+  std::vector<vrrp::InstanceStatus> instances{};
+  std::vector<ServiceReport> services{};
+  /// By "parent", "vrrp", "checkers" and "bfd".
+  std::map<std::string, Liveness, std::less<>> processes{};
+};
 inline constexpr const char *parent_report = "parent";
 
 class Collector {
@@ -70,7 +74,7 @@ class Collector {
   void ask_after_command();
   base::Duration pause() const;
   void hear(const ControlMessage &message);
-  bool answered(const Report &report) const { return report.answered && *report.answered >= asked_; }
+  bool answered(const Liveness &process) const { return process.answered && *process.answered >= asked_; }
   /// Whether everybody has answered; or, if `all` is false, all but those that are silent.
   bool is_complete(bool all) const;
   void limit(base::Duration time);

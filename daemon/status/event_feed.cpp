@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "daemon/status/event.hpp"
 #include "daemon/status/report_names.hpp"
 
 namespace sempervivum::daemon {
@@ -84,7 +85,7 @@ void EventFeed::take(std::string_view lines) {
   while (!lines.empty()) {
     const auto line = lines.substr(0, lines.find('\n') + 1);
     if (line.empty()) break;
-    lines_.push_back({number_behind(line, "\"id\":"), std::string{line}});
+    lines_.push_back({record::from_json<EventRecord>(line).value_or(EventRecord{}).id.value_or(0), std::string{line}});
     lines.remove_prefix(line.size());
   }
   while (lines_.size() > most) lines_.pop_front();

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/serialize.hpp>
 #include <type_traits>
 
 #include "daemon/status/json.hpp"
+#include "daemon/status/record.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -225,7 +225,7 @@ json::object line_of(const std::string &name, std::string_view what) {
   return {{"kind", "input"}, {"name", name}, {"what", what}};
 }
 
-std::string text(const json::object &line) { return json::serialize(line) + "\n"; }
+std::string text(const json::object &line) { return record::to_json(json::value(line)); }
 
 json::object to_object(const std::string &name, const RecordedInput &recorded, base::Instant epoch) {
   using What = RouterInput::What;

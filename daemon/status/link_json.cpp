@@ -1,46 +1,52 @@
 #include "daemon/status/link_json.hpp"
 
-#include <fmt/format.h>
+#include <cstdint>
+#include <optional>
+#include <vector>
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/serialize.hpp>
+#include "daemon/status/report_lines.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
-namespace json = boost::json;
-
-json::value name_of(const netlink::Picture &picture, base::InterfaceIndex index) {
+std::optional<std::string> link_name(const netlink::Picture &picture, base::InterfaceIndex index) {
   const auto *link = picture.link(index);
-  return link == nullptr ? json::value(nullptr) : json::value(link->name);
-}
-
-json::array addresses_of(const netlink::Picture &picture, base::InterfaceIndex index) {
-  json::array all;
-  picture.for_each_address(index, [&](const netlink::Address &address) {
-    all.push_back(json::string{fmt::format("{}/{}", address.address.to_string(), address.prefix_length)});
-  });
-  return all;
+  return link == nullptr ? std::nullopt : std::optional{link->name};
 }
 
 }  // namespace
 
+struct LinkLine {
+  LineKind kind;
+  std::string name;
+  base::InterfaceIndex index;
+  std::string type;
+  bool up;
+  std::uint32_t flags, mtu;
+  std::string hardware_address;
+  std::optional<std::string> master, lower;
+  std::vector<vrrp::Cidr> addresses{};
+};
+BOOST_DESCRIBE_STRUCT(LinkLine, (),
+                      (kind, name, index, type, up, flags, mtu, hardware_address, master, lower, addresses))
+
 std::string to_lines(const netlink::Picture &picture) {
   std::string all;
   picture.for_each_link([&](const netlink::Link &link) {
-    const json::object line{{"kind", "link"},
-                            {"name", link.name},
-                            {"index", link.index.value()},
-                            {"type", link.kind},
-                            {"up", link.is_up()},
-                            {"flags", link.flags},
-                            {"mtu", link.mtu},
-                            {"hardware_address", link.address.to_string()},
-                            {"master", name_of(picture, link.master)},
-                            {"lower", name_of(picture, link.lower)},
-                            {"addresses", addresses_of(picture, link.index)}};
-    all += json::serialize(line) + "\n";
+    LinkLine line{LineKind::link,
+                  link.name,
+                  link.index,
+                  link.kind,
+                  link.is_up(),
+                  link.flags,
+                  link.mtu,
+                  link.address.to_string(),
+                  link_name(picture, link.master),
+                  link_name(picture, link.lower)};
+    picture.for_each_address(link.index, [&](const auto &one) {
+      line.addresses.push_back({one.address, one.prefix_length});
+    });
+    all += record::to_json(line);
   });
   return all;
 }

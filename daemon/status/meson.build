@@ -7,9 +7,10 @@ status_lib = static_library('status',
   'life_json.cpp',
   'listen.cpp',
   'metrics.cpp',
+  'record.cpp',
   'routes.cpp',
   'status_page.cpp',
   'order_record.cpp',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [vrrp_core_dep, base_dep, boost, fmt, install_paths])
+  dependencies: [vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])

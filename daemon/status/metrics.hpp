@@ -2,14 +2,15 @@
 /// mehdy/keepalived-exporter has given them, so that its dashboards and alerts go on. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
+
+#include "daemon/status/page.hpp"
 
 namespace sempervivum::daemon {
 
 inline constexpr const char *metrics_type = "text/plain; version=0.0.4; charset=utf-8";
 
-std::string metrics_text(const boost::json::object &page);
+std::string metrics_text(const StatusPage &page);
 
 /// What is to be said when nobody answers.
 std::string metrics_of_nobody();

@@ -4,39 +4,31 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/serialize.hpp>
-#include <cctype>
 
-#include "daemon/status/json.hpp"
+#include "daemon/status/health.hpp"
 #include "daemon/status/metrics.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
-namespace json = boost::json;
-using Page = json::object;
-
 constexpr unsigned unavailable = 503;
 
-HttpAnswer probe(const Page &page, std::string_view key) {
-  const bool well = truth_of(page, key).value_or(false);
-  return {well ? 200U : unavailable, headline(page) + "\n"};
+HttpAnswer probe(const StatusPage &page, bool well) { return {well ? 200U : unavailable, headline(page) + "\n"}; }
+
+HttpAnswer whole_page(const StatusPage &page, std::string_view) {
+  return {200, record::to_json(page), "application/json"};
 }
 
-HttpAnswer whole_page(const Page &page, std::string_view) {
-  return {200, json::serialize(page) + "\n", "application/json"};
-}
-
-HttpAnswer master(const Page &page, std::string_view name) {
+HttpAnswer master(const StatusPage &page, std::string_view name) {
   const auto state = state_of(page, name);
-  if (!truth_of(page, "live").value_or(false)) return {unavailable, headline(page) + "\n"};
-  if (state.empty()) return {404, fmt::format("no instance and no address is called {}\n", name)};
-  return {state == "MASTER" ? 200U : unavailable, fmt::format("{}\n", state)};
+  if (!page.live) return {unavailable, headline(page) + "\n"};
+  if (!state) return {404, fmt::format("no instance and no address is called {}\n", name)};
+  return {state == vrrp::State::master ? 200U : unavailable, fmt::format("{}\n", to_words(*state))};
 }
 
-HttpAnswer metrics(const Page &page, std::string_view) { return {200, metrics_text(page), metrics_type}; }
-HttpAnswer live(const Page &page, std::string_view) { return probe(page, "live"); }
-HttpAnswer ready(const Page &page, std::string_view) { return probe(page, "ready"); }
+HttpAnswer metrics(const StatusPage &page, std::string_view) { return {200, metrics_text(page), metrics_type}; }
+HttpAnswer live(const StatusPage &page, std::string_view) { return probe(page, page.live); }
+HttpAnswer ready(const StatusPage &page, std::string_view) { return probe(page, page.ready); }
 
 constexpr std::array table{
     Route{"/v1/status", "everything, as JSON", whole_page},
@@ -61,41 +53,36 @@ const Route *find_route(std::string_view target) {
   return found == table.end() ? nullptr : found;
 }
 
-HttpAnswer answer(const json::object &page, std::string_view target) {
+HttpAnswer answer(const StatusPage &page, std::string_view target) {
   const auto *route = find_route(target);
   if (route == nullptr) return {404, "there is no such page\n"};
   return route->answer(page, without_query(target).substr(route->path.size()));
 }
 
-std::string headline(const json::object &page) {
-  std::string level{text_of(page, "health")};
-  std::ranges::transform(level, level.begin(), [](unsigned char one) { return static_cast<char>(std::toupper(one)); });
-  const auto &problems = array_of(page, "problems");
-  if (!problems.empty()) {
-    const auto more = problems.size() > 1 ? fmt::format(", and {} more", problems.size() - 1) : "";
-    return fmt::format("{}, {}{}", level, text_of(as_object(problems.front()), "text"), more);
+std::string headline(const StatusPage &page) {
+  const std::string level{to_words(page.health)};
+  if (!page.problems.empty()) {
+    const auto more = page.problems.size() > 1 ? fmt::format(", and {} more", page.problems.size() - 1) : "";
+    return fmt::format("{}, {}{}", level, page.problems.front().text, more);
   }
-  const auto &instances = array_of(page, "instances");
+  const auto &instances = page.instances;
   if (instances.empty()) return level;
-  const auto masters = std::ranges::count_if(
-      instances, [](const json::value &one) { return text_of(as_object(one), "state") == "MASTER"; });
+  const auto masters = std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master);
   return fmt::format("{}, {} of {} instances {} master", level, masters, instances.size(), masters == 1 ? "is" : "are");
 }
 
-bool has_address(const json::object &instance, std::string_view wanted) {
-  return std::ranges::any_of(array_of(instance, "addresses"), [&](const json::value &each) {
-    const auto address = text_of(as_object(each), "address");
-    return address == wanted || address.substr(0, address.find('/')) == wanted;
+bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted) {
+  return std::ranges::any_of(instance.addresses, [&](const vrrp::AddressStatus &vip) {
+    return vip.address.to_string() == wanted || vip.address.ip.to_string() == wanted;
   });
 }
 
-std::string_view state_of(const json::object &page, std::string_view name) {
-  const auto &instances = array_of(page, "instances");
-  for (const auto &each : instances)
-    if (text_of(as_object(each), "name") == name) return text_of(as_object(each), "state");
-  for (const auto &each : instances)
-    if (has_address(as_object(each), name)) return text_of(as_object(each), "state");
-  return {};
+std::optional<vrrp::State> state_of(const StatusPage &page, std::string_view name) {
+  for (const auto &instance : page.instances)
+    if (instance.name == name) return instance.state;
+  for (const auto &instance : page.instances)
+    if (has_address(instance, name)) return instance.state;
+  return std::nullopt;
 }
 
 }  // namespace sempervivum::daemon

@@ -1,11 +1,12 @@
 /// What can be asked over status.sock, and what each path answers. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
+#include <optional>
 #include <span>
 #include <string_view>
 
 #include "daemon/status/http_server.hpp"
+#include "daemon/status/page.hpp"
 
 namespace sempervivum::daemon {
 
@@ -14,7 +15,7 @@ struct Route {
   std::string_view path;
   std::string_view what;
   /// `page`: status_page(). `name`: what stands behind the path.
-  HttpAnswer (*answer)(const boost::json::object &page, std::string_view name);
+  HttpAnswer (*answer)(const StatusPage &page, std::string_view name);
   /// Also over TCP, by `keepalivedctl metrics --listen`.
   bool abroad = false;
 };
@@ -24,16 +25,16 @@ std::span<const Route> routes();
 /// The route for a request's target, without its query; null if there is none.
 const Route *find_route(std::string_view target);
 
-HttpAnswer answer(const boost::json::object &page, std::string_view target);
+HttpAnswer answer(const StatusPage &page, std::string_view target);
 
 /// "WARNING, chk_haproxy fails, and 2 more": `page` in a few words.
-std::string headline(const boost::json::object &page);
+std::string headline(const StatusPage &page);
 
 /// `wanted` with its prefix or without.
-bool has_address(const boost::json::object &instance, std::string_view wanted);
+bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted);
 
-/// "MASTER" or another state: of an instance, or of the one that has the address `name`, with
+/// The state of an instance, or of the one that has the address `name`, with
 /// its prefix or without. Empty if there is none.
-std::string_view state_of(const boost::json::object &page, std::string_view name);
+std::optional<vrrp::State> state_of(const StatusPage &page, std::string_view name);
 
 }  // namespace sempervivum::daemon

@@ -1,10 +1,6 @@
-/// What operators and their programs are told: one JSON object, made of what the processes
-/// report. Pure.
-///
-/// Its keys are described in contrib/docs/keepalivedctl.md; new ones go to the end.
+/// Assembles the status page from the reports of the processes. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
 
 #include "base/clock.hpp"
@@ -23,9 +19,6 @@ struct PageSite {
 };
 
 /// Of a process that is silent nothing is shown but that it is.
-boost::json::object status_page(const Reports &reports, const PageSite &site);
-
-/// The path of the configuration file, as the parent reports it; empty if it does not.
-std::string configuration_path(const Reports &reports);
+StatusPage status_page(const Reports &reports, const PageSite &site);
 
 }  // namespace sempervivum::daemon

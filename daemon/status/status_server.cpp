@@ -84,7 +84,7 @@ class StatusServer {
 
   static HttpAnswer tell(const Reports &reports, const std::string &target) {
     const PageSite site{base::short_host_name(), base::Clock::now(), base::seconds_since_1970(),
-                        change_of(configuration_path(reports))};
+                        change_of(reports.parent.file)};
     return answer(status_page(reports, site), target);
   }
 

@@ -6,9 +6,12 @@
 #include <string_view>
 
 #include "parser/json.hpp"
+#include "vrrp/dump/instance_status.hpp"
 #include "vrrp/protocol/counters.hpp"
 
 namespace sempervivum::vrrp {
+
+Statistics statistics_of(const Counters &counters);
 
 /// The lines of one instance, its headline first.
 std::string statistics_text(std::string_view instance, const Counters &counters);

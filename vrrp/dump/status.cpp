@@ -1,25 +1,144 @@
 #include "vrrp/dump/status.hpp"
 
-namespace sempervivum::vrrp {
+#include <algorithm>
+#include <cmath>
 
-InstanceStatus status_of(const Instance &instance) {
+#include "base/wall_time.hpp"
+#include "vrrp/dump/statistics.hpp"
+#include "vrrp/track/instance_health.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+/// The time 0 stands for "never".
+std::optional<double> shown_time(double at) { return at > 0 ? std::optional{base::rounded(at)} : std::nullopt; }
+
+std::optional<double> shown_time(std::optional<base::Instant> at) {
+  return at ? shown_time(base::wall_time(*at)) : std::nullopt;
+}
+
+AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::Picture &picture) {
+  auto key = planned.address.key();
+  const auto *link = picture.link(planned.interface.view());
+  if (link != nullptr) key.link = link->index;
+  return {.address = {planned.address.address, planned.address.prefix_length},
+          .interface = planned.interface,
+          .present = link != nullptr && picture.address(key) != nullptr,
+          .excluded = excluded};
+}
+
+TrackerKind tracker_kind(FaultReason reason) {
+  switch (reason) {
+    case FaultReason::tracked_interface_down: return TrackerKind::interface;
+    case FaultReason::tracked_file: return TrackerKind::file;
+    case FaultReason::tracked_process: return TrackerKind::process;
+    case FaultReason::tracked_bfd_down: return TrackerKind::bfd;
+    default: return TrackerKind::script;
+  }
+}
+
+TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
+  TrackerStatus status{.kind = tracker_kind(track.reason),
+                       .name = std::string{track.subject},
+                       .weight = track.reverse ? -track.weight : track.weight};
+  if (track.verdict != Verdict::unknown) status.ok = (track.verdict == Verdict::good) != track.reverse;
+  if (track.reason != FaultReason::tracked_script_failed) return status;
+  status.running = scripts.is_running(status.name);
+  if (const auto turn = scripts.turn(status.name)) {
+    status.since = shown_time(turn->at);
+    status.why = describe(turn->run);
+  }
+  return status;
+}
+
+HeardStatus heard_status(const HeardRouter &router) {
+  HeardStatus status{router.address, shown_time(base::in_seconds(router.at)), router.priority};
+  if (router.rejected) status.rejected = describe(*router.rejected).words;
+  return status;
+}
+
+std::optional<OverrideStatus> override_status(const StandingOrder *order) {
+  if (order == nullptr) return std::nullopt;
+  return OverrideStatus{order->by, shown_time(order->since), shown_time(order->until)};
+}
+
+CounterStatus counter_status(const Counters &counters) {
+  CounterStatus status{counters.near_failovers, counters.second_masters,
+                       base::rounded(base::in_seconds(counters.worst_lag), 1e4)};
+  for (std::size_t index = 0; index < reject_reason_count; ++index) {
+    const auto reason = static_cast<RejectReason>(index);
+    if (counters.of(reason) > 0) status.rejected[reason] = counters.of(reason);
+  }
+  return status;
+}
+
+/// The members that SNMP serves.
+InstanceStatus basic_status(const Instance &instance) {
+  const auto &plan = instance.plan();
   const auto &router = instance.router();
-  InstanceStatus status{.state = router.state(),
-                        .priority = router.priority(),
-                        .source = instance.source(),
-                        .master = base::IpAddress::any(instance.plan().family),
-                        .counters = instance.counters(),
+  InstanceStatus status{.family = plan.family,
+                        .state = router.state(),
+                        .priority = {plan.router.priority, router.priority()},
+                        .counters = counter_status(instance.counters()),
+                        .statistics = statistics_of(instance.counters()),
                         .mastered_by = instance.mastered_by(),
-                        .group = {}};
-  if (router.state() == State::master) status.master = instance.source();
-  if (const auto &followed = router.master()) status.master = followed->sender;
+                        .last_rejected = instance.counters().last_rejected};
+  if (instance.source() != base::IpAddress::any(plan.family)) status.source = instance.source();
+  if (const auto &followed = router.master()) status.master = MasterStatus{followed->sender, followed->priority};
+  if (status.is_master()) status.master = MasterStatus{instance.source(), router.priority()};
   if (const auto *group = instance.group()) status.group = group->plan().name;
   return status;
 }
 
+/// Adds what the instance knows of other routers.
+void add_peer_status(InstanceStatus &status, const Instance &instance) {
+  const auto &router = instance.router();
+  const auto now = base::Clock::now();
+  for (const auto &peer : instance.plan().peers) status.peers.push_back(peer.address);
+  for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard));
+  if (const auto due = router.deadline(Timer::master_down); due && status.state == State::backup)
+    status.takes_over_in = base::rounded(std::max(base::in_seconds(*due - now), 0.0));
+  const auto second_master = instance.second_master_at();
+  status.second_master = status.is_master() && second_master && now - *second_master < router.master_down_interval();
+  status.second_master_at = shown_time(second_master);
+  status.near_failover_at = shown_time(instance.near_failover_at());
+}
+
+InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results) {
+  const auto &plan = instance.plan();
+  auto status = basic_status(instance);
+  status.name = plan.name;
+  status.interface = plan.interface;
+  status.vrid = plan.router.vrid;
+  status.since = shown_time(instance.last_transition());
+  if (const auto &decision = instance.last_decision()) status.why = to_words(*decision);
+  for (const auto &address : plan.addresses) status.addresses.push_back(address_status(address, false, view.picture));
+  for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.picture));
+  for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
+  for (const auto &track : tracks(plan, view.picture, results))
+    status.tracked.push_back(tracker_status(track, view.scripts));
+  status.refused = instance.refusals();
+  status.waits = !instance.health().ready;
+  status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
+  status.held = override_status(view.orders.hold_of(plan.name));
+  status.maintenance = override_status(view.orders.maintenance_of(plan.name));
+  add_peer_status(status, instance);
+  return status;
+}
+
+}  // namespace
+
+std::vector<InstanceStatus> take_instances(const DumpView &view, std::size_t first, std::size_t count) {
+  const auto results = view.trackers.results(view.scripts);
+  std::vector<InstanceStatus> all;
+  for (auto index = first; index < view.instances.size() && all.size() < count; ++index)
+    all.push_back(full_status(view, *view.instances[index], results));
+  return all;
+}
+
 Status take_status(const DumpView &view) {
   Status status;
-  for (const auto &instance : view.instances) status.instances.push_back(status_of(*instance));
+  for (const auto &instance : view.instances) status.instances.push_back(basic_status(*instance));
   for (const auto &group : view.groups.all()) status.groups[group->plan().name] = group->state();
   for (const auto &script : view.plan.scripts) status.scripts[script.name] = {view.scripts.verdict(script.name)};
   for (const auto &file : view.plan.trackers.files)

@@ -2,33 +2,19 @@
 /// other threads; what does not is the Plan's and the configuration's.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/address.hpp"
+#include "vrrp/dump/instance_status.hpp"
 #include "vrrp/dump_view.hpp"
-#include "vrrp/protocol/counters.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::vrrp {
-
-struct InstanceStatus {
-  State state = State::init;
-  base::Priority priority{0};
-  /// Of our adverts.
-  base::IpAddress source;
-  /// Whom we follow; ourselves as master; any while there is nobody.
-  base::IpAddress master;
-  Counters counters;
-  /// Why it became master last; nothing: it never did.
-  std::optional<Why> mastered_by{};
-  /// Empty while the instance is in none.
-  std::string group;
-};
 
 struct ScriptStatus {
   Verdict verdict = Verdict::unknown;
@@ -56,7 +42,10 @@ struct Status {
   std::map<std::string, LinkStatus> links;
 };
 
-InstanceStatus status_of(const Instance &instance);
+/// For SNMP. Fills only the members of the instances that SNMP serves, because it copies all instances at once.
 Status take_status(const DumpView &view);
+
+/// The full status of at most `count` instances, from index `first` on. Each takes a few microseconds.
+std::vector<InstanceStatus> take_instances(const DumpView &view, std::size_t first, std::size_t count);
 
 }  // namespace sempervivum::vrrp

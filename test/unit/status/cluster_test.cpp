@@ -14,10 +14,10 @@ namespace {
 /// A node with one instance for 10.0.0.100.
 NodeAnswer node(const std::string &name, const std::string &state, const std::string &members = "",
                 const std::string &vrid = "51") {
-  return {name, test::page_with(R"("time":2000000,"instances":[{"name":"VI_1","state":")" + state +
-                                R"(","since":1999959,"vrid":)" + vrid +
-                                R"(,"priority":{"effective":100},"addresses":[{"address":"10.0.0.100/24"}])" +
-                                (members.empty() ? "" : ",") + members + "}]")};
+  return {name, test::status_with(R"("time":2000000,"instances":[{"name":"VI_1","state":")" + state +
+                                  R"(","since":1999959,"vrid":)" + vrid +
+                                  R"(,"priority":{"effective":100},"addresses":[{"address":"10.0.0.100/24"}])" +
+                                  (members.empty() ? "" : ",") + members + "}]")};
 }
 
 ctl::SharedAddress only_one(const std::vector<NodeAnswer> &nodes) {
@@ -62,7 +62,7 @@ TEST_CASE("no master, and why") {
 }
 
 TEST_CASE("a node that lacks an address, and one that does not answer") {
-  const NodeAnswer other{"lb2", test::page_with(R"("instances":[])")};
+  const NodeAnswer other{"lb2", test::status_with(R"("instances":[])")};
   CHECK(only_one({node("lb1", "MASTER"), other}).verdict == "not configured on lb2");
   const NodeAnswer silent{"lb2", {}, "Connection refused"};
   const std::vector nodes{node("lb1", "MASTER"), silent};
@@ -76,7 +76,7 @@ TEST_CASE("a node that lacks an address, and one that does not answer") {
 
 TEST_CASE("an address is found by the name that one of the nodes has for its instance") {
   auto other = node("lb2", "BACKUP");
-  other.page->at("instances").at(0).as_object()["name"] = "WEB";
+  other.page->instances.at(0).name = "WEB";
   const std::vector nodes{node("lb1", "MASTER"), other};
   CHECK(ctl::join(nodes, {"WEB"}).size() == 1);
   CHECK(ctl::join(nodes, {"WEB"}).front().level == HealthLevel::ok);
@@ -84,18 +84,18 @@ TEST_CASE("an address is found by the name that one of the nodes has for its ins
 }
 
 TEST_CASE("keepalived's dump reads as a status page") {
-  const auto page = ctl::page_from_dump(boost::json::parse(R"([{"data":{"iname":"VI_1","ifp_ifname":"eth0","vrid":51,
+  const auto page = ctl::page_from_dump(R"([{"data":{"iname":"VI_1","ifp_ifname":"eth0","vrid":51,
     "state":2,"last_transition":1999959.5,"base_priority":90,"effective_priority":70,
-    "vips":["10.0.0.100/24 dev eth0 scope global set"],"evips":["10.0.0.200 dev lo scope global"]},"stats":{}}])"));
+    "vips":["10.0.0.100/24 dev eth0 scope global set"],"evips":["10.0.0.200 dev lo scope global"]},"stats":{}}])");
   REQUIRE(page);
   const std::vector nodes{NodeAnswer{"lb1", page}};
   const auto all = ctl::join(nodes);
   REQUIRE(all.size() == 2);
   CHECK(all[0].address == "10.0.0.100/24");
   CHECK(all[1].address == "10.0.0.200/32");
-  CHECK(all[0].roles[0]->state == "MASTER");
-  CHECK(all[0].roles[0]->priority == 70);
-  CHECK_FALSE(ctl::page_from_dump(boost::json::value("no")));
+  CHECK(all[0].roles[0]->state == vrrp::State::master);
+  CHECK(all[0].roles[0]->priority.value() == 70);
+  CHECK_FALSE(ctl::page_from_dump(R"("no")"));
 }
 
 }  // namespace cluster_test

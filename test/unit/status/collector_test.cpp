@@ -3,7 +3,6 @@
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
-#include "daemon/status/json.hpp"
 #include "daemon/status/report_names.hpp"
 #include "namespace.hpp"
 
@@ -63,9 +62,9 @@ TEST_CASE("everybody's report is waited for, and asked for once however many wan
   Parent parent;
   for (int count = 0; count < 10; ++count) {
     const auto reports = parent.collect();
-    REQUIRE(reports.contains("vrrp"));
-    CHECK_FALSE(reports.at("vrrp").silent);
-    CHECK(text_of(as_object(reports.at("vrrp").value.at(0)), "name") == "VI_1");
+    REQUIRE(reports.processes.contains("vrrp"));
+    CHECK_FALSE(reports.processes.at("vrrp").silent);
+    CHECK(reports.instances.at(0).name == "VI_1");
   }
   // More only if the machine took a fifth of a second over it.
   CHECK(parent.questions < 10);
@@ -75,12 +74,12 @@ TEST_CASE("who does not answer within a second is silent, and is heard again as 
   Parent parent;
   parent.child_answers = false;
   const auto begun = base::Clock::now();
-  CHECK(parent.collect().at("vrrp").silent);
+  CHECK(parent.collect().processes.at("vrrp").silent);
   CHECK(base::Clock::now() - begun >= Collector::patience);
   parent.child_answers = true;
   const auto deadline = base::Clock::now() + 20s;
   bool silent = true;
-  while (silent && base::Clock::now() < deadline) silent = parent.collect().at("vrrp").silent;
+  while (silent && base::Clock::now() < deadline) silent = parent.collect().processes.at("vrrp").silent;
   CHECK_FALSE(silent);
 }
 

@@ -9,14 +9,14 @@ using namespace sempervivum;
 using daemon::Health;
 using daemon::HealthLevel;
 using test::page_of;
-using test::page_with;
+using test::status_with;
 
 namespace {
 
 constexpr const char *hears_a_master = R"("since":1999990,"master":{"address":"10.0.0.7","priority":100})";
 
 /// "live ready OK", and the first problem.
-std::string verdict(const boost::json::object &page) {
+std::string verdict(const daemon::StatusPage &page) {
   const auto health = daemon::judge_health(page, test::now);
   std::string words = health.live ? "live " : "hangs ";
   words += health.ready ? "ready " : "unready ";
@@ -37,7 +37,7 @@ TEST_CASE("who has just begun is not ready, and that is worth a word after half 
   CHECK(verdict(page_of("BACKUP", R"("since":1999990,"master":null)")) == "live unready OK");
   CHECK(verdict(page_of("BACKUP", R"("since":1999900,"master":null)")) ==
         "live unready WARNING: VI_1 has heard no master for 100 s");
-  CHECK(verdict(page_with(R"("daemon":{"started":1999990},"processes":[{"name":"vrrp","pid":7,"started":false}])")) ==
+  CHECK(verdict(status_with(R"("daemon":{"started":1999990},"processes":[{"name":"vrrp","pid":7,"started":false}])")) ==
         "live unready OK");
 }
 
@@ -52,8 +52,8 @@ TEST_CASE("what weakens a node without stopping it is a warning") {
         "live ready WARNING: VI_1 had a second master within the hour");
   CHECK(verdict(page_of("MASTER", R"("refused":["send an advert: Operation not permitted"])")) ==
         "live ready WARNING: VI_1: send an advert: Operation not permitted");
-  CHECK(verdict(page_with(R"("reload":{"ok":false})")) == "live ready WARNING: the last reload was refused");
-  CHECK(verdict(page_with(R"("reload":{"ok":true,"file_is_newer":true})")) ==
+  CHECK(verdict(status_with(R"("reload":{"ok":false})")) == "live ready WARNING: the last reload was refused");
+  CHECK(verdict(status_with(R"("reload":{"ok":true,"file_is_newer":true})")) ==
         "live ready WARNING: the configuration file is newer than what runs");
 }
 
@@ -64,24 +64,24 @@ TEST_CASE("who cannot serve is critical, and stays alive: a restart would not he
         "live unready CRITICAL: VI_1 is master without 10.0.0.100/24");
   CHECK(verdict(page_of("MASTER", R"("second_master":true,"second_master_at":1999999)")) ==
         "live unready CRITICAL: VI_1 hears another master");
-  CHECK(verdict(page_with(R"("services":[{"service":"[10.0.0.1]:tcp:80","quorum":false}])")) ==
+  CHECK(verdict(status_with(R"("services":[{"service":"[10.0.0.1]:tcp:80","quorum":false}])")) ==
         "live unready CRITICAL: [10.0.0.1]:tcp:80 has lost its quorum");
 }
 
 TEST_CASE("who takes a server away is reminded of it") {
   CHECK(
-      verdict(page_with(
+      verdict(status_with(
           R"("services":[{"service":"S","servers":[{"state":"up"},{"state":"drain","order":{"state":"drain"}}]}])")) ==
       "live ready WARNING: 1 drains in S");
-  CHECK(verdict(page_with(R"("services":[{"service":"S","servers":[{"state":"drain","weight":0}]}])")) ==
+  CHECK(verdict(status_with(R"("services":[{"service":"S","servers":[{"state":"drain","weight":0}]}])")) ==
         "live ready OK");
 }
 
 TEST_CASE("maintenance is a warning, said once, whatever else is wrong") {
   const std::string order =
       R"-("maintenance":{"by":"root (login anna)","since":1000000000},"faults":["interface down (eth0)"])-";
-  const auto page = page_with(R"("instances":[{"name":"A","state":"FAULT",)" + order +
-                              R"(},{"name":"B","state":"FAULT",)" + order + "}]");
+  const auto page = status_with(R"("instances":[{"name":"A","state":"FAULT",)" + order +
+                                R"(},{"name":"B","state":"FAULT",)" + order + "}]");
   const auto health = daemon::judge_health(page, test::now);
   CHECK((health.live && !health.ready));
   REQUIRE(health.problems.size() == 1);
@@ -91,12 +91,12 @@ TEST_CASE("maintenance is a warning, said once, whatever else is wrong") {
 }
 
 TEST_CASE("a process that hangs is not alive") {
-  CHECK(verdict(page_with(R"("processes":[{"name":"vrrp","pid":813,"started":true,"silent_for":12.4}])")) ==
+  CHECK(verdict(status_with(R"("processes":[{"name":"vrrp","pid":813,"started":true,"silent_for":12.4}])")) ==
         "hangs unready CRITICAL: the vrrp process (813) has not answered for 12 s");
 }
 
 TEST_CASE("the worst comes first, and a check of many instances is told once") {
-  const auto page = page_with(R"("instances":[
+  const auto page = status_with(R"("instances":[
     {"name":"A","state":"MASTER","tracked":[{"name":"chk","ok":false}]},
     {"name":"B","state":"MASTER","tracked":[{"name":"chk","ok":false}]},
     {"name":"C","state":"FAULT"}])");
@@ -108,7 +108,8 @@ TEST_CASE("the worst comes first, and a check of many instances is told once") {
 
 TEST_CASE("a page of another version, or none at all, is judged without complaint") {
   CHECK(verdict({}) == "live ready OK");
-  CHECK(verdict(page_with(R"("instances":[7,{"name":3,"state":[]}],"services":{},"reload":"x","processes":null)")) ==
+  CHECK(verdict(status_with(
+            R"("instances":[{"name":3,"state":"MASTER","faults":7}],"services":{},"reload":"x","processes":null)")) ==
         "live ready OK");
 }
 

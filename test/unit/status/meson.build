@@ -1,3 +1,5 @@
+status_data = declare_dependency(compile_args: '-DTEST_DATA="' + meson.project_source_root() / 'test/data' + '"')
+
 unit_tests += {'status': {
   'sources': files(
     'cluster_test.cpp',
@@ -8,12 +10,14 @@ unit_tests += {'status': {
     'http_server_test.cpp',
     'metrics_test.cpp',
     'order_record_test.cpp',
+    'pinned_test.cpp',
     'preview_test.cpp',
+    'record_test.cpp',
     'report_test.cpp',
     'routes_test.cpp',
     'server_test.cpp',
     'status_page_test.cpp',
     'tables_test.cpp',
   ),
-  'dependencies': [ctl_dep, daemon_dep],
+  'dependencies': [ctl_dep, daemon_dep, status_data],
 }}

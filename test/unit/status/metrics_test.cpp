@@ -11,7 +11,7 @@ namespace {
 
 bool has_line(const std::string &text, const std::string &line) { return text.find("\n" + line + "\n") != text.npos; }
 
-const auto text = daemon::metrics_text(test::page_with(R"("live":true,"reload":{"ok":true,"succeeded_at":1797042840},
+const auto text = daemon::metrics_text(test::status_with(R"("live":true,"reload":{"ok":true,"succeeded_at":1797042840},
   "daemon":{"version":"0.1.0"},"instances":[{"name":"VI \"1\"","interface":"eth0","vrid":51,"state":"MASTER",
   "priority":{"base":100,"effective":90},"garp_delay":5,"statistics":{"advert_sent":7},
   "counters":{"near_failovers":2,"rejected":{"wrong password":3}},

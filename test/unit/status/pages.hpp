@@ -4,6 +4,8 @@
 #include <boost/json.hpp>
 #include <string>
 
+#include "daemon/status/page.hpp"
+
 namespace sempervivum::test {
 
 inline constexpr double now = 2000000;
@@ -12,10 +14,14 @@ inline boost::json::object page_with(const std::string &members) {
   return boost::json::parse("{" + members + "}").as_object();
 }
 
+inline daemon::StatusPage status_with(const std::string &members) {
+  return record::from_json<daemon::StatusPage>("{" + members + "}").value();
+}
+
 /// One instance of this state, with these members besides.
-inline boost::json::object page_of(const std::string &state, const std::string &members = "") {
-  return page_with(R"("time":2000000,"instances":[{"name":"VI_1","state":")" + state + '"' +
-                   (members.empty() ? "" : ",") + members + "}]");
+inline daemon::StatusPage page_of(const std::string &state, const std::string &members = "") {
+  return status_with(R"("time":2000000,"instances":[{"name":"VI_1","state":")" + state + '"' +
+                     (members.empty() ? "" : ",") + members + "}]");
 }
 
 }  // namespace sempervivum::test

@@ -3,7 +3,6 @@
 
 #include "catch.hpp"
 #include "daemon/ctl/event_lines.hpp"
-#include "daemon/status/json.hpp"
 #include "daemon/status/life_json.hpp"
 #include "vrrp/protocol/replay.hpp"
 
@@ -148,7 +147,7 @@ TEST_CASE("what is no report, or one that says more than we know, is refused wit
 
 TEST_CASE("events are lines with a time, who, what and why") {
   ctl::EventLines lines{0};
-  const auto event = [](const char *text) { return as_object(read_json(text)); };
+  const auto event = [](const char *text) { return record::from_json<daemon::EventRecord>(text).value(); };
   setenv("TZ", "UTC", 1);
   tzset();
   CHECK(lines.line(

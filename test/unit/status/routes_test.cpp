@@ -7,13 +7,13 @@ namespace routes_test {
 
 using namespace sempervivum;
 using daemon::answer;
-using test::page_with;
+using test::status_with;
 
 namespace {
 
-boost::json::object node(const std::string &health, bool live, bool ready) {
-  return page_with(R"("health":")" + health + R"(","live":)" + (live ? "true" : "false") + R"(,"ready":)" +
-                   (ready ? "true" : "false") + R"(,"problems":[],"instances":[
+daemon::StatusPage node(const std::string &health, bool live, bool ready) {
+  return status_with(R"("health":")" + health + R"(","live":)" + (live ? "true" : "false") + R"(,"ready":)" +
+                     (ready ? "true" : "false") + R"(,"problems":[],"instances":[
     {"name":"VI_1","state":"MASTER","addresses":[{"address":"10.0.0.100/24"}]},
     {"name":"VI_2","state":"BACKUP","addresses":[{"address":"fd00::1/64"}]}])");
 }

@@ -8,11 +8,11 @@ namespace tables_test {
 using namespace sempervivum;
 using ctl::duration_in_words;
 using ctl::instance_table;
-using test::page_with;
+using test::status_with;
 
 namespace {
 
-const auto backup = page_with(R"("time":2000000,"instances":[
+const auto backup = status_with(R"("time":2000000,"instances":[
   {"name":"VI_1","interface":"eth0","vrid":51,"state":"BACKUP","since":1999808,
    "priority":{"base":90,"effective":70},"master":{"address":"10.0.0.7","priority":100},
    "addresses":[{"address":"10.0.0.100/24","present":false}],"source":"10.0.0.8",
@@ -57,12 +57,12 @@ TEST_CASE("for programs there are no headings, no notes, and moments instead of 
 }
 
 TEST_CASE("of many instances those that are as most are counted") {
-  const auto brief = instance_table(page_with(many(39)), {});
+  const auto brief = instance_table(status_with(many(39)), {});
   CHECK(brief.find("odd") != std::string::npos);
   CHECK(brief.find("VI ") == std::string::npos);
   CHECK(brief.ends_with("39 more are MASTER, for 1h or longer (-a lists them)\n"));
-  CHECK(instance_table(page_with(many(39)), {.all = true}).find("more are") == std::string::npos);
-  CHECK(instance_table(page_with(many(19)), {}).find("more are") == std::string::npos);
+  CHECK(instance_table(status_with(many(39)), {.all = true}).find("more are") == std::string::npos);
+  CHECK(instance_table(status_with(many(19)), {}).find("more are") == std::string::npos);
 }
 
 TEST_CASE("instances are chosen by name and by address") {
@@ -81,7 +81,7 @@ TEST_CASE("durations have two units") {
 }
 
 TEST_CASE("real servers stand below their service") {
-  const auto page = page_with(R"("time":2000000,"services":[{"service":"[10.0.0.1]:tcp:443","quorum":true,"servers":[
+  const auto page = status_with(R"("time":2000000,"services":[{"service":"[10.0.0.1]:tcp:443","quorum":true,"servers":[
     {"server":"[10.0.1.11]:tcp:443","state":"up","weight":10,"active":812,"title":"10.0.1.11:443","since":1996400},
     {"server":"[10.0.1.12]:tcp:443","state":"down","weight":10,"active":null,"why":"TCP_CHECK: Connection refused"}],
     "title":"10.0.0.1:443","needs":1,"scheduler":"wrr","protocol":"tcp"}])");

@@ -4,7 +4,6 @@
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
-#include "daemon/status/json.hpp"
 #include "namespace.hpp"
 
 namespace events_test {
@@ -48,18 +47,17 @@ TEST_CASE("the book keeps the last thousand and tells what is new") {
   CHECK(book.last() == 0);
   for (std::size_t count = 0; count < daemon::EventHistory::most + 5; ++count) book.add(fault(std::to_string(count)));
   const auto all = book.after(0);
-  CHECK(static_cast<std::size_t>(std::ranges::count(all, '\n')) == daemon::EventHistory::most);
-  CHECK(text_of(as_object(read_json(all.substr(0, all.find('\n')))), "text") == "5");
+  CHECK(all.size() == daemon::EventHistory::most);
+  CHECK(all.front().text == "5");
   const auto known = book.last();
   CHECK(book.after(known).empty());
   book.add({.at = base::Clock::now(), .name = "VI_1", .decision = taken_over});
-  const auto line = read_json(book.after(known));
-  const auto &event = as_object(line);
-  CHECK(text_of(event, "kind") == "decision");
-  CHECK(text_of(event, "from") == "BACKUP");
-  CHECK(text_of(event, "to") == "MASTER");
-  CHECK(text_of(event, "text") == "master is silent: taking over with priority 90");
-  CHECK(std::abs(number_of(event, "at").value_or(0) - base::seconds_since_1970()) < 10);
+  const auto event = book.after(known).at(0);
+  CHECK(event.kind == EventKind::decision);
+  CHECK(event.from == vrrp::State::backup);
+  CHECK(event.to == vrrp::State::master);
+  CHECK(event.text == "master is silent: taking over with priority 90");
+  CHECK(std::abs(event.at - base::seconds_since_1970()) < 10);
 }
 
 TEST_CASE("a flood leaves slowly, and what is too much is counted") {

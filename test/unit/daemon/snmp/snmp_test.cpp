@@ -43,7 +43,7 @@ VrrpView view() {
   VrrpView view{std::make_shared<const VrrpSite>(std::move(site)), {}, {}, {}};
   view.status.instances.resize(2);
   view.status.instances[0].state = vrrp::State::master;
-  view.status.instances[0].priority = base::Priority{130};
+  view.status.instances[0].priority.effective = base::Priority{130};
   view.status.instances[1].state = vrrp::State::backup;
   view.status.links["eth0"].index = 7;
   return view;

@@ -1,0 +1,44 @@
+/// An event as GET /v1/events and reports list it (contrib/docs/keepalivedctl.md).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "daemon/status/record.hpp"
+#include "vrrp/dump/instance_status.hpp"
+
+namespace sempervivum::daemon {
+
+enum class EventKind : std::uint8_t {
+  /// The first three concern a virtual router.
+  decision,
+  fault,
+  second_master,
+  /// The result of a tracked script or of a real server's check has changed.
+  check,
+  /// The state of a real server or the quorum of a service has changed.
+  server,
+  bfd,
+  reload,
+  process,
+  /// The number of events that were dropped because there were too many.
+  lost,
+};
+BOOST_DESCRIBE_ENUM(EventKind, decision, fault, second_master, check, server, bfd, reload, process, lost)
+
+struct EventRecord {
+  /// A replayed decision has no id.
+  record::Omittable<std::uint64_t> id{};
+  /// Seconds since 1970.
+  double at = 0;
+  EventKind kind = EventKind::decision;
+  std::string name{};
+  /// Only a decision has states.
+  std::optional<vrrp::State> from{};
+  std::optional<vrrp::State> to{};
+  std::string text{};
+};
+BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text))
+
+}  // namespace sempervivum::daemon

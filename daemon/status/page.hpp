@@ -1,0 +1,131 @@
+/// The status page of a daemon (GET /v1/status).
+///
+/// The described members are the JSON keys of contrib/docs/keepalivedctl.md, in their order: add new ones at the end.
+/// Times are seconds since 1970, and durations are seconds.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/status/record.hpp"
+#include "vrrp/dump/instance_status.hpp"
+
+namespace sempervivum::daemon {
+
+using record::Omittable;
+
+/// The values are the exit codes of a Nagios plugin.
+enum class HealthLevel : std::uint8_t { ok, warning, critical, unknown };
+BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
+
+struct Problem {
+  HealthLevel level = HealthLevel::warning;
+  /// "chk_haproxy fails"
+  std::string text{};
+};
+BOOST_DESCRIBE_STRUCT(Problem, (), (level, text))
+
+/// A server that is up and has weight 0 is in `drain`.
+enum class ServerState : std::uint8_t { up, down, drain, off };
+BOOST_DESCRIBE_ENUM(ServerState, up, down, drain, off)
+
+/// The state that an operator has ordered for a server.
+struct ServerOverride {
+  ServerState state = ServerState::drain;
+  std::string by{};
+  double at = 0;
+};
+BOOST_DESCRIBE_STRUCT(ServerOverride, (), (state, by, at))
+
+struct ServerReport {
+  /// The name in the log: "[10.0.1.11]:tcp:443".
+  std::string server{};
+  ServerState state = ServerState::up;
+  std::int32_t weight = 0;
+  std::uint32_t failed_checks = 0;
+  /// The kernel's counters; empty if IPVS cannot be read.
+  Omittable<std::uint64_t> active{}, connections{};
+  Omittable<std::uint64_t> received_packets{}, sent_packets{}, received_bytes{}, sent_bytes{};
+  /// The name in tables: "10.0.1.11:443".
+  std::string title{};
+  std::optional<double> since{};
+  std::string why{};
+  Omittable<ServerOverride> order{};
+};
+BOOST_DESCRIBE_STRUCT(ServerReport, (),
+                      (server, state, weight, failed_checks, active, connections, received_packets, sent_packets,
+                       received_bytes, sent_bytes, title, since, why, order))
+
+struct ServiceReport {
+  std::string service{};
+  bool quorum = true;
+  std::vector<ServerReport> servers{};
+  std::string title{};
+  /// The configured quorum.
+  std::int64_t needs = 1;
+  Omittable<std::string> scheduler{};
+  Omittable<std::string> protocol{};
+};
+BOOST_DESCRIBE_STRUCT(ServiceReport, (), (service, quorum, servers, title, needs, scheduler, protocol))
+
+struct ProcessReport {
+  /// "vrrp", "checkers", "bfd" or "parent".
+  std::string name{};
+  std::optional<int> pid{};
+  bool started = true;
+  /// Set if the process has started and does not reply.
+  std::optional<double> silent_for{};
+};
+BOOST_DESCRIBE_STRUCT(ProcessReport, (), (name, pid, started, silent_for))
+
+/// In this struct and the next, the optional members are empty until the parent has replied once.
+struct ReloadReport {
+  std::optional<bool> ok{};
+  std::optional<double> at{};
+  std::optional<double> succeeded_at{};
+  bool file_is_newer = false;
+  std::optional<std::uint64_t> skipped_errors{};
+};
+BOOST_DESCRIBE_STRUCT(ReloadReport, (), (ok, at, succeeded_at, file_is_newer, skipped_errors))
+
+struct DaemonReport {
+  std::optional<std::string> version{};
+  std::optional<int> pid{};
+  std::optional<double> started{};
+};
+BOOST_DESCRIBE_STRUCT(DaemonReport, (), (version, pid, started))
+
+/// The parent's part of the page. The VRRP process sends its instances, and the checker process its services.
+struct ParentReport {
+  DaemonReport daemon{};
+  /// The path of the configuration file.
+  std::string file{};
+  ReloadReport reload{};
+  std::vector<ProcessReport> processes{};
+};
+BOOST_DESCRIBE_STRUCT(ParentReport, (), (daemon, file, reload, processes))
+
+struct StatusPage {
+  int version = 1;
+  std::string node{};
+  HealthLevel health = HealthLevel::unknown;
+  /// The age of the last reply of the VRRP process, or of the parent if there is no VRRP process.
+  std::optional<double> answered_ago{};
+  ReloadReport reload{};
+  std::vector<vrrp::InstanceStatus> instances{};
+  /// See Health in daemon/status/health.hpp.
+  bool live = false;
+  bool ready = false;
+  std::vector<Problem> problems{};
+  std::vector<ServiceReport> services{};
+  std::vector<ProcessReport> processes{};
+  DaemonReport daemon{};
+  double time = 0;
+};
+BOOST_DESCRIBE_STRUCT(StatusPage, (),
+                      (version, node, health, answered_ago, reload, instances, live, ready, problems, services,
+                       processes, daemon, time))
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,38 @@
+#include "daemon/status/record.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+namespace sempervivum::record {
+
+void write(parser::JsonWriter &json, double value) {
+  if (!std::isfinite(value)) {
+    json.raw("null");
+    return;
+  }
+  auto text = fmt::format("{:.6f}", value);
+  text.resize(std::max(text.find_last_not_of('0'), text.find('.') + 1) + 1);
+  json.raw(text);
+}
+
+void write(parser::JsonWriter &json, const boost::json::value &value) {
+  if (const auto *object = value.if_object()) {
+    json.begin_object();
+    for (const auto &member : *object) write(json.key(member.key()), member.value());
+    json.end_object();
+  } else if (const auto *array = value.if_array()) {
+    json.begin_array();
+    for (const auto &element : *array) write(json, element);
+    json.end_array();
+  } else if (value.is_string()) {
+    json.string(value.get_string());
+  } else if (value.is_double()) {
+    write(json, value.get_double());
+  } else {
+    json.raw(boost::json::serialize(value));
+  }
+}
+
+}  // namespace sempervivum::record

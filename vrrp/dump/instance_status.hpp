@@ -1,0 +1,182 @@
+/// The status of one instance, as the status page, the metrics, keepalivedctl and SNMP read it.
+///
+/// The described members are the JSON keys of contrib/docs/keepalivedctl.md, in their order: add new ones at the end.
+/// Times are seconds since 1970, and durations are seconds. vrrp/dump/status.cpp fills the structs.
+#pragma once
+
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/address.hpp"
+#include "base/describe.hpp"
+#include "base/interface_name.hpp"
+#include "base/strong.hpp"
+#include "vrrp/protocol/advert.hpp"
+#include "vrrp/protocol/effect.hpp"
+
+namespace sempervivum::base {
+BOOST_DESCRIBE_ENUM(Family, ipv4, ipv6)
+}
+
+namespace sempervivum::vrrp {
+
+inline std::string_view enum_name(State state) { return to_words(state); }
+constexpr std::size_t enum_count(State) { return state_count; }
+inline std::string_view enum_name(RejectReason reason) { return describe(reason).words; }
+constexpr std::size_t enum_count(RejectReason) { return reject_reason_count; }
+
+/// An address with its prefix length: "10.0.0.100/24".
+struct Cidr {
+  base::IpAddress ip;
+  std::uint8_t prefix = 0;
+
+  std::string to_string() const { return ip.to_string() + "/" + std::to_string(prefix); }
+  /// An address without a prefix length is a single host.
+  static std::optional<Cidr> parse(std::string_view text) {
+    const auto slash = text.find('/');
+    const auto address = base::IpAddress::parse(text.substr(0, slash));
+    if (!address) return std::nullopt;
+    Cidr cidr{*address, base::full_prefix(address->family())};
+    if (slash == std::string_view::npos) return cidr;
+    const auto *end = text.data() + text.size();
+    const auto read = std::from_chars(text.data() + slash + 1, end, cidr.prefix);
+    return read.ec == std::errc{} && read.ptr == end ? std::optional{cidr} : std::nullopt;
+  }
+};
+
+struct AddressStatus {
+  Cidr address{};
+  base::InterfaceName interface {};
+  /// The kernel has the address.
+  bool present = true;
+  /// Adverts do not list the address.
+  bool excluded = false;
+};
+BOOST_DESCRIBE_STRUCT(AddressStatus, (), (address, interface, present, excluded))
+
+struct PriorityStatus {
+  base::Priority base{};
+  base::Priority effective{};
+};
+BOOST_DESCRIBE_STRUCT(PriorityStatus, (), (base, effective))
+
+struct MasterStatus {
+  base::IpAddress address{};
+  base::Priority priority{};
+};
+BOOST_DESCRIBE_STRUCT(MasterStatus, (), (address, priority))
+
+/// A hold or a maintenance that an operator has ordered.
+struct OverrideStatus {
+  std::string by{};
+  std::optional<double> since{};
+  std::optional<double> until{};
+};
+BOOST_DESCRIBE_STRUCT(OverrideStatus, (), (by, since, until))
+
+enum class TrackerKind : std::uint8_t { script, interface, file, process, bfd };
+BOOST_DESCRIBE_ENUM(TrackerKind, script, interface, file, process, bfd)
+
+struct TrackerStatus {
+  TrackerKind kind = TrackerKind::script;
+  std::string name{};
+  /// Empty until the tracker has a result.
+  std::optional<bool> ok{};
+  int weight = 0;
+  /// For a script: the time and the outcome of the run that changed its result, and whether it runs now.
+  std::optional<double> since{};
+  std::string why{};
+  bool running = false;
+};
+BOOST_DESCRIBE_STRUCT(TrackerStatus, (), (kind, name, ok, weight, since, why, running))
+
+/// The last advert received from another router.
+struct HeardStatus {
+  base::IpAddress address{};
+  std::optional<double> at{};
+  std::optional<base::Priority> priority{};
+  /// The reason why the advert was dropped. It is text because another version may have other reasons.
+  std::optional<std::string> rejected{};
+};
+BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected))
+
+/// The counters that keepalived does not have; see vrrp/protocol/counters.hpp.
+struct CounterStatus {
+  std::uint64_t near_failovers = 0;
+  std::uint64_t second_masters = 0;
+  double worst_lag = 0;
+  /// Has only the reasons that have occurred.
+  std::map<RejectReason, std::uint64_t> rejected{};
+
+  std::uint64_t of(RejectReason reason) const { return rejected.contains(reason) ? rejected.at(reason) : 0; }
+};
+BOOST_DESCRIBE_STRUCT(CounterStatus, (), (near_failovers, second_masters, worst_lag, rejected))
+
+/// keepalived's counters, with the names and in the order of keepalived.json.
+struct Statistics {
+  std::uint64_t advert_rcvd = 0, advert_sent = 0, become_master = 0, release_master = 0;
+  std::uint64_t packet_len_err = 0, advert_interval_err = 0, ip_ttl_err = 0, invalid_type_rcvd = 0, addr_list_err = 0;
+  std::uint64_t invalid_authtype = 0, authtype_mismatch = 0, auth_failure = 0;
+  std::uint64_t pri_zero_rcvd = 0, pri_zero_sent = 0;
+};
+BOOST_DESCRIBE_STRUCT(Statistics, (),
+                      (advert_rcvd, advert_sent, become_master, release_master, packet_len_err, advert_interval_err,
+                       ip_ttl_err, invalid_type_rcvd, addr_list_err, invalid_authtype, authtype_mismatch, auth_failure,
+                       pri_zero_rcvd, pri_zero_sent))
+
+struct InstanceStatus {
+  std::string name{};
+  base::InterfaceName interface {};
+  base::Vrid vrid{};
+  base::Family family = base::Family::ipv4;
+  State state = State::init;
+  /// The time and the reason of the last change of state.
+  std::optional<double> since{};
+  std::string why{};
+  PriorityStatus priority{};
+  /// The master that the instance follows, or the instance itself.
+  std::optional<MasterStatus> master{};
+  /// For a backup: the time left on the master down timer.
+  std::optional<double> takes_over_in{};
+  /// Advertised addresses come first.
+  std::vector<AddressStatus> addresses{};
+  std::optional<std::string> group{};
+  std::vector<std::string> faults{};
+  std::optional<OverrideStatus> held{};
+  std::vector<TrackerStatus> tracked{};
+  CounterStatus counters{};
+  /// The source address of adverts.
+  std::optional<base::IpAddress> source{};
+  /// The configured unicast peers.
+  std::vector<base::IpAddress> peers{};
+  std::vector<HeardStatus> heard{};
+  /// The kernel's errors for what the instance tries to configure or send.
+  std::vector<std::string> refused{};
+  /// A tracker has no result yet.
+  bool waits = false;
+  /// The instance is master and receives the adverts of another master.
+  bool second_master = false;
+  std::optional<double> second_master_at{};
+  std::optional<double> near_failover_at{};
+  Statistics statistics{};
+  std::int64_t garp_delay = 0;
+  std::optional<OverrideStatus> maintenance{};
+
+  /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
+  std::optional<Why> mastered_by{};
+  std::optional<RejectReason> last_rejected{};
+
+  bool is_master() const { return state == State::master; }
+};
+BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
+                      (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
+                       group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
+                       second_master_at, near_failover_at, statistics, garp_delay, maintenance))
+
+}  // namespace sempervivum::vrrp
