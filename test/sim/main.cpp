@@ -40,7 +40,10 @@ std::optional<Options> parse(int argc, char *argv[]) {
     switch (letter) {
       case 'n': options.count = std::strtoull(optarg, nullptr, 10); break;
       case 'f': options.first = std::strtoull(optarg, nullptr, 10); break;
-      case 's': options.first = std::strtoull(optarg, nullptr, 10), options.count = 1; break;
+      case 's':
+        options.first = std::strtoull(optarg, nullptr, 10);
+        options.count = 1;
+        break;
       case 't': options.trace = true; break;
       case 'm': options.must_break = true; break;
       case 'b': {

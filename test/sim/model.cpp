@@ -158,13 +158,28 @@ void Model::apply(const Move &move) {
     case MoveKind::deliver: deliver(take(move.which)); break;
     case MoveKind::lose: lose(take(move.which)); break;
     case MoveKind::expire: expire(move); break;
-    case MoveKind::crash: nodes_[move.which] = {}, --crashes_; break;
-    case MoveKind::restart: boot(move.which), --crashes_; break;
+    case MoveKind::crash:
+      nodes_[move.which] = {};
+      --crashes_;
+      break;
+    case MoveKind::restart:
+      boot(move.which);
+      --crashes_;
+      break;
     case MoveKind::lower:
-    case MoveKind::raise: set_priority(move.which, move.kind == MoveKind::lower), --changes_; break;
+    case MoveKind::raise:
+      set_priority(move.which, move.kind == MoveKind::lower);
+      --changes_;
+      break;
     case MoveKind::fault:
-    case MoveKind::clear: set_fault(move.which, move.member, move.kind == MoveKind::fault), --changes_; break;
-    case MoveKind::stall: nodes_[move.which].stalled = true, --stalls_; break;
+    case MoveKind::clear:
+      set_fault(move.which, move.member, move.kind == MoveKind::fault);
+      --changes_;
+      break;
+    case MoveKind::stall:
+      nodes_[move.which].stalled = true;
+      --stalls_;
+      break;
     case MoveKind::wake: wake(move.which); break;
   }
   std::ranges::sort(under_way_);
@@ -189,7 +204,10 @@ void Model::drive(std::size_t at, Input input) {
 }
 
 void Model::carry_out(std::size_t node, std::size_t member, const vrrp::Effect &effect) {
-  if (std::holds_alternative<vrrp::AddAddresses>(effect)) nodes_[node].has_addresses[member] = true, ++elections_;
+  if (std::holds_alternative<vrrp::AddAddresses>(effect)) {
+    nodes_[node].has_addresses[member] = true;
+    ++elections_;
+  }
   if (std::holds_alternative<vrrp::RemoveAddresses>(effect)) nodes_[node].has_addresses[member] = false;
   const auto *advert = std::get_if<vrrp::SendAdvert>(&effect);
   if (advert == nullptr) return;

@@ -91,7 +91,10 @@ void Node::retire(Instant now) {
 
 void Node::set_fault(FaultReason reason, bool there, Instant now) {
   if (is_stalled() || faults_.contains(reason) == there) return;
-  there ? void(faults_.insert(reason)) : void(faults_.erase(reason));
+  if (there)
+    faults_.insert(reason);
+  else
+    faults_.erase(reason);
   disturb(now);
   // A new source counts at once, a lost one when everything has been said.
   const bool has_source = !faults_.contains(FaultReason::no_source_address);
@@ -234,8 +237,9 @@ std::optional<vrrp::HeardAdvert> Node::read(const Packet &packet) const {
 
 bool Node::receive(const Packet &packet, Instant now) {
   if (!life_ || is_deaf_and_mute()) return false;
-  if (is_stalled()) return life_->stall->backlog.push_back(packet), false;
-  return look_at(packet, now);
+  if (!is_stalled()) return look_at(packet, now);
+  life_->stall->backlog.push_back(packet);
+  return false;
 }
 
 bool Node::look_at(const Packet &packet, Instant now) {

@@ -35,6 +35,28 @@ const Router::Table Router::table{{
   {nullptr,              nullptr,                  &Router::announce_against_rival, nullptr},      // join_announcement
   {&Router::end,         &Router::end,             &Router::end,                 &Router::end},    // stop
 }};
+
+const Router::PhaseTable Router::phase_table{{
+  // listening                    making_room            retiring
+  {nullptr,                       nullptr,               nullptr},                // start
+  {nullptr,                       &Router::enter_fault,  &Router::retire_alone},  // fault
+  {&Router::listen_for_successor, nullptr,               nullptr},                // hear_resignation
+  {nullptr,                       &Router::hand_over,    &Router::retire_now},    // hear_lower
+  {nullptr,                       &Router::hand_over,    &Router::retire_now},    // hear_equal
+  {nullptr,                       &Router::hand_over,    &Router::retire_now},    // hear_higher
+  {&Router::speak_again,          &Router::room_expired, &Router::retire_alone},  // advert_due
+  {nullptr,                       nullptr,               nullptr},                // master_down
+  {nullptr,                       nullptr,               nullptr},                // preempt_delay_over
+  {nullptr,                       nullptr,               nullptr},                // master_lost
+  {nullptr,                       nullptr,               nullptr},                // announce_again_due
+  {nullptr,                       nullptr,               nullptr},                // announce_refresh_due
+  {nullptr,                       nullptr,               nullptr},                // announce_lower_due
+  {nullptr,                       &Router::step_down,    nullptr},                // yield
+  {nullptr,                       &Router::cancel_room,  nullptr},                // join_master
+  {nullptr,                       &Router::fall_back,    nullptr},                // join_backup
+  {nullptr,                       nullptr,               nullptr},                // join_announcement
+  {nullptr,                       &Router::end,          &Router::retire_alone},  // stop
+}};
 // clang-format on
 
 Router::Router(const RouterConfig &config, const base::IpAddress &own_address)
@@ -103,7 +125,7 @@ void Router::expire(Timer timer, Instant now, Effects &effects) {
 }
 
 void Router::set_priority(Priority effective, Instant now, Effects &effects) {
-  if (config_.priority == base::owner_priority || effective == effective_priority_ || retiring_) return;
+  if (config_.priority == base::owner_priority || effective == effective_priority_ || retires()) return;
   report({.what = What::priority, .at = now, .advert = {.sender = {}, .priority = effective, .interval = {}}});
   Step step{.now = now, .effects = effects};
   change_priority(effective, step);
@@ -153,11 +175,15 @@ void Router::stop(Event event, Instant now, Effects &effects) {
 
 void Router::take(Input input, Step step) {
   routine_.reset();
-  if (retiring_) return retire_on(input, step);
-  if (room_) return make_room_on(input, step);
-  if (state_ == State::master && !goes_on(input, step)) return;
-  const auto handler = table[static_cast<std::size_t>(input)][static_cast<std::size_t>(state_)];
+  if (state_ == State::master && !awaits_successor() && !survives_stall(input, step)) return;
+  const auto handler = handler_of(input);
   if (started_ && handler != nullptr) (this->*handler)(step);
+}
+
+Router::Handler Router::handler_of(Input input) const {
+  const auto row = static_cast<std::size_t>(input);
+  if (phase_ == Phase::normal) return table[row][static_cast<std::size_t>(state_)];
+  return phase_table[row][static_cast<std::size_t>(phase_) - 1];
 }
 
 /// Follows from what is known: a fault outweighs everything, then readiness.
@@ -280,7 +306,7 @@ void Router::announce_in_a_moment(Instant next, Step &step) {
 
 void Router::resign(Step &step) {
   // Who makes room for another one has done so.
-  if (!std::exchange(room_, {})) step.effects.push_back(SendAdvert{base::resign_priority});
+  if (std::exchange(phase_, Phase::normal) != Phase::making_room) step.effects.push_back(SendAdvert{base::resign_priority});
   step.effects.push_back(RemoveAddresses{});
 }
 

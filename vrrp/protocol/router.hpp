@@ -2,7 +2,7 @@
 ///
 /// Time and events come in as arguments, effects go out as values; there is no
 /// clock or socket of its own, and no allocation in an election. One Router is one
-/// vrrp_instance. It is driven by engine.cpp in the daemon and by test/sim under a virtual clock.
+/// vrrp_instance. InstanceDriver drives it, in the daemon and in the simulation.
 ///
 /// Times (RFC 9568 section 6.1, as keepalived has them):
 ///   skew time            v2: (256 - priority) / 256 s
@@ -145,14 +145,14 @@ class Router {
   void stop(Event event, base::Instant now, Effects &effects);
   /// The same, but a master keeps its addresses until another one is there (router_retire.cpp).
   void retire(Event event, base::Instant now, Effects &effects);
-  bool retires() const { return retiring_.has_value(); }
+  bool retires() const { return phase_ == Phase::retiring; }
   static constexpr std::chrono::milliseconds longest_hold{1050};
 
   /// Another router is to be master, and we are its reserve; or, as master, to have a fault
   /// from the moment when it is. If no other comes, a master stays what it is.
   void make_room(const Room &room, base::Instant now, Effects &effects);
   /// As master: it has resigned, and answers until it hears another one.
-  bool makes_room() const { return room_.has_value(); }
+  bool makes_room() const { return phase_ == Phase::making_room; }
   /// How long it takes until another router is master, at most.
   base::Duration succession_time() const;
   bool is_reserve() const { return reserve_; }
@@ -175,7 +175,7 @@ class Router {
   State state() const { return state_; }
   base::Priority priority() const { return effective_priority_; }
   /// A master that says nothing until it knows that there is no other.
-  bool listens() const { return listening_; }
+  bool listens() const { return phase_ == Phase::listening; }
   const RouterConfig &config() const { return config_; }
   std::optional<base::Instant> deadline(Timer timer) const {
     const auto at = deadlines_[static_cast<std::size_t>(timer)];
@@ -222,9 +222,15 @@ class Router {
     /// For faults and for yielding: whose it is.
     Why why = Why::faulted;
   };
-  struct Retiring {
-    Event ending;
-    base::Instant since;
+  /// The sub-states of master. In the other states the phase is always `normal`.
+  enum class Phase : std::uint8_t {
+    normal,
+    /// After a stall: keeps the VIPs, and sends nothing until its advert timer expires.
+    listening,
+    /// Has resigned for a switchover, and keeps the VIPs until it hears the new master.
+    making_room,
+    /// The same, but it stops afterwards.
+    retiring,
   };
   /// What adverts of the master do from now on, if they are as its last and nothing
   /// else happens: they move its deadline.
@@ -245,6 +251,9 @@ class Router {
   /// Per input, what init, backup, master and fault do.
   using Table = std::array<std::array<Handler, state_count>, input_count>;
   static const Table table;
+  /// Per input, what a master does that is listening, making room or retiring.
+  using PhaseTable = std::array<std::array<Handler, 3>, input_count>;
+  static const PhaseTable phase_table;
 
   void report(const RouterInput &input) const {
     if (observer_ != nullptr) observer_->note_input(*this, input);
@@ -252,10 +261,11 @@ class Router {
   bool is_worth_telling(const HeardAdvert &advert, base::Instant now) const;
   /// Whether it is a master as usual, whose timers decide nothing.
   bool is_steady_master(base::Instant now) const {
-    return state_ == State::master && !listening_ && !awaits_successor() && now < patience_ends_;
+    return state_ == State::master && phase_ == Phase::normal && now < patience_ends_;
   }
   void take(Input input, Step step);
-  bool goes_on(Input input, Step &step);
+  Handler handler_of(Input input) const;
+  bool survives_stall(Input input, Step &step);
   void settle(Step step);
   Input rank(const HeardAdvert &advert) const;
   bool is_of_use(const HeardAdvert &advert) const;
@@ -300,17 +310,21 @@ class Router {
   void listen_first(Step &step);
   void listen_as_master(Step &step);
   void listen_until(base::Instant end, Step &step);
-  void listen_on(Input input, Step &step);
+  void listen_for_successor(Step &step);
   void speak_again(Step &step);
   void reclaim(Step &step);
 
-  bool awaits_successor() const { return retiring_ || room_; }
-  static bool succeeded_by(Input input, base::Instant since, const Step &step);
-  void retire_on(Input input, Step &step);
+  bool awaits_successor() const { return retires() || makes_room(); }
+  /// An advert that was under way when we resigned proves nothing.
+  bool is_successor(const Step &step) const { return step.now > resigned_at_; }
+  void retire_now(Step &step);
+  void retire_alone(Step &step);
   void give_up(Step &step, Why why);
 
   void stop_preempting(Step &step);
-  void make_room_on(Input input, Step &step);
+  void hand_over(Step &step);
+  void room_expired(Step &step);
+  void cancel_room(Step &step);
   void leave_room(Step &step, Why why);
   void stay(Step &step);
 
@@ -335,7 +349,7 @@ class Router {
   void learn(const HeardAdvert &advert);
   base::Duration lead() const;
   /// From a master's last sign of life, or its waking, to the next.
-  base::Duration silence() const { return listening_ ? master_down_interval() : config_.advert_interval; }
+  base::Duration silence() const { return listens() ? master_down_interval() : config_.advert_interval; }
   base::Duration down_wait() const { return resigned_ ? skew_time() : master_down_interval(); }
   void note(Step &step, Why why, State from) const;
   void announce(unsigned rounds, Step &step) const;
@@ -348,6 +362,7 @@ class Router {
   RouterConfig config_;
   base::IpAddress own_address_;
   State state_ = State::init;
+  Phase phase_ = Phase::normal;
   base::Priority effective_priority_;
   std::uint16_t place_ = 0;
   /// v3: as heard from the master, else our own.
@@ -355,7 +370,10 @@ class Router {
   std::optional<HeardAdvert> master_;
   /// Ended by every other input.
   std::optional<Routine> routine_;
-  base::Rare<Retiring> retiring_;
+  /// While making room or retiring: when it resigned, and how it is to go on.
+  base::Instant resigned_at_{};
+  Room room_;
+  Event ending_ = Event::stop;
   /// Of timers; `never` where one does not run.
   std::array<base::Instant, timer_count> deadlines_;
   bool started_ = false;
@@ -372,8 +390,6 @@ class Router {
   bool listened_ = false;
   /// The last word of any other router was no resignation.
   bool knows_peer_ = false;
-  /// Master, silent until its advert timer ends.
-  bool listening_ = false;
   /// Until when no peer can have taken over from us as master.
   base::Instant patience_ends_{};
   base::Instant held_back_until_{};
@@ -382,7 +398,6 @@ class Router {
   base::Rare<OwnerConflict> owner_conflict_;
   /// The lower priority master that the running master down timer ends.
   std::optional<HeardAdvert> preempting_;
-  base::Rare<MakingRoom> room_;
   bool reserve_ = false;
   bool awaits_other_ = false;
   RouterObserver *observer_ = nullptr;

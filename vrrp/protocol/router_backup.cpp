@@ -82,7 +82,10 @@ void Router::master_is_down(Step &step) {
     arm(Timer::master_down, step.now + skew_time(), step);
     return note(step, Why::woke_late, state_);
   }
-  gate_open_ ? take_over(step) : await_group(step);
+  if (gate_open_)
+    take_over(step);
+  else
+    await_group(step);
 }
 
 void Router::await_group(Step &step) {

@@ -106,7 +106,7 @@ void Router::step_down(Step &step) {
 }
 
 void Router::fall_back(Step &step) {
-  room_.reset();
+  phase_ = Phase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   become_backup(step, Why::group_lost);
@@ -114,20 +114,28 @@ void Router::fall_back(Step &step) {
 
 // After a stall.
 
-/// Whether the input is for a master as usual; otherwise it is one for a backup, or done.
-bool Router::goes_on(Input input, Step &step) {
+/// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
+/// Returns false if the input is to be dropped, because the master has just begun to listen.
+bool Router::survives_stall(Input input, Step &step) {
   const bool stalled = step.now >= patience_ends_;
-  if (!stalled && !listening_) return true;
-  if (is_owner()) return listening_ ? speak_again(step) : reclaim(step), true;
+  if (!stalled && !listens()) return true;
   const bool disturbed =
       input == Input::fault || input == Input::yield || input == Input::join_backup || input == Input::stop;
-  if (knows_peer_ || disturbed) return listen_first(step), true;
-  stalled ? listen_as_master(step) : listen_on(input, step);
-  return false;
+  if (is_owner() && listens()) {
+    speak_again(step);
+  } else if (is_owner()) {
+    reclaim(step);
+  } else if (knows_peer_ || disturbed) {
+    listen_first(step);
+  } else if (stalled) {
+    listen_as_master(step);
+    return false;
+  }
+  return true;
 }
 
 void Router::listen_first(Step &step) {
-  listening_ = false;
+  phase_ = Phase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   Step own{.now = step.now, .effects = step.effects};
@@ -136,7 +144,7 @@ void Router::listen_first(Step &step) {
 
 /// As long as a backup would.
 void Router::listen_as_master(Step &step) {
-  listening_ = true;
+  phase_ = Phase::listening;
   disarm_all(step);
   listen_until(step.now + master_down_interval(), step);
   Step own{.now = step.now, .effects = step.effects};
@@ -149,14 +157,11 @@ void Router::listen_until(Instant end, Step &step) {
   patience_ends_ = end + config_.advert_interval;
 }
 
-void Router::listen_on(Input input, Step &step) {
-  if (input == Input::advert_due) speak_again(step);
-  // Somebody was master and is no more; whoever is to follow has spoken by then.
-  if (input == Input::hear_resignation) listen_until(step.now + skew_time(), step);
-}
+/// Another master has resigned. Its successor, if there is one, speaks within the skew time.
+void Router::listen_for_successor(Step &step) { listen_until(step.now + skew_time(), step); }
 
 void Router::speak_again(Step &step) {
-  listening_ = false;
+  phase_ = Phase::normal;
   speak(step);
   announce(config_.announce.repeat, step);
   arm(Timer::advert, step.now + config_.advert_interval, step);

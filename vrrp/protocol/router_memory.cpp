@@ -10,7 +10,7 @@ RouterMemory Router::memory() const {
                       .resigned = resigned_,
                       .may_preempt = may_preempt_,
                       .knows_peer = knows_peer_,
-                      .listening = listening_};
+                      .listening = listens()};
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     memory.deadlines[timer] = deadline(static_cast<Timer>(timer));
   return memory;
@@ -28,7 +28,7 @@ void Router::resume(const RouterMemory &memory, base::Instant now, Effects &effe
   resigned_ = memory.resigned;
   may_preempt_ = memory.may_preempt;
   knows_peer_ = memory.knows_peer || memory.master;
-  listening_ = memory.listening;
+  if (state_ == State::master && memory.listening) phase_ = Phase::listening;
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     if (memory.deadlines[timer]) arm(static_cast<Timer>(timer), *memory.deadlines[timer], step);
   note(step, Why::inherited, State::init);
@@ -50,7 +50,7 @@ RouterSnapshot Router::snapshot() const {
           .conflict = owner_conflict_,
           .reserve = reserve_,
           .awaits_other = awaits_other_,
-          .room = room_,
+          .room = makes_room() ? std::optional{MakingRoom{room_, resigned_at_}} : std::nullopt,
           .memory = memory()};
 }
 
@@ -70,12 +70,16 @@ Router::Router(const RouterSnapshot &snapshot) : Router{snapshot.config, snapsho
   owner_conflict_ = snapshot.conflict;
   reserve_ = snapshot.reserve;
   awaits_other_ = snapshot.awaits_other;
-  room_ = snapshot.room;
+  if (state_ == State::master && snapshot.room) {
+    phase_ = Phase::making_room;
+    room_ = snapshot.room->how;
+    resigned_at_ = snapshot.room->since;
+  }
   knows_peer_ = snapshot.memory.knows_peer;
 }
 
 std::optional<base::Instant> Router::renewed() const {
-  if (state_ == State::master && !listening_ && !awaits_successor()) return patience_ends_ - patience();
+  if (state_ == State::master && phase_ == Phase::normal) return patience_ends_ - patience();
   const auto due = deadline(Timer::master_down);
   return state_ == State::backup && due ? std::optional{*due - down_wait()} : std::nullopt;
 }

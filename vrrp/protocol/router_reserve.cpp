@@ -19,10 +19,10 @@ Duration Router::succession_time() const { return config_.advert_interval + std:
 
 void Router::make_room(const Room &room, Instant now, Effects &effects) {
   report({.what = RouterInput::What::make_room, .at = now, .room = room});
-  if (retiring_) return;
-  if (room_) {
-    room_->how.forced = room_->how.forced || room.forced;
-    room_->how.for_fault = room_->how.for_fault || room.for_fault;
+  if (retires()) return;
+  if (makes_room()) {
+    room_.forced = room_.forced || room.forced;
+    room_.for_fault = room_.for_fault || room.for_fault;
     return;
   }
   reserve_ = reserve_ || !room.for_fault;
@@ -34,7 +34,9 @@ void Router::make_room(const Room &room, Instant now, Effects &effects) {
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + std::max(room.patience, succession_time()), step);
-  room_ = MakingRoom{room, now};
+  phase_ = Phase::making_room;
+  room_ = room;
+  resigned_at_ = now;
   note(step, Why::retiring, state_);
 }
 
@@ -44,25 +46,27 @@ void Router::stop_preempting(Step &step) {
   arm(Timer::master_down, step.now + master_down_interval(), step);
 }
 
-void Router::make_room_on(Input input, Step &step) {
-  if (succeeded_by(input, room_->since, step)) {
-    learn(*step.advert);
-    return leave_room(step, Why::relieved);
-  }
-  switch (input) {
-    case Input::advert_due: return room_->how.forced ? leave_room(step, Why::unrelieved) : stay(step);
-    case Input::join_master: step.due = step.now; return stay(step);
-    // As any master, but what they have to say has been said.
-    case Input::fault: return enter_fault(step);
-    case Input::yield: return step_down(step);
-    case Input::join_backup: return fall_back(step);
-    case Input::stop: return end(step);
-    default: return;
-  }
+void Router::hand_over(Step &step) {
+  if (!is_successor(step)) return;
+  learn(*step.advert);
+  leave_room(step, Why::relieved);
+}
+
+void Router::room_expired(Step &step) {
+  if (room_.forced)
+    leave_room(step, Why::unrelieved);
+  else
+    stay(step);
+}
+
+void Router::cancel_room(Step &step) {
+  step.due = step.now;
+  stay(step);
 }
 
 void Router::leave_room(Step &step, Why why) {
-  const bool for_fault = std::exchange(room_, {})->how.for_fault;
+  const bool for_fault = room_.for_fault;
+  phase_ = Phase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   awaits_other_ = why == Why::unrelieved && !for_fault;
@@ -76,9 +80,11 @@ void Router::leave_room(Step &step, Why why) {
 /// One that comes to this late may have been told of a master that it has not heard yet.
 void Router::stay(Step &step) {
   const bool late = step.now - step.due >= config_.advert_interval;
-  room_.reset();
   reserve_ = false;
-  late ? listen_as_master(step) : speak_again(step);
+  if (late)
+    listen_as_master(step);
+  else
+    speak_again(step);
 }
 
 void Router::recall_reserve(bool awaits_other) {
@@ -89,7 +95,7 @@ void Router::recall_reserve(bool awaits_other) {
 
 void Router::end_reserve(Instant now, Effects &effects) {
   report({.what = RouterInput::What::end_reserve, .at = now});
-  if (room_) return take(Input::join_master, {.now = now, .effects = effects});
+  if (makes_room()) return take(Input::join_master, {.now = now, .effects = effects});
   reserve_ = false;
   awaits_other_ = false;
 }

@@ -177,7 +177,10 @@ void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffec
   for (std::size_t member = 0; member < members_.size(); ++member) {
     if (member == leader) continue;
     pass(member, effects, [&](Router &router, Effects &own) {
-      after == State::master ? router.join_master(now, own) : router.join_backup(now, own);
+      if (after == State::master)
+        router.join_master(now, own);
+      else
+        router.join_backup(now, own);
     });
   }
   tell(group_before, mark, effects);
@@ -198,7 +201,10 @@ void SyncGroup::bring_together(bool running_are_masters, Instant now, GroupEffec
   if (!join && !is_split()) return;
   for (std::size_t member = 0; member < members_.size(); ++member)
     pass(member, effects, [&](Router &router, Effects &own) {
-      join ? router.join_master(now, own) : router.yield(now, own, Why::group_left);
+      if (join)
+        router.join_master(now, own);
+      else
+        router.yield(now, own, Why::group_left);
     });
 }
 
