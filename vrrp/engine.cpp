@@ -95,11 +95,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
       trackers_{io, timers_, log, [this](TrackKind kind, const std::string &name) { refresh_trackers(kind, name); },
                 options.process_events},
-      orders_{{.io = io,
-               .timers = timers_,
-               .instances = [this]() -> Orders::Instances { return instances_; },
-               .refresh = [this](Instance &instance, base::Instant now) { refresh(instance, now); },
-               .keep = options.keep_orders}},
+      orders_{io, timers_, order_site()},
       groups_{Group::Services{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
       again_{timers_, [this](base::Instant) { look_again(); }},
       stop_limit_{io},
@@ -108,6 +104,21 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
     sockets_.flush();
     deferred_effects_.run();
   });
+}
+
+OrderExecutor::Site Engine::order_site() {
+  const auto drivers = [this] {
+    OrderExecutor::Instances all;
+    for (const auto &instance : instances_) all.push_back(instance.get());
+    return all;
+  };
+  const auto refresh_all = [this](base::Instant now) {
+    for (const auto &instance : instances_) refresh(*instance, now);
+  };
+  return {.instances = drivers,
+          .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
+          .refresh = refresh_all,
+          .keep = options_.keep_orders};
 }
 
 void Engine::start(Plan plan) {
@@ -133,7 +144,10 @@ void Engine::start_instances(Plan plan) {
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
     if (instance->group() != nullptr) continue;
-    instance->router().started() ? instance->go_alone(now) : instance->start(now);
+    if (instance->router().started())
+      instance->go_alone(now);
+    else
+      instance->start(now);
   }
   scripts_.watch(plan.scripts, now);
   orders_.retain();

@@ -53,9 +53,6 @@
 
 namespace sempervivum::vrrp {
 
-/// When a stop leaves addresses where they are until another router has them.
-enum class Hold : std::uint8_t { never, unless_told, always };
-
 class Engine {
  public:
   struct Options {
@@ -156,9 +153,9 @@ class Engine {
   void recall(const HandoverState &handover_state);
   void take_over(const HandoverState &handover_state, base::Instant now);
   void look_around();
-  bool may_retire(const Instance &instance) const;
-  void end(Instance &instance, base::Instant now);
-  void end(Group &group, base::Instant now);
+  OrderExecutor::Site order_site();
+  void leave_all();
+  void shut_down_all(Hold hold, base::Instant now);
   void end_with_last();
   void await_end();
   void limit_stop();
@@ -209,7 +206,6 @@ class Engine {
   std::function<void()> stopped_;
   /// Nobody answers for addresses any more.
   bool ending_ = false;
-  Hold hold_ = Hold::never;
   event::OncePerTurn look_soon_{io_, [this] { look_at_news(); }};
   netlink::Subscription subscription_;
 };

@@ -14,35 +14,34 @@ constexpr auto stop_grace = std::chrono::seconds{1};
 
 void Engine::stop(Hold hold, std::function<void()> done) {
   stopped_ = std::move(done);
-  hold_ = hold;
+  hold = effective_hold(hold, plan_);
   scripts_.stop();
   const auto now = base::Clock::now();
   const bool quietly = options_.keep_addresses_at_stop;
-  const bool holds = !quietly && std::ranges::any_of(instances_, [this](const auto &one) { return may_retire(*one); });
+  const bool holds =
+      !quietly && std::ranges::any_of(instances_, [hold](const auto &one) { return one->may_retire(hold); });
   // Who holds on to addresses has to see its link go.
   if (!holds && !options_.log_addresses && !log_.detailed()) monitor_.rest();
-  for (const auto &instance : instances_)
-    if (instance->group() == nullptr) quietly ? instance->leave() : end(*instance, now);
-  for (const auto &group : groups_.all()) quietly ? group->leave() : end(*group, now);
+  if (quietly)
+    leave_all();
+  else
+    shut_down_all(hold, now);
   end_with_last();
 }
 
-/// Clients may go on using its addresses until another router has them: nobody is told of
-/// the stop who relies on a head start before the other's scripts.
-bool Engine::may_retire(const Instance &instance) const {
-  const bool always = hold_ == Hold::always;
-  return hold_ != Hold::never && (always || !plan_.tells_fifos) && instance.may_retire(always);
+void Engine::leave_all() {
+  for (const auto &instance : instances_)
+    if (instance->group() == nullptr) instance->leave();
+  for (const auto &group : groups_.all()) {
+    for (const auto member : group->plan().members) instances_[member]->leave();
+    group->leave();
+  }
 }
 
-void Engine::end(Instance &instance, base::Instant now) {
-  may_retire(instance) ? instance.retire(Event::stop, now) : instance.stop(Event::stop, now);
-}
-
-void Engine::end(Group &group, base::Instant now) {
-  const bool told = hold_ != Hold::always && group.plan().notify.tells_stop();
-  const auto may = [this](const Instance *member) { return may_retire(*member); };
-  const bool retires = !told && std::ranges::all_of(group.members(), may);
-  retires ? group.retire(Event::stop, now) : group.stop(Event::stop, now);
+void Engine::shut_down_all(Hold hold, base::Instant now) {
+  for (const auto &instance : instances_)
+    if (instance->group() == nullptr) instance->shut_down(hold, now);
+  for (const auto &group : groups_.all()) group->shut_down(hold, now);
 }
 
 void Engine::end_with_last() {

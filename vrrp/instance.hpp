@@ -1,10 +1,8 @@
-/// One running vrrp_instance: the Router with its hands.
+/// One running vrrp_instance: the InstanceDriver (driver/instance_driver.hpp) connected to the host.
 ///
-/// An Instance turns what happens (a packet, a deadline, a changed fact) into an
-/// input of its Router and carries out the effects: adverts and timers at once, then,
-/// in the order they come (deferred_effects.hpp), addresses to netlink, announcements, log
-/// lines, notify scripts. It decides nothing itself. A member of a sync group passes its inputs on to the
-/// group (group.hpp), and carries out what the group says.
+/// An Instance passes packets and deadlines to the driver and carries out the effects: adverts and timers at
+/// once, then, in the order they come (deferred_effects.hpp), addresses to netlink, announcements, log lines and
+/// notify scripts. It decides nothing itself.
 ///
 /// Thread: the protocol thread only. Allocates nothing per packet.
 #pragma once
@@ -26,6 +24,8 @@
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/announce/pacer.hpp"
 #include "vrrp/deferred_effects.hpp"
+#include "vrrp/driver/group_driver.hpp"
+#include "vrrp/driver/instance_driver.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/notify/notifier.hpp"
 #include "vrrp/notify/observer.hpp"
@@ -34,14 +34,9 @@
 #include "vrrp/protocol/handover_state.hpp"
 #include "vrrp/protocol/heard_routers.hpp"
 #include "vrrp/protocol/input_record.hpp"
-#include "vrrp/protocol/router.hpp"
-#include "vrrp/protocol/sync_group.hpp"
-#include "vrrp/protocol/tracking.hpp"
 #include "vrrp/state_counter.hpp"
 
 namespace sempervivum::vrrp {
-
-class Group;
 
 /// What all instances share; outlives them.
 struct Services {
@@ -66,7 +61,10 @@ struct Services {
   Effects &effects;
 };
 
-class Instance final : private DeferredEffects::Executor, private AdvertPort::Listener, private RouterObserver {
+class Instance final : public InstanceDriver,
+                       private DeferredEffects::Executor,
+                       private AdvertPort::Listener,
+                       private RouterObserver {
  public:
   /// `services` outlives it.
   Instance(InstancePlan plan, const Services &services);
@@ -74,13 +72,8 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   Instance &operator=(const Instance &) = delete;
   ~Instance() override;
 
-  const InstancePlan &plan() const { return plan_; }
-  const Router &router() const { return router_; }
-  Router &router() { return router_; }
-  MemberHealth member_health() const { return {.ready = health_.ready, .faulted = !health_.faults.empty()}; }
   const Counters &counters() const { return counters_; }
   void clear_counters() { counters_ = {}; }
-  const Health &health() const { return health_; }
   /// Of its adverts.
   const base::IpAddress &source() const { return port_.source(); }
   /// Of its socket; -1 without one.
@@ -107,56 +100,27 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
 
   /// Sets what start() needs; a member of a group is then started by its group.
   void get_ready(const Health &health, base::Instant now);
-  void start(base::Instant now);
   /// Instead of start(): goes on as the same instance did in another process.
   void resume(const HandoverState::Instance &before, base::Instant now);
   HandoverState::Instance remembered() const;
   /// As master: one advert out of turn, from which the peers' patience begins anew.
   void reassure();
-  /// New facts about interfaces and scripts.
-  void set_health(const Health &health, base::Instant now);
   /// As master: sets again what went with an interface that has been replaced.
   void complete();
   /// See AdvertPort::take_place.
   void take_place(const Place &place);
   /// See AdvertPort::trouble.
   std::string socket_trouble() const { return port_.trouble(); }
-  /// Steps down although nothing is wrong: somebody keeps removing our addresses.
-  void yield(base::Instant now);
-  /// BFD does not reach this address any more: if it is our master's, and fast_takeover is set,
-  /// the wait is short.
-  void lose(const base::IpAddress &router, base::Instant now);
-  void stop(Event event, base::Instant now);
-  /// As stop(), but keeps the addresses until another one has them.
-  void retire(Event event, base::Instant now);
-  /// Whether it may: nothing relies on a head start before others, and what clients would
-  /// go on to use is well.
-  /// `told_or_not`: also if a script is told of it.
-  bool may_retire(bool told_or_not) const;
-  /// Another router is to be master, of its whole group if it has one (Router::make_room).
-  void make_room(const Room &room, base::Instant now);
-  /// It is no reserve any more, and master again if it outranks who is.
-  void call_back(base::Instant now);
   /// Ends without a word to the peers and leaves the addresses (option -V); only
   /// the stop scripts are run.
   void leave() { carry_out(Notify{Event::stop}); }
   /// Gives up what it will not have under `fresh`. All instances do so before any of
   /// them is reconfigured: what one gives up another may get.
   void shed(const InstancePlan &fresh);
-  void reconfigure(InstancePlan plan, base::Instant now);
   /// Somebody asked for it; only a master has something to announce.
   void announce_once();
   /// Writes the state to the FIFOs once more.
   void repeat_state();
-
-  // For its sync group, which takes its inputs to the routers of all members.
-
-  void join(Group &group, std::size_t place);
-  void leave_group() { group_ = nullptr; }
-  Group *group() const { return group_; }
-  /// No group took it again after a reload: it goes on with its own health.
-  void go_alone(base::Instant now);
-  void carry_out(const Effect &effect);
 
  private:
   struct Incidents {
@@ -166,11 +130,11 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   };
 
   void execute(const Effect &effect, base::Priority priority) override;
-  template <class Input>
-  void drive(Input input);
-  template <class Alone, class Together>
-  void pass(Alone alone, Together together);
-  void expire(Timer timer, base::Instant now);
+  void carry_out(const Effect &effect) override;
+  void on_new_plan() override;
+  void on_new_health(const Health &before) override;
+  void on_resigning() override;
+  void on_timer(Timer timer, base::Instant now);
   void note_lag(base::Duration lag);
   void hear(const HeardAdvert &advert, base::Instant now) override;
   void note_refused(RejectReason reason, const Arrival &arrival) override;
@@ -182,28 +146,20 @@ class Instance final : private DeferredEffects::Executor, private AdvertPort::Li
   void hold();
   void announce_extra();
   void announce_source();
-  void fall_silent();
   void answer_itself(bool answers);
   // The priority is what it was when the effect was asked for.
-  void apply(const SendAdvert &effect, base::Priority priority);
-  void apply(const SetTimer &effect, base::Priority priority);
-  void apply(const CancelTimer &effect, base::Priority priority);
-  void apply(const AddAddresses &effect, base::Priority priority);
-  void apply(const RemoveAddresses &effect, base::Priority priority);
-  void apply(const Announce &effect, base::Priority priority);
-  void apply(const Notify &effect, base::Priority priority);
-  void apply(const Explain &effect, base::Priority priority);
+  void perform(const SendAdvert &effect, base::Priority priority);
+  void perform(const SetTimer &effect, base::Priority priority);
+  void perform(const CancelTimer &effect, base::Priority priority);
+  void perform(const AddAddresses &effect, base::Priority priority);
+  void perform(const RemoveAddresses &effect, base::Priority priority);
+  void perform(const Announce &effect, base::Priority priority);
+  void perform(const Notify &effect, base::Priority priority);
+  void perform(const Explain &effect, base::Priority priority);
   void announce(unsigned rounds);
   void remember(const Explain &decision);
 
-  void adopt(InstancePlan plan);
-
   const Services &services_;
-  InstancePlan plan_;
-  Router router_;
-  Group *group_ = nullptr;
-  std::size_t place_ = 0;
-  Health health_;
   Claim claim_;
   Pacer::Burst burst_;
   InputRecord::Place recorded_;

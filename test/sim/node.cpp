@@ -39,7 +39,7 @@ Node::Node(const Scenario &scenario, std::size_t index, Break broken, const Trac
       name_{fmt::format("node {}", index)},
       plan_{std::make_unique<vrrp::Plan>(scenario.nodes[index])},
       address_{nth_address(plan_->instances[0].family, index)},
-      machine_{*plan_, {address_}} {
+      machine_{std::make_unique<simulation::Node>(*plan_, std::vector{address_})} {
   configure(plan_->instances[0].router);
 }
 
@@ -58,16 +58,16 @@ void Node::restart(Instant now) {
   life_ = std::make_unique<Life>();
   changed(now);
   knows_peer_ = false;
-  machine_.set_observer(&life_->relived);
-  machine_.start(now);
-  machine_.set_script("script", script_succeeds_, now + config_.advert_interval / 4);
+  machine_->set_observer(&life_->relived);
+  machine_->start(now);
+  machine_->set_script("script", script_succeeds_, now + config_.advert_interval / 4);
   settle(now, 0);
 }
 
 void Node::crash(Instant now) {
   if (!life_) return;
   changed(now);
-  machine_.crash();
+  machine_->crash();
   const auto life = std::exchange(life_, nullptr);
   if (const auto difference = life->relived.difference(); !difference.empty()) violate(difference);
 }
@@ -99,14 +99,14 @@ void Node::set_fault(FaultReason reason, bool there, Instant now) {
   // A new source counts at once, a lost one when everything has been said.
   const bool has_source = !faults_.contains(FaultReason::no_source_address);
   has_name_ = has_source || (has_name_ && broken_ != Break::nameless);
-  if (reason != FaultReason::no_socket || broken_ != Break::unaware) machine_.set_fault({reason, "eth0"}, there, now);
+  if (reason != FaultReason::no_socket || broken_ != Break::unaware) machine_->set_fault({reason, "eth0"}, there, now);
   settle(now, 1);
   has_name_ = has_source;
 }
 
 void Node::set_script(bool success, Instant now) {
   if (is_stalled() || plan_->scripts.empty() || std::exchange(script_succeeds_, success) == success) return;
-  machine_.set_script("script", success, now);
+  machine_->set_script("script", success, now);
   fire(now);
 }
 
@@ -116,8 +116,8 @@ void Node::reload(const vrrp::RouterConfig &config, Instant now) {
   if (!life_) return;
   disturb(now);
   const auto used = std::make_shared<const vrrp::RouterConfig>(plan_->instances[0].router);
-  machine_.tell(0, {.what = What::reload, .at = now, .config = used});
-  machine_.look(now);
+  machine_->tell(0, {.what = What::reload, .at = now, .config = used});
+  machine_->look(now);
   settle(now, 1);
 }
 
@@ -139,7 +139,7 @@ void Node::make_room(const vrrp::Room &room, Instant now) {
 void Node::call_back(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  machine_.tell(0, {.what = What::end_reserve, .at = now});
+  machine_->tell(0, {.what = What::end_reserve, .at = now});
   tell({.what = What::preempt, .at = now}, 0);
 }
 
@@ -159,7 +159,7 @@ void Node::lose_master(Instant now) {
   if (!is_running() || router().state() != State::backup) return;
   disturb(now);
   const auto before = router().deadline(Timer::master_down);
-  machine_.tell(0, {.what = What::master_lost, .at = now});
+  machine_->tell(0, {.what = What::master_lost, .at = now});
   if (router().deadline(Timer::master_down) != before) note_resignation(now);
   settle(now, 0);
 }
@@ -170,13 +170,13 @@ void Node::stall(Instant until, bool timers_first, Instant now) {
                         skew(config_, base::Priority{254}, config_.advert_interval);
   const bool known = is_master() && changed_at_ <= last_sent_ && !router().listens();
   life_->stall = Stall{until, timers_first, known ? std::optional{last_sent_ + patience} : std::nullopt};
-  machine_.freeze();
+  machine_->freeze();
   changed(now);
 }
 
 void Node::wake(Instant now) {
   const auto stall = *std::exchange(life_->stall, std::nullopt);
-  machine_.wake(now);
+  machine_->wake(now);
   disturb(now);
   const bool stalled_as_master = stall.patience_ends && now >= *stall.patience_ends;
   // It hears somebody who is not there.
@@ -275,13 +275,13 @@ void Node::hear(vrrp::HeardAdvert advert, Instant now) {
     advert.sender = base::IpAddress::any(address_.family());
   if (broken_ == Break::deaf && is_master() && advert.priority > router().priority()) return;
   if (broken_ == Break::hoarding && retires()) return;
-  machine_.hear(0, advert, now);
+  machine_->hear(0, advert, now);
   settle(now, 0);
 }
 
 Instant Node::next_deadline() {
   if (is_stalled()) return life_->stall->until;
-  return machine_.next();
+  return machine_->next();
 }
 
 void Node::fire(Instant now) {
@@ -292,10 +292,10 @@ void Node::fire(Instant now) {
 
 /// And what the script says.
 void Node::fire_timers(Instant now) {
-  for (auto due = machine_.next(); due <= now; due = machine_.next()) {
+  for (auto due = machine_->next(); due <= now; due = machine_->next()) {
     const bool is_timer = has_due_timer(now);
     if (!is_timer) changed(now);
-    machine_.run(broken_ == Break::brazen ? due : now);
+    machine_->run(broken_ == Break::brazen ? due : now);
     settle(now, is_timer ? 0 : 1);
   }
 }
@@ -309,17 +309,17 @@ bool Node::has_due_timer(Instant now) const {
 // What comes of it.
 
 void Node::tell(const vrrp::RouterInput &input, unsigned expected_resignations) {
-  machine_.tell(0, input);
+  machine_->tell(0, input);
   settle(input.at, expected_resignations);
 }
 
 /// Puts on record what it made of an input, and holds it to its contract.
 void Node::settle(Instant now, unsigned expected_resignations) {
   if (!life_) return;
-  const bool runs = machine_.is_running();
-  const auto from = std::exchange(life_->state, machine_.state(0));
+  const bool runs = machine_->is_running();
+  const auto from = std::exchange(life_->state, machine_->state(0));
   const auto resignations = send(from, now);
-  life_->has_addresses = machine_.answers(0) || (broken_ == Break::clinging && life_->has_addresses);
+  life_->has_addresses = machine_->answers(0) || (broken_ == Break::clinging && life_->has_addresses);
   const bool listened = std::exchange(life_->listened, runs && router().listens());
   if (listened || life_->listened) last_listened_ = now;
   if (life_->state != from) entered(from, now);
@@ -334,7 +334,7 @@ void Node::settle(Instant now, unsigned expected_resignations) {
 /// Returns how often it resigned.
 unsigned Node::send(State from, Instant now) {
   unsigned resignations = 0;
-  for (const auto &[instance, priority] : std::exchange(machine_.outbox(), {})) {
+  for (const auto &[instance, priority] : std::exchange(machine_->outbox(), {})) {
     const bool resigns = priority == base::resign_priority;
     if (broken_ == Break::silent_stop && resigns) continue;
     if (broken_ == Break::mute && !resigns && from == State::master) continue;
@@ -375,9 +375,9 @@ bool Node::takes_part() const {
 void Node::check_contract(State from, unsigned resignations, unsigned expected_resignations) {
   unsigned transitions = 0;
   bool found_itself_stalled = false;
-  for (; told_ < machine_.decisions().size(); ++told_) {
-    const auto &decision = machine_.decisions()[told_].explanation;
-    trace_->line(machine_.decisions()[told_].at, "{} {} -> {}: {}", name_, to_words(decision.from),
+  for (; told_ < machine_->decisions().size(); ++told_) {
+    const auto &decision = machine_->decisions()[told_].explanation;
+    trace_->line(machine_->decisions()[told_].at, "{} {} -> {}: {}", name_, to_words(decision.from),
                  to_words(decision.to), to_words(decision));
     transitions += decision.from != decision.to ? 1 : 0;
     // Then it has fallen to backup, in silence, before it did anything else.
@@ -391,7 +391,7 @@ void Node::check_contract(State from, unsigned resignations, unsigned expected_r
     violate("resigns when it should not, or the other way");
   if (life_->has_addresses != (state == State::master))
     violate("holds addresses without being master, or the other way");
-  if (machine_.is_running()) check_timers();
+  if (machine_->is_running()) check_timers();
 }
 
 void Node::check_timers() const {

@@ -164,7 +164,7 @@ class Node {
   bool has_word_of_master(const std::vector<Packet> &backlog) const;
   vrrp::Arrival arrival(const Packet &packet) const;
   std::optional<vrrp::HeardAdvert> read(const Packet &packet) const;
-  const vrrp::Router &router() const { return machine_.router(0); }
+  const vrrp::Router &router() const { return machine_->router(0); }
   bool is_stalled() const { return life_ && life_->stall; }
   bool is_running() const { return life_ && !life_->stall; }
   /// It has resigned and still answers.
@@ -195,7 +195,7 @@ class Node {
   /// What it runs: config_, but for a defect.
   std::unique_ptr<vrrp::Plan> plan_;
   base::IpAddress address_;
-  simulation::Node machine_;
+  std::unique_ptr<simulation::Node> machine_;
   vrrp::RouterConfig config_;
   /// What is said of the machine outlives the daemon.
   std::set<vrrp::FaultReason> faults_;

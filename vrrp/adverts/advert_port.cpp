@@ -4,25 +4,14 @@
 #include <array>
 #include <utility>
 
+#include "vrrp/driver/plan_advert.hpp"
+
 namespace sempervivum::vrrp {
 namespace {
 
 using Bytes = std::span<const std::byte>;
 /// Room for any; only what is used of it is ever touched.
 using Packet = std::array<std::byte, max_advert_size>;
-
-std::vector<std::byte> pack(const InstancePlan &plan) {
-  std::vector<std::byte> packed;
-  for (const auto &planned : plan.addresses) {
-    const auto octets = planned.address.address.bytes();
-    packed.insert(packed.end(), octets.begin(), octets.end());
-  }
-  return packed;
-}
-
-base::Centiseconds wire_interval(base::Duration interval) {
-  return std::chrono::duration_cast<base::Centiseconds>(interval);
-}
 
 WallTime wall_time() { return std::chrono::system_clock::now(); }
 
@@ -32,7 +21,7 @@ AdvertPort::AdvertPort(const Owner &owner) : owner_{owner}, source_{base::IpAddr
 
 void AdvertPort::adopt() {
   const auto &plan = owner_.plan;
-  packed_addresses_ = pack(plan);
+  packed_addresses_ = packed_addresses(plan);
   old_checksum_ = plan.old_checksum == OldChecksum::yes || (old_checksum_ && plan.old_checksum != OldChecksum::never);
   const bool other_password = std::exchange(password_, plan.auth_data) != plan.auth_data;
   if (plan.auth != AuthType::ah)
@@ -124,16 +113,7 @@ bool AdvertPort::knows(const base::IpAddress &sender) const {
 // Sending.
 
 Advert AdvertPort::own_advert(base::Priority priority) const {
-  const auto &plan = owner_.plan;
-  return {
-      .version = plan.router.version,
-      .vrid = plan.router.vrid,
-      .priority = priority,
-      .interval = wire_interval(plan.router.advert_interval),
-      .auth = plan.auth,
-      .auth_data = plan.auth == AuthType::pass ? plan.auth_data : AuthData{},
-      .addresses = {plan.family, packed_addresses_},
-  };
+  return advert_of(owner_.plan, packed_addresses_, priority);
 }
 
 void AdvertPort::send(base::Priority priority) {
@@ -232,20 +212,10 @@ Expectation AdvertPort::expectation(const Arrival &arrival) const {
   const auto &plan = owner_.plan;
   const auto &master = owner_.router.master();
   const bool known_sender = master && master->sender == arrival.source;
-  return {
-      .version = plan.router.version,
-      .family = plan.family,
-      .interval = wire_interval(plan.router.advert_interval),
-      .auth = plan.auth,
-      .auth_data = plan.auth_data,
-      .authenticated = header_ != nullptr,
-      .own_address = source_,
-      .own_priority = owner_.router.priority(),
-      .unicast = plan.unicast(),
-      .peers = plan.check_unicast_source ? std::span<const Peer>{plan.peers} : std::span<const Peer>{},
-      .addresses = {plan.family, packed_addresses_},
-      .check_addresses = !(plan.skip_check_addresses && known_sender),
-  };
+  auto expected = expectation_of(plan, packed_addresses_, source_);
+  expected.own_priority = owner_.router.priority();
+  expected.check_addresses = !(plan.skip_check_addresses && known_sender);
+  return expected;
 }
 
 std::optional<RejectReason> AdvertPort::judge(const Opened &opened, Mismatch &found) {

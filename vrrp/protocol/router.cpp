@@ -306,7 +306,8 @@ void Router::announce_in_a_moment(Instant next, Step &step) {
 
 void Router::resign(Step &step) {
   // Who makes room for another one has done so.
-  if (std::exchange(phase_, Phase::normal) != Phase::making_room) step.effects.push_back(SendAdvert{base::resign_priority});
+  if (std::exchange(phase_, Phase::normal) != Phase::making_room)
+    step.effects.push_back(SendAdvert{base::resign_priority});
   step.effects.push_back(RemoveAddresses{});
 }
 

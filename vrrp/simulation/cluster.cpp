@@ -55,7 +55,9 @@ void Cluster::strike(const Mishap &mishap) {
     case Kind::starts: return node.start(now_);
     case Kind::dies: return node.crash();
     case Kind::stops: return node.stop(now_);
-    case Kind::gives_way: return node.make_room(now_);
+    case Kind::gives_way:
+      return node.execute(
+          {}, [](const auto &) {}, now_);
     case Kind::freezes: return node.freeze();
     case Kind::wakes: return node.wake(now_);
     case Kind::link_fails: return node.set_link(object, false, now_);

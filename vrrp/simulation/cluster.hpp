@@ -123,7 +123,7 @@ class Cluster {
   void tell_session();
 
   const ClusterPlan *plan_;
-  std::vector<Node> nodes_;
+  std::deque<Node> nodes_;
   std::vector<bool> cut_off_;
   std::optional<std::size_t> favoured_;
   std::deque<Packet> under_way_;

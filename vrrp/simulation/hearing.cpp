@@ -2,28 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
 
+#include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/protocol/advert.hpp"
 
 namespace sempervivum::simulation {
 namespace {
 
 using vrrp::AuthType;
-using vrrp::InstancePlan;
-
-std::vector<std::byte> packed_addresses(const InstancePlan &plan) {
-  std::vector<std::byte> packed;
-  for (const auto &planned : plan.addresses) {
-    const auto octets = planned.address.address.bytes();
-    packed.insert(packed.end(), octets.begin(), octets.end());
-  }
-  return packed;
-}
-
-base::Centiseconds wire_interval(const InstancePlan &plan) {
-  return std::chrono::duration_cast<base::Centiseconds>(plan.router.advert_interval);
-}
 
 /// Whether its packets get to the listener's socket at all.
 bool reaches(const Speaker &speaker, const Speaker &listener) {
@@ -40,13 +26,7 @@ std::size_t write_advert(const Speaker &speaker, base::Priority priority, const 
                          std::span<std::byte> packet) {
   const auto &plan = speaker.plan;
   const auto addresses = packed_addresses(plan);
-  const vrrp::Advert advert{.version = plan.router.version,
-                            .vrid = plan.router.vrid,
-                            .priority = priority,
-                            .interval = wire_interval(plan),
-                            .auth = plan.auth,
-                            .auth_data = plan.auth == AuthType::pass ? plan.auth_data : vrrp::AuthData{},
-                            .addresses = {plan.family, addresses}};
+  const auto advert = vrrp::advert_of(plan, addresses, priority);
   return vrrp::encode(advert, speaker.source, destination, packet, plan.checksum);
 }
 
@@ -54,17 +34,7 @@ std::optional<vrrp::HeardAdvert> read_advert(const Speaker &listener, std::span<
                                              const vrrp::Arrival &arrival) {
   const auto &plan = listener.plan;
   const auto addresses = packed_addresses(plan);
-  const vrrp::Expectation expected{
-      .version = plan.router.version,
-      .family = plan.family,
-      .interval = wire_interval(plan),
-      .auth = plan.auth,
-      .auth_data = plan.auth_data,
-      .authenticated = plan.auth == AuthType::ah,
-      .own_address = listener.source,
-      .unicast = plan.unicast(),
-      .peers = plan.check_unicast_source ? std::span<const vrrp::Peer>{plan.peers} : std::span<const vrrp::Peer>{},
-      .addresses = {plan.family, addresses}};
+  const auto expected = vrrp::expectation_of(plan, addresses, listener.source);
   const auto advert = vrrp::decode(packet, arrival);
   if (!advert || vrrp::mismatch(*advert, arrival, expected).reject) return std::nullopt;
   return vrrp::HeardAdvert{.sender = arrival.source, .priority = advert->priority, .interval = advert->interval};

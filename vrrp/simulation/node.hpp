@@ -9,8 +9,8 @@
 ///     for (const auto &decision : node.decisions()) fmt::print("{}\n", to_words(decision.explanation));
 ///
 /// What befalls the machine are its inputs: links, check results, files, processes, BFD sessions, adverts,
-/// and that it stands still. Adverts it sends wait in outbox(). It does what vrrp/engine and vrrp/instance do
-/// in the daemon, where sockets, netlink and scripts come in between.
+/// and that it stands still. Adverts it sends wait in outbox(). It runs the daemon's own drivers (vrrp/driver),
+/// and stands in only for sockets, netlink, scripts and timers.
 ///
 /// Who wants to know more than a plan can say, as test/sim, has tell() and set_fault(), and an observer.
 ///
@@ -19,8 +19,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
-#include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -28,8 +29,10 @@
 
 #include "base/bfd_event.hpp"
 #include "event/deadline_queue.hpp"
+#include "vrrp/driver/group_driver.hpp"
+#include "vrrp/driver/order_executor.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/sync_group.hpp"
+#include "vrrp/protocol/debounce.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::simulation {
@@ -54,17 +57,24 @@ class Node {
  public:
   /// `plan` outlives it; `sources` are the addresses its adverts come from, one for each instance.
   Node(const vrrp::Plan &plan, std::vector<base::IpAddress> sources);
+  Node(const Node &) = delete;
+  Node &operator=(const Node &) = delete;
 
   // What befalls it.
 
-  /// The daemon is started, if need be once the one before has ended; what was known is forgotten.
+  /// The daemon is started, if need be once the one before has ended; it restores holds and maintenance.
   void start(base::Instant now);
-  /// The machine is gone at once.
+  /// The machine is gone at once, and its holds with it.
   void crash();
+  /// The daemon is killed, and the machine goes on.
+  void kill();
+  /// As a restart with --handover: a new daemon continues with the state of the old one.
+  void hand_over(base::Instant now);
   /// As `systemctl stop`: resigns, and keeps its addresses until another one has them where it may.
   void stop(base::Instant now);
-  /// As `keepalivedctl failover`: another node is to be master, and this one its reserve.
-  void make_room(base::Instant now);
+  /// A command of keepalivedctl. The time of day is the virtual clock's. `done` is not called if the daemon
+  /// does not run, or ends before it has answered.
+  void execute(vrrp::Order order, vrrp::OrderExecutor::Done done, base::Instant now);
   /// The machine is not scheduled until wake().
   void freeze() { frozen_ = running_; }
   void wake(base::Instant now);
@@ -77,7 +87,7 @@ class Node {
   void hear(std::size_t instance, const vrrp::HeardAdvert &advert, base::Instant now);
   /// What else keeps its instances from taking part, from now on or no longer; it outlives the daemon.
   void set_fault(const vrrp::Fault &fault, bool there, base::Instant now);
-  /// Whatever else a router can be told; for one that is in no sync group.
+  /// Whatever else a router can be told.
   void tell(std::size_t instance, const vrrp::RouterInput &input);
   /// Finds out how all are; to be said when the plan's priorities have changed.
   void look(base::Instant now);
@@ -100,7 +110,8 @@ class Node {
   /// init also while it is not running.
   vrrp::State state(std::size_t instance) const;
   /// While it is running.
-  const vrrp::Router &router(std::size_t instance) const { return instances_[instance].router; }
+  const vrrp::Router &router(std::size_t instance) const { return instances_[instance].router(); }
+  const vrrp::Health &health(std::size_t instance) const { return instances_[instance].health(); }
   base::Priority priority(std::size_t instance) const { return router(instance).priority(); }
   /// Of all instances; none while it is not running.
   std::vector<base::Priority> priorities() const;
@@ -109,15 +120,19 @@ class Node {
   bool is_link_up(std::string_view interface) const { return !dead_links_.contains(interface); }
 
  private:
-  /// An instance at work.
-  struct RunningInstance {
-    vrrp::Router router;
-    vrrp::Health health{};
-    /// None: alone.
-    vrrp::SyncGroup *group = nullptr;
-    std::size_t place = 0;
-    bool has_addresses = false;
+  class RunningInstance final : public vrrp::InstanceDriver {
+   public:
+    RunningInstance(Node &node, std::size_t index)
+        : InstanceDriver{node.plan_->instances[index], node.effects_}, node_{node}, index_{index} {}
+
+   private:
+    void carry_out(const vrrp::Effect &effect) override { node_.carry_out(index_, effect); }
+
+    Node &node_;
+    std::size_t index_;
   };
+  /// Links or processes by name, as the daemon sees them. Those that are not listed are up.
+  using Debounced = std::map<std::string, vrrp::Debounce, std::less<>>;
   struct Check {
     vrrp::ScriptTracker tracker;
     base::Instant next{};
@@ -126,30 +141,16 @@ class Node {
     std::size_t instance;
     vrrp::HeardAdvert advert;
   };
-  /// Something that counts only when it has lasted.
-  struct Delayed {
-    vrrp::TrackKind kind;
-    std::string name;
-    bool good = true;
-    base::Instant at;
-  };
 
-  template <class Alone, class Together>
-  void pass(std::size_t instance, base::Instant now, Alone alone, Together together);
-  void begin(base::Instant now);
-  void end_with_last();
-  void begin_groups(base::Instant now);
+  template <class Input>
+  void handle(base::Instant now, Input input);
+  void begin(const std::vector<vrrp::RouterMemory> &inherited, const std::vector<vrrp::State> &groups);
   void begin_checks(base::Instant now);
+  vrrp::OrderExecutor::Site order_site();
   vrrp::Health judge(std::size_t instance) const;
-  void set_health(std::size_t instance, const vrrp::Health &health, base::Instant now);
+  void refresh();
   void run_check(std::size_t script, base::Instant now);
-  void set_later(Delayed change, base::Duration delay, base::Instant now);
-  void apply(const Delayed &change);
-  bool may_hold(std::size_t instance) const;
-  bool may_hold(const vrrp::GroupPlan &group) const;
-  void expire(event::DeadlineQueue::Key key, base::Instant now);
-  void carry_out(std::size_t instance, const vrrp::Effect &effect, base::Instant now);
-  void carry_out_all(const vrrp::GroupPlan &group, base::Instant now);
+  void carry_out(std::size_t instance, const vrrp::Effect &effect);
 
   const vrrp::Plan *plan_;
   std::vector<base::IpAddress> sources_;
@@ -160,25 +161,28 @@ class Node {
   /// Scripts that fail.
   std::set<std::string, std::less<>> failing_;
   std::map<std::string, int, std::less<>> files_;
-  std::map<std::string, bool, std::less<>> processes_;
+  std::set<std::string, std::less<>> dead_processes_;
   std::map<std::string, bool, std::less<>> sessions_;
   std::set<vrrp::Fault> faults_;
+  vrrp::StandingOrders stored_orders_;
+  std::vector<bool> has_addresses_;
 
   // The daemon.
   bool running_ = false;
   bool stopping_ = false;
   bool frozen_ = false;
-  std::vector<RunningInstance> instances_;
-  std::vector<std::unique_ptr<vrrp::SyncGroup>> groups_;
+  /// The time of the input that is being handled.
+  base::Instant now_{};
+  std::deque<RunningInstance> instances_;
+  std::deque<vrrp::GroupDriver> groups_;
+  std::optional<vrrp::OrderExecutor> orders_;
   /// As the plan's scripts.
   std::vector<Check> checks_;
-  /// Links as they count, which may be later than they are.
-  std::set<std::string, std::less<>> dead_for_us_;
-  std::vector<Delayed> delayed_;
+  Debounced links_;
+  Debounced processes_;
   event::DeadlineQueue timers_;
   std::vector<Backlog> backlog_;
   vrrp::Effects effects_;
-  vrrp::GroupEffects group_effects_;
   std::vector<Sent> outbox_;
   std::vector<Decision> decisions_;
 };

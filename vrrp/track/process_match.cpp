@@ -76,18 +76,7 @@ Quorum::Quorum(const ProcessPlan &plan, unsigned count) : count_{count}, good_{i
 bool Quorum::set_count(const ProcessPlan &plan, unsigned count, base::Instant now) {
   count_ = count;
   const bool good = is_enough(plan, count);
-  if (good == good_) return deadline_.reset(), false;
-  const auto delay = good ? plan.fork_delay : plan.terminate_delay;
-  if (delay == base::Duration::zero()) return good_ = good, true;
-  if (!deadline_) deadline_ = now + delay;
-  return false;
-}
-
-bool Quorum::expire(base::Instant now) {
-  if (!deadline_ || now < *deadline_) return false;
-  deadline_.reset();
-  good_ = !good_;
-  return true;
+  return good_.observe(good, good ? plan.fork_delay : plan.terminate_delay, now);
 }
 
 std::vector<pid_t> list_processes() {

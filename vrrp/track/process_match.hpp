@@ -9,6 +9,7 @@
 
 #include "base/clock.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
+#include "vrrp/protocol/debounce.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::vrrp {
@@ -34,17 +35,16 @@ class Quorum {
   /// Returns whether the verdict changed.
   bool set_count(const ProcessPlan &plan, unsigned count, base::Instant now);
   /// The deadline has passed. Returns whether the verdict changed.
-  bool expire(base::Instant now);
+  bool expire(base::Instant now) { return good_.expire(now); }
 
   unsigned count() const { return count_; }
-  Verdict verdict() const { return good_ ? Verdict::good : Verdict::bad; }
+  Verdict verdict() const { return good_.value() ? Verdict::good : Verdict::bad; }
   /// When expire() is to be called.
-  std::optional<base::Instant> deadline() const { return deadline_; }
+  std::optional<base::Instant> deadline() const { return good_.deadline(); }
 
  private:
   unsigned count_;
-  bool good_;
-  std::optional<base::Instant> deadline_;
+  Debounce good_;
 };
 
 /// Every process there is.

@@ -44,11 +44,8 @@ void LinkDelays::set(const std::vector<LinkDelay> &delays) {
     if (const auto old = before.find(plan.interface); old != before.end()) one = std::move(old->second);
     one.plan = plan;
     if (!one.alarm)
-      one.alarm = std::make_unique<event::Alarm>(timers_, [this, name = plan.interface](base::Instant) {
-        auto &due = delayed_.at(name);
-        due.pending = false;
-        due.counts_as_up = !due.counts_as_up;
-        changed_(name);
+      one.alarm = std::make_unique<event::Alarm>(timers_, [this, name = plan.interface](base::Instant now) {
+        if (delayed_.at(name).up->expire(now)) changed_(name);
       });
   }
 }
@@ -59,23 +56,21 @@ void LinkDelays::note(const netlink::Link &link, base::Instant now) {
   auto &one = at->second;
   one.index = link.index;
   const bool up = link.is_up();
-  if (!std::exchange(one.known, true)) one.counts_as_up = up;
-  const auto delay = up ? one.plan.up : one.plan.down;
-  if (up == one.counts_as_up || delay == base::Duration::zero()) {
-    one.counts_as_up = up;
-    one.pending = false;
-    return one.alarm->cancel();
-  }
-  if (!std::exchange(one.pending, true)) one.alarm->arm(now + delay);
+  if (!one.up) one.up.emplace(up);
+  one.up->observe(up, up ? one.plan.up : one.plan.down, now);
+  if (const auto deadline = one.up->deadline())
+    one.alarm->arm(*deadline);
+  else
+    one.alarm->cancel();
 }
 
 bool LinkDelays::is_up(const netlink::Link &link) const {
   const auto at = delayed_.find(link.name);
-  if (at != delayed_.end() && at->second.known) return at->second.counts_as_up;
+  if (at != delayed_.end() && at->second.up) return at->second.up->value();
   if (link.kind != netlink::Macvlan::name && link.kind != netlink::Ipvlan::name) return link.is_up();
   // Its carrier is that of its base.
   for (const auto &[name, delayed] : delayed_)
-    if (delayed.known && delayed.index == link.lower) return link.has(netlink::LinkFlag::up) && delayed.counts_as_up;
+    if (delayed.up && delayed.index == link.lower) return link.has(netlink::LinkFlag::up) && delayed.up->value();
   return link.is_up();
 }
 

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "netlink/link.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
+#include "vrrp/protocol/debounce.hpp"
 #include "vrrp/track/file_monitor.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/process_monitor.hpp"
@@ -47,10 +49,8 @@ class LinkDelays {
   struct Delayed {
     LinkDelay plan;
     base::InterfaceIndex index;
-    /// What it counts as while it is something else.
-    bool counts_as_up = false;
-    bool pending = false;
-    bool known = false;
+    /// Nothing until the kernel has reported the link.
+    std::optional<Debounce> up;
     std::unique_ptr<event::Alarm> alarm;
   };
 

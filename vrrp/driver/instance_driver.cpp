@@ -1,0 +1,115 @@
+#include "vrrp/driver/instance_driver.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "vrrp/driver/group_driver.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+using base::Instant;
+using What = RouterInput::What;
+
+RouterInput priority_input(base::Priority priority, Instant now) {
+  return {.what = What::priority, .at = now, .advert = {.sender = {}, .priority = priority, .interval = {}}};
+}
+
+}  // namespace
+
+Hold effective_hold(Hold hold, const Plan &plan) {
+  return hold == Hold::unless_told && plan.tells_fifos ? Hold::never : hold;
+}
+
+InstanceDriver::InstanceDriver(InstancePlan plan, Effects &scratch)
+    : plan_{std::move(plan)}, router_{plan_.router, base::IpAddress::any(plan_.family)}, scratch_{scratch} {}
+
+// The buffer is taken out of `scratch_` because an effect may cause another input.
+void InstanceDriver::apply(const RouterInput &input) {
+  if (group_ != nullptr) return group_->apply(member_index_, input);
+  auto effects = std::exchange(scratch_, {});
+  effects.clear();
+  tell(router_, input, effects);
+  for (const auto &effect : effects) carry_out(effect);
+  scratch_ = std::move(effects);
+}
+
+void InstanceDriver::get_ready(const Health &health, Instant now) {
+  health_ = health;
+  apply(priority_input(health.priority, now));
+}
+
+void InstanceDriver::start(Instant now) {
+  apply({.what = What::start, .yes = health_.ready, .faulted = member_health().faulted, .at = now});
+}
+
+void InstanceDriver::resume(const RouterMemory &memory, Instant now) {
+  Effects effects;
+  router_.resume(memory, now, effects);
+  for (const auto &effect : effects) carry_out(effect);
+}
+
+void InstanceDriver::go_alone(Instant now) {
+  router_.set_gate(true);
+  apply({.what = What::fault, .yes = member_health().faulted, .at = now});
+  if (health_.ready) apply({.what = What::ready, .at = now});
+}
+
+void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
+  plan_ = std::move(plan);
+  on_new_plan();
+  apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(plan_.router)});
+}
+
+void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
+  apply({.what = What::advert, .at = now, .advert = advert});
+}
+
+void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::timer, .timer = timer, .at = now}); }
+
+void InstanceDriver::set_health(const Health &health, Instant now) {
+  if (health == health_) return;
+  // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
+  if (router_.retires() && std::ranges::none_of(health.faults, cuts_off, &Fault::reason)) return;
+  const auto before = std::exchange(health_, health);
+  on_new_health(before);
+  apply(priority_input(health.priority, now));
+  const RouterInput fault{.what = What::fault, .yes = !health.faults.empty(), .at = now};
+  if (group_ != nullptr) return apply(fault);
+  if (before.faults.empty() != health.faults.empty()) apply(fault);
+  if (health.ready && !before.ready) apply({.what = What::ready, .at = now});
+}
+
+void InstanceDriver::yield(Instant now) { apply({.what = What::yield, .why = Why::yielded, .at = now}); }
+
+void InstanceDriver::lose(const base::IpAddress &neighbour, Instant now) {
+  if (!plan_.fast_takeover || router_.state() != State::backup) return;
+  if (router_.master() && router_.master()->sender == neighbour) apply({.what = What::master_lost, .at = now});
+}
+
+void InstanceDriver::make_room(const Room &room, Instant now) {
+  if (router_.state() == State::master && !router_.makes_room())
+    for (auto *member : moving_with(*this)) member->on_resigning();
+  apply({.what = What::make_room, .at = now, .room = room});
+}
+
+void InstanceDriver::call_back(Instant now) {
+  apply({.what = What::end_reserve, .at = now});
+  if (group_ == nullptr) apply({.what = What::preempt, .at = now});
+}
+
+bool InstanceDriver::may_retire(Hold hold) const {
+  const bool allowed = hold == Hold::always || (hold == Hold::unless_told && !plan_.notify.tells_stop());
+  return allowed && router_.state() == State::master && health_.sound;
+}
+
+void InstanceDriver::shut_down(Hold hold, Instant now) {
+  if (!may_retire(hold)) return stop(Event::stop, now);
+  on_resigning();
+  apply({.what = What::retire, .event = Event::stop, .at = now});
+}
+
+void InstanceDriver::stop(Event event, Instant now) { apply({.what = What::stop, .event = event, .at = now}); }
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,98 @@
+/// Drives the Router of one vrrp_instance, for the daemon and for the simulation alike.
+///
+/// The driver turns events (an advert, a timer, new health, a BFD failure, a reload, a stop, an operator's
+/// command) into RouterInput values. It passes them to its Router, or to its sync group if it has one
+/// (group_driver.hpp). A derived class carries out the effects: vrrp::Instance with sockets and netlink,
+/// the simulation with a virtual network.
+///
+/// Pure: the time is an argument, and nothing is allocated per advert.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "vrrp/plan/plan.hpp"
+#include "vrrp/protocol/router.hpp"
+#include "vrrp/protocol/sync_group.hpp"
+#include "vrrp/protocol/tracking.hpp"
+
+namespace sempervivum::vrrp {
+
+class GroupDriver;
+
+/// When a stop leaves the VIPs in place until another router has taken over. `unless_told`: only if no
+/// script or FIFO is notified of the stop, because those may rely on running before the peer's scripts.
+enum class Hold : std::uint8_t { never, unless_told, always };
+
+/// What `hold` comes to under this plan, whose FIFOs concern all instances.
+Hold effective_hold(Hold hold, const Plan &plan);
+
+class InstanceDriver {
+ public:
+  InstanceDriver(const InstanceDriver &) = delete;
+  InstanceDriver &operator=(const InstanceDriver &) = delete;
+
+  const InstancePlan &plan() const { return plan_; }
+  const Router &router() const { return router_; }
+  Router &router() { return router_; }
+  const Health &health() const { return health_; }
+  MemberHealth member_health() const { return {.ready = health_.ready, .faulted = !health_.faults.empty()}; }
+  /// Null if the instance is in no sync group.
+  GroupDriver *group() const { return group_; }
+
+  /// Sets the health that start() needs. A member of a sync group is then started by its group.
+  void get_ready(const Health &health, base::Instant now);
+  void start(base::Instant now);
+  /// Instead of start(): continues from the state that another process has handed over.
+  void resume(const RouterMemory &memory, base::Instant now);
+  /// After resume(), or when a reload has dissolved its sync group: only its own health counts from now on.
+  void go_alone(base::Instant now);
+  void reconfigure(InstancePlan plan, base::Instant now);
+
+  void hear(const HeardAdvert &advert, base::Instant now);
+  void expire(Timer timer, base::Instant now);
+  void set_health(const Health &health, base::Instant now);
+  /// Steps down although nothing is wrong with the node.
+  void yield(base::Instant now);
+  /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
+  void lose(const base::IpAddress &neighbour, base::Instant now);
+
+  /// Begins a switchover (Router::make_room), of the whole sync group if there is one.
+  void make_room(const Room &room, base::Instant now);
+  /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
+  void call_back(base::Instant now);
+
+  /// Whether it is a healthy master that may keep its VIPs through a stop.
+  bool may_retire(Hold hold) const;
+  /// The daemon stops. For an instance that is in no sync group.
+  void shut_down(Hold hold, base::Instant now);
+  void stop(Event event, base::Instant now);
+
+  /// Passes one input to the Router or to the sync group, and carries out the effects.
+  void apply(const RouterInput &input);
+
+ protected:
+  /// `scratch` outlives the driver; all drivers of a thread may share it.
+  InstanceDriver(InstancePlan plan, Effects &scratch);
+  ~InstanceDriver() = default;
+
+  virtual void carry_out(const Effect &effect) = 0;
+  // These are called before the Router is told.
+  virtual void on_new_plan() {}
+  virtual void on_new_health(const Health & /*before*/) {}
+  /// A master is about to resign, and will keep its VIPs for a moment.
+  virtual void on_resigning() {}
+
+ private:
+  friend GroupDriver;
+
+  InstancePlan plan_;
+  Router router_;
+  Health health_;
+  Effects &scratch_;
+  GroupDriver *group_ = nullptr;
+  /// In the list of the sync group.
+  std::size_t member_index_ = 0;
+};
+
+}  // namespace sempervivum::vrrp

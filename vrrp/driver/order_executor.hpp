@@ -1,0 +1,116 @@
+/// Executes the commands of `keepalivedctl failover` and `maintenance`, for the daemon and for the simulation alike.
+///
+/// A master begins a switchover (protocol/router_reserve.cpp), a sync group as a whole. The command takes lasting
+/// effect (protocol/standing_orders.hpp) only when another router has taken over. It is answered when the outcome
+/// is known for every instance.
+///
+/// Pure: the time is an argument, and the owner calls poll() and expire().
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/clock.hpp"
+#include "vrrp/driver/instance_driver.hpp"
+#include "vrrp/protocol/standing_orders.hpp"
+
+namespace sempervivum::vrrp {
+
+struct Order {
+  enum class Kind : std::uint8_t { failover, back, maintenance, end_maintenance };
+  Kind kind = Kind::failover;
+  /// Of instances and sync groups; empty: all.
+  std::vector<std::string> names{};
+  /// Also if nobody takes over.
+  bool forced = false;
+  std::string by{};
+  /// When maintenance ends, in seconds since 1970; 0: when somebody says so.
+  double until = 0;
+};
+
+struct Outcome {
+  std::string instance;
+  bool done = false;
+  /// "10.0.0.8 is master now (90), after 0.65 s"
+  std::string text;
+};
+
+class OrderExecutor {
+ public:
+  using Instances = std::vector<InstanceDriver *>;
+  struct Site {
+    /// In the order of the configuration.
+    std::function<Instances()> instances;
+    /// The time of day at `now`, in seconds since 1970.
+    std::function<double(base::Instant now)> time_of_day;
+    /// Maintenance has begun or ended: the health of all instances has to be evaluated again.
+    std::function<void(base::Instant now)> refresh;
+    /// The holds or the maintenance have changed, and have to be stored.
+    std::function<void(const StandingOrders &orders)> keep;
+  };
+  using Done = std::function<void(const std::vector<Outcome> &outcomes)>;
+
+  explicit OrderExecutor(Site site) : site_{std::move(site)} {}
+
+  const StandingOrders &standing() const { return standing_; }
+  /// Restores what an earlier process has stored; before the instances get ready.
+  void recall(StandingOrders orders, base::Instant now);
+  /// Applies the restored holds; before the instances start, or when they have been resumed.
+  void recall_reserves(base::Instant now);
+
+  /// The first name of the command that is neither an instance nor a sync group.
+  std::optional<std::string> unknown(const Order &order) const;
+  void execute(Order order, Done done, base::Instant now);
+  /// Whether poll() has to be called after the decisions of a router.
+  bool is_watching() const { return !pending_.empty() || !standing_.held().empty(); }
+  void poll(base::Instant now);
+  /// When expire() has to be called; valid until the next call of any other function.
+  std::optional<base::Instant> deadline() const { return deadline_; }
+  /// Ends the timed maintenance that is due.
+  void expire(base::Instant now);
+
+  /// A reload has removed the instance.
+  void forget(std::string_view instance) { standing_.release(instance); }
+  /// After a start or a reload: drops what concerns instances that do not exist.
+  void retain(base::Instant now);
+  /// Before a handover: cancels the switchovers that are under way.
+  void call_off(base::Instant now);
+
+ private:
+  struct Waiting {
+    std::string instance;
+    bool was_master = false;
+    bool told = false;
+  };
+  struct Pending {
+    Order order;
+    Done done;
+    base::Instant begun;
+    std::vector<Waiting> instances;
+    std::vector<Outcome> outcomes;
+  };
+
+  Instances chosen(const Order &order) const;
+  void begin(Pending &pending, InstanceDriver &instance, base::Instant now);
+  void call_back(Pending &pending, InstanceDriver &instance, base::Instant now);
+  void end_maintenance(Pending &pending, base::Instant now);
+  bool advance(Pending &pending, base::Instant now);
+  void conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
+  void review_holds(base::Instant now);
+  void publish(base::Instant now);
+  void schedule_next_end(base::Instant now);
+
+  Site site_;
+  StandingOrders standing_;
+  /// As last passed to Site::keep.
+  StandingOrders kept_;
+  std::vector<Pending> pending_;
+  std::optional<base::Instant> deadline_;
+};
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,51 @@
+#include "vrrp/driver/plan_advert.hpp"
+
+#include <chrono>
+
+namespace sempervivum::vrrp {
+namespace {
+
+base::Centiseconds wire_interval(const InstancePlan &plan) {
+  return std::chrono::duration_cast<base::Centiseconds>(plan.router.advert_interval);
+}
+
+}  // namespace
+
+std::vector<std::byte> packed_addresses(const InstancePlan &plan) {
+  std::vector<std::byte> packed;
+  for (const auto &planned : plan.addresses) {
+    const auto octets = planned.address.address.bytes();
+    packed.insert(packed.end(), octets.begin(), octets.end());
+  }
+  return packed;
+}
+
+Advert advert_of(const InstancePlan &plan, std::span<const std::byte> addresses, base::Priority priority) {
+  return {
+      .version = plan.router.version,
+      .vrid = plan.router.vrid,
+      .priority = priority,
+      .interval = wire_interval(plan),
+      .auth = plan.auth,
+      .auth_data = plan.auth == AuthType::pass ? plan.auth_data : AuthData{},
+      .addresses = {plan.family, addresses},
+  };
+}
+
+Expectation expectation_of(const InstancePlan &plan, std::span<const std::byte> addresses,
+                           const base::IpAddress &source) {
+  return {
+      .version = plan.router.version,
+      .family = plan.family,
+      .interval = wire_interval(plan),
+      .auth = plan.auth,
+      .auth_data = plan.auth_data,
+      .authenticated = plan.auth == AuthType::ah,
+      .own_address = source,
+      .unicast = plan.unicast(),
+      .peers = plan.check_unicast_source ? std::span<const Peer>{plan.peers} : std::span<const Peer>{},
+      .addresses = {plan.family, addresses},
+  };
+}
+
+}  // namespace sempervivum::vrrp
