@@ -65,6 +65,7 @@ class Checker final : private Asker, private event::Deadline {
   /// new interval begins after `delay`.
   void reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration delay, CheckListener &listener, CheckId id);
   const CheckPlan &plan() const { return *plan_; }
+  const Verdict &verdict() const { return verdict_; }
   CheckId id() const { return {server_, check_}; }
   /// Why the server is down by this check, as it was told last; empty: it is not.
   std::string_view failure() const { return failure_ ? std::string_view{*failure_} : std::string_view{}; }

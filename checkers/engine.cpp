@@ -53,19 +53,25 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
 
 Engine::~Engine() = default;
 
-void Engine::start(Plan plan) {
+void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
   world_.log.info(messages::initializing_ipvs);
   plan_ = std::make_shared<const Plan>(std::move(plan));
   orders_.keep_only(*plan_);
+  if (inherited) restore_settings(*inherited);
   apply_settings(*plan_);
-  files_.watch(plan_->files, true);
-  if (plan_->flush_at_start) table_.flush();
+  files_.watch(plan_->files, !inherited);
+  if (plan_->flush_at_start && !inherited) table_.flush();
   for (std::size_t index = 0; index < plan_->services.size(); ++index) services_.push_back(make_service(plan_, index));
   share_entries();
   Effects effects;
-  for (const auto &service : services_) begin(service->virtual_server, effects);
+  for (std::size_t index = 0; index < services_.size(); ++index) {
+    const bool is_known = inherited && index < inherited->services.size();
+    if (is_known && restore(*services_[index], inherited->services[index])) continue;
+    begin(services_[index]->virtual_server, effects);
+  }
   table_.want(whole_picture());
   carry_out(effects);
+  await_drained();
   // Thousands of checks would only slow down the table that they are about.
   table_.drain(lifeline_.guard([this] {
     if (stage_ == Stage::filling) start_checks(std::vector<Service *>(services_.size()));
@@ -150,7 +156,10 @@ void Engine::reload(Plan plan) {
     auto &virtual_server = services_.emplace_back(make_service(plan_, index))->virtual_server;
     auto *old = origins[index] == Predecessor::none ? nullptr : before[origins[index]].get();
     old_ones.push_back(stage_ == Stage::checking ? old : nullptr);
-    old != nullptr ? virtual_server.succeed(old->virtual_server, now, effects) : begin(virtual_server, effects);
+    if (old != nullptr)
+      virtual_server.succeed(old->virtual_server, now, effects);
+    else
+      begin(virtual_server, effects);
   }
   share_entries();
   renew_table();
@@ -173,7 +182,8 @@ void Engine::await_drained() {
   std::optional<base::Instant> next;
   for (const auto &service : services_)
     if (const auto due = service->virtual_server.next_forgotten()) next = std::min(*due, next.value_or(*due));
-  if (!next) return drained_.cancel(), void();
+  drained_.cancel();
+  if (!next) return;
   drained_.expires_at(*next);
   drained_.async_wait(lifeline_.guard([this](const boost::system::error_code &error) {
     if (!error) forget_drained();
@@ -200,7 +210,8 @@ void Engine::start_checks(Service &service, Service *before) {
     const auto old = before != nullptr ? service.virtual_server.origin(server) : VirtualServer::npos;
     const bool as_before =
         old != VirtualServer::npos && before->virtual_server.alive(old) == service.virtual_server.alive(server);
-    service.turned.push_back(as_before ? before->turned[old] : base::Clock::now());
+    const bool is_restored = server < service.turned.size();
+    if (!is_restored) service.turned.push_back(as_before ? before->turned[old] : base::Clock::now());
     const auto origins = old != VirtualServer::npos ? predecessors(before->plan().servers[old], servers[server])
                                                     : std::vector<Predecessor>{};
     for (std::size_t check = 0; check < servers[server].checks.size(); ++check) {
@@ -323,7 +334,7 @@ void Engine::update_marked() {
   table_.want(std::move(picture));
 }
 
-void Engine::stop(std::function<void()> done) {
+void Engine::halt() {
   stage_ = Stage::stopped;
   for (const auto &service : services_)
     for (const auto &check : service->checks) check->suspend();
@@ -331,6 +342,10 @@ void Engine::stop(std::function<void()> done) {
   host_.reset();
   drained_.cancel();
   marked_.clear();
+}
+
+void Engine::stop(std::function<void()> done) {
+  halt();
   Effects effects;
   for (const auto &service : services_) service->virtual_server.stop(options_.keep_table_at_stop, effects);
   carry_out(effects);

@@ -73,11 +73,17 @@ class Engine {
   Engine &operator=(const Engine &) = delete;
   ~Engine();
 
-  void start(Plan plan);
+  /// With the state of a predecessor that ran the same plan, nothing is flushed and no script runs.
+  void start(Plan plan, const std::optional<HandoverState> &inherited);
   void reload(Plan plan);
   void stop(std::function<void()> done);
   /// Calls `done` once the kernel's table is as start() or reload() want it.
   void when_settled(std::function<void()> done);
+
+  /// Calls `done` once the table and the waiting scripts need this process no longer.
+  void prepare_hand_over(std::function<void()> done);
+  /// Ends the work and leaves the table as it is.
+  HandoverState hand_over();
 
   Status status() const;
   /// Of a server, by the places of the plan, until the next reload.
@@ -124,6 +130,10 @@ class Engine {
   void forget_drained();
   /// A service that was not there before.
   void begin(VirtualServer &virtual_server, Effects &effects);
+  bool restore(Service &service, const SavedService &state);
+  void restore_settings(const HandoverState &state);
+  /// Ends all checks.
+  void halt();
   void recall_orders(VirtualServer &virtual_server) const;
   void share_entries();
   void renew_table();

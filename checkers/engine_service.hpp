@@ -24,7 +24,7 @@ struct Engine::Service final : CheckListener {
   VirtualServer virtual_server;
   /// By the virtual server's numbers.
   std::vector<std::unique_ptr<Checker>> checks;
-  /// When each server came up or went down; empty before the checks begin.
+  /// When each server came up or went down; empty before the checks begin, unless handed over.
   std::vector<base::Instant> turned;
   /// ha_suspend: none of its addresses is here.
   bool suspended = false;

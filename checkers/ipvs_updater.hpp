@@ -34,6 +34,9 @@ class IpvsUpdater {
   void flush();
   /// A timeout that is 0, and was set by an earlier call, returns to what it was before that.
   void set_timeouts(const netlink::IpvsTimeouts &timeouts);
+  const std::optional<netlink::IpvsTimeouts> &original_timeouts() const { return original_timeouts_; }
+  /// For a successor, before set_timeouts(): the kernel has the configured ones already.
+  void restore_original_timeouts(const netlink::IpvsTimeouts &timeouts) { original_timeouts_ = timeouts; }
 
   /// Calls `done` once everything asked for so far is answered.
   void drain(std::function<void()> done);

@@ -16,7 +16,7 @@ namespace sempervivum::checkers {
 
 struct ServerStatus {
   bool alive = true;
-  /// As configured, or as it was set since.
+  /// The weight in force: with what checks, SNMP and operators have made of the configured one.
   std::int32_t weight = 1;
   /// How many of its checks have failed.
   std::uint32_t failed = 0;

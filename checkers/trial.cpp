@@ -1,16 +1,17 @@
 #include "checkers/trial.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
+#include <cerrno>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/real_server_weight.hpp"
+#include "event/file_watch.hpp"
 #include "event/messages.hpp"
 
 namespace sempervivum::checkers {
@@ -61,11 +62,12 @@ Outcome run(const CheckPlan &plan, const ProbeTools &tools) {
   return listener.heard.value_or(untried("no answer"));
 }
 
-/// What the file says now; the daemon is told of each change.
+/// What the file says now; like the daemon, this reads its beginning and takes an absent file for 0.
 Outcome read_file(const FileProbe &plan, Witness &witness) {
-  std::ifstream file{plan.path};
-  if (!file) return untried("cannot read " + plan.path);
-  const std::string content{std::istreambuf_iterator<char>{file}, {}};
+  if (access(plan.path.c_str(), R_OK) != 0 && errno != ENOENT) return untried("cannot read " + plan.path);
+  // The daemon does not track a file whose directory is missing.
+  if (access(plan.path.substr(0, plan.path.rfind('/') + 1).c_str(), F_OK) != 0) return good();
+  const auto content = event::beginning_of(plan.path);
   witness.note_received(content);
   const auto number = event::file_number(content);
   if (!number) return untried(fmt::format(event::messages::file_bad_number, event::printable(content), plan.path));

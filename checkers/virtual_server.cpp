@@ -9,6 +9,13 @@ namespace {
 
 constexpr std::uint32_t sorry_weight = 1;
 
+/// Persistence and hashing choose a server even if its weight is 0, so a dead one has to leave the table.
+bool binds_clients(const netlink::IpvsService &service) {
+  const auto &scheduler = service.scheduler;
+  return (service.flags & netlink::IpvsService::persistent) != 0 || scheduler == "sh" || scheduler == "mh" ||
+         scheduler == "dh";
+}
+
 }  // namespace
 
 VirtualServer::VirtualServer(std::shared_ptr<const ServicePlan> plan, const Settings &settings)
@@ -63,6 +70,7 @@ void VirtualServer::note(CheckId id, bool up, Effects &effects) {
   const bool was = alive(id.server);
   judge(id.server);
   if (alive(id.server) == was) return;
+  if (was) servers_[id.server].failed_in_drain = servers_[id.server].state == AdminState::drain;
   tell_change(id.server, effects);
   update_quorum(effects);
 }
@@ -82,6 +90,7 @@ void VirtualServer::set_weight(std::size_t server, std::int32_t weight, Effects 
 void VirtualServer::set_state(std::size_t server, AdminState state, Effects &effects) {
   const auto before = weight(server);
   servers_[server].state = state;
+  if (state != AdminState::drain) servers_[server].failed_in_drain = false;
   tell_weight(server, before, effects);
 }
 
@@ -96,8 +105,7 @@ void VirtualServer::tell_weight(std::size_t server, std::int32_t before, Effects
 ServiceStatus VirtualServer::status() const {
   ServiceStatus status{.quorum = quorum_, .servers = {}};
   for (std::size_t index = 0; index < servers_.size(); ++index)
-    status.servers.push_back(
-        {servers_[index].alive, servers_[index].weight, static_cast<std::uint32_t>(failed_checks(index))});
+    status.servers.push_back({servers_[index].alive, weight(index), static_cast<std::uint32_t>(failed_checks(index))});
   return status;
 }
 
@@ -139,6 +147,12 @@ void VirtualServer::lose_quorum(Effects &effects) {
   tell_quorum(false, effects);
 }
 
+bool VirtualServer::stays_in_table(std::size_t server) const {
+  if (plan_->servers[server].inhibit) return true;
+  if (servers_[server].state != AdminState::drain) return false;
+  return alive(server) || (servers_[server].failed_in_drain && std::ranges::none_of(plan_->entries, binds_clients));
+}
+
 void VirtualServer::fill(netlink::IpvsPicture &picture) const {
   for (const auto &entry : plan_->entries) {
     const auto [target, fresh] = picture.try_emplace(entry.key);
@@ -165,7 +179,7 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
     if (state == AdminState::off) continue;
     if (alive && !sorry_works())
       put(server.destination, static_cast<std::uint32_t>(weight(index)));
-    else if (server.inhibit || (alive && state == AdminState::drain))
+    else if (stays_in_table(index))
       put(server.destination, 0);
   }
   if (plan_->sorry && plan_->sorry->inhibit) put(plan_->sorry->destination, 0);

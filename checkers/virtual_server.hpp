@@ -9,7 +9,8 @@
 /// says otherwise: over a reload, whatever it changes, and over a new process, which
 /// learns it from the kernel's table.
 /// What an operator says of a server (drain, off) takes its weight and is no matter of its
-/// checks, which go on.
+/// checks, which go on. A drained server whose check then fails keeps weight 0, so that it can
+/// close its port and finish its connections, unless the service binds clients to servers.
 /// A server that a reload removes drains if the service says so: it stays in the
 /// table with weight 0 until forget() is told that its time is over.
 #pragma once
@@ -23,6 +24,7 @@
 #include <vector>
 
 #include "checkers/effect.hpp"
+#include "checkers/handover_state.hpp"
 #include "checkers/plan/plan.hpp"
 #include "checkers/probes/probe.hpp"
 #include "checkers/real_server_weight.hpp"
@@ -48,6 +50,10 @@ class VirtualServer {
   void preset(CheckId id, bool up, const Contribution &contribution);
   /// The beginning of a new service.
   void start(Effects &effects);
+  /// In place of adopt() and start(): continues where the previous process was, without effects.
+  /// False, and nothing changes, if `state` is of other servers or checks.
+  bool restore(const SavedService &state, const netlink::IpvsPicture &table);
+  SavedService state() const;
   /// After a reload: takes over from the same virtual server under the plan before.
   void succeed(const VirtualServer &before, base::Instant now, Effects &effects);
   /// When the next draining server has to go, and letting those go whose time it is.
@@ -113,6 +119,8 @@ class VirtualServer {
     std::int32_t weight = 1;
     bool alive = false;
     AdminState state = AdminState::ready;
+    /// A check failed while the server was drained.
+    bool failed_in_drain = false;
   };
 
   /// One that is no longer configured.
@@ -132,6 +140,8 @@ class VirtualServer {
   bool is_known_to(const netlink::IpvsPicture &table) const;
   void adopt(std::size_t server, const netlink::IpvsPicture &table);
   void judge(std::size_t server);
+  /// Whether the server stays in the table, with weight 0, while it gets no connections.
+  bool stays_in_table(std::size_t server) const;
   void set_alive(Server &server, bool alive);
   void tell_weight(std::size_t server, std::int32_t before, Effects &effects);
   void tell_managers(std::optional<std::size_t> server, bool up, bool stopping, Effects &effects) const;

@@ -16,11 +16,14 @@
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/server_orders.hpp"
+#include "daemon/status/record.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds first_round{5};
+/// The predecessor first brings the kernel's table up to date, which may have thousands of entries.
+constexpr std::chrono::seconds table_claim_timeout{5};
 
 }  // namespace
 
@@ -47,6 +50,8 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
 
 int CheckersProcess::start(const Configuration &configuration, ParentLine parent) {
   events_.send_with(std::move(parent.send_events));
+  const auto inherited = take_over(configuration);
+  if (inherited) sync_.inherit();
   auto engine = open(configuration.config);
   if (!engine) {
     log_.error(checkers::messages::no_ipvs, engine.error().message());
@@ -57,10 +62,34 @@ int CheckersProcess::start(const Configuration &configuration, ParentLine parent
   meet(configuration);
   orders_file_ = ServerOrdersFile{server_orders_path(options_, configuration.config.process)};
   engine_->recall(orders_file_.read());
-  engine_->start(checkers_plan(configuration));
+  engine_->start(checkers_plan(configuration), inherited);
   keep_orders();
   trim_heap_later();
   return exit_ok;
+}
+
+/// Returns when the predecessor, if there is one, has ended: only then is the table ours to read.
+std::optional<checkers::HandoverState> CheckersProcess::take_over(const Configuration &configuration) {
+  auto client = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
+  if (!client) return std::nullopt;
+  std::optional<checkers::HandoverState> state;
+  if (client->agree(configuration.snapshot))
+    state = record::from_json<checkers::HandoverState>(client->claim(table_claim_timeout));
+  if (state && state->version != checkers::HandoverState::current_version) state.reset();
+  if (state)
+    log_.info("Taking over from process {}: {} virtual servers as they are", client->predecessor(),
+              state->services.size());
+  else
+    log_.warning(messages::not_taken_over, client->predecessor());
+  client->outlast();
+  return state;
+}
+
+void CheckersProcess::prepare_hand_over(std::function<void()> done) { engine_->prepare_hand_over(std::move(done)); }
+
+std::string CheckersProcess::hand_over() {
+  messenger_.keep_fifos();
+  return record::to_json(engine_->hand_over());
 }
 
 base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(const parser::Config &config) {
@@ -137,6 +166,7 @@ void CheckersProcess::meet(const Configuration &configuration) {
   configuration_ = &configuration;
   messenger_.configure(messenger_settings(configuration, configuration.config.global.lvs_notify_fifo, true));
   observer_.configure(configuration);
+  sync_.configure(configuration.config, {});
   for (const auto &[session, event] : known_sessions(configuration, options_))
     engine_->note_bfd(session, is_good(event));
 }
@@ -153,6 +183,7 @@ void CheckersProcess::hear(const SessionReport &report) {
 
 void CheckersProcess::stop(std::function<void()> done) {
   calm_.cancel();
+  sync_.stop();
   if (engine_) return engine_->stop(std::move(done));
   boost::asio::post(io_, std::move(done));
 }

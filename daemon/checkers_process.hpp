@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/log.hpp"
@@ -19,6 +20,7 @@
 #include "daemon/options/options.hpp"
 #include "daemon/process/child_process.hpp"
 #include "daemon/server_orders.hpp"
+#include "daemon/sync_daemon.hpp"
 
 namespace sempervivum::daemon {
 
@@ -36,11 +38,14 @@ class CheckersProcess final : public Engine {
   void learn_names(const Configuration &configuration) override;
   void hear(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
+  void prepare_hand_over(std::function<void()> done) override;
+  std::string hand_over() override;
   void report(const std::string &what, const ReportTo &to) override;
   void obey(const ControlOrder &order, const AnswerTo &answer) override;
 
  private:
   base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);
+  std::optional<checkers::HandoverState> take_over(const Configuration &configuration);
   void meet(const Configuration &configuration);
   void note(const checkers::TellManagers &change);
   void note(const checkers::CheckPlace &place, const checkers::ProbeReport &report);
@@ -56,6 +61,7 @@ class CheckersProcess final : public Engine {
   EventSender events_{io_};
   CheckersObserver observer_;
   CheckersReporter reporter_;
+  SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
   ServerOrdersFile orders_file_;
   /// The child process keeps it as long as it is the one that runs.
   const Configuration *configuration_ = nullptr;

@@ -42,6 +42,9 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
   if (figures == nullptr) return report;
   const auto counted = figures->of(service, plan.destination);
   report.active = counted.active;
+  report.inactive = counted.inactive;
+  report.persistent = counted.persistent;
+  report.in_table = counted.in_table;
   report.connections = counted.statistics.connections;
   report.received_packets = counted.statistics.packets_in;
   report.sent_packets = counted.statistics.packets_out;

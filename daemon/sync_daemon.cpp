@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <utility>
 
 #include "daemon/host/ipvs_access.hpp"
@@ -50,15 +51,34 @@ std::optional<SyncPlan> sync_plan(const parser::Config &config) {
   return plan;
 }
 
+std::optional<ChildKind> sync_owner(const parser::Config &config, const Options &options) {
+  const auto plan = sync_plan(config);
+  if (!plan) return std::nullopt;
+  if (plan->instance.empty() && options.run_checkers && (options.run_all || !config.virtual_servers.empty()))
+    return ChildKind::checkers;
+  if (options.run_vrrp && find(config, plan->instance) != nullptr) return ChildKind::vrrp;
+  return std::nullopt;
+}
+
 void SyncDaemon::configure(const parser::Config &config, const StateOf &state_of) {
-  plan_ = sync_plan(config);
-  if (plan_ && find(config, plan_->instance) == nullptr) {
-    log_.error("lvs_sync_daemon follows {}, which is no vrrp_instance; it is not run", plan_->instance);
-    plan_.reset();
-  }
-  if (!plan_) return want(std::nullopt);
-  if (!kernel_ && !open(config)) return plan_.reset();
+  auto plan = sync_plan(config);
+  if (process_ == ChildKind::vrrp && plan && !plan->instance.empty() && find(config, plan->instance) == nullptr)
+    log_.error("lvs_sync_daemon follows {}, which is no vrrp_instance; it is not run", plan->instance);
+  const auto owner = sync_owner(config, options_);
+  if (owner != process_) return release(owner.has_value());
+  if (!kernel_ && !open(config)) return;
+  // Most often there is none, and the kernel says so.
+  if (!plan_ && !inherits_) kernel_->change_daemons(both, std::nullopt, [](std::span<const netlink::RequestError>) {});
+  plan_ = std::move(plan);
+  if (plan_->instance.empty()) return want({both.begin(), both.end()});
   note(plan_->instance, state_of(plan_->instance).value_or(vrrp::State::init));
+}
+
+/// A process that gets the daemons by a reload ends ours itself. Doing that here could end its new ones.
+void SyncDaemon::release(bool to_other_process) {
+  inherits_ = false;
+  if (to_other_process) running_.clear();
+  stop();
 }
 
 bool SyncDaemon::open(const parser::Config &config) {
@@ -68,36 +88,43 @@ bool SyncDaemon::open(const parser::Config &config) {
     return false;
   }
   kernel_.emplace(std::move(*opened));
-  // Most often there is none, and the kernel says so.
-  kernel_->change_daemons(both, std::nullopt, [](std::span<const netlink::RequestError>) {});
   return true;
 }
 
 void SyncDaemon::note(std::string_view instance, vrrp::State state) {
   if (!plan_ || instance != plan_->instance || state == vrrp::State::init) return;
-  auto daemon = plan_->daemon;
-  daemon.role = role_of(state);
-  want(std::move(daemon));
+  want({role_of(state)});
 }
 
-void SyncDaemon::want(std::optional<netlink::IpvsSyncDaemon> daemon) {
-  wanted_ = std::move(daemon);
+void SyncDaemon::want(const std::vector<Role> &roles) {
+  wanted_.clear();
+  for (const auto role : roles) wanted_.emplace_back(plan_->daemon).role = role;
   change_later_.ask();
 }
 
 void SyncDaemon::change() {
-  if (!kernel_ || wanted_ == running_) return;
+  if (!kernel_ || (wanted_ == running_ && !inherits_)) return;
+  // Of a predecessor's daemons, those in a wanted role go on and the others end.
+  const bool inherits = std::exchange(inherits_, false);
+  const auto has = [](const auto &daemons, Role role) {
+    return std::ranges::count(daemons, role, &netlink::IpvsSyncDaemon::role) > 0;
+  };
+  const auto log_errors = lifeline_.guard([this, inherits](std::span<const netlink::RequestError> errors) {
+    for (const auto &error : errors)
+      if (!inherits || (error.code != EEXIST && error.code != ESRCH))
+        log_.error(messages::sync_failed, error.message());
+  });
   std::vector<Role> stopped;
-  if (running_) stopped.push_back(running_->role);
+  for (const auto role : both)
+    if (inherits ? !has(wanted_, role) : has(running_, role)) stopped.push_back(role);
   running_ = wanted_;
-  kernel_->change_daemons(stopped, running_, lifeline_.guard([this](std::span<const netlink::RequestError> errors) {
-    for (const auto &error : errors) log_.error(messages::sync_failed, error.message());
-  }));
+  if (!stopped.empty()) kernel_->change_daemons(stopped, std::nullopt, log_errors);
+  for (const auto &daemon : running_) kernel_->change_daemons({}, daemon, log_errors);
 }
 
 void SyncDaemon::stop() {
   plan_.reset();
-  wanted_.reset();
+  wanted_.clear();
   change();
 }
 

@@ -105,6 +105,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
     handover_client_->outlast();
     handover_client_.reset();
   }
+  if (handover_client_) sync_.inherit();
   set_up_messenger(configuration);
   observer_.configure(configuration);
   set_up_sync(configuration);
@@ -135,7 +136,10 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
   return handover_state;
 }
 
-std::string VrrpProcess::hand_over() { return engine_ ? vrrp::encode(engine_->hand_over()) : std::string{}; }
+std::string VrrpProcess::hand_over() {
+  messenger_.keep_fifos();
+  return engine_ ? vrrp::encode(engine_->hand_over()) : std::string{};
+}
 
 base::Expected<void, std::string> VrrpProcess::reload(const Configuration &configuration) {
   auto obstacle = unrunnable(configuration.config);

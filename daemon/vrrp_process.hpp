@@ -74,7 +74,7 @@ class VrrpProcess final : public Engine {
   std::optional<AutoPriority> auto_priority_;
   /// Until the engine has started: the process it takes over from.
   std::optional<HandoverClient> handover_client_;
-  SyncDaemon sync_{io_, log_};
+  SyncDaemon sync_{io_, log_, ChildKind::vrrp, options_};
   std::unique_ptr<vrrp::Engine> engine_;
   /// Of the instances that run, or ran before this process.
   std::set<std::string> interfaces_;

@@ -68,12 +68,12 @@ Fault other_than_multicast(const base::IpAddress &group, std::string_view writte
 constexpr auto sync_rows = std::to_array<Keyword>({
     positional(value("INTERFACE", interface_name(), member<&S::interface>, "Where the messages go.")),
     value("inst", word("INSTANCE"), member<&S::instance>, "The instance that decides which end sends."),
-    value("id", integer(0, 255, "ID"), member<&S::id>, "Number of the synchronisation.", "(the instance's VRID)"),
+    value("id", integer(0, 255, "ID"), member<&S::id>, "Number of the synchronisation.", "(the instance's VRID, or 0)"),
     value("maxlen", integer(1, 65507, "BYTES"), member<&S::maxlen>, "Longest message."),
     value("port", integer(1, 65535, "PORT"), member<&S::port>, "UDP port.", "8848"),
     value("ttl", integer(1, 255, "TTL"), member<&S::ttl>, "TTL of the messages."),
     value("group", address(), checked<&S::group, other_than_multicast>, "Multicast group.", "224.0.0.81"),
-    fallback(value("INSTANCE", word("INSTANCE [ID]"), sync_word, "The instance that decides which end sends.")),
+    fallback(value("INSTANCE", word("[INSTANCE [ID]]"), sync_word, "The instance that decides which end sends.")),
 });
 
 constexpr Binding rx_word{[](void *object, Arguments &arguments, Reading &reading) {

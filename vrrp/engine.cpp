@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "netlink/sysctl.hpp"
@@ -30,6 +31,20 @@ base::Duration since_boot() {
   timespec time{};
   clock_gettime(CLOCK_BOOTTIME, &time);
   return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+}
+
+/// -D names the addresses that the interfaces of the instances have at the start.
+void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Picture &picture,
+                       const OwnAddresses &own) {
+  if (!log.detailed()) return;
+  std::set<const netlink::Link *> seen{nullptr};
+  for (const auto &instance : plan.instances) {
+    const auto *link = picture.link(instance.base_interface);
+    if (!seen.insert(link).second) continue;
+    for (const auto family : {base::Family::ipv4, base::Family::ipv6})
+      if (const auto address = own.source(link->index, family))
+        log.info(messages::address_assigned, address->to_string(), link->name);
+  }
 }
 
 /// What is left of vrrp_startup_delay and vrrp_delay_after_boot.
@@ -132,6 +147,8 @@ void Engine::start_instances(Plan plan) {
   watch(plan.trackers, true);
   held_back_until_ = now + startup_wait(plan);
   make_known(plan);
+  own_.update();
+  log_own_addresses(log_, plan, monitor_.picture(), own_);
   orders_.recall(std::move(options_.orders));
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) take_place(*instance);
@@ -262,7 +279,9 @@ void Engine::note_place(const netlink::Change &change) {
 }
 
 void Engine::note_change(const netlink::Change &change) {
-  log_change(log_, change, monitor_.picture(), options_.log_addresses || log_.detailed());
+  const auto *address = netlink::changed_address(change);
+  const bool is_own = address != nullptr && !own_.is_virtual(*address);
+  log_change(log_, change, monitor_.picture(), options_.log_addresses || (log_.detailed() && is_own));
   if (const auto *link = changed_link(change)) trackers_.note(*link, base::Clock::now());
   host_setup_.note(change);
 }

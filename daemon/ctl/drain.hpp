@@ -9,9 +9,11 @@ namespace sempervivum::ctl {
 
 struct Drain {
   enum class Kind : std::uint8_t {
-    /// Some connections are active.
+    /// Some connections are active, or persistence still sends clients to the server.
     busy,
     empty,
+    /// A check has failed and the server has left the kernel's table, which then counts nothing for it.
+    failed,
     /// It is configured no longer.
     gone,
     /// Somebody has made it ready again.
@@ -23,6 +25,8 @@ struct Drain {
   };
   Kind kind = Kind::unknown;
   std::uint64_t active = 0;
+  /// Persistence templates that name the server.
+  std::uint64_t persistent = 0;
 
   bool operator==(const Drain &) const = default;
 };

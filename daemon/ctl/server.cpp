@@ -62,8 +62,12 @@ Drain look(const Invocation &invocation, const json::object &answer) {
 Drain wait(const Invocation &invocation, const json::object &answer) {
   const auto begun = base::Clock::now();
   auto heard = begun;
+  bool was_busy = false;
   while (true) {
     const auto drain = look(invocation, answer);
+    // A server that was out of the table from the beginning has had no connections to lose.
+    if (drain.kind == Drain::Kind::failed && !was_busy) return {Drain::Kind::empty};
+    was_busy = was_busy || drain.kind == Drain::Kind::busy;
     const auto now = base::Clock::now();
     if (drain.kind != Drain::Kind::unknown) heard = now;
     const bool open = drain.kind == Drain::Kind::busy || drain.kind == Drain::Kind::unknown;
@@ -72,10 +76,18 @@ Drain wait(const Invocation &invocation, const json::object &answer) {
   }
 }
 
+std::string what_is_left(const Drain &drain) {
+  if (drain.active > 0) return fmt::format("{} connections are still active", drain.active);
+  return fmt::format("persistence still sends {} clients to the server, until their persistence_timeout ends",
+                     drain.persistent);
+}
+
 int tell_end(const Drain &drain) {
   switch (drain.kind) {
-    case Drain::Kind::empty: return print("no connection is active\n"), exit_yes;
-    case Drain::Kind::busy: return give_up(exit_no, fmt::format("{} connections are still active", drain.active));
+    case Drain::Kind::empty: print("no connection is active\n"); return exit_yes;
+    case Drain::Kind::busy: return give_up(exit_no, what_is_left(drain));
+    case Drain::Kind::failed:
+      return give_up(exit_no, "the server's check has failed, and it has left the table with its connections");
     case Drain::Kind::gone: return give_up(exit_no, "a reload has removed the server meanwhile");
     case Drain::Kind::taken_back: return give_up(exit_no, "somebody has made the server ready again meanwhile");
     case Drain::Kind::uncounted:
@@ -86,19 +98,33 @@ int tell_end(const Drain &drain) {
                  "keepalived does not say how many connections there are; what was ordered still holds");
 }
 
+Drain drain_of_server(const json::object &service, const json::object &server) {
+  if (object_of(server, "order").empty()) return {Drain::Kind::taken_back};
+  if (!number_of(server, "active")) return {Drain::Kind::uncounted};
+  if (text_of(server, "state") == "down" && !truth_of(server, "in_table").value_or(true)) return {Drain::Kind::failed};
+  const auto count = [&](std::string_view key) {
+    return static_cast<std::uint64_t>(number_of(server, key).value_or(0));
+  };
+  // IPVS counts every UDP flow as inactive.
+  const auto active = count("active") + (text_of(service, "protocol") == "udp" ? count("inactive") : 0);
+  const auto persistent = count("persistent");
+  return {active + persistent > 0 ? Drain::Kind::busy : Drain::Kind::empty, active, persistent};
+}
+
 }  // namespace
 
 Drain drain_of(const json::object &page, std::string_view service, std::string_view server) {
   const auto &process = called(array_of(page, "processes"), "name", "checkers");
   const bool answers = truth_of(process, "started").value_or(false) && !number_of(process, "silent_for");
   if (!answers) return {Drain::Kind::unknown};
-  const auto &servers = array_of(called(array_of(page, "services"), "service", service), "servers");
-  const auto &found = called(servers, "server", server);
-  if (found.empty()) return {Drain::Kind::gone};
-  if (object_of(found, "order").empty()) return {Drain::Kind::taken_back};
-  const auto active = number_of(found, "active");
-  if (!active) return {Drain::Kind::uncounted};
-  return {*active > 0 ? Drain::Kind::busy : Drain::Kind::empty, static_cast<std::uint64_t>(*active)};
+  // The virtual servers of one group have the same name.
+  for (const auto &entry : array_of(page, "services")) {
+    const auto &candidate = as_object(entry);
+    if (text_of(candidate, "service") != service) continue;
+    const auto &found = called(array_of(candidate, "servers"), "server", server);
+    if (!found.empty()) return drain_of_server(candidate, found);
+  }
+  return {Drain::Kind::gone};
 }
 
 int server(const Invocation &invocation) {
@@ -112,7 +138,8 @@ int server(const Invocation &invocation) {
   tell(invocation, *answer);
   if (!waits) return exit_yes;
   const auto drain = wait(invocation, *answer);
-  const bool ours = drain.kind == Drain::Kind::empty || drain.kind == Drain::Kind::busy;
+  const bool ours =
+      drain.kind == Drain::Kind::empty || drain.kind == Drain::Kind::busy || drain.kind == Drain::Kind::failed;
   if (state == "off" && ours) {
     answer = order(invocation, state);
     if (!answer) return answer.error();

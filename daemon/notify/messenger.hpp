@@ -41,6 +41,10 @@ class Messenger final : public base::Messenger {
 
   void configure(const MessengerSettings &settings);
   void configure_mail(const std::optional<MailSettings> &settings);
+  /// At a handover: the FIFOs stay in the file system.
+  void keep_fifos() {
+    for (const auto &fifo : fifos_) fifo->keep();
+  }
 
   void write_line(std::string_view line) override;
   void send(base::Mail mail) override;

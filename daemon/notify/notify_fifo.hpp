@@ -92,6 +92,8 @@ class NotifyFifo {
   /// For a reload. The FIFO stays open, so other readers see no end of file. Lines wait until the
   /// old script has ended, because it would read them and not act on them.
   void restart_reader();
+  /// The FIFO is not removed at the end, because a successor and its readers go on with it.
+  void keep() { made_ = false; }
 
  private:
   base::SystemResult<base::UniqueFd> open();

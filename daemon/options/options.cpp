@@ -193,7 +193,7 @@ constexpr std::array table{
               "check the configuration as keepalived does; what is wrong goes to LOG_FILE (stderr)", apply_config_test},
     OptionRow{0, "ignore-sigint", none, "", "do not stop on SIGINT", set<&Options::ignore_sigint, true>},
     OptionRow{0, "handover", optional, "SECONDS",
-              "when stopped, let VRRP run on for a successor (5 seconds), which takes over without an election",
+              "when stopped, let VRRP and the checks run on for a successor (5 seconds), which takes over from them",
               apply_handover},
     OptionRow{0, "hold-addresses", required, "always|auto",
               "when stopped, answer for addresses until another router has them: always, or (auto) unless scripts or "

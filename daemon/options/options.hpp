@@ -53,7 +53,7 @@ struct Options {
   bool foreground = false;
   bool respawn = true;
   bool ignore_sigint = false;
-  /// --handover: how long VRRP waits for a successor when the daemon is told to stop.
+  /// --handover: how long VRRP and the checks wait for a successor when the daemon is told to stop.
   std::optional<std::chrono::seconds> handover;
   /// --no-new-privileges: scripts cannot gain any.
   bool no_new_privileges = false;

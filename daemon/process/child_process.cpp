@@ -3,6 +3,8 @@
 #include <signal.h>
 #include <sys/prctl.h>
 
+#include <cerrno>
+
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 
@@ -66,7 +68,7 @@ void ChildProcess::on_signal(const signalfd_siginfo &info) {
 }
 
 void ChildProcess::on_message(ControlMessage message) {
-  if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message.file));
+  if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
   if (message.kind == ControlMessage::Kind::names) return learn_names(message.text);
   if (message.kind == ControlMessage::Kind::session)
     if (const auto report = deserialise_report(message.text)) return engine_.hear(*report);
@@ -129,23 +131,26 @@ void ChildProcess::obey(const ControlMessage &message) {
 }
 
 /// The parent goes, we stay for a successor. Our pid file is the successor's to write.
-void ChildProcess::hand_over(base::UniqueFd line) {
+void ChildProcess::hand_over(ControlMessage message) {
   if (stopping_ || handover_server_) return;
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
+  const auto delay = message.text == stops_after_vrrp ? max_wait_for_vrrp : std::chrono::milliseconds{0};
   HandoverServer::Handlers handlers{[this](std::string snapshot) {
                                       const auto done = reload(std::move(snapshot), {});
                                       return done ? std::string{} : done.error();
+                                    },
+                                    [this](std::function<void()> ready) {
+                                      engine_.prepare_hand_over([this, ready = std::move(ready)] {
+                                        if (!stopping_) ready();
+                                      });
                                     },
                                     [this] { return engine_.hand_over(); },
                                     [this](pid_t successor) {
                                       log_.info("Handed over to process {}", successor);
                                       io_.stop();
                                     },
-                                    [this] {
-                                      log_.info("Nobody takes over: stopping");
-                                      stop();
-                                    }};
-  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(line), std::move(handlers));
+                                    [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
+  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), std::move(handlers));
   if (!opened) {
     log_.error("Cannot wait for a process that takes over: {}", opened.error().message());
     return stop();
@@ -155,6 +160,28 @@ void ChildProcess::hand_over(base::UniqueFd line) {
   pid_file_ = PidFile{};
   log_.info("Waiting up to {} s for a process that takes over", limit.count());
   channel_.send({ControlMessage::Kind::handed_over});
+}
+
+void ChildProcess::on_unclaimed(const std::string &pid_path, base::Duration delay) {
+  log_.info("Nobody takes over: stopping");
+  if (kind_ != ChildKind::checkers) return stop();
+  if (is_running(pid_path)) return release_table(pid_path);
+  lifeline_.call_after(release_timer_, delay, [this, pid_path] { release_table(pid_path); });
+}
+
+/// A checkers' process that started without a handover has adopted the table, which must then stay. Otherwise
+/// the lock on the pid file makes the next one wait until the table is empty.
+void ChildProcess::release_table(const std::string &pid_path) {
+  if (stopping_) return;
+  if (!is_running(pid_path)) {
+    auto written = PidFile::write(pid_path);
+    if (written) pid_file_ = std::move(*written);
+    if (written || written.error().code != EWOULDBLOCK) return stop();
+  }
+  log_.info("Another process has the IPVS table now: leaving it as it is");
+  stopping_ = true;
+  engine_.hand_over();
+  io_.stop();
 }
 
 void ChildProcess::stop() {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <string>
@@ -61,6 +62,8 @@ class Engine {
   virtual void hear(const SessionReport &report) { std::ignore = report; }
   /// Ends the work; `done` is called from the loop once everything is out.
   virtual void stop(std::function<void()> done) = 0;
+  /// Calls `done`, at once or from the loop, when hand_over() would leave nothing half done.
+  virtual void prepare_hand_over(std::function<void()> done) { done(); }
   /// For the process that takes over from this one: what it needs, and from now on
   /// everything stays as it is. Empty: there is nothing to leave.
   virtual std::string hand_over() { return {}; }
@@ -94,7 +97,9 @@ class ChildProcess {
   void learn_names(const std::string &text);
   void report(const std::string &what);
   void obey(const ControlMessage &message);
-  void hand_over(base::UniqueFd line);
+  void hand_over(ControlMessage message);
+  void on_unclaimed(const std::string &pid_path, base::Duration delay);
+  void release_table(const std::string &pid_path);
   void tune();
   void stop();
 
@@ -110,6 +115,7 @@ class ChildProcess {
   event::SignalWatcher signals_;
   ControlChannel channel_;
   std::unique_ptr<HandoverServer> handover_server_;
+  boost::asio::steady_timer release_timer_{io_};
   base::Lifeline lifeline_;
 };
 

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "daemon/host/pid_file.hpp"
 #include "daemon/process/handover_snapshot.hpp"
 
 namespace sempervivum::daemon {
@@ -18,7 +19,7 @@ namespace {
 using Kind = ControlMessage::Kind;
 
 constexpr std::chrono::seconds reload_limit{5};
-constexpr std::chrono::seconds claim_limit{1};
+constexpr std::chrono::seconds pid_file_interval{1};
 constexpr std::chrono::seconds end_limit{6};
 
 struct Address {
@@ -66,12 +67,13 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
       new HandoverServer{io, std::move(socket), std::move(line), std::move(handlers)}};
   handover_server->lifeline_.call_after(handover_server->limit_, limit,
                                         [self = handover_server.get()] { self->give_up(); });
+  handover_server->watch_pid_file(pid_file, false);
   return handover_server;
 }
 
 HandoverServer::HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd line,
                                Handlers handlers)
-    : io_{io}, listener_{io, socket.release()}, limit_{io}, handlers_{std::move(handlers)} {
+    : io_{io}, listener_{io, socket.release()}, limit_{io}, pid_file_timer_{io}, handlers_{std::move(handlers)} {
   if (line) line_.emplace(io, line.release());
   listen();
   watch_line();
@@ -92,7 +94,7 @@ void HandoverServer::accept() {
 }
 
 void HandoverServer::answer(const ControlMessage &message) {
-  if (message.kind == Kind::claim) return hand_over();
+  if (message.kind == Kind::claim) return handlers_.prepare(lifeline_.guard([this] { hand_over(); }));
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
   auto refusal = snapshot ? handlers_.reload(std::move(*snapshot)) : "a damaged snapshot";
@@ -115,8 +117,18 @@ void HandoverServer::watch_line() {
   lifeline_.when_readable(*line_, [this] { give_up(); });
 }
 
+// A successor connects just after it has written the pid file, so the first sight of that file proves nothing.
+void HandoverServer::watch_pid_file(std::string path, bool was_taken) {
+  lifeline_.call_after(pid_file_timer_, pid_file_interval, [this, path = std::move(path), was_taken] {
+    const bool is_taken = successor_ == 0 && is_running(path);
+    if (is_taken && was_taken) return give_up();
+    watch_pid_file(path, is_taken);
+  });
+}
+
 void HandoverServer::give_up() {
   limit_.cancel();
+  pid_file_timer_.cancel();
   line_.reset();
   listener_.close();
   handlers_.unclaimed();
@@ -148,9 +160,9 @@ bool HandoverClient::agree(const std::string &snapshot) {
   return answer && answer->text.empty();
 }
 
-std::string HandoverClient::claim() {
+std::string HandoverClient::claim(std::chrono::seconds timeout) {
   if (!send_message(socket_.borrow(), {Kind::claim})) return {};
-  const auto answer = await(Kind::handover_state, claim_limit);
+  const auto answer = await(Kind::handover_state, timeout);
   if (!answer || !answer->file) return {};
   return read_memory_file(answer->file.borrow()).value_or(std::string{});
 }

@@ -1,9 +1,9 @@
-/// A VRRP process that outlives its parent for a moment, and the one that takes over
-/// from it (option --handover; behind it are vrrp::HandoverState and Engine::hand_over()).
+/// A VRRP or checkers' process that outlives its parent for a moment, and the one that takes over
+/// from it (option --handover; behind it are the HandoverState and Engine::hand_over() of each).
 ///
-/// A parent that is to stop leaves its VRRP child running: adverts go on. The child
+/// A parent that is to stop leaves these children running: adverts and checks go on. Each
 /// listens on a socket that carries the name of its pid file, so that daemons of
-/// several pid files or network namespaces do not meet. A new VRRP process finds it
+/// several pid files or network namespaces do not meet. A new process of its kind finds it
 /// there, gives it its configuration, which the old one takes as a reload, and at the
 /// last moment claims the handover state; with the answer the old one ends and leaves
 /// everything where it is. Nobody sees a difference but by the process number.
@@ -38,6 +38,8 @@ class HandoverServer {
   struct Handlers {
     /// Gets the snapshot of the successor's configuration; an error text refuses it.
     std::function<std::string(std::string snapshot)> reload;
+    /// Calls back, at once or later, when the state may be taken.
+    std::function<void(std::function<void()> ready)> prepare;
     /// What is left; the process ends when it is on its way.
     std::function<std::string()> handover_state;
     std::function<void(pid_t successor)> over;
@@ -45,7 +47,8 @@ class HandoverServer {
     std::function<void()> unclaimed;
   };
 
-  /// `line` may be none. EADDRINUSE: another process waits there.
+  /// `line` may be none. EADDRINUSE: another process waits there. The wait also ends when a process that does
+  /// not know of handovers has taken the pid file.
   static base::SystemResult<std::unique_ptr<HandoverServer>> open(boost::asio::io_context &io,
                                                                   const std::string &pid_file,
                                                                   std::chrono::seconds limit, base::UniqueFd line,
@@ -58,12 +61,14 @@ class HandoverServer {
   void answer(const ControlMessage &message);
   void hand_over();
   void watch_line();
+  void watch_pid_file(std::string path, bool was_taken);
   void give_up();
 
   boost::asio::io_context &io_;
   boost::asio::posix::stream_descriptor listener_;
   std::optional<boost::asio::posix::stream_descriptor> line_;
   boost::asio::steady_timer limit_;
+  boost::asio::steady_timer pid_file_timer_;
   Handlers handlers_;
   pid_t successor_ = 0;
   std::unique_ptr<ControlChannel> channel_;
@@ -79,7 +84,7 @@ class HandoverClient {
   /// Whether the old process runs this configuration now. If it does not, it stops.
   bool agree(const std::string &snapshot);
   /// The handover state; empty if the old process has left none. It has ended now, or is about to.
-  std::string claim();
+  std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
   /// Until the old process has ended, or for some seconds.
   void outlast();
   pid_t predecessor() const { return predecessor_; }

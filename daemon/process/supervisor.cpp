@@ -1,5 +1,6 @@
 #include "daemon/process/supervisor.hpp"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -13,13 +14,13 @@
 #include "daemon/host/heap.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "daemon/options/runtime_paths.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds default_child_wait{5};
 constexpr int beats_per_watchdog = 3;
-constexpr std::chrono::milliseconds longest_wait_for_vrrp{1200};
 
 constexpr std::array supervised_signals{SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2};
 
@@ -100,8 +101,15 @@ void Supervisor::warn_if_idle() const {
     log_.warning(messages::nothing_to_run);
 }
 
+/// An override ends with its real server. Without virtual servers there is no checkers' process to see to that.
+void Supervisor::drop_server_orders() const {
+  if (options_.run_checkers && !needs(ChildKind::checkers))
+    unlink(server_orders_path(options_, running().config.process).c_str());
+}
+
 void Supervisor::start_all() {
   warn_if_idle();
+  drop_server_orders();
   for (const auto kind : {ChildKind::checkers, ChildKind::vrrp, ChildKind::bfd}) {
     if (needs(kind)) spawn(*find(kind));
     if (role_) return;
@@ -304,22 +312,25 @@ void Supervisor::stop(int status) {
 /// neighbours that watch us by BFD are not to fail with us while one of them takes over.
 void Supervisor::end_in_order(bool may_stay) {
   auto &vrrp = *find(ChildKind::vrrp);
-  if (!vrrp.running() || (may_stay && hand_over(vrrp))) return end_others();
+  if (may_stay) hand_over(vrrp, {});
+  if (may_stay && (vrrp.stays || !vrrp.running()))
+    hand_over(*find(ChildKind::checkers), vrrp.stays ? stops_after_vrrp : "");
+  if (!vrrp.running() || vrrp.stays) return end_others();
   kill(vrrp.pid, SIGTERM);
   auto &limit = find(ChildKind::checkers)->timer;
-  lifeline_.call_after(limit, std::min<base::Duration>(longest_wait_for_vrrp, child_wait() / 2),
-                       [this] { end_others(); });
+  lifeline_.call_after(limit, std::min<base::Duration>(max_wait_for_vrrp, child_wait() / 2), [this] { end_others(); });
 }
 
 void Supervisor::end_others() {
   for (const auto &child : children_)
-    if (child->running() && child->kind != ChildKind::vrrp) kill(child->pid, SIGTERM);
+    if (child->running() && child->kind != ChildKind::vrrp && !child->stays) kill(child->pid, SIGTERM);
 }
 
-/// Whether the child has been told to stay.
-bool Supervisor::hand_over(Child &child) {
-  if (!options_.handover || child.kind != ChildKind::vrrp || !child.started || child.retired) return false;
-  return child.channel->send({ControlMessage::Kind::hand_over, {}, std::move(line_)});
+/// Tells the child to stay for a successor, if it can.
+void Supervisor::hand_over(Child &child, std::string_view text) {
+  if (!options_.handover || !child.running() || !child.started || child.retired) return;
+  base::UniqueFd line{fcntl(line_.number(), F_DUPFD_CLOEXEC, 0)};
+  child.stays = child.channel->send({ControlMessage::Kind::hand_over, std::string{text}, std::move(line)});
 }
 
 /// It stays, and is no longer ours.

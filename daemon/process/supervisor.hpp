@@ -16,7 +16,7 @@
 /// in its time, and asks the children as often; one that does not answer for the
 /// whole of it is killed and started anew.
 ///
-/// With --handover a stop leaves the VRRP child to whoever comes next (handover.hpp).
+/// With --handover a stop leaves the VRRP and the checkers' child to whoever comes next (handover.hpp).
 ///
 /// Orphans (we are the subreaper of what scripts leave behind) are reaped, never
 /// waited for and never killed.
@@ -26,12 +26,14 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -56,6 +58,11 @@
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {
+
+/// How long the IPVS table outlasts the order to stop, so that VRRP can give up its addresses first.
+inline constexpr std::chrono::milliseconds max_wait_for_vrrp{1200};
+/// The text of a hand_over message to a child that has to wait so long if no successor comes.
+inline constexpr std::string_view stops_after_vrrp = "after vrrp";
 
 /// "You are this child now."
 struct ChildRole {
@@ -102,6 +109,8 @@ class Supervisor {
     bool started = false;
     /// The configuration no longer needed it: it is about to end.
     bool retired = false;
+    /// It has been told to wait for a successor.
+    bool stays = false;
     /// The configuration it was started with, or has taken since.
     std::shared_ptr<Configuration> configuration;
     std::unique_ptr<ControlChannel> channel;
@@ -128,6 +137,7 @@ class Supervisor {
   /// Whether the upcoming configuration needs this child.
   bool needs(ChildKind kind) const;
   void warn_if_idle() const;
+  void drop_server_orders() const;
   void start_all();
   void trim_heap_later();
   /// What children are started with.
@@ -190,7 +200,7 @@ class Supervisor {
   void stop(int status);
   void end_in_order(bool may_stay);
   void end_others();
-  bool hand_over(Child &child);
+  void hand_over(Child &child, std::string_view text);
   void let_go(Child &child);
   base::Duration child_wait() const;
   void end_by_force(const Child &child);

@@ -173,6 +173,7 @@ void Supervisor::go_back() {
 void Supervisor::end_reload() {
   accepted_ = std::exchange(candidate_, nullptr);
   accepted_->proven = true;
+  drop_server_orders();
   trim_heap_later();
   const bool taken = !std::exchange(going_back_, false);
   reloads_.skipped_errors = new_mistakes(first_mistakes_, running().mistakes);

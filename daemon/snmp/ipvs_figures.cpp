@@ -25,6 +25,7 @@ void add(DestinationFigures &sum, const DestinationFigures &one) {
   sum.active += one.active;
   sum.inactive += one.inactive;
   sum.persistent += one.persistent;
+  sum.in_table = true;
 }
 
 bool is_old(const std::optional<base::Instant> &read, base::Instant now, base::Duration age) {

@@ -22,6 +22,8 @@ struct DestinationFigures {
   std::uint64_t active = 0;
   std::uint64_t inactive = 0;
   std::uint64_t persistent = 0;
+  /// Whether the kernel's table has the destination.
+  bool in_table = false;
 };
 
 class IpvsFigures {

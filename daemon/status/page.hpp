@@ -46,7 +46,9 @@ struct ServerReport {
   std::int32_t weight = 0;
   std::uint32_t failed_checks = 0;
   /// The kernel's counters; empty if IPVS cannot be read.
-  Omittable<std::uint64_t> active{}, connections{};
+  Omittable<std::uint64_t> active{}, inactive{}, persistent{}, connections{};
+  /// Whether the kernel's table has the server.
+  Omittable<bool> in_table{};
   Omittable<std::uint64_t> received_packets{}, sent_packets{}, received_bytes{}, sent_bytes{};
   /// The name in tables: "10.0.1.11:443".
   std::string title{};
@@ -55,8 +57,8 @@ struct ServerReport {
   Omittable<ServerOverride> order{};
 };
 BOOST_DESCRIBE_STRUCT(ServerReport, (),
-                      (server, state, weight, failed_checks, active, connections, received_packets, sent_packets,
-                       received_bytes, sent_bytes, title, since, why, order))
+                      (server, state, weight, failed_checks, active, inactive, persistent, connections, in_table,
+                       received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order))
 
 struct ServiceReport {
   std::string service{};

@@ -32,8 +32,8 @@ class Balancer:
         threading.Thread(target=accept, args=(listener, answer), daemon=True).start()
         return listener
 
-    def start(self, text, options=CHECKERS):
-        return self.node.start(text, options, prefix=PRELOADED)
+    def start(self, text, options=CHECKERS, **how):
+        return self.node.start(text, options, prefix=PRELOADED, **how)
 
     def wait(self, expected, service=VIP, within=20):
         """Until the service has exactly these servers and weights."""

@@ -177,3 +177,11 @@ def test_json_says_the_same(balancing):
     assert status == 0 and (told["service"], told["state"], told["by"], told["changed"]) == (NAME, "drain", "root", True)
     (listed,) = json.loads(ctl(balancing.node, "servers", "--json")[1])
     assert [server.get("order", {}).get("state") for server in listed["servers"]] == ["drain", None]
+
+
+def test_an_override_ends_with_the_last_virtual_server(balancing):
+    assert say(balancing, "off", SERVICE, ONE)[0] == 0
+    balancing.reload("global_defs {\n router_id idle\n}\n")
+    balancing.wait(None)
+    balancing.reload(TEXT)
+    balancing.wait(BOTH)

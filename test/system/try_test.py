@@ -83,6 +83,19 @@ def test_every_other_kind_says_what_it_can(balancer, check, before, status, word
     assert done[0] == status and all(word in done[1] for word in words) and "sesame" not in done[1]
 
 
+@pytest.mark.parametrize("path, weight, status", (("/run/lab/absent", "0", 0), ("/run/lab/absent", "0 reverse", 1),
+                                                  ("/dev/zero", "0", 0), ("/run/lab/fifo", "0", 0)))
+def test_a_file_without_a_number_counts_as_0(balancer, path, weight, status):
+    balancer.node.run("mkfifo", "/run/lab/fifo")
+    before = f"track_file f {{\n file {path}\n weight {weight}\n}}\n"
+    assert attempt(balancer, "FILE_CHECK {\n track_file f\n }", before=before)[0] == status
+
+
+def test_a_servers_control_characters_do_not_reach_the_terminal(balancer):
+    balancer.serve("127.0.1.1", "HTTP/1.0 200 OK\r\n\r\nred\x9b31m\n".encode())
+    assert "  < red 31m\n" in attempt(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
+
+
 def test_a_server_without_a_check_is_always_up(balancer):
     assert "has no check: it is always up" in attempt(balancer, "weight 2")[1]
 

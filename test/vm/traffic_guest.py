@@ -1,7 +1,7 @@
 """In the machine: a director, three real servers and a client in network namespaces, and
 requests through IPVS while servers come and go; see traffic.
 
-    traffic_guest.py DAEMON
+    traffic_guest.py DAEMON servers|handover|all
 """
 
 import asyncio
@@ -9,6 +9,7 @@ import contextlib
 import itertools
 import pathlib
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -21,6 +22,8 @@ MODULES = ("ip_vs", "ip_vs_rr", "ipip", "bridge")
 SERVERS = ("10.1.0.11", "10.1.0.12", "10.1.0.13")
 # By forwarding method: the service's address, and the client's.
 METHODS = {"NAT": ("10.2.0.100", "10.2.0.2"), "DR": ("10.1.0.100", "10.1.0.2"), "TUN": ("10.1.0.101", "10.1.0.2")}
+# The address that a pair of directors shares, and the client's.
+PAIR = {"DR": ("10.1.0.102", "10.1.0.2")}
 BODY = "x" * 20000
 PATIENCE = 120
 REQUEST = b"GET /%s HTTP/1.0\r\n\r\n"
@@ -33,6 +36,7 @@ DIRECTOR = ("ip link add br0 type bridge", "ip link set br0 up", "ip addr add 10
             "echo 1 >/proc/sys/net/ipv4/ip_forward", "echo 0 >/proc/sys/net/ipv4/conf/all/send_redirects",
             "echo 0 >/proc/sys/net/ipv4/conf/br0/send_redirects")
 SERVER = ("ip addr add 10.1.0.100/32 dev lo", "ip addr add 10.1.0.101/32 dev lo",
+          "ip addr add 10.1.0.102/32 dev lo",
           "echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore", "echo 2 >/proc/sys/net/ipv4/conf/all/arp_announce",
           "ip link set tunl0 up", "echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter",
           "echo 0 >/proc/sys/net/ipv4/conf/tunl0/rp_filter")
@@ -40,7 +44,8 @@ NGINX = """
 daemon off; master_process off; pid {0}/pid; error_log {0}/error;
 events {{ worker_connections 512; }}
 http {{
-  access_log off; client_body_temp_path {0}/body; proxy_temp_path {0}/proxy; fastcgi_temp_path {0}/fast;
+  access_log off; client_header_timeout 600; large_client_header_buffers 8 32k;
+  client_body_temp_path {0}/body; proxy_temp_path {0}/proxy; fastcgi_temp_path {0}/fast;
   uwsgi_temp_path {0}/uwsgi; scgi_temp_path {0}/scgi; default_type text/plain;
   server {{ listen 80; root {0}; add_header Server-Name {1}; location /slow {{ limit_rate {2}; }} }}
 }}
@@ -95,9 +100,9 @@ def run(space, text):
 class Client(threading.Thread):
     """Requests one after the other through every method, until told to end."""
 
-    def __init__(self, space):
+    def __init__(self, space, methods):
         super().__init__()
-        self.space, self.ending = space, False
+        self.space, self.methods, self.ending = space, methods, False
         self.loop = asyncio.new_event_loop()
         # None twice: IPVS takes a port it knows from a moment ago for the same connection.
         self.ports = itertools.count(10000)
@@ -109,7 +114,7 @@ class Client(threading.Thread):
             self.loop.run_until_complete(self.all())
 
     async def all(self):
-        await asyncio.gather(*(self.one_by_one(method) for method in METHODS for _ in range(2)))
+        await asyncio.gather(*(self.one_by_one(method) for method in self.methods for _ in range(2)))
 
     async def one_by_one(self, method):
         while not self.ending:
@@ -124,7 +129,7 @@ class Client(threading.Thread):
         return server
 
     async def fetch(self, method, page):
-        address, own = METHODS[method]
+        address, own = self.methods[method]
         reader, writer = await asyncio.open_connection(address, 80, local_addr=(own, next(self.ports)))
         try:
             writer.write(REQUEST % page)
@@ -148,6 +153,48 @@ class Client(threading.Thread):
         return {(method, server) for begin, _, method, server in self.requests if begin >= since}
 
 
+class Talkers(threading.Thread):
+    """Connections that send header lines all the time, so that a gap in the table would reset them."""
+
+    def __init__(self, space, address, count):
+        super().__init__(daemon=True)
+        self.ending = threading.Event()
+        with space.network():
+            self.connections = [socket.create_connection((address, 80), PATIENCE) for _ in range(count)]
+        self.send(b"GET /page HTTP/1.0\r\n")
+
+    def send(self, data):
+        for connection in list(self.connections):
+            try:
+                connection.sendall(data)
+            except OSError:
+                self.connections.remove(connection)
+
+    def run(self):
+        while not self.ending.wait(0.2):
+            self.send(b"Still: here\r\n")
+
+    def finish(self):
+        """Completes the requests; returns how many get their whole page."""
+        self.ending.set()
+        self.join()
+        self.send(b"\r\n")
+        whole = 0
+        for connection in self.connections:
+            with contextlib.suppress(OSError), connection, connection.makefile("rb") as answer:
+                whole += answer.read().endswith(BODY.encode())
+        return whole
+
+
+def pair_configuration(priority):
+    address = PAIR["DR"][0]
+    servers = "".join(f" real_server {server} 80 {{\n TCP_CHECK {{\n  connect_timeout 20\n }}\n }}\n" for server in SERVERS)
+    return ("global_defs {\n lvs_sync_daemon eth0 VI\n lvs_flush\n}\n"
+            f"vrrp_instance VI {{\n interface eth0\n virtual_router_id 9\n priority {priority}\n advert_int 4\n"
+            f" virtual_ipaddress {{\n  {address}/24\n }}\n}}\n"
+            f"virtual_server {address} 80 {{\n delay_loop 3\n lb_algo rr\n lb_kind DR\n protocol TCP\n alpha\n{servers}}}\n")
+
+
 def configuration(servers, weights=None):
     text = "global_defs {\n script_user root\n}\n"
     for method, (address, _) in METHODS.items():
@@ -163,15 +210,16 @@ def configuration(servers, weights=None):
 class Director:
     """Our daemon, and the kernel's table."""
 
-    def __init__(self, space, binary, folder):
-        self.space, self.binary = space, binary
+    def __init__(self, space, binary, folder, options=("-C",)):
+        self.space, self.binary, self.options = space, binary, options
         self.config, self.log = folder / "conf", folder / "log"
         self.process = None
 
     def start(self, text):
         self.config.write_text(text)
-        with self.space.network(), self.log.open("w") as log:
-            self.process = subprocess.Popen([self.binary, "-n", "-l", "-D", "-G", "-C", f"--pid={self.config}.pid",
+        with self.space.network(), self.log.open("a") as log:
+            self.process = subprocess.Popen([self.binary, "-n", "-l", "-D", "-G", *self.options,
+                                             f"--pid={self.config}.pid", f"--vrrp_pid={self.config}.vpid",
                                              f"--checkers_pid={self.config}.cpid", "-f", str(self.config)],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
@@ -187,8 +235,19 @@ class Director:
         return [subprocess.run([*command, f"{address}:80", f"{server}:80"], stdout=subprocess.DEVNULL, check=False).returncode
                 for address, _ in METHODS.values()]
 
+    def said(self, words):
+        return self.log.read_text().count(words)
+
     def activations(self):
-        return self.log.read_text().count("Activating healthchecker")
+        return self.said("Activating healthchecker")
+
+    def restart(self):
+        """With --handover: returns when both processes have handed over."""
+        before = self.said("Handed over to process")
+        self.stop()
+        self.start(self.config.read_text())
+        wait(lambda: self.said("Handed over to process") == before + 2 and self.said("Startup complete") == before // 2 + 2,
+             "handover")
 
     def weights(self):
         """{server: [weight, connections] of each service}"""
@@ -232,7 +291,7 @@ class Show:
 
 def through_all(show, client, since, servers, what):
     """Waits until every method has used every server since then; none may have failed."""
-    wanted = {(method, server) for method in METHODS for server in servers}
+    wanted = {(method, server) for method in client.methods for server in servers}
     wait(lambda: wanted <= client.served(since), f"requests to {servers}")
     failed = client.failed(since)
     count = sum(request[0] >= since for request in client.requests)
@@ -320,6 +379,79 @@ def scenes(show, client, director, servers):
     orders(show, client, director)
 
 
+def sync_threads():
+    """The kernel's threads of all sync daemons, by their process numbers."""
+    found = {}
+    for path in pathlib.Path("/proc").glob("[0-9]*/comm"):
+        with contextlib.suppress(OSError):
+            if (name := path.read_text()).startswith(("ipvs-m", "ipvs-b")):
+                found[path.parent.name] = name[:6]
+    return found
+
+
+def handovers(show, client, directors):
+    begin = time.monotonic()
+    through_all(show, client, begin, SERVERS, "all servers answer through a pair of directors")
+    threads = sync_threads()
+    counts = [(one.said("Gained quorum"), one.said("Entering")) for one in directors]
+    talkers = Talkers(client.space, PAIR["DR"][0], 6)
+    talkers.start()
+    for director in (*directors, directors[0]):
+        director.restart()
+        through_all(show, client, time.monotonic(), SERVERS, f"all servers answer after the handover of {director.log.parent.name}")
+    whole = talkers.finish()
+    show("no connection is broken by handovers", whole == 6, f"{6 - whole} of 6 broken")
+    through_all(show, client, begin, SERVERS, "no new connection is refused")
+    show("the sync daemons are the same", sync_threads() == threads and sorted(threads.values()) == ["ipvs-b", "ipvs-m"],
+         str(threads))
+    show("no quorum is gained again, and the master stays",
+         [(one.said("Gained quorum"), one.said("Entering")) for one in directors] == counts)
+
+
+@contextlib.contextmanager
+def running(show, client, directors):
+    """Ends the client and the daemons afterwards, and shows their logs if something has failed."""
+    try:
+        yield
+    except RuntimeError as why:
+        show(str(why), False)
+    finally:
+        client.ending = True
+        if client.is_alive():
+            client.join(60)
+        for director in directors:
+            director.stop()
+            if show.failed:
+                print(director.log.read_text())
+
+
+def one_director(show, director, space, servers):
+    client = Client(space, METHODS)
+    director.start(configuration(SERVERS))
+    with running(show, client, [director]):
+        director.wait_servers(*SERVERS)
+        client.start()
+        scenes(show, client, director, servers)
+
+
+def two_directors(show, wires, space, folder):
+    directors = []
+    for name, address in (("master", "10.1.0.3"), ("backup", "10.1.0.4")):
+        (folder / name).mkdir()
+        directors.append(Director(Space(), sys.argv[1], folder / name, (f"--handover={PATIENCE}",)))
+        directors[-1].space.ready()
+        wires.to_bridge(directors[-1].space, address)
+    for director, priority in zip(directors, (200, 50)):
+        director.start(pair_configuration(priority))
+    client = Client(space, PAIR)
+    with running(show, client, directors):
+        for director in directors:
+            director.wait_servers(*SERVERS)
+        wait(lambda: directors[0].said("Sending gratuitous ARP") and "ipvs-m" in sync_threads().values(), "master")
+        client.start()
+        handovers(show, client, directors)
+
+
 def main():
     subprocess.run(["modprobe", "-a", *MODULES], check=False)
     show = Show()
@@ -335,23 +467,14 @@ def main():
             server.start()
         wires.to_bridge(back, "10.1.0.2")
         wires.to_client(back)
-        director = Director(front, sys.argv[1], folder)
-        director.start(configuration(SERVERS))
-        director.wait_servers(*SERVERS)
-        client = Client(back)
-        client.start()
         try:
-            scenes(show, client, director, servers)
-        except RuntimeError as why:
-            show(str(why), False)
+            if sys.argv[2] != "handover":
+                one_director(show, Director(front, sys.argv[1], folder), back, servers)
+            if sys.argv[2] != "servers":
+                two_directors(show, wires, back, folder)
         finally:
-            client.ending = True
-            client.join(60)
-            director.stop()
             for server in servers:
                 server.kill()
-        if show.failed:
-            print(director.log.read_text())
     print(f"{show.passed} passed, {show.failed} failed")
     sys.exit(1 if show.failed else 0)
 

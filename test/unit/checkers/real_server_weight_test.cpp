@@ -68,6 +68,32 @@ TEST_CASE("a server drains, is off, and comes back") {
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8081 -m -w 3", " -a 127.0.0.1:8082 -m -w 1"});
 }
 
+TEST_CASE("a drained server that closes its port keeps its connections") {
+  VirtualServer service{only_service(plain), {}};
+  start(service);
+  say(service, 0, AdminState::drain);
+  note(service, 0, false);
+  CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8081 -m -w 0", " -a 127.0.0.1:8082 -m -w 1"});
+  say(service, 0, AdminState::ready);
+  say(service, 0, AdminState::drain);
+  CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8082 -m -w 1"});
+}
+
+TEST_CASE("a drained server that fails leaves a persistent service, which would send clients to it") {
+  VirtualServer service{only_service(with(with(two_servers, "SORRY", "persistence_timeout 60"), "INHIBIT", "")), {}};
+  start(service);
+  say(service, 0, AdminState::drain);
+  note(service, 0, false);
+  CHECK(table_of(service).size() == 2);
+}
+
+TEST_CASE("the status has the weight in force") {
+  VirtualServer service{only_service(plain), {}};
+  start(service);
+  after([&](Effects &to) { service.weigh({0, 0}, {50, true}, to); });
+  CHECK(service.status().servers.front().weight == 50);
+}
+
 TEST_CASE("a service depends on the last server that weighs something") {
   VirtualServer service{only_service(plain), {}};
   start(service);

@@ -43,6 +43,14 @@ TEST_CASE("servers are found as logs and as people call them") {
   CHECK(found("10.0.0.8:80", "10.0.1.1") == "[G]:0 [10.0.1.1]:tcp:80");
 }
 
+TEST_CASE("the servers of a group with two protocols are told apart by their full names") {
+  const auto plan = plan_of("virtual_server_group G {\n 10.0.0.7 53\n}\n" + block("group G", server) +
+                            block("group G", server, "UDP"));
+  CHECK(find_server(plan, "G", "10.0.1.1").error() ==
+        "2 real servers of G are called 10.0.1.1: [10.0.1.1]:tcp:80, [10.0.1.1]:udp:80");
+  CHECK(find_server(plan, "G", "[10.0.1.1]:udp:80")->service == 1);
+}
+
 TEST_CASE("who is called by a wrong name or by that of several is told so") {
   CHECK(found("10.0.0.1:81", "10.0.1.1") == "no virtual server is called 10.0.0.1:81: did you mean 10.0.0.1:80?");
   CHECK(found("10.0.0.1", "10.0.1.1") ==

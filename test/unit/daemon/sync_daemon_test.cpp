@@ -41,6 +41,18 @@ TEST_CASE("a synchronisation daemon is what lvs_sync_daemon says, by default wit
   CHECK(whole->daemon == daemon);
 }
 
+TEST_CASE("without an instance the checkers' process runs the daemons, with id 0") {
+  Options options;
+  options.run_all = true;
+  const auto alone = config_of("lvs_sync_daemon eth1");
+  CHECK(sync_plan(alone)->daemon.id == 0);
+  CHECK(sync_owner(alone, options) == ChildKind::checkers);
+  CHECK(sync_owner(config_of("lvs_sync_daemon eth1 VI"), options) == ChildKind::vrrp);
+  CHECK_FALSE(sync_owner(config_of("lvs_sync_daemon eth1 absent"), options));
+  options.run_checkers = false;
+  CHECK_FALSE(sync_owner(alone, options));
+}
+
 TEST_CASE("the old place of the setting still counts") {
   const auto plan = sync_plan(config_of("", " lvs_sync_daemon_interface eth2"));
   REQUIRE(plan);

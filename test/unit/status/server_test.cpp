@@ -37,6 +37,19 @@ TEST_CASE("a drain ends with its last connection, or because something else happ
   CHECK(drain(R"({"server":"A","active":0})", R"("started":true,"silent_for":2)").kind == Drain::Kind::unknown);
 }
 
+TEST_CASE("a server is not free while persistence or UDP flows lead to it") {
+  const std::string drained = R"({"server":"A","order":{"state":"drain"},"active":0,)";
+  CHECK(drain(drained + R"("persistent":2})") == Drain{Drain::Kind::busy, 0, 2});
+  CHECK(drain(drained + R"("inactive":3})").kind == Drain::Kind::empty);
+  CHECK(drain(drained + R"("state":"down","in_table":true})").kind == Drain::Kind::empty);
+  CHECK(drain(drained + R"("state":"down","in_table":false})").kind == Drain::Kind::failed);
+  const auto group = test::page_with(R"("processes":[{"name":"checkers","started":true}],"services":[)"
+                                     R"({"service":"S","protocol":"tcp","servers":[{"server":"B"}]},)"
+                                     R"({"service":"S","protocol":"udp","servers":[)" +
+                                     drained + R"("inactive":3}]}])");
+  CHECK(ctl::drain_of(group, "S", "A") == Drain{Drain::Kind::busy, 3});
+}
+
 TEST_CASE("times are read as people write them") {
   CHECK(ctl::time_span("5m") == 5min);
   CHECK(ctl::time_span("1h30m") == 90min);

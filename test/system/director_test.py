@@ -1,0 +1,122 @@
+"""A director over restarts with --handover, and its sync daemons."""
+
+import os
+import signal
+
+import pytest
+
+from balancer import BOTH, CHECKERS, ONE, THREE, TWO, VIP, Balancer, service, tcp
+from lab import config
+from lab.daemon import OPTIONS
+
+WHOLE = (*OPTIONS, "--no-syslog")
+HANDOVER = (*WHOLE, "--handover=20")
+FIFO = "/run/lab/lvs.fifo"
+SYNC_ALONE, SYNC_WITH_INSTANCE = "lvs_sync_daemon eth0 id 7", "lvs_sync_daemon eth0 VI_1 id 8"
+
+
+@pytest.fixture
+def balancer(lab, binaries, tmp_path):
+    made = Balancer(lab, binaries["ours"], tmp_path)
+    made.serve("127.0.1.1")
+    made.serve("127.0.1.2")
+    yield made
+    if made.node.daemon.exit_code is None:
+        # A successor without the option takes over and leaves no process behind.
+        restart(made, None, WHOLE).stop()
+    made.kernel.close()
+
+
+def director(*settings, servers=(ONE, TWO), more=""):
+    router = config.instance("priority 200", "advert_int 0.1",
+                             config.block("virtual_ipaddress", config.V3.virtual_address))
+    return config.whole(router, service("192.0.2.1 80", tcp(), *servers, more=more), globals_=settings)
+
+
+def leave(balancer):
+    old = balancer.node.daemon
+    old.wait_said("Startup complete")
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    return old
+
+
+def restart(balancer, text, options=HANDOVER):
+    old = leave(balancer)
+    new = balancer.start(text or balancer.node.namespace.path("/run/lab/keepalived.conf").read_text(), options)
+    new.wait_said("Startup complete", 20)
+    old.wait_exit(20)
+    return new
+
+
+def wait_daemons(balancer, expected):
+    balancer.watch.until(lambda: balancer.kernel.daemons == expected, 10, f"sync daemons {expected}")
+
+
+@pytest.mark.parametrize("sync, daemons", [(SYNC_ALONE, {"master": 7, "backup": 7}), (SYNC_WITH_INSTANCE, {"master": 8})])
+def test_a_handover_changes_nothing_in_the_kernel_and_notifies_nobody(balancer, sync, daemons):
+    text = director(sync, "lvs_flush", "rs_init_notifies", f"lvs_notify_fifo {FIFO}", servers=(ONE, TWO, THREE),
+                    more=" alpha\n omega")
+    balancer.start(text, HANDOVER).wait_said(r"TCP.*127\.0\.1\.3.*failed")
+    balancer.wait(BOTH)
+    wait_daemons(balancer, daemons)
+    with open(os.open(balancer.node.namespace.path(FIFO), os.O_RDONLY | os.O_NONBLOCK), "rb", buffering=0) as fifo:
+        assert b"VS [192.0.2.1]:tcp:80 UP" in fifo.read()
+        balancer.kernel.changes.clear()
+        new = restart(balancer, text)
+        assert new.said("Taking over from process .*: 1 virtual servers")
+        balancer.stays(BOTH, 1.5)
+        assert not balancer.kernel.changes
+        assert not fifo.read()
+        balancer.serve("127.0.1.3")
+        balancer.wait({**BOTH, THREE: 1})
+        assert fifo.read() == b"RS [127.0.1.3]:tcp:8001 [192.0.2.1]:tcp:80 UP\n"
+    assert not new.said("lvs_sync_daemon")
+
+
+def test_the_successors_configuration_is_applied_as_a_reload(balancer):
+    drains = " drain_timeout 600"
+    balancer.start(director(more=drains) + service("192.0.2.2 80", tcp(), ONE), HANDOVER)
+    balancer.wait(BOTH)
+    restart(balancer, director(servers=(ONE,), more=drains))
+    assert balancer.kernel.servers("tcp 192.0.2.2:80") is None
+    balancer.stays({ONE: 1, TWO: 0}, 0.5)
+
+
+def test_the_table_is_emptied_after_vrrp_has_ended_if_no_successor_comes(balancer):
+    balancer.start(director(SYNC_ALONE), (*WHOLE, "--handover=1"))
+    balancer.node.wait_holds(config.V3.virtual_address)
+    old = leave(balancer)
+    balancer.wait(None)
+    old.wait_exit()
+    assert not balancer.kernel.daemons and not balancer.node.holds(config.V3.virtual_address)
+
+
+def test_the_table_stays_for_a_successor_that_knows_no_handover(balancer, binaries):
+    text = service("192.0.2.1 80", tcp(), ONE, TWO)
+    balancer.start(text, (*CHECKERS, "--handover=20"))
+    balancer.wait(BOTH)
+    old = leave(balancer)
+    new = balancer.start(text, (*OPTIONS, "--no-syslog", "-C"), binary=binaries["keepalived"])
+    old.wait_said("Another process has the IPVS table now")
+    old.wait_exit()
+    assert balancer.kernel.servers(VIP) == BOTH
+    new.stop()
+
+
+def test_the_detailed_log_names_the_interfaces_own_address_and_no_vip(balancer):
+    daemon = balancer.start(director(), WHOLE)
+    balancer.node.wait_holds(config.V3.virtual_address)
+    daemon.stop()
+    assert daemon.said(r"Assigned address 10\.9\.0\.1 for interface eth0")
+    assert not daemon.said(f"ssigned address {config.V3.virtual_address}")
+
+
+def test_a_reload_moves_the_sync_daemons_between_the_two_forms(balancer):
+    balancer.start(director("lvs_sync_daemon eth0"), WHOLE)
+    wait_daemons(balancer, {"master": 0, "backup": 0})
+    for setting, daemons in ((SYNC_WITH_INSTANCE, {"master": 8}), (SYNC_ALONE, {"master": 7, "backup": 7})):
+        balancer.reload(director(setting))
+        wait_daemons(balancer, daemons)
+    balancer.node.daemon.stop()
+    assert not balancer.kernel.daemons
