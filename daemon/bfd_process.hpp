@@ -18,7 +18,8 @@ class BfdProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentLine parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  /// Neighbours find out by themselves, as with keepalived.
+  /// The death of the daemon is a failure, so the neighbours get no AdminDown.
+  void lose_parent() override { engine_.abandon(); }
   void stop(std::function<void()> done) override;
   void dump(DumpKind kind) override;
 

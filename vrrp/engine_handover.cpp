@@ -32,7 +32,7 @@ HandoverState Engine::hand_over() {
 /// What the trackers said last.
 void Engine::recall(const HandoverState &handover_state) {
   scripts_.recall(handover_state.scripts);
-  for (const auto &[session, up] : handover_state.sessions) trackers_.report_bfd(session, up);
+  for (const auto &[session, up] : handover_state.sessions) trackers_.recall_bfd(session, up);
 }
 
 void Engine::take_over(const HandoverState &handover_state, base::Instant now) {

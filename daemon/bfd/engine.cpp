@@ -24,12 +24,11 @@ auto in_micro(Duration duration) {
 }  // namespace
 
 struct Engine::Running {
-  Running(SessionPlan its_plan, std::uint32_t discriminator, Outcome its_outcome, event::Timers &timers,
-          event::Alarm::Callback callback)
+  Running(SessionPlan its_plan, std::uint32_t discriminator, Outcome its_outcome, Engine &engine)
       : plan{std::move(its_plan)},
         session{plan.timing, discriminator},
         outcome{its_outcome},
-        alarm{timers, std::move(callback)} {}
+        alarm{engine.timers_, [this, &engine](base::Instant due) { engine.pass(*this, due); }} {}
 
   SessionPlan plan;
   Session session;
@@ -38,6 +37,8 @@ struct Engine::Running {
   /// errno of the last packet; each kind of trouble is told once.
   int trouble = 0;
   bool started = false;
+  /// The session was up in a process that has died.
+  bool resumes = false;
   event::Alarm alarm;
 };
 
@@ -65,6 +66,7 @@ void Engine::start(std::vector<SessionPlan> plans, const Told &told, bool succee
     Outcome outcome{before == told.end() ? std::nullopt : std::optional{before->second}, now};
     if (succeeds) outcome.excuse(now);
     add(std::move(plan), outcome);
+    sessions_.back()->resumes = outcome.told() == base::BfdEvent::up;
   }
   start_added();
 }
@@ -78,7 +80,7 @@ void Engine::reload(std::vector<SessionPlan> plans) {
       continue;
     }
     // A process that tracks it since this reload has not heard of it.
-    tell_(plan, (*at)->outcome.told().value_or(base::BfdEvent::signaled));
+    if (const auto &told = (*at)->outcome.told()) tell_(plan, *told);
     if (!(*at)->plan.is_same(plan)) {
       auto outcome = (*at)->outcome;
       outcome.watch(true, base::Clock::now());
@@ -98,6 +100,11 @@ void Engine::reload(std::vector<SessionPlan> plans) {
 
 void Engine::stop() {
   for (const auto &one : sessions_) shut_down(*one);
+  abandon();
+}
+
+void Engine::abandon() {
+  by_discriminator_.clear();
   sessions_.clear();
   again_.cancel();
 }
@@ -114,15 +121,15 @@ void Engine::start_added() {
   open_ports();
   for (const auto &one : sessions_)
     if (!std::exchange(one->started, true))
-      drive(*one, [&](base::Instant now, Effects &effects) { one->session.start(now, effects); });
+      drive(*one, [&](base::Instant now, Effects &effects) {
+        if (one->resumes) return one->session.resume(now);
+        one->session.start(now, effects);
+      });
 }
 
 void Engine::add(SessionPlan plan, const Outcome &outcome) {
   const auto discriminator = choose_discriminator();
-  auto added = std::make_unique<Running>(
-      std::move(plan), discriminator, outcome, timers_,
-      [this, discriminator](base::Instant due) { pass(*by_discriminator_.at(discriminator), due); });
-  auto &one = *sessions_.emplace_back(std::move(added));
+  auto &one = *sessions_.emplace_back(std::make_unique<Running>(std::move(plan), discriminator, outcome, *this));
   by_discriminator_.emplace(discriminator, &one);
 }
 
@@ -178,16 +185,19 @@ void Engine::receive(std::uint16_t port, const Arrival &arrival) {
   if (one == nullptr) return refuse({RejectReason::no_session, packet->your_discriminator}, arrival);
   if (arrival.ttl < one->plan.least_ttl)
     return refuse({RejectReason::too_far, arrival.ttl, one->plan.least_ttl}, arrival);
+  const auto before = one->session.discriminator();
   drive(*one, [&](base::Instant now, Effects &effects) { one->session.hear(*packet, now, effects); });
+  if (one->session.discriminator() == before) return;
+  by_discriminator_.erase(before);
+  by_discriminator_.emplace(one->session.discriminator(), one);
 }
 
 Engine::Running *Engine::find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const {
-  if (packet.your_discriminator != 0) {
-    const auto at = by_discriminator_.find(packet.your_discriminator);
-    return at == by_discriminator_.end() ? nullptr : at->second;
-  }
+  if (const auto known = by_discriminator_.find(packet.your_discriminator); known != by_discriminator_.end())
+    return known->second;
   const auto is_it = [&](const auto &one) {
     const auto &plan = one->plan;
+    if (packet.your_discriminator != 0 && !one->session.resumes()) return false;
     return plan.port == port && plan.neighbor == arrival.source &&
            plan.source.value_or(arrival.destination) == arrival.destination &&
            (plan.interface.empty() || if_nametoindex(plan.interface.c_str()) == arrival.interface);

@@ -47,6 +47,8 @@ class Engine {
   void reload(std::vector<SessionPlan> plans);
   /// Sends AdminDown to all neighbours, and forgets the sessions.
   void stop();
+  /// Forgets the sessions without AdminDown, so that the neighbours detect a failure.
+  void abandon();
 
   /// For the dump, in the order of the plan.
   void for_each(const std::function<void(const SessionPlan &plan, const Session &session)> &visit) const;

@@ -6,7 +6,8 @@ namespace sempervivum::bfd {
 
 using base::BfdEvent;
 
-Outcome::Outcome(std::optional<BfdEvent> told, base::Instant now) : told_{told} {
+Outcome::Outcome(std::optional<BfdEvent> told, base::Instant now)
+    : told_{told}, switched_off_{told == BfdEvent::switched_off} {
   if (told) excuse(now);
 }
 
@@ -15,15 +16,14 @@ void Outcome::watch(bool watched, base::Instant now) {
   watched_ = watched;
 }
 
-/// Returns nothing while the last verdict holds.
-std::optional<BfdEvent> Outcome::judge(const Session &session, base::Instant now) {
+BfdEvent Outcome::judge(const Session &session, base::Instant now) {
   if (!watched_) return BfdEvent::unwatched;
   if (session.hears_neighbor()) {
     const bool was_off = std::exchange(switched_off_, session.neighbor().state == State::admin_down);
     if (was_off && !switched_off_) excuse(now);
   }
   if (session.state() == State::up) return BfdEvent::up;
-  if (switched_off_ && told_ && is_good(*told_)) return std::nullopt;
+  if (switched_off_ && told_ && is_good(*told_)) return BfdEvent::switched_off;
   // Only a neighbour that was heard can be lost; fast_takeover acts on that.
   const bool is_lost = !switched_off_ && !session.hears_neighbor() && session.last_heard();
   return is_lost ? BfdEvent::expired : BfdEvent::signaled;
@@ -31,9 +31,9 @@ std::optional<BfdEvent> Outcome::judge(const Session &session, base::Instant now
 
 std::optional<BfdEvent> Outcome::look(const Session &session, base::Instant now) {
   const auto event = judge(session, now);
-  waits_ = event && !is_good(*event) && now < excused_until_;
+  waits_ = !is_good(event) && now < excused_until_;
   // One failure is as good as another.
-  if (!event || waits_ || (told_ && is_good(*told_) == is_good(*event))) return std::nullopt;
+  if (waits_ || told_ == event || (told_ && !is_good(*told_) && !is_good(event))) return std::nullopt;
   told_ = event;
   return event;
 }

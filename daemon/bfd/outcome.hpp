@@ -3,6 +3,7 @@
 /// Up is told at once, and so is a failure, but for two that are none of the neighbour's:
 ///   * It is administratively down: BFD was switched off or is restarting there (RFC 5882, section 3.2).
 ///     The verdict holds, also through silence, until the neighbour speaks again and has had time to come up.
+///     It is reported as `switched_off`, so that a restarted process knows it too.
 ///   * We were away: a new process, or one that was not scheduled. The neighbour has missed us,
 ///     and needs a moment to come back.
 #pragma once
@@ -34,7 +35,7 @@ class Outcome {
   const std::optional<base::BfdEvent> &told() const { return told_; }
 
  private:
-  std::optional<base::BfdEvent> judge(const Session &session, base::Instant now);
+  base::BfdEvent judge(const Session &session, base::Instant now);
 
   std::optional<base::BfdEvent> told_;
   base::Instant excused_until_{};

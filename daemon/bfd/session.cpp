@@ -47,7 +47,17 @@ void Session::start(Instant now, Effects &effects) {
   if (sends()) send(now, effects);
 }
 
+// The predecessor's last packet is at most one interval old.
+void Session::resume(Instant now) {
+  resumes_ = true;
+  if (sends()) send_at_ = now + timing_.min_tx * (timing_.multiplier - 1) * 3 / 4;
+}
+
 void Session::hear(const Packet &packet, Instant now, Effects &effects) {
+  if (std::exchange(resumes_, false) && packet.state == State::up) {
+    discriminator_ = packet.your_discriminator;
+    state_ = State::init;
+  }
   const auto before = detection_time();
   const auto next_state = successor(state_, packet.state);
   const auto old_interval = interval();
@@ -122,6 +132,7 @@ Packet Session::packet() const {
 }
 
 void Session::send(Instant now, Effects &effects) {
+  resumes_ = false;
   auto next = packet();
   next.poll = polling_ || hurries_;
   effects.push_back(SendPacket{next});

@@ -68,6 +68,11 @@ class Session {
   Session(const Timing &timing, std::uint32_t discriminator);
 
   void start(base::Instant now, Effects &effects);
+  /// Replaces start() in a process whose predecessor died while the session was up. A Down packet would end the
+  /// session at the neighbour, so the session first listens, for less than the neighbour's detection time. If the
+  /// neighbour is still up, the session continues with the discriminator that the neighbour knows.
+  void resume(base::Instant now);
+  bool resumes() const { return resumes_; }
   /// A packet that decode() took for this session.
   void hear(const Packet &packet, base::Instant now, Effects &effects);
   /// Does what is due; packets that wait must have been heard before.
@@ -121,6 +126,7 @@ class Session {
   std::chrono::microseconds own_rx_;
   /// What we send at when up; until a poll has ended the former one.
   std::chrono::microseconds own_tx_;
+  bool resumes_ = false;
   bool polling_ = false;
   bool listened_again_ = false;
   /// The neighbour has announced shorter intervals, and nothing but answers has come since.

@@ -7,7 +7,10 @@ namespace sempervivum::daemon {
 
 void log_session(const SessionReport &report, base::Log log) {
   const auto delay = std::chrono::duration_cast<std::chrono::microseconds>(base::Clock::now() - report.at);
-  log.detail(messages::bfd_event, report.session, is_good(report.event) ? "Up" : "Down", delay.count());
+  const auto *state = report.event == base::BfdEvent::switched_off ? "AdminDown"
+                      : is_good(report.event)                      ? "Up"
+                                                                   : "Down";
+  log.detail(messages::bfd_event, report.session, state, delay.count());
 }
 
 std::string serialise(const SessionReport &report) {

@@ -30,6 +30,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
       channel_{io_, std::move(role.control),
                ControlChannel::Handlers{[this](ControlMessage message) { on_message(std::move(message)); },
                                         [this] {
+                                          engine_.lose_parent();
                                           if (!handover_server_) stop();
                                         }}} {}
 

@@ -78,6 +78,8 @@ class Engine {
     answer({404, "this process cannot do " + order.path + "\n"});
   }
   /// A dump signal; what a process has nothing to say to it ignores.
+  /// Called when the parent process has gone, before the stop that follows.
+  virtual void lose_parent() {}
   virtual void dump(DumpKind) {}
 };
 

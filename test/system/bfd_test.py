@@ -215,3 +215,23 @@ def test_a_lost_master_of_one_member_shortens_the_take_over_of_its_sync_group(la
     lab.wait_adverts(4, "b")
     b.cut()
     a.wait_holds("10.9.1.100", within=2)
+
+
+def test_the_neighbour_does_not_notice_a_restart_of_the_bfd_process(lab, binaries):
+    a, b = pair(lab, binaries, "ours")
+    a.start(config.whole(session("10.9.0.2", multiplier=20), follower("b1")))
+    b.start(config.whole(session("10.9.0.1", multiplier=20), follower("b1", priority=50)))
+    a.wait_holds("10.9.0.100")
+    b.daemon.wait_said("Tracked BFD instance b1 is UP")
+    b.run("kill", "-KILL", child(b, "bfd"))
+    lab.watch.until(lambda: times_up(b) == 2, 10, "the session is resumed")
+    lab.wait_adverts(3, "a")
+    assert not a.daemon.said("Entering Down")
+
+
+def test_the_death_of_the_parent_is_a_failure_for_the_neighbour(lab, binaries):
+    a, b, _ = tracking_pair(lab, binaries)
+    up(b)
+    b.run("kill", "-KILL", child(b, "keepalived"))
+    a.daemon.wait_said(r"\(b1\) Expired after")
+    a.wait_lacks("10.9.0.100")

@@ -24,6 +24,10 @@ void Trackers::report_bfd(const std::string &session, bool good) {
   if (std::exchange(sessions_[session], good) != good) changed_(TrackKind::bfd, session);
 }
 
+void Trackers::recall_bfd(const std::string &session, bool good) {
+  if (!sessions_.contains(session)) report_bfd(session, good);
+}
+
 bool Trackers::is_session_up(const std::string &name) const {
   const auto at = sessions_.find(name);
   return at != sessions_.end() && at->second;

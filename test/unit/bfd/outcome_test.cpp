@@ -62,10 +62,17 @@ TEST_CASE("only a neighbour that was heard can expire") {
 TEST_CASE("after AdminDown the verdict holds until the neighbour speaks again") {
   Outcome outcome{std::nullopt, start_time};
   outcome.look(up, start_time);
-  CHECK_FALSE(outcome.look(switched_off, start_time));
+  CHECK(outcome.look(switched_off, start_time) == BfdEvent::switched_off);
   CHECK_FALSE(outcome.look(expired(switched_off), start_time + 1h));
   CHECK_FALSE(outcome.look(down, start_time + 2h));
   CHECK(outcome.look(down, start_time + 2h + Outcome::time_to_return) == BfdEvent::signaled);
+}
+
+TEST_CASE("a restarted process keeps the verdict on a neighbour that has switched BFD off") {
+  Outcome outcome{BfdEvent::switched_off, start_time};
+  CHECK_FALSE(outcome.look(silent, start_time + 1h));
+  CHECK(outcome.look(up, start_time + 2h) == BfdEvent::up);
+  CHECK(outcome.look(expired(up), start_time + 3h) == BfdEvent::expired);
 }
 
 TEST_CASE("a process that comes after another gives sessions time to return") {

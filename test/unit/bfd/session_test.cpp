@@ -190,4 +190,23 @@ TEST_CASE("an end that stood still finds the other again, and blames nobody") {
   CHECK(wire.both(State::up));
 }
 
+TEST_CASE("a resumed session continues with the discriminator that its neighbour knows") {
+  Bench bench;
+  bench.session = Session{fast(), 99};
+  bench.session.resume(bench.now);
+  CHECK(bench.wait(50ms).empty());
+  CHECK(bench.hear(State::up).starts_with("Init>Up; poll; send Up P"));
+  CHECK(bench.session.discriminator() == 11);
+}
+
+TEST_CASE("a resumed session that hears nothing starts anew before its neighbour's detection time ends") {
+  Bench bench;
+  bench.session = Session{fast(), 99};
+  bench.session.resume(bench.now);
+  CHECK(bench.wait(75ms) == "send Down");
+  bench.hear(State::up);
+  CHECK(bench.session.state() == State::down);
+  CHECK(bench.session.discriminator() == 99);
+}
+
 }  // namespace session_test
