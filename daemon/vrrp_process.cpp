@@ -24,6 +24,7 @@
 #include "daemon/vrrp_orders.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/kernel/clean_up.hpp"
+#include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -267,10 +268,8 @@ vrrp::Plan VrrpProcess::plan(const Configuration &configuration) {
                          vrrp::this_host());
 }
 
-/// Who is killed while it holds on to its addresses leaves them behind.
 vrrp::Hold VrrpProcess::hold_under(const parser::Config &config) const {
-  constexpr auto enough = 2 * vrrp::Router::longest_hold;
-  if (config.process.child_wait_time.value_or(enough) < enough) return vrrp::Hold::never;
+  if (!vrrp::has_time_to_hold(config)) return vrrp::Hold::never;
   return options_.always_hold_addresses ? vrrp::Hold::always : vrrp::Hold::unless_told;
 }
 

@@ -81,7 +81,8 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       socket_{std::move(parts.socket)},
       timers_{io},
       sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { note_unknown(vrid, arrival); }},
-      owners_{io, timers_, sockets_, monitor_.picture(), own_, log},
+      owners_{io, timers_, sockets_, monitor_.picture(), own_},
+      listener_{io, log, [this](auto link, const auto &address) { note_announcement(link, address); }},
       deferred_effects_{io, [this] { sockets_.flush(); }},
       reconciler_{io, socket_, monitor_, log},
       host_setup_{io, socket_, monitor_, reconciler_, timers_, log, options.settings_memory},
@@ -89,7 +90,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       pacer_{timers_, announcer_, monitor_.picture()},
       notify_scripts_{runner, timers_, log},
       notifier_{notify_scripts_, options.messenger, options.observer},
-      state_counter_{io, options.report, options.follower},
+      state_counter_{io, options.report, [this](std::string_view name, State state) { note_state(name, state); }},
       services_{.log = log_,
                 .timers = timers_,
                 .deferred_effects = deferred_effects_,
@@ -196,6 +197,7 @@ void Engine::make_known(const Plan &plan) {
   options_.observer.meet(plan);
   own_.adopt(plan);
   owners_.adopt(plan);
+  listener_.adopt(plan);
 }
 
 std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {

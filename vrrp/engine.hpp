@@ -15,10 +15,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/bfd_event.hpp"
@@ -34,6 +37,7 @@
 #include "vrrp/adverts/owner_watch.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/announce/announce.hpp"
+#include "vrrp/announce/announcement_listener.hpp"
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/dump_view.hpp"
 #include "vrrp/group.hpp"
@@ -161,6 +165,11 @@ class Engine {
   void limit_stop();
   void finish_stop();
 
+  void note_announcement(base::InterfaceIndex link, const base::IpAddress &address);
+  void end_announced_holds(base::Instant now);
+  void note_state(std::string_view instance, State state);
+  void prompt_silent_winners(base::Instant now);
+
   boost::asio::io_context &io_;
   base::Log log_;
   Options options_;
@@ -173,6 +182,7 @@ class Engine {
   event::Timers timers_;
   SocketPool sockets_;
   OwnerWatch owners_;
+  AnnouncementListener listener_;
   DeferredEffects deferred_effects_;
   Reconciler reconciler_;
   HostSetup host_setup_;
@@ -206,6 +216,14 @@ class Engine {
   std::function<void()> stopped_;
   /// Nobody answers for addresses any more.
   bool ending_ = false;
+  /// When another host last announced one of our VIPs.
+  base::Instant announced_at_ = base::Instant::min();
+  /// The VIPs that other hosts have announced during a stop, each with the name of its interface.
+  std::set<std::pair<std::string, base::IpAddress>> announced_;
+  event::Alarm end_of_holds_{timers_, [this](base::Instant now) { end_announced_holds(now); }};
+  /// The instances that have just become backup, and when they did.
+  std::map<std::string, base::Instant, std::less<>> new_backups_;
+  event::Alarm prompt_{timers_, [this](base::Instant now) { prompt_silent_winners(now); }};
   event::OncePerTurn look_soon_{io_, [this] { look_at_news(); }};
   netlink::Subscription subscription_;
 };

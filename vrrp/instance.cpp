@@ -251,7 +251,9 @@ void Instance::perform(const Explain &decision, base::Priority) {
   count(decision);
   remember(decision);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
-  if (stays_master && decision.sender)
+  // Where announcements do not get through, the master that was preempted sends one more advert.
+  const bool has_just_preempted = mastered_by_ == Why::preempted && base::seconds_since_1970() - last_transition_ < 1;
+  if (stays_master && decision.sender && !has_just_preempted)
     note_second_master(*decision.sender, fmt::format("priority {}", decision.their_priority.value()),
                        base::Clock::now());
   if (decision.why == Why::priority_changed)

@@ -105,6 +105,8 @@ class Instance final : public InstanceDriver,
   HandoverState::Instance remembered() const;
   /// As master: one advert out of turn, from which the peers' patience begins anew.
   void reassure();
+  /// As backup: sends one advert, which the master answers with announcements.
+  void prompt_master() { carry_out(SendAdvert{router().priority()}); }
   /// As master: sets again what went with an interface that has been replaced.
   void complete();
   /// See AdvertPort::take_place.

@@ -7,6 +7,7 @@
 
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -135,7 +136,8 @@ void ChildProcess::obey(const ControlMessage &message) {
 void ChildProcess::hand_over(ControlMessage message) {
   if (stopping_ || handover_server_) return;
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
-  const auto delay = message.text == stops_after_vrrp ? max_wait_for_vrrp : std::chrono::milliseconds{0};
+  const auto delay =
+      message.text == stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
   HandoverServer::Handlers handlers{[this](std::string snapshot) {
                                       const auto done = reload(std::move(snapshot), {});
                                       return done ? std::string{} : done.error();

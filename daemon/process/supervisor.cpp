@@ -15,11 +15,11 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds default_child_wait{5};
 constexpr int beats_per_watchdog = 3;
 
 constexpr std::array supervised_signals{SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2};
@@ -271,6 +271,8 @@ void Supervisor::pass_on(const ControlMessage &message) {
     if (wanted && child.running()) child.channel->send({message.kind, message.text, {}});
   }
   sessions_[report->session] = report->event;
+  if (report->event == base::BfdEvent::switched_off)
+    return note_event(EventKind::bfd, report->session, "is switched off at the neighbour and counts as up");
   note_event(EventKind::bfd, report->session, is_good(report->event) ? "is up" : "is down");
 }
 
@@ -318,7 +320,7 @@ void Supervisor::end_in_order(bool may_stay) {
   if (!vrrp.running() || vrrp.stays) return end_others();
   kill(vrrp.pid, SIGTERM);
   auto &limit = find(ChildKind::checkers)->timer;
-  lifeline_.call_after(limit, std::min<base::Duration>(max_wait_for_vrrp, child_wait() / 2), [this] { end_others(); });
+  lifeline_.call_after(limit, vrrp::time_to_release(running().config), [this] { end_others(); });
 }
 
 void Supervisor::end_others() {
@@ -341,9 +343,7 @@ void Supervisor::let_go(Child &child) {
   finish_if_alone();
 }
 
-base::Duration Supervisor::child_wait() const {
-  return running().config.process.child_wait_time.value_or(default_child_wait);
-}
+base::Duration Supervisor::child_wait() const { return vrrp::child_wait(running().config); }
 
 void Supervisor::end_by_force(const Child &child) {
   log_.error("{} child process({}) did not stop within {} s: killed", child.facts().name, child.pid,

@@ -59,9 +59,7 @@
 
 namespace sempervivum::daemon {
 
-/// How long the IPVS table outlasts the order to stop, so that VRRP can give up its addresses first.
-inline constexpr std::chrono::milliseconds max_wait_for_vrrp{1200};
-/// The text of a hand_over message to a child that has to wait so long if no successor comes.
+/// The text of a hand_over message to a child that has to wait for vrrp::time_to_release() if no successor comes.
 inline constexpr std::string_view stops_after_vrrp = "after vrrp";
 
 /// "You are this child now."

@@ -189,6 +189,7 @@ void describe_config(Fields &fields, T &config) {
   fields("owner_ignore_adverts", config.owner_ignore_adverts);
   fields("rival_priority", config.rival_priority);
   fields("announce", config.announce);
+  fields("stop_hold", config.stop_hold);
 }
 
 template <class Fields, class T>

@@ -102,7 +102,7 @@ class Node {
   bool is_reserve() const { return router().is_reserve(); }
   /// For how long it may answer without being master.
   base::Duration longest_silence() const {
-    return router().retires() ? vrrp::Router::longest_hold : router().succession_time();
+    return router().retires() ? router().config().stop_hold : router().succession_time();
   }
   base::Instant retired_at() const { return retired_at_; }
   /// Something of its router's own is still to happen at this moment.

@@ -88,7 +88,7 @@ bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &netwo
     if (other.answers() || other.changed_at() >= since) return false;
     if (!other.takes_part()) continue;
     const auto needs = bounds_->take_over(other.priority(), other.config().version) + 2 * bounds_->delay;
-    expected = expected || needs < vrrp::Router::longest_hold;
+    expected = expected || needs < nodes[left].config().stop_hold;
   }
   return expected;
 }

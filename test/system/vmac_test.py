@@ -310,3 +310,13 @@ def test_an_ipv6_vmac_hears_no_router_advertisements(node):
     node.wait_holds("fd00:9::100")
     (vmac,) = [link["ifname"] for link in links(node) if link["link"] == "eth0"]
     assert node.run("sysctl", "-n", f"net.ipv6.conf.{vmac.replace('.', '/')}.accept_ra") == "0\n"
+
+
+def test_a_vmac_follows_the_group_of_its_base(lab, node):
+    has_group = lambda group: [link["group"] for link in links(node) if link["link"] == "eth0"] == [group]
+    node.start(config.whole(instance("use_vmac")))
+    node.wait_holds("10.9.0.100")
+    for group in ("7", "default"):
+        node.run("ip", "link", "set", "eth0", "group", group)
+        lab.watch.until(lambda: has_group(group), 5, f"the VMAC is in group {group}")
+    node.daemon.wait_states(["BACKUP", "MASTER"])

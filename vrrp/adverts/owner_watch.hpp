@@ -16,7 +16,6 @@
 #include <memory>
 #include <span>
 
-#include "base/log.hpp"
 #include "event/timers.hpp"
 #include "netlink/picture.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
@@ -29,20 +28,20 @@ class OwnerWatch {
  public:
   /// All outlive it. Owners' adverts go to the instances at `sockets`.
   OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets, const netlink::Picture &picture,
-             const OwnAddresses &own, base::Log log);
+             const OwnAddresses &own);
   OwnerWatch(const OwnerWatch &) = delete;
   OwnerWatch &operator=(const OwnerWatch &) = delete;
   ~OwnerWatch();
 
   /// Watches as long as an instance of the plan may stand in for somebody.
   void adopt(const Plan &plan);
+  /// Takes an announcement of another host.
+  void note_announcement(base::InterfaceIndex link, const base::IpAddress &address);
 
  private:
-  class PacketSocket;
   struct Listening;
 
   bool stands_in(base::InterfaceIndex link, const base::IpAddress &address) const;
-  void note_announcement(base::InterfaceIndex link, std::span<const std::byte> packet);
   void note_packet(base::InterfaceIndex link, std::span<const std::byte> packet);
   void listen(base::InterfaceIndex link);
 
@@ -51,10 +50,8 @@ class OwnerWatch {
   SocketPool &sockets_;
   const netlink::Picture &picture_;
   const OwnAddresses &own_;
-  base::Log log_;
   /// How long an owner may take between two adverts.
   base::Duration interval_{};
-  std::unique_ptr<PacketSocket> announcements_;
   std::map<base::InterfaceIndex, std::unique_ptr<Listening>> links_;
 };
 

@@ -25,6 +25,19 @@ bool has_address(const Plan &plan, const netlink::Address &address, std::string_
                              [&](const StaticPlan &one) { return is_among(one.resources.addresses); });
 }
 
+/// Returns the VIPs that are on an ipvlan although the plan has them on its base. Earlier releases put them there.
+std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::Picture &picture) {
+  std::vector<netlink::Address> found;
+  for (const auto &planned : plan.links) {
+    const auto *link = picture.link(planned.name);
+    if (link == nullptr || link->kind != netlink::Ipvlan::name) continue;
+    picture.for_each_address(link->index, [&](const netlink::Address &address) {
+      if (has_address(plan, address, planned.base)) found.push_back(address);
+    });
+  }
+  return found;
+}
+
 /// Names them in the log.
 const std::string owner = "static";
 
@@ -48,6 +61,7 @@ void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   links_.recognise(left.links);
   links_.settle_names(plan);
   clear_up(left, plan);
+  if (first) remove(misplaced_addresses(plan, monitor_.picture()), plan);
   settings_.share(shared_interfaces());
   settings_.want(wanted_settings(plan));
   if (first) settings_.recall();

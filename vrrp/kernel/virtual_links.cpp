@@ -7,6 +7,7 @@
 
 #include "netlink/route.hpp"
 #include "netlink/sysctl.hpp"
+#include "vrrp/kernel/link_settings.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/protocol/messages.hpp"
 
@@ -32,20 +33,6 @@ bool fits(const VirtualLinkPlan &plan, const netlink::Link &link, const netlink:
   const auto same_kind = [&link](const auto &kind) { return link.kind == kind.name && link.detail == kind.mode; };
   const bool same_hardware = plan.hardware.bytes().empty() || plan.hardware == link.address;
   return std::visit(same_kind, plan.kind) && link.lower == wire_of(base) && same_hardware;
-}
-
-/// What keepalived sets on a VMAC.
-netlink::LinkSettings settings_of(const VirtualLinkPlan &plan, const netlink::Link &base, const netlink::Link *master) {
-  using enum netlink::Ipv4Setting;
-  netlink::LinkSettings settings;
-  if (!std::holds_alternative<netlink::Macvlan>(plan.kind)) return settings;
-  settings.addresses = netlink::AddressGeneration::none;
-  if (plan.family == base::Family::ipv4)
-    settings.ipv4 = {{arp_ignore, 1}, {accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}};
-  const auto group = plan.group.value_or(base.group);
-  if (group != 0) settings.group = group;
-  if (master != nullptr && master->kind == "vrf") settings.master = master->index;
-  return settings;
 }
 
 /// The base's link-local address as the source of adverts; nothing else chooses it.
@@ -228,9 +215,9 @@ void VirtualLinks::look(Holding &holding) {
   const auto *link = monitor_.link(holding.plan.name);
   if (link == nullptr) return make(holding);
   if (!fits(holding.plan, *link, *base)) return replace(holding, *link);
-  if (link->index == holding.index) return;
+  if (link->index == holding.index) return follow_base(holding);
   netlink::Batch batch;
-  netlink::set_link(batch, link->index, settings_of(holding.plan, *base, monitor_.link(base->master)));
+  netlink::set_link(batch, link->index, kind_settings(holding.plan));
   socket_.send(std::move(batch), {});
   settle_ipv6(holding.plan);
   finish(holding, *link);
@@ -254,7 +241,9 @@ void VirtualLinks::make(Holding &holding) {
   const auto *base = monitor_.link(plan.base);
   netlink::Batch batch;
   netlink::make_link(batch, {.name = plan.name, .lower = base->index, .kind = plan.kind, .address = plan.hardware});
-  netlink::set_link(batch, plan.name, settings_of(plan, *base, monitor_.link(base->master)));
+  netlink::set_link(batch, plan.name, kind_settings(plan));
+  if (const auto inherited = inherited_settings(plan, {}, monitor_.picture()))
+    netlink::set_link(batch, plan.name, *inherited);
   holding.asked = true;
   socket_.send(std::move(batch), lifeline_.guard([this, name = plan.name](auto errors) { set_up(name, errors); }));
 }
@@ -298,11 +287,25 @@ void VirtualLinks::finish(Holding &holding, const netlink::Link &link) {
   holding.index = link.index;
   ours_.insert(link.index);
   holding.asked = holding.failed = false;
+  follow_base(holding);
   hold_addresses(holding, link);
   if (link.has(netlink::LinkFlag::up)) return;
   netlink::Batch batch;
   netlink::set_link_up(batch, link.index, true);
   socket_.send(std::move(batch), {});
+}
+
+void VirtualLinks::follow_base(const Holding &holding) {
+  const auto *link = monitor_.link(holding.index);
+  const auto inherited = link == nullptr ? std::nullopt : inherited_settings(holding.plan, *link, monitor_.picture());
+  if (!inherited) return;
+  netlink::Batch batch;
+  netlink::set_link(batch, link->index, *inherited);
+  socket_.send(std::move(batch), [log = log_, plan = holding.plan](auto errors) {
+    if (errors.empty() || errors.front().code == ENODEV) return;
+    log.error("({}) cannot give {} the VRF and group of {}: {}", plan.owner, plan.name, plan.base,
+              errors.front().message());
+  });
 }
 
 void VirtualLinks::hold_addresses(Holding &holding, const netlink::Link &link) {
@@ -325,7 +328,13 @@ void VirtualLinks::hold_addresses(Holding &holding, const netlink::Link &link) {
 void VirtualLinks::note(const netlink::Change &change) {
   if (links_.empty()) return;
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) note_link(added->link, false);
-  if (const auto *changed = std::get_if<netlink::LinkChanged>(&change)) note_link(changed->after, false);
+  if (const auto *changed = std::get_if<netlink::LinkChanged>(&change)) {
+    const auto &[before, after] = *changed;
+    note_link(after, false);
+    if (before.master != after.master || before.group != after.group)
+      for (const auto &[name, holding] : links_)
+        if (holding->plan.base == after.name) follow_base(*holding);
+  }
   if (const auto *removed = std::get_if<netlink::LinkRemoved>(&change)) {
     note_link(removed->link, true);
     ours_.erase(removed->link.index);

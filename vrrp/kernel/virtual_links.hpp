@@ -4,7 +4,7 @@
 /// One that an earlier life left behind is taken over if it is what is wanted, and
 /// replaced or removed if it is not. Another's interface is never touched. A link that somebody else deletes comes back
 /// at once, but after a while only if that happens too often (restore_limit.hpp); it comes back too when its base
-/// interface does.
+/// interface does. Each link follows its base interface into and out of a VRF and an interface group.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -70,6 +70,7 @@ class VirtualLinks {
   void replace(Holding &holding, const netlink::Link &link);
   void finish(Holding &holding, const netlink::Link &link);
   void set_up(const std::string &name, std::span<const netlink::RequestError> errors);
+  void follow_base(const Holding &holding);
   void hold_addresses(Holding &holding, const netlink::Link &link);
   void look(Holding &holding);
   void lost(Holding &holding);

@@ -69,6 +69,10 @@ bool OwnAddresses::is_virtual(const Address &address) const {
   return address.protocol == netlink::keepalived_protocol || (!marks_ && binary_search(virtual_, address.address));
 }
 
+bool OwnAddresses::is_planned(const base::IpAddress &address) const {
+  return binary_search(virtual_, address) || binary_search(owned_, address);
+}
+
 bool OwnAddresses::matters(const Address &address) const {
   return !is_virtual(address) || configured_.contains(address.address);
 }

@@ -40,6 +40,8 @@ class OwnAddresses {
   /// Whether somebody's adverts may depend on it: it is own, or configured as a source.
   bool matters(const netlink::Address &address) const;
   bool is_virtual(const netlink::Address &address) const;
+  /// Returns whether the plan has it as a VIP or as a static address, on any interface.
+  bool is_planned(const base::IpAddress &address) const;
   /// The interface's own address: of IPv6 its link-local one. Nothing while it has none.
   std::optional<base::IpAddress> source(base::InterfaceIndex link, base::Family family) const;
 

@@ -12,6 +12,7 @@
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/plan/planned_resources.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
+#include "vrrp/plan/stop_hold.hpp"
 #include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
@@ -176,6 +177,7 @@ class Planner {
     if (link && !VirtualLinkPlanner::sends_from_base(instance)) plan.interface = *link;
     plan.family = instance.family;
     plan.router = router_config(instance);
+    plan.router.stop_hold = stop_hold(instance, config_);
     plan_wire(instance, config_.global, plan);
     plan_auth(instance, plan);
     plan.track_primary = !instance.dont_track_primary;

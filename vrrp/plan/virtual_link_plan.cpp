@@ -208,7 +208,7 @@ std::string VirtualLinkPlanner::place(const parser::VrrpInstance &instance, cons
   const auto family = address.prefix.address.family();
   const bool at_home = base == own && family == instance.family;
   const auto is_own = [&](const VirtualLinkPlan &link) { return link.owner == instance.name; };
-  if (at_home && (instance.use_vmac || instance.use_ipvlan))
+  if (at_home && instance.use_vmac)
     if (const auto at = std::ranges::find_if(links_, is_own); at != links_.end()) return at->name;
   if (!address.use_vmac && !(instance.use_vmac_addr && !at_home)) return base;
   auto wanted = vmac(instance, base, family);

@@ -1,8 +1,8 @@
 /// Which virtual MACs and ipvlans a configuration needs, and which address is on
 /// which of them: pure.
 ///
-/// keepalived's rules (read off 2.2.7): the instance's own link
-/// carries addresses of its family that are on the instance's interface; any other
+/// keepalived's rules (read off 2.2.7): the instance's own VMAC
+/// carries addresses of its family that are on the instance's interface (an ipvlan carries none); any other
 /// address is on a link of its own with `use_vmac`, and under use_vmac_addr if its
 /// interface or family is another than the instance's. Names are PREFIX.VRID, for
 /// IPv6 then PREFIX6.VRID, then PREFIX1.VRID, PREFIX2.VRID …, the first that is free.

@@ -55,7 +55,7 @@ const Router::PhaseTable Router::phase_table{{
   {nullptr,                       &Router::cancel_room,  nullptr},                // join_master
   {nullptr,                       &Router::fall_back,    nullptr},                // join_backup
   {nullptr,                       nullptr,               nullptr},                // join_announcement
-  {nullptr,                       &Router::end,          &Router::retire_alone},  // stop
+  {nullptr,                       &Router::end,          &Router::cut_hold_short},  // stop
 }};
 // clang-format on
 

@@ -146,7 +146,6 @@ class Router {
   /// The same, but a master keeps its addresses until another one is there (router_retire.cpp).
   void retire(Event event, base::Instant now, Effects &effects);
   bool retires() const { return phase_ == Phase::retiring; }
-  static constexpr std::chrono::milliseconds longest_hold{1050};
 
   /// Another router is to be master, and we are its reserve; or, as master, to have a fault
   /// from the moment when it is. If no other comes, a master stays what it is.
@@ -319,6 +318,7 @@ class Router {
   bool is_successor(const Step &step) const { return step.now > resigned_at_; }
   void retire_now(Step &step);
   void retire_alone(Step &step);
+  void cut_hold_short(Step &step);
   void give_up(Step &step, Why why);
 
   void stop_preempting(Step &step);

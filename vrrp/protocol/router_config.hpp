@@ -24,6 +24,9 @@ struct AnnouncePolicy {
   bool operator==(const AnnouncePolicy &) const = default;
 };
 
+/// Longer than any skew time of version 2, and of version 3 with an interval of up to a second.
+inline constexpr std::chrono::milliseconds usual_stop_hold{1050};
+
 struct RouterConfig {
   Version version = Version::v2;
   base::Vrid vrid;
@@ -38,6 +41,8 @@ struct RouterConfig {
   /// timer_expired_backup: the priority of the peer that would have taken over first.
   base::Priority rival_priority{254};
   AnnouncePolicy announce;
+  /// The longest time for which a stopped master keeps its VIPs while it waits for a successor.
+  base::Duration stop_hold = usual_stop_hold;
 
   bool operator==(const RouterConfig &) const = default;
 };

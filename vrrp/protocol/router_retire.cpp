@@ -16,7 +16,7 @@ void Router::retire(Event event, Instant now, Effects &effects) {
   // Who makes room for another one has resigned already.
   if (!makes_room()) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
-  arm(Timer::advert, now + longest_hold, step);
+  arm(Timer::advert, now + config_.stop_hold, step);
   phase_ = Phase::retiring;
   ending_ = event;
   resigned_at_ = now;
@@ -28,6 +28,8 @@ void Router::retire_now(Step &step) {
 }
 
 void Router::retire_alone(Step &step) { give_up(step, Why::not_succeeded); }
+
+void Router::cut_hold_short(Step &step) { give_up(step, Why::stopped); }
 
 void Router::give_up(Step &step, Why why) {
   phase_ = Phase::normal;

@@ -36,6 +36,7 @@ unit_tests += {'vrrp': {
   'sources': files(
     'adverts/incoming_test.cpp',
     'deferred_effects_test.cpp',
+    'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
     'notify/notice_test.cpp',
     'notify/notifier_test.cpp',
@@ -50,6 +51,7 @@ unit_tests += {'vrrp': {
     'plan/planned_rule_test.cpp',
     'plan/planned_tracks_test.cpp',
     'plan/resources_test.cpp',
+    'plan/stop_hold_test.cpp',
     'plan/track_rule_test.cpp',
     'plan/virtual_link_plan_test.cpp',
     'protocol/counters_test.cpp',

@@ -48,6 +48,23 @@ class Painter {
     return feed(batch);
   }
 
+  /// Adds or changes a link of a kind such as "vrf".
+  Painter &typed_link(unsigned index, const std::string &name, const std::string &kind, std::uint32_t master = 0,
+                      std::uint32_t group = 0) {
+    netlink::Batch batch;
+    ifinfomsg header{};
+    header.ifi_index = static_cast<int>(index);
+    batch.begin(RTM_NEWLINK, 0, header);
+    batch.put_text(IFLA_IFNAME, name);
+    batch.put(IFLA_MASTER, master);
+    batch.put(IFLA_GROUP, group);
+    {
+      const auto info = batch.nest_unmarked(IFLA_LINKINFO);
+      batch.put_text(IFLA_INFO_KIND, kind);
+    }
+    return feed(batch);
+  }
+
   Painter &address(unsigned index, std::string_view text, std::uint8_t length, std::uint8_t flags = IFA_F_PERMANENT,
                    std::uint8_t protocol = 0) {
     const auto address = ip_address(text);

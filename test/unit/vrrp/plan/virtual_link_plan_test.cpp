@@ -176,6 +176,12 @@ TEST_CASE("an ipvlan has its base's hardware address and perhaps an address, whi
   CHECK(plan.instances[0].source == test::ip_address("192.0.2.9"));
 }
 
+TEST_CASE("the VIPs of an instance with an ipvlan are on the base interface") {
+  const auto plan = plan_of(instance("VI_1", 51, "use_ipvlan ipv0 192.0.2.9/24"));
+  CHECK(plan.instances[0].interface == "ipv0");
+  CHECK(places(plan) == Words{"eth0"});
+}
+
 TEST_CASE("the base of an IPv4 virtual MAC answers for its own addresses only") {
   const auto settings =
       wanted_settings(plan_of(instance("A", 51, "use_vmac") + instance("B", 52, "promote_secondaries")));

@@ -409,6 +409,8 @@ const std::vector<Row> retire_rows{
     {"not one that resigns as well", {}, retiring, "hear 10.0.0.8 0", ""},
     {"nor one that spoke before it could know", {}, "start; expire master_down; retire", "hear 10.0.0.8 90", ""},
     {"or until nobody has come", {}, retiring, "expire advert", "-addresses; not_succeeded MASTER>INIT; notify stop"},
+    {"which takes longer with a long advert interval", [](RouterConfig &config) { config.stop_hold *= 2; },
+     "start; expire master_down", "retire", "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
     {"or nobody can be heard", {}, retiring, "fault", "-addresses; -advert; not_succeeded MASTER>INIT; notify stop"},
     {"an owner that ignores adverts hears this one",
      [](RouterConfig &config) {

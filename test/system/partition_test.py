@@ -1,0 +1,61 @@
+"""Announcements settle what lost adverts leave open: the end of a split brain, and a stop behind a firewall."""
+
+import dataclasses
+
+import pytest
+
+from lab import config
+
+FAMILIES = pytest.mark.parametrize("protocol", config.PROTOCOLS[1:3], ids=lambda protocol: protocol.name)
+ONE_BURST = "garp_master_delay 0"
+PROMPT = "sending one advert"
+
+
+@pytest.fixture
+def peer(lab, node, binaries):
+    """The second node runs our daemon too."""
+    return lab.node("b", binaries["ours"])
+
+
+def drop_adverts(node, *hooks):
+    chains = "".join(f"chain {hook} {{ type filter hook {hook} priority 0; meta l4proto 112 drop; }}; " for hook in hooks)
+    node.run("nft", f"table inet partition {{ {chains} }}")
+
+
+def converge(node, peer, protocol):
+    """As backup the peer uses the master's short interval."""
+    node.start(config.pair(protocol, node.number, 200, ONE_BURST))
+    node.wait_holds(protocol.virtual_address)
+    peer.start(config.pair(dataclasses.replace(protocol, interval=30), peer.number, 100, ONE_BURST)).wait_said("follows")
+
+
+@FAMILIES
+def test_the_master_that_stays_announces_again_after_a_partition(lab, node, peer, protocol):
+    converge(node, peer, protocol)
+    drop_adverts(peer, "input", "output")
+    peer.wait_holds(protocol.virtual_address)
+    lab.wait_adverts(5, node.name)
+    healed = lab.capture.adverts()[-1].stamp
+    # With its long interval the peer hears the master, and steps down, before the master can hear it.
+    peer.run("nft", "delete table inet partition")
+    peer.wait_lacks(protocol.virtual_address)
+    lab.watch.until(lambda: lab.capture.announcements(protocol.virtual_address, healed, node.name), 5, "an announcement")
+
+
+@FAMILIES
+def test_a_master_that_is_preempted_sends_no_further_advert(lab, node, peer, protocol):
+    peer.start(config.pair(protocol, peer.number, 100))
+    peer.wait_holds(protocol.virtual_address)
+    node.start(config.pair(protocol, node.number, 200))
+    peer.wait_lacks(protocol.virtual_address)
+    lab.wait_adverts(8, node.name)
+    assert not peer.daemon.said(PROMPT)
+
+
+@FAMILIES
+def test_a_stopped_master_lets_go_when_its_successor_announces(lab, node, peer, protocol):
+    converge(node, peer, protocol)
+    drop_adverts(node, "input")
+    assert node.daemon.stop() == 0
+    node.daemon.wait_said("another host has announced")
+    assert not node.daemon.said("nobody has taken over")

@@ -1,0 +1,60 @@
+#include "vrrp/announce/announcement_listener.hpp"
+
+#include <net/ethernet.h>
+#include <net/if_arp.h>
+#include <netinet/icmp6.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+
+namespace sempervivum::vrrp {
+namespace {
+
+// An Ethernet ARP packet has the sender's MAC and IP address after the header, then the target's.
+constexpr std::uint32_t arp_sender = sizeof(arphdr) + ETH_ALEN;
+constexpr std::uint32_t arp_target = arp_sender + 4 + ETH_ALEN;
+constexpr std::uint32_t solicited_flag = 0x40;
+
+/// In a GARP the sender asks for its own address.
+constexpr std::array<sock_filter, 6> gratuitous_only{{
+    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, arp_target),
+    BPF_STMT(BPF_MISC | BPF_TAX, 0),
+    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, arp_sender),
+    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_X, 0, 0, 1),
+    BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet),
+    BPF_STMT(BPF_RET | BPF_K, 0),
+}};
+
+constexpr std::array<sock_filter, 6> unsolicited_only{{
+    BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(icmp6_hdr, icmp6_type)),
+    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_ADVERT, 0, 3),
+    BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(icmp6_hdr, icmp6_dataun)),
+    BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, solicited_flag, 1, 0),
+    BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet),
+    BPF_STMT(BPF_RET | BPF_K, 0),
+}};
+
+}  // namespace
+
+void AnnouncementListener::adopt(const Plan &plan) {
+  listen(ipv4_, base::Family::ipv4, plan);
+  listen(ipv6_, base::Family::ipv6, plan);
+}
+
+void AnnouncementListener::listen(std::unique_ptr<PacketSocket> &socket, base::Family family, const Plan &plan) {
+  if (std::ranges::find(plan.instances, family, &InstancePlan::family) == plan.instances.end()) return socket.reset();
+  if (socket) return;
+  const bool ipv4 = family == base::Family::ipv4;
+  const std::size_t at = ipv4 ? arp_sender : offsetof(nd_neighbor_advert, nd_na_target);
+  const std::size_t size = ipv4 ? sizeof(in_addr) : sizeof(in6_addr);
+  const auto read = [this, family, at, size](base::InterfaceIndex link, std::span<const std::byte> packet) {
+    if (packet.size() >= at + size) receiver_(link, base::IpAddress{family, packet.subspan(at, size)});
+  };
+  auto opened = ipv4 ? PacketSocket::open(loop_, ETHERTYPE_ARP, {}, gratuitous_only, read)
+                     : PacketSocket::open_icmpv6(loop_, unsolicited_only, read);
+  if (!opened) return log_.warning("Cannot notice when another host announces a VIP: {}", opened.error().message());
+  socket = std::move(*opened);
+}
+
+}  // namespace sempervivum::vrrp

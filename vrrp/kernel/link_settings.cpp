@@ -1,0 +1,37 @@
+#include "vrrp/kernel/link_settings.hpp"
+
+#include <variant>
+
+namespace sempervivum::vrrp {
+namespace {
+
+/// Returns 0 for a link that is in no VRF.
+base::InterfaceIndex vrf_of(const netlink::Link &link, const netlink::Picture &picture) {
+  const auto *master = picture.link(link.master);
+  return master != nullptr && master->kind == "vrf" ? master->index : base::InterfaceIndex{};
+}
+
+}  // namespace
+
+netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
+  using enum netlink::Ipv4Setting;
+  netlink::LinkSettings settings;
+  if (!std::holds_alternative<netlink::Macvlan>(plan.kind)) return settings;
+  settings.addresses = netlink::AddressGeneration::none;
+  if (plan.family == base::Family::ipv4)
+    settings.ipv4 = {{arp_ignore, 1}, {accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}};
+  return settings;
+}
+
+std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &plan, const netlink::Link &link,
+                                                        const netlink::Picture &picture) {
+  const auto *base = picture.link(plan.base);
+  if (base == nullptr) return std::nullopt;
+  netlink::LinkSettings settings;
+  if (const auto group = plan.group.value_or(base->group); group != link.group) settings.group = group;
+  const bool is_port = link.master != vrf_of(link, picture);
+  if (const auto vrf = vrf_of(*base, picture); vrf != link.master && !is_port) settings.master = vrf;
+  return settings.group || settings.master ? std::optional{settings} : std::nullopt;
+}
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,20 @@
+/// The netlink settings of a VMAC or ipvlan interface. The functions are pure.
+#pragma once
+
+#include <optional>
+
+#include "netlink/link.hpp"
+#include "netlink/picture.hpp"
+#include "vrrp/plan/virtual_link_plan.hpp"
+
+namespace sempervivum::vrrp {
+
+/// Returns the settings that depend only on the kind and family of the link. They are the same as keepalived's.
+netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan);
+
+/// Returns the changes that give `link` the VRF and the group of its base interface, or nothing if it has them.
+/// A group in the plan overrides that of the base. A link in a bridge or bond stays there.
+std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &plan, const netlink::Link &link,
+                                                        const netlink::Picture &picture);
+
+}  // namespace sempervivum::vrrp

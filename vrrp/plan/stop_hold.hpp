@@ -1,0 +1,21 @@
+/// The time for which a stopped master keeps its VIPs while it waits for a successor. The functions are pure.
+#pragma once
+
+#include "base/clock.hpp"
+#include "parser/model.hpp"
+
+namespace sempervivum::vrrp {
+
+/// Returns the time after which the parent kills a child process that has not stopped (child_wait_time).
+base::Duration child_wait(const parser::Config &config);
+
+/// Returns whether a hold fits into child_wait(). A process that is killed during a hold leaves its VIPs behind.
+bool has_time_to_hold(const parser::Config &config);
+
+/// Returns a time that covers the skew time of any backup, as far as child_wait() allows.
+base::Duration stop_hold(const parser::VrrpInstance &instance, const parser::Config &config);
+
+/// Returns how long the IPVS table and BFD outlast the order to stop, so that VRRP can give up its VIPs first.
+base::Duration time_to_release(const parser::Config &config);
+
+}  // namespace sempervivum::vrrp
