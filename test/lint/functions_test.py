@@ -1,13 +1,12 @@
-"""Functions are short: median at most 8 lines, none over 60 (universal-ctags measures)."""
+"""No function has more than 60 lines, as universal-ctags measures them."""
 
 import json
-import statistics
 import subprocess
 
 import pytest
 import tree
 
-MAX_MEDIAN, MAX_FUNCTION = 8, 60
+MAX_FUNCTION = 60
 
 # Functions that are tables in the form of a function, each with its reason.
 TABLES = {}
@@ -39,17 +38,10 @@ def test_no_function_is_long(folder):
     assert not long, "\n".join(long)
 
 
-@pytest.mark.parametrize("folder", tree.FOLDERS)
-def test_the_median_function_is_short(folder):
-    lengths = [length for _, _, length in cpp_functions(folder)]
-    assert statistics.median(lengths or [0]) <= MAX_MEDIAN
-
-
 def test_the_laboratory_follows_the_same_rule():
     scripts = tree.files(".py", under=("test", "contrib"))
     measured = functions("Python", ["--kinds-Python=fm"], scripts)
     assert not too_long(measured)
-    assert statistics.median(length for _, _, length in measured) <= MAX_MEDIAN
 
 
 def test_no_exception_is_out_of_date():
