@@ -20,9 +20,9 @@
 #include "parser/cluster.hpp"
 #include "parser/dump.hpp"
 #include "parser/load.hpp"
-#include "parser/manual.hpp"
 #include "parser/render.hpp"
 #include "parser/render_machine.hpp"
+#include "parser/schema_json.hpp"
 
 namespace sempervivum::daemon {
 namespace {

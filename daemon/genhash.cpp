@@ -1,7 +1,6 @@
 #include "daemon/genhash.hpp"
 
 #include <fmt/format.h>
-#include <getopt.h>
 
 #include <array>
 #include <boost/asio/co_spawn.hpp>
@@ -15,6 +14,8 @@
 namespace sempervivum::daemon {
 namespace {
 
+using base::Argument;
+using base::OptionSpec;
 using checkers::HttpPage;
 using checkers::HttpProbe;
 
@@ -23,17 +24,18 @@ constexpr std::chrono::seconds default_timeout{5};
 
 /// -h and -v stand at the end of the list, as the original shows them.
 constexpr std::array rows{
-    GenhashRow{'S', "use-ssl", false, "Use an SSL connection to the remote server."},
-    GenhashRow{'I', "use-sni", false, "Use SNI in the SSL handshake (the virtualhost; see -V)."},
-    GenhashRow{'s', "server", true, "The address of the remote server."},
-    GenhashRow{'p', "port", true, "The port of the remote server."},
-    GenhashRow{'u', "url", true, "The url to ask the remote server for."},
-    GenhashRow{'V', "use-virtualhost", true, "The virtualhost in the request."},
-    GenhashRow{'v', "verbose", false, "Tell more."},
-    GenhashRow{'h', "help", false, "Show this help."},
-    GenhashRow{'m', "fwmark", true, "The firewall mark of the packets."},
-    GenhashRow{'P', "protocol", true, "The HTTP protocol: 1.0, 1.0c (with 'Connection: close') or 1.1."},
-    GenhashRow{'t', "timeout", true, "Timeout in seconds."},
+    OptionSpec{'S', "use-ssl", Argument::none, "", "Use an SSL connection to the remote server."},
+    OptionSpec{'I', "use-sni", Argument::none, "", "Use SNI in the SSL handshake (the virtualhost; see -V)."},
+    OptionSpec{'s', "server", Argument::required, "ADDRESS", "The address of the remote server."},
+    OptionSpec{'p', "port", Argument::required, "PORT", "The port of the remote server."},
+    OptionSpec{'u', "url", Argument::required, "PATH", "The url to ask the remote server for."},
+    OptionSpec{'V', "use-virtualhost", Argument::required, "HOST", "The virtualhost in the request."},
+    OptionSpec{'v', "verbose", Argument::none, "", "Print the response time as well."},
+    OptionSpec{'h', "help", Argument::none, "", "Show this help."},
+    OptionSpec{'m', "fwmark", Argument::required, "MARK", "The firewall mark of the packets."},
+    OptionSpec{'P', "protocol", Argument::required, "VERSION",
+               "The HTTP protocol: 1.0, 1.0c (with 'Connection: close') or 1.1."},
+    OptionSpec{'t', "timeout", Argument::required, "SECONDS", "Timeout in seconds."},
 };
 
 template <class Number>
@@ -59,8 +61,9 @@ class Reader {
     probe_.pages.emplace_back();
   }
 
-  void take(int letter, std::string_view value) {
-    switch (letter) {
+  void take(const base::GivenOption &given) {
+    const std::string_view value = given.value;
+    switch (given.row && !given.lacks_value ? rows[*given.row].letter : '?') {
       case 'S': probe_.tls = true; return;
       case 'I': sni_ = true; return;
       case 'v': verbose_ = true; return;
@@ -72,7 +75,7 @@ class Reader {
       case 'm': return set(probe_.target.source.made().mark, number<std::uint32_t>(value, 0), "fwmark", value);
       case 'P': return set(probe_.protocol, protocol(value), "HTTP protocol version", value);
       case 't': return timeout(value);
-      default: lines_.push_back(fmt::format("Unknown option -{}", static_cast<char>(optopt)));
+      default: lines_.push_back("Unknown option " + given.spelling);
     }
   }
 
@@ -170,27 +173,12 @@ bool is_genhash(std::span<char *const> argv) {
 }
 
 ParsedGenhash parse_genhash(std::span<char *const> argv) {
-  std::string letters{":"};
-  std::vector<option> names;
-  for (const auto &row : rows) {
-    letters += row.letter;
-    if (row.argument) letters += ':';
-    names.push_back({row.name, row.argument ? required_argument : no_argument, nullptr, row.letter});
-  }
-  names.push_back({});
-  std::vector<char *> words{argv.begin(), argv.end()};
-  words.push_back(nullptr);
-  optind = 0;
-  opterr = 0;
   Reader reader;
-  const auto next = [&] {
-    return getopt_long(static_cast<int>(argv.size()), words.data(), letters.c_str(), names.data(), nullptr);
-  };
-  for (int letter = next(); letter != -1; letter = next()) reader.take(letter, optarg != nullptr ? optarg : "");
+  for (const auto &given : base::read_command_line(argv, rows).options) reader.take(given);
   return reader.result();
 }
 
-std::span<const GenhashRow> genhash_table() { return rows; }
+std::span<const OptionSpec> genhash_table() { return rows; }
 
 std::string genhash_usage(const std::string &program) {
   auto text = fmt::format("Usage: {} COMMAND [OPTIONS]\nCommands:\n", program);

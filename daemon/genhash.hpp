@@ -7,9 +7,9 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "base/command_line.hpp"
 #include "checkers/plan/plan.hpp"
 
 namespace sempervivum::daemon {
@@ -30,14 +30,8 @@ ParsedGenhash parse_genhash(std::span<char *const> argv);
 
 std::string genhash_usage(const std::string &program);
 
-struct GenhashRow {
-  char letter;
-  const char *name;
-  bool argument;
-  std::string_view help;
-};
 /// Every option, in the order of the usage.
-std::span<const GenhashRow> genhash_table();
+std::span<const base::OptionSpec> genhash_table();
 
 /// Returns the exit status: 0, also where the page could not be had (as keepalived's).
 int run_genhash(std::span<char *const> argv);

@@ -20,9 +20,9 @@ parser_lib = static_library('parser',
   'cluster.cpp', 'cluster_addresses.cpp', 'cluster_adverts.cpp', 'cluster_checks.cpp', 'cluster_groups.cpp',
   'cluster_nodes.cpp', 'cluster_services.cpp',
   # what there is to say
-  'diagnostics.cpp', 'dump.cpp', 'finding_kinds.cpp', 'invisible.cpp', 'json.cpp', 'manual.cpp',
-  'manual_keywords.cpp', 'manual_text.cpp', 'places.cpp', 'reload_loss.cpp', 'render.cpp', 'render_machine.cpp',
-  'troff.cpp',
+  'diagnostics.cpp', 'dump.cpp', 'finding_kinds.cpp', 'invisible.cpp', 'json.cpp',
+  'places.cpp', 'reload_loss.cpp', 'render.cpp', 'render_machine.cpp',
+  'schema_json.cpp',
   include_directories: include_roots['parser'],
   implicit_include_directories: false,
   dependencies: [base_dep, boost, fmt])

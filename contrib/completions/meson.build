@@ -3,11 +3,11 @@ completions = {
   'zsh': ['_@0@', datadir / 'zsh/site-functions'],
   'fish': ['@0@.fish', datadir / 'fish/vendor_completions.d'],
 }
-foreach program, generator : {'keepalived': generate_options, 'keepalivedctl': generate_ctl}
+foreach program : ['keepalived', 'keepalivedctl']
   foreach shell, place : completions
     custom_target('completion of ' + program + ' for ' + shell,
       output: place[0].format(program),
-      command: [generator, shell],
+      command: [generate, shell, program],
       capture: true,
       build_by_default: true,
       install: true,

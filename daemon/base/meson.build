@@ -2,6 +2,7 @@
 
 base_lib = static_library('base',
   'address.cpp',
+  'command_line.cpp',
   'escape.cpp',
   'fd.cpp',
   'host_name.cpp',

@@ -1,7 +1,6 @@
 #include "daemon/ctl/commands.hpp"
 
 #include <fmt/format.h>
-#include <getopt.h>
 
 #include <algorithm>
 #include <array>
@@ -16,41 +15,50 @@ namespace {
 constexpr std::size_t any = 1000;
 
 constexpr std::array command_table{
-    Command{"show", "[NAME|ADDRESS...]", 0, any, "who is master, since when, and what is wrong (the default)", show,
-            "jcaH"},
+    Command{"show", "[NAME|ADDRESS...]", 0, any, "show the state, master and problems of each instance (the default)",
+            show, "jcaH"},
     Command{"health", "[live|ready]", 0, 1,
-            "whether this node is well; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health, "jH"},
-    Command{"master", "NAME|ADDRESS", 1, 1, "exit status 0 if this node is master of it, 1 if not", master, "j"},
-    Command{"servers", "", 0, 0, "virtual servers and their real servers", servers, "jca"},
-    Command{"metrics", "", 0, 0, "what Prometheus wants to know; with --listen for scraping over TCP", metrics, "l"},
-    Command{"reload", "[--dry-run [FILE]]", 0, 1,
-            "read the configuration again, wait for the result and say it; needs root", reload, "jNF"},
-    Command{"events", "", 0, 0, "what has happened lately, and why", events, "jcnf"},
-    Command{"report", "[FILE]", 0, 1,
-            "write all of it into a file to attach to a question, without secrets; needs root", report, ""},
+            "check the health of this node; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health, "jH"},
+    Command{"master", "NAME|ADDRESS", 1, 1, "exit with 0 if this node is the master, and with 1 if not", master, "j"},
+    Command{"servers", "", 0, 0, "show virtual servers and their real servers", servers, "jca"},
+    Command{"metrics", "", 0, 0, "print Prometheus metrics, or serve them with --listen", metrics, "l"},
+    Command{"reload", "[--dry-run [FILE]]", 0, 1, "reload the configuration and report the result; requires root",
+            reload, "jNF"},
+    Command{"events", "", 0, 0, "show recent events and their causes", events, "jcnf"},
+    Command{"report", "[FILE]", 0, 1, "write a support report without secrets; requires root", report, ""},
     Command{"server", "drain|off|ready SERVICE SERVER", 3, 3,
-            "have a real server get no new connections, or none at all, or its share again; needs root", server, "jwF"},
-    Command{"try", "FILE SERVICE SERVER", 3, 3,
-            "check a real server of that configuration once, and show what is asked and answered", trial, "j"},
-    Command{"failover", "[NAME...]", 0, any,
-            "have another router be master; if none takes over this one stays it; needs root", failover, "jFB"},
+            "drain, disable or re-enable a real server; requires root", server, "jwF"},
+    Command{"try", "FILE SERVICE SERVER", 3, 3, "run the checks of a real server once and show requests and replies",
+            trial, "j"},
+    Command{"failover", "[NAME...]", 0, any, "hand the VIPs to a peer, and abort if none takes over; requires root",
+            failover, "jFB"},
     Command{"maintenance", "on|off [NAME...]", 1, any,
-            "take no part until it is off, restarts and reboots included; needs root", maintenance, "jFTC"},
+            "take this node out of service, across restarts and reboots; requires root", maintenance, "jFTC"},
     Command{"simulate", "FILE...", 0, any,
-            "what a failure will do to the cluster that has these files; with --replay, what a report has recorded",
-            simulate, "jreg"},
+            "forecast each failure of the cluster that has these files, or replay a report", simulate, "jreg"},
 };
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));
 
 /// Makes a table entry of a switch.
 template <auto Member>
-constexpr auto set = [](Invocation &invocation, std::string_view) { return invocation.*Member = true, std::string{}; };
+constexpr auto set = [](Invocation &invocation, std::string_view) {
+  invocation.*Member = true;
+  return std::string{};
+};
+
+template <auto Member>
+constexpr auto set_style = [](Invocation &invocation, std::string_view) {
+  invocation.style.*Member = true;
+  return std::string{};
+};
 
 /// Makes a table entry of an option whose value is kept as it is.
 template <auto Member>
-constexpr auto keep =
-    [](Invocation &invocation, std::string_view value) { return invocation.*Member = value, std::string{}; };
+constexpr auto keep = [](Invocation &invocation, std::string_view value) {
+  invocation.*Member = value;
+  return std::string{};
+};
 
 std::string choose_json(Invocation &invocation, std::string_view value) {
   if (!value.empty() && value != "keepalived")
@@ -93,55 +101,40 @@ std::string choose_duration(Invocation &invocation, std::string_view value) {
   return {};
 }
 
+using enum base::Argument;
 constexpr std::array option_table{
-    Option{'j', "json", 2, "keepalived", "print JSON; =keepalived: the array that SIGJSON writes", choose_json},
-    Option{'c', "csv", 0, "", "print comma-separated values, without a heading",
-           [](Invocation &invocation, std::string_view) { return invocation.style.csv = true, std::string{}; }},
-    Option{'a', "all", 0, "", "list everything, also of thousands",
-           [](Invocation &invocation, std::string_view) { return invocation.style.all = true, std::string{}; }},
-    Option{'s', "socket", 1, "SOCKET", "ask the daemon that has this socket", keep<&Invocation::socket>, "a path"},
-    Option{'H', "hosts", 1, "HOST,...", "show, health: of these machines together, asked by ssh", choose_hosts},
-    Option{'l', "listen", 1, "[ADDRESS:]PORT", "metrics: serve them there, with /livez, /readyz and /master/NAME",
-           keep<&Invocation::listen>, "a port"},
-    Option{'n', "lines", 1, "COUNT", "events: only the last of them", choose_count},
-    Option{'f', "follow", 0, "", "events: go on with what happens", set<&Invocation::follow>},
-    Option{'r', "replay", 1, "FILE", "simulate: live again what a report has recorded", keep<&Invocation::replay>,
-           "the file of a report"},
-    Option{'e', "event", 1, "EVENT", "simulate: the course of one event, such as 'lb1 dies'", keep<&Invocation::event>,
-           "words: 'lb1 dies'"},
-    Option{'g', "svg", 1, "FILE", "simulate: draw it into this file, for a run book", keep<&Invocation::picture>,
+    Option{'j', "json", optional_if_long, "keepalived", "print JSON; =keepalived: the array that SIGJSON writes",
+           choose_json},
+    Option{'c', "csv", none, "", "print comma-separated values, without a heading", set_style<&TableStyle::csv>},
+    Option{'a', "all", none, "", "show all rows", set_style<&TableStyle::all>},
+    Option{'s', "socket", required, "SOCKET", "use the daemon that has this socket", keep<&Invocation::socket>,
+           "a path"},
+    Option{'H', "hosts", required, "HOST,...", "show, health: query these nodes by ssh and compare them", choose_hosts},
+    Option{'l', "listen", required, "[ADDRESS:]PORT",
+           "metrics: serve them on this port, with /livez, /readyz and /master/NAME", keep<&Invocation::listen>,
+           "a port"},
+    Option{'n', "lines", required, "COUNT", "events: show only the last COUNT events", choose_count},
+    Option{'f', "follow", none, "", "events: keep printing new events", set<&Invocation::follow>},
+    Option{'r', "replay", required, "FILE", "simulate: replay the events recorded in a report",
+           keep<&Invocation::replay>, "the file of a report"},
+    Option{'e', "event", required, "EVENT", "simulate: show the timeline of one event, such as 'lb1 dies'",
+           keep<&Invocation::event>, "words: 'lb1 dies'"},
+    Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", keep<&Invocation::picture>,
            "the name of a file"},
-    Option{'w', "wait", 2, "TIME", "server: until no connection is active, or for so long", choose_wait},
-    Option{'N', "dry-run", 0, "", "reload: change nothing, and say what would change, with FILE too",
-           set<&Invocation::dry_run>},
-    Option{'F', "force", 0, "",
+    Option{'w', "wait", optional_if_long, "TIME", "server: wait until it has no connections, or for at most TIME",
+           choose_wait},
+    Option{'N', "dry-run", none, "", "reload: show what would change, and change nothing", set<&Invocation::dry_run>},
+    Option{'F', "force", none, "",
            "reload: skip wrong lines, as SIGHUP does; failover, maintenance: even if no peer takes over; "
            "server: even if the quorum is lost",
            set<&Invocation::force>},
-    Option{'B', "back", 0, "", "failover: this node may be master again", set<&Invocation::back>},
-    Option{'T', "for", 1, "TIME", "maintenance on: it ends by itself after 2h, say", choose_duration},
-    Option{'C', "config", 1, "FILE", "maintenance: the configuration of a daemon that is stopped",
+    Option{'B', "back", none, "", "failover: allow this node to become master again", set<&Invocation::back>},
+    Option{'T', "for", required, "TIME", "maintenance on: end it after TIME, such as 2h", choose_duration},
+    Option{'C', "config", required, "FILE", "maintenance: the configuration of a daemon that is stopped",
            keep<&Invocation::config>, "the name of a file"},
-    Option{'v', "version", 0, "", "print the version", nullptr},
-    Option{'h', "help", 0, "", "print this help", nullptr},
+    Option{'v', "version", none, "", "print the version", nullptr},
+    Option{'h', "help", none, "", "print this help", nullptr},
 };
-
-std::string short_options() {
-  std::string letters{":"};
-  for (const auto &option : option_table) {
-    letters += option.letter;
-    // An optional value is for the long name only: `-j health` is no value.
-    if (option.has_argument == 1) letters += ':';
-  }
-  return letters;
-}
-
-std::vector<::option> long_options() {
-  std::vector<::option> all;
-  for (const auto &option : option_table) all.push_back({option.name, option.has_argument, nullptr, option.letter});
-  all.push_back({});
-  return all;
-}
 
 Parsed wrong(const std::string &text) {
   return {.text = fmt::format("keepalivedctl: {}\nTry 'keepalivedctl --help'.\n", text), .status = exit_usage};
@@ -182,31 +175,21 @@ std::optional<unsigned long> seconds_in(char unit) {
 }
 
 Parsed parse_words(std::span<char *const> argv) {
-  std::vector<char *> words{argv.begin(), argv.end()};
-  words.push_back(nullptr);
-  const auto letters = short_options();
-  const auto names = long_options();
+  auto line = base::read_command_line(argv, base::specs_of(option_table));
   Invocation invocation;
   std::vector<const Option *> given_options;
-  optind = 0;  // glibc: begin afresh
-  opterr = 0;
-  const auto next = [&] {
-    return getopt_long(static_cast<int>(argv.size()), words.data(), letters.c_str(), names.data(), nullptr);
-  };
-  for (int value = next(); value != -1; value = next()) {
-    const std::string_view word = words[static_cast<std::size_t>(optind - 1)];
-    if (value == '?') return wrong(fmt::format("there is no option {}", spelling(word)));
-    if (value == ':') return wrong(fmt::format("{} needs a value", spelling(word)));
-    if (value == 'h') return {.text = usage_text()};
-    if (value == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
-    const auto *option = std::ranges::find(option_table, static_cast<char>(value), &Option::letter);
-    const std::string_view given = optarg != nullptr ? optarg : "";
-    if (given.empty() && !option->need.empty()) return wrong(fmt::format("--{} needs {}", option->name, option->need));
-    const auto mistake = option->apply(invocation, given);
-    if (!mistake.empty()) return wrong(mistake);
-    given_options.push_back(option);
+  for (const auto &given : line.options) {
+    if (!given.row) return wrong(fmt::format("there is no option {}", spelling(given.spelling)));
+    if (given.lacks_value) return wrong(fmt::format("{} needs a value", given.spelling));
+    const auto &option = option_table[*given.row];
+    if (option.letter == 'h') return {.text = usage_text()};
+    if (option.letter == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
+    if (given.value.empty() && !option.need.empty())
+      return wrong(fmt::format("--{} needs {}", option.name, option.need));
+    if (const auto mistake = option.apply(invocation, given.value); !mistake.empty()) return wrong(mistake);
+    given_options.push_back(&option);
   }
-  return choose(std::move(invocation), {words.begin() + optind, words.end() - 1}, given_options);
+  return choose(std::move(invocation), std::move(line.arguments), given_options);
 }
 
 }  // namespace
@@ -227,15 +210,8 @@ Parsed parse(std::span<char *const> argv) {
 std::string usage_text() {
   std::string text = "Usage: keepalivedctl [OPTION...] [COMMAND]\n\n";
   for (const auto &command : command_table)
-    text += fmt::format("  {:<28} {}\n", fmt::format("{} {}", command.name, command.arguments), command.help);
-  text += "\n";
-  for (const auto &option : option_table) {
-    auto name = fmt::format("-{}, --{}", option.letter, option.name);
-    if (option.has_argument == 1) name += fmt::format("={}", option.argument);
-    if (option.has_argument == 2) name += fmt::format("[={}]", option.argument);
-    text += fmt::format("  {:<28} {}\n", name, option.help);
-  }
-  return text;
+    text += base::help_line(fmt::format("{} {}", command.name, command.arguments), command.help);
+  return text + "\n" + base::option_help(base::specs_of(option_table));
 }
 
 std::optional<base::Duration> time_span(std::string_view text) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "base/command_line.hpp"
 #include "daemon/ctl/tables.hpp"
 
 namespace sempervivum::ctl {
@@ -70,9 +71,8 @@ struct Command {
 struct Option {
   char letter = 0;
   const char *name = nullptr;
-  /// 0: none, 1: required, 2: optional, as getopt_long(3) has it.
-  int has_argument = 0;
-  std::string_view argument;
+  base::Argument argument = base::Argument::none;
+  std::string_view argument_name;
   std::string_view help;
   /// Returns what is wrong with the value; empty: nothing.
   std::string (*apply)(Invocation &invocation, std::string_view value);
@@ -96,10 +96,6 @@ struct Parsed {
 Parsed parse(std::span<char *const> argv);
 
 std::string usage_text();
-std::string manual_page(std::string_view version);
-std::string bash_completion();
-std::string zsh_completion();
-std::string fish_completion();
 
 /// "5m", "1h30m", "90", a time as people give it: numbers with s, m, h or d behind them; a number alone is seconds.
 /// Nothing for anything else.

@@ -1,7 +1,6 @@
 #include "daemon/options/options.hpp"
 
 #include <fmt/format.h>
-#include <getopt.h>
 #include <signal.h>
 #include <syslog.h>
 
@@ -207,63 +206,12 @@ constexpr std::array table{
     OptionRow{'h', "help", none, "", "print this help", set<&Options::action, Action::print_usage>},
 };
 
-/// getopt's values for options without a letter: their row, beyond any character.
-constexpr int long_only = 256;
-
-int getopt_value(std::size_t row) {
-  return table[row].letter != 0 ? table[row].letter : long_only + static_cast<int>(row);
-}
-
-const OptionRow *find_row(int value) {
-  if (value >= long_only) return &table[static_cast<std::size_t>(value - long_only)];
-  const auto *found = std::ranges::find(table, static_cast<char>(value), &OptionRow::letter);
-  return found != table.end() ? found : nullptr;
-}
-
-std::string short_options() {
-  std::string letters{":"};
-  for (const auto &row : table) {
-    if (row.letter == 0) continue;
-    letters += row.letter;
-    letters.append(static_cast<std::size_t>(row.argument), ':');
-  }
-  return letters;
-}
-
-std::vector<option> long_options() {
-  std::vector<option> options;
-  for (std::size_t row = 0; row < table.size(); ++row)
-    options.push_back({table[row].name, static_cast<int>(table[row].argument), nullptr, getopt_value(row)});
-  options.push_back({});
-  return options;
-}
-
-/// How the user spelt the option getopt stopped at.
-std::string spelling(const std::vector<char *> &argv, int value) {
-  const std::string_view word = argv[static_cast<std::size_t>(optind - 1)];
-  if (word.starts_with("--")) return std::string{word};
-  return fmt::format("-{}", static_cast<char>(value));
-}
-
-std::string missing_parameter(const OptionRow &row, bool by_long_name) {
-  return by_long_name ? fmt::format("Missing parameter for option --{}", row.name)
-                      : fmt::format("Missing parameter for option -{}", row.letter);
-}
-
-/// Handles one answer of getopt_long.
-void take(Parsed &parsed, const std::vector<char *> &argv, int value) {
-  const bool by_long_name = std::string_view{argv[static_cast<std::size_t>(optind - 1)]}.starts_with("--");
-  if (value == '?') {
-    parsed.errors.push_back("Unknown option " + spelling(argv, optopt));
-    return;
-  }
-  const auto *row = find_row(value == ':' ? optopt : value);
-  const bool empty = optarg == nullptr || *optarg == '\0';
-  if (value == ':' || (empty && row->argument == required)) {
-    parsed.errors.push_back(missing_parameter(*row, by_long_name || row->letter == 0));
-    return;
-  }
-  row->apply(parsed, optarg != nullptr ? Value{optarg} : Value{});
+void apply_option(Parsed &parsed, const base::GivenOption &given) {
+  if (!given.row) return parsed.errors.push_back("Unknown option " + given.spelling);
+  const auto &row = table[*given.row];
+  if (row.argument != required || !given.value.empty()) return row.apply(parsed, given.value);
+  const auto name = given.spelling.starts_with("--") ? fmt::format("--{}", row.name) : given.spelling;
+  parsed.errors.push_back("Missing parameter for option " + name);
 }
 
 /// `--check FILE` and `--dump-config FILE`, as one calls every other checker.
@@ -282,42 +230,25 @@ bool answers_at_once(Action action) {
   return action == Action::print_version || action == Action::print_usage || action == Action::print_signal;
 }
 
-std::string usage_line(const OptionRow &row) {
-  std::string name =
-      row.letter != 0 ? fmt::format("  -{}, --{}", row.letter, row.name) : fmt::format("      --{}", row.name);
-  if (row.argument == required) name += fmt::format("={}", row.argument_name);
-  if (row.argument == optional) name += fmt::format("[={}]", row.argument_name);
-  return fmt::format("{:<34} {}\n", name, row.help);
-}
-
 }  // namespace
 
 std::span<const OptionRow> option_table() { return table; }
 
 ParsedOptions parse_options(std::span<char *const> argv) {
   Parsed parsed;
-  std::vector<char *> words{argv.begin(), argv.end()};
-  words.push_back(nullptr);
-  const auto letters = short_options();
-  const auto names = long_options();
-  optind = 0;  // glibc: begin afresh
-  opterr = 0;
-  const auto next = [&] {
-    return getopt_long(static_cast<int>(argv.size()), words.data(), letters.c_str(), names.data(), nullptr);
-  };
-  for (int value = next(); value != -1; value = next()) {
-    take(parsed, words, value);
+  auto line = base::read_command_line(argv, base::specs_of(table));
+  for (const auto &given : line.options) {
+    apply_option(parsed, given);
     if (answers_at_once(parsed.options.action)) return parsed;
   }
-  parsed.unexpected.assign(words.begin() + optind, words.end() - 1);
+  parsed.unexpected = std::move(line.arguments);
   take_files(parsed);
   return parsed;
 }
 
 std::string usage_text() {
-  std::string text = "Usage: keepalived [OPTION...]\n       keepalived --check [FILE...]\n";
-  for (const auto &row : table) text += usage_line(row);
-  return text;
+  return "Usage: keepalived [OPTION...]\n       keepalived --check [FILE...]\n" +
+         base::option_help(base::specs_of(table));
 }
 
 std::optional<int> signal_number(std::string_view word) {

@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/command_line.hpp"
 #include "daemon/options/install_paths.hpp"
 
 namespace sempervivum::daemon {
@@ -118,7 +119,7 @@ struct ParsedOptions {
   std::vector<std::string> unexpected;
 };
 
-enum class Argument : unsigned char { none, required, optional };
+using base::Argument;
 
 struct OptionRow {
   char letter = 0;  // 0: long name only

@@ -15,7 +15,6 @@ unit_tests += {'daemon': {
     'notify/smtp_dialog_test.cpp',
     'options/child_test.cpp',
     'options/options_test.cpp',
-    'options_manual_test.cpp',
     'process/events_test.cpp',
     'process/handover_snapshot_test.cpp',
     'process/privileges_test.cpp',

@@ -3,9 +3,9 @@
 #include "parse.hpp"
 #include "parser/dump.hpp"
 #include "parser/json.hpp"
-#include "parser/manual.hpp"
 #include "parser/render_machine.hpp"
 #include "parser/schema.hpp"
+#include "parser/schema_json.hpp"
 
 namespace machine_test {
 
@@ -89,28 +89,20 @@ TEST_CASE("a dump says everything, defaults too") {
   CHECK(json.find("\"strict_mode\": false") != std::string::npos);
 }
 
-TEST_CASE("the schema dump and the manual name every keyword") {
+TEST_CASE("the schema dump names every keyword") {
   const auto schema = schema_json();
-  const auto manual = manual_page("0");
   for (const auto *place : all_places())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
       CHECK(schema.find("\"name\": \"" + std::string{row.name} + "\"") != std::string::npos);
-      std::string escaped;
-      for (const char c : row.name) escaped += c == '-' ? "\\-" : std::string(1, c);
-      CHECK(manual.find(escaped) != std::string::npos);
     }
 }
 
-TEST_CASE("the manual lists every finding with its severity, SARIF every rule") {
-  const auto manual = manual_page("0");
+TEST_CASE("SARIF has a rule for every finding") {
   const auto loaded = parse::text("");
   const auto sarif = render_sarif(loaded.diagnostics, loaded.source, "0");
   for (const auto &kind : all_finding_kinds()) {
-    std::string escaped;
-    for (const char c : kind.name) escaped += c == '-' ? "\\-" : std::string(1, c);
     CAPTURE(kind.name);
-    CHECK(manual.find(".BR " + escaped + " \" (" + std::string{to_words(kind.severity)} + ")\"") != std::string::npos);
     CHECK(sarif.find("\"id\": \"" + std::string{kind.name} + "\"") != std::string::npos);
   }
 }

@@ -1,4 +1,4 @@
-/// What the schema says to people and editors.
+/// The schema as JSON, for editors and other tools.
 #pragma once
 
 #include <string>
@@ -12,8 +12,5 @@ inline constexpr int schema_version = 1;
 /// default, since, alias_of, deprecated, positional, inside}]}]}. `inside` is the
 /// path of the place a block or line leads to.
 std::string schema_json();
-
-/// keepalived.conf(5) in man(7) macros.
-std::string manual_page(const std::string &version);
 
 }  // namespace sempervivum::parser

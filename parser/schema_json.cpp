@@ -1,15 +1,10 @@
-#include "parser/manual.hpp"
-
-#include <fmt/format.h>
+#include "parser/schema_json.hpp"
 
 #include <string_view>
 
 #include "parser/atoms.hpp"
-#include "parser/diagnostics.hpp"
 #include "parser/json.hpp"
-#include "parser/manual_text.hpp"
 #include "parser/schema.hpp"
-#include "parser/troff.hpp"
 
 namespace sempervivum::parser {
 
@@ -50,24 +45,6 @@ void write_keyword(JsonWriter &json, const Keyword &row) {
   json.member("help", row.help).end_object();
 }
 
-constexpr std::string_view findings_introduction = R"(.SH FINDINGS
-What
-.B keepalived \-\-check
-may say of a configuration, by the name that stands in brackets behind each line.
-The names stay what they are.
-An error means that the daemon does not start or leaves something out;
-a warning is hardly what was meant;
-a note is worth knowing.
-)";
-
-/// What --check may say, by the names that stand in brackets behind each line.
-std::string findings_section() {
-  std::string text{findings_introduction};
-  for (const auto &kind : all_finding_kinds())
-    text += fmt::format(".TP\n.BR {} \" ({})\"\n{}\n", troff(kind.name), to_words(kind.severity), troff(kind.meaning));
-  return text;
-}
-
 }  // namespace
 
 std::string schema_json() {
@@ -80,23 +57,6 @@ std::string schema_json() {
   }
   json.end_array().end_object();
   return json.take();
-}
-
-std::string manual_page(const std::string &version) {
-  auto page = fmt::format(
-      ".\\\" Generated from the tables of parser/; do not edit.\n"
-      ".TH KEEPALIVED.CONF 5 2026-12-21 \"Sempervivum {}\" \"File Formats\"\n"
-      ".SH NAME\nkeepalived.conf \\- configuration of keepalived(8)\n"
-      ".SH SYNOPSIS\n.B /etc/keepalived/keepalived.conf\n",
-      troff(version));
-  page += manual_description;
-  page += example_section();
-  page += manual_workings;
-  page += manual_syntax;
-  page += keyword_sections();
-  page += findings_section();
-  page += manual_files;
-  return page += ".SH \"SEE ALSO\"\n.BR keepalived (8),\n.BR genhash (1),\n.BR ip\\-route (8),\n.BR ipvsadm (8)\n";
 }
 
 }  // namespace sempervivum::parser

@@ -1,4 +1,6 @@
 
+#include "keyword_sections.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,13 +10,14 @@
 #include <span>
 #include <vector>
 
-#include "parser/manual_text.hpp"
 #include "parser/schema.hpp"
-#include "parser/troff.hpp"
+#include "troff.hpp"
 
-namespace sempervivum::parser {
+namespace sempervivum::manual {
 
 namespace {
+
+using namespace parser;
 
 /// Of keepalived, when the tables were made: what is newer is in none yet.
 constexpr std::string_view newest_release = "2.4.3";
@@ -324,4 +327,4 @@ class Sections {
 
 std::string keyword_sections() { return Sections{}.run(); }
 
-}  // namespace sempervivum::parser
+}  // namespace sempervivum::manual

@@ -1,6 +1,6 @@
-#include "parser/troff.hpp"
+#include "troff.hpp"
 
-namespace sempervivum::parser {
+namespace sempervivum::manual {
 
 namespace {
 
@@ -35,4 +35,4 @@ std::string troff_argument(std::string_view text) {
   return out += '"';
 }
 
-}  // namespace sempervivum::parser
+}  // namespace sempervivum::manual

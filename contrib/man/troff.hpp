@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace sempervivum::parser {
+namespace sempervivum::manual {
 
 /// `text` as it stands: no line of it begins a request, nothing is an escape, and a hyphen is
 /// the one that is typed.
@@ -13,4 +13,4 @@ std::string troff(std::string_view text);
 /// The same within double quotes, as one argument of a macro.
 std::string troff_argument(std::string_view text);
 
-}  // namespace sempervivum::parser
+}  // namespace sempervivum::manual
