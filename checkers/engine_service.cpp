@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 
 namespace sempervivum::checkers {
@@ -11,8 +10,7 @@ namespace {
 /// "TCP_CHECK: Connection refused"
 std::string words_of(const Checker &check) {
   const auto name = probe_name(check.plan().probe).log;
-  return check.failure().empty() ? std::string{name}
-                                 : fmt::format("{}: {}", name, without_queries(std::string{check.failure()}));
+  return check.failure().empty() ? std::string{name} : fmt::format("{}: {}", name, check.failure());
 }
 
 }  // namespace

@@ -116,8 +116,8 @@ void CheckersProcess::note(const checkers::TellManagers &change) {
 
 void CheckersProcess::note(const checkers::CheckPlace &place, const checkers::ProbeReport &report) {
   const auto name = checkers::probe_name(place.check.probe).log;
-  const auto text = report.up ? fmt::format("{} succeeds", name)
-                              : fmt::format("{} fails: {}", name, checkers::without_queries(report.outcome.why));
+  const auto text =
+      report.up ? fmt::format("{} succeeds", name) : fmt::format("{} fails: {}", name, report.outcome.why);
   events_.note({.at = base::Clock::now(), .kind = EventKind::check, .name = std::string{place.server}, .text = text});
 }
 

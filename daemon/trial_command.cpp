@@ -21,6 +21,7 @@
 #include "daemon/scripts/script_runner.hpp"
 #include "parser/json.hpp"
 #include "parser/render.hpp"
+#include "parser/secrets.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -33,12 +34,27 @@ constexpr std::size_t longest_shown_line = 200;
 constexpr std::array<std::string_view, 5> secret_headers{
     "set-cookie:", "cookie:", "authorization:", "proxy-authorization:", "x-api-key:"};
 
+/// A request has the URL of the check, and an answer may repeat it: in a redirect, or in a link.
+std::string with_masked_urls(std::string_view line) {
+  if (const auto end = line.rfind(" HTTP/"); line.starts_with("GET ") && end != line.npos)
+    return parser::masked_url(line.substr(0, end)) + std::string{line.substr(end)};
+  std::string masked;
+  while (!line.empty()) {
+    const auto end = std::min(line.find_first_of(" \"<>"), line.size());
+    const auto word = line.substr(0, end);
+    masked += parser::masked_url(word);
+    masked += line.substr(end, 1);
+    line.remove_prefix(std::min(end + 1, line.size()));
+  }
+  return masked;
+}
+
 std::string shown(std::string_view line) {
   std::string lower{line.substr(0, line.find(':') + 1)};
   std::ranges::transform(lower, lower.begin(), [](unsigned char one) { return static_cast<char>(std::tolower(one)); });
   if (std::ranges::find(secret_headers, lower) != secret_headers.end())
     return fmt::format("{} ...", line.substr(0, lower.size()));
-  return parser::printable(checkers::without_queries(std::string{line.substr(0, longest_shown_line)}));
+  return parser::printable(with_masked_urls(line).substr(0, longest_shown_line));
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
@@ -111,7 +127,7 @@ std::string weight(const checkers::Outcome &outcome) {
 }
 
 std::string verdict(const CheckPlan &plan, const Trial &trial) {
-  const auto why = checkers::without_queries(trial.outcome.why);
+  const auto &why = trial.outcome.why;
   const auto time = base::in_seconds(trial.taken);
   switch (trial.outcome.kind) {
     case checkers::Outcome::Kind::good: return fmt::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
@@ -129,9 +145,7 @@ void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) 
   trial.outcome.kind == checkers::Outcome::Kind::untried
       ? json.raw("null")
       : json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
-  json.member("why", checkers::without_queries(trial.outcome.why))
-      .key("seconds")
-      .raw(fmt::format("{:.6f}", base::in_seconds(trial.taken)));
+  json.member("why", trial.outcome.why).key("seconds").raw(fmt::format("{:.6f}", base::in_seconds(trial.taken)));
   json.key("dialogue").begin_array();
   for (const auto &line : trial.dialogue) {
     json.begin_object().member("from", line.ours ? "us" : "server").key("lines").begin_array();

@@ -8,6 +8,7 @@
 
 #include "parser/checks.hpp"
 #include "parser/commands.hpp"
+#include "parser/secrets.hpp"
 #include "parser/suggest.hpp"
 
 namespace sempervivum::parser {
@@ -82,9 +83,11 @@ void check_commands(const Config &config, Diagnostics &diagnostics) {
     }
     const auto *word = shell_word(command);
     if (!word) return;
+    const auto shown = masked_command(command.argv);
+    const auto &shown_word = shown[static_cast<std::size_t>(word - command.argv.data())];
     diagnostics.add(FindingId::shell_syntax, command.span,
-                    fmt::format("no shell runs this: `{}` is handed to {} as an argument", *word, command.argv.front()),
-                    fmt::format("write \"/bin/sh -c '{}'\"", joined_words(command.argv)));
+                    fmt::format("no shell runs this: `{}` is handed to {} as an argument", shown_word, shown.front()),
+                    fmt::format("write \"/bin/sh -c '{}'\"", joined_words(shown)));
   });
 }
 

@@ -116,7 +116,6 @@ class AdvertComparison {
     });
   }
 
-  /// A password is never shown, nor is a line that may have it.
   void authentication() {
     differing("authentication", secret_of, [&](const Member &member, const Member &other) {
       const auto [own, theirs] = std::pair{secret_of(member).first, secret_of(other).first};
@@ -125,7 +124,6 @@ class AdvertComparison {
       auto &finding = add(FindingId::authentication_differs, member.at("authentication"), member,
                           what + ": neither takes the other's adverts, and both will be master",
                           "use the same auth_type and the same auth_pass on all nodes; its first 8 characters count");
-      finding.secret = true;
       finding.related.push_back({other.at("authentication"), fmt::format("{}'s is here", other.name())});
     });
   }

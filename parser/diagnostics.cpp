@@ -64,6 +64,7 @@ std::string clipped(std::string text) {
 Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, std::string help) {
   const auto severity = kind_of(id).severity;
   seen_.set(static_cast<std::size_t>(id));
+  if (keeps_one_ && !findings_.empty()) return overflow_ = Finding{.id = id, .span = span};
   if (full(severity)) {
     ++dropped_[index_of(severity)];
     return overflow_ = Finding{.id = id, .span = span};
@@ -79,6 +80,13 @@ Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, st
                                                  .implied = implied});
   note_invisible(finding);
   return finding;
+}
+
+void Diagnostics::keep_only_next() {
+  const auto seen_before = seen_;
+  *this = {};
+  seen_ = seen_before;
+  keeps_one_ = true;
 }
 
 /// Text pasted from a web page has them in each line: the gravest finding is shown.

@@ -246,8 +246,6 @@ struct Finding {
   /// Only follows from another finding (a misspelt keyword is also a missing
   /// one): decides the verdict too, but is not shown to people.
   bool implied = false;
-  /// Its line has a password, and is not shown.
-  bool secret = false;
 
   const FindingKind &kind() const { return kind_of(id); }
 };
@@ -270,7 +268,7 @@ class Diagnostics {
   /// Whether further findings of a severity are only counted: no need to word them well.
   bool full(Severity severity) const { return kept_[index_of(severity)] >= capacity; }
   /// Whether there are so many that looking for suggestions is not worth its time.
-  bool crowded() const { return findings_.size() >= 500; }
+  bool crowded() const { return findings_.size() >= 500 || keeps_one_; }
   /// Those to be shown of that severity, and those beyond the capacity.
   std::size_t count(Severity severity) const;
   /// Whether there was such a finding, kept or not.
@@ -286,6 +284,14 @@ class Diagnostics {
     for (auto &finding : findings_)
       if (!finding.implied) finding.implied = follows(finding);
   }
+  /// Lets `change` rewrite the texts of each finding.
+  template <class Change>
+  void reword(Change change) {
+    for (auto &finding : findings_) change(finding);
+  }
+  /// Makes the next finding the only one. It is for an input that exceeds a limit: all else follows from that.
+  /// Other findings still count for seen() and the exit code.
+  void keep_only_next();
   /// Whether something that is wrong with the text itself stands at this place, so that the value is no news.
   bool excused(SourceSpan span) const;
   /// Those that were not kept.
@@ -313,6 +319,7 @@ class Diagnostics {
   PerSeverity dropped_{};
   std::bitset<finding_kinds> seen_;
   Finding overflow_{};
+  bool keeps_one_ = false;
 };
 
 }  // namespace sempervivum::parser

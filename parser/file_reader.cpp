@@ -69,7 +69,8 @@ std::string FileFailure::message(std::string_view path) const {
     case Cause::not_regular:
     case Cause::executable:
       return fmt::format("Configuration file '{}' is not a regular non-executable file - skipping", path);
-    case Cause::too_large: return fmt::format("Configuration file '{}' is too large - skipping", path);
+    case Cause::too_large:
+      return fmt::format("Configuration file '{}' is larger than {} MiB - skipping", path, DiskFiles::limit >> 20U);
     case Cause::unreadable: break;
   }
   return fmt::format("Configuration file '{}' cannot be read: {}", path, std::generic_category().message(error));

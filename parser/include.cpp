@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <utility>
 
 namespace sempervivum::parser {
 
@@ -47,20 +48,16 @@ std::vector<std::string> brace_alternatives(const std::string &pattern) {
   return all;
 }
 
-/// More alternatives of a pattern than this, or wildcards in more of its directories, are refused.
-constexpr std::size_t most_alternatives = 1000;
-constexpr std::ptrdiff_t most_wildcard_directories = 5;
-
 /// Reads what a brace expression stands for and counts it: sums within braces, products beside them.
 class Alternatives {
  public:
   explicit Alternatives(std::string_view pattern) : rest_{pattern} {}
-  bool too_many() { return sequence(false) > most_alternatives; }
+  bool too_many() { return sequence(false) > max_pattern_alternatives; }
 
  private:
   std::size_t sequence(bool inside) {
     std::size_t product = 1;
-    while (!rest_.empty() && product <= most_alternatives) {
+    while (!rest_.empty() && product <= max_pattern_alternatives) {
       const char c = rest_.front();
       if (inside && (c == ',' || c == '}')) break;
       rest_.remove_prefix(1);
@@ -69,9 +66,9 @@ class Alternatives {
     return product;
   }
   std::size_t choice() {
-    if (++depth_ > most_alternatives) return most_alternatives + 1;
+    if (++depth_ > max_pattern_alternatives) return max_pattern_alternatives + 1;
     std::size_t sum = sequence(true);
-    while (rest_.starts_with(',') && sum <= most_alternatives) {
+    while (rest_.starts_with(',') && sum <= max_pattern_alternatives) {
       rest_.remove_prefix(1);
       sum += sequence(true);
     }
@@ -83,15 +80,19 @@ class Alternatives {
   std::size_t depth_ = 0;
 };
 
-/// Whether looking for what matches could take for ever.
-bool is_endless(std::string_view pattern) {
-  std::ptrdiff_t directories = 0;
+/// The limit that keeps the search for matches from taking for ever, if the pattern exceeds one.
+std::optional<std::string> exceeded_limit(std::string_view pattern) {
+  std::size_t directories = 0;
   for (auto rest = pattern; !rest.empty();) {
     const auto end = std::min(rest.find('/'), rest.size());
     directories += has_wildcard(rest.substr(0, end));
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
-  return directories > most_wildcard_directories || Alternatives{pattern}.too_many();
+  if (directories > max_wildcard_levels)
+    return fmt::format("this pattern has wildcards in more than {} parts of its path", max_wildcard_levels);
+  if (Alternatives{pattern}.too_many())
+    return fmt::format("the braces of this pattern make more than {} alternatives", max_pattern_alternatives);
+  return std::nullopt;
 }
 
 }  // namespace
@@ -138,8 +139,8 @@ std::vector<std::string> IncludeProblems::matches(const Include &include, const 
                                                   FileReader &files) {
   const bool absolute = include.pattern.starts_with('/') || directory.empty();
   const auto pattern = absolute ? include.pattern : directory + "/" + include.pattern;
-  if (is_endless(pattern)) {
-    reports_.add(FindingId::expansion_too_large, line_, "this pattern stands for too many names");
+  if (auto limit = exceeded_limit(pattern)) {
+    reports_.add(FindingId::expansion_too_large, line_, std::move(*limit));
     return {};
   }
   auto found = files.glob(pattern);
@@ -172,8 +173,14 @@ void IncludeProblems::unreadable(const std::string &path, const FileFailure &fai
       .help = failure.advice(path);
 }
 
-void IncludeProblems::too_deep(const std::string &path) {
-  reports_.add(FindingId::include_too_deep, line_, fmt::format("{} is included by itself, or too deeply", path));
+void IncludeProblems::loop(const std::string &path) {
+  reports_.add(FindingId::include_too_deep, line_, fmt::format("{} is included by itself", path));
+}
+
+void IncludeProblems::too_deep(const std::string &path, unsigned limit) {
+  reports_.add(
+      FindingId::include_too_deep, line_,
+      fmt::format("{} is not read: includes, repetitions and parameters are nested more than {} deep", path, limit));
 }
 
 }  // namespace sempervivum::parser

@@ -1,6 +1,7 @@
 /// The include statements and what counts as an error in them.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,10 @@
 #include "parser/parameters.hpp"
 
 namespace sempervivum::parser {
+
+/// A pattern is refused if its braces make more alternatives, or if more parts of its path have wildcards.
+inline constexpr std::size_t max_pattern_alternatives = 1000;
+inline constexpr std::size_t max_wildcard_levels = 5;
 
 /// Which problems of an include are errors rather than warnings.
 struct IncludeChecks {
@@ -45,7 +50,8 @@ class IncludeProblems {
   std::vector<std::string> matches(const Include &include, const std::string &directory, FileReader &files);
   void quoted();
   void unreadable(const std::string &path, const FileFailure &failure);
-  void too_deep(const std::string &path);
+  void loop(const std::string &path);
+  void too_deep(const std::string &path, unsigned limit);
 
  private:
   IncludeChecks checks_;

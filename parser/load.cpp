@@ -2,6 +2,7 @@
 
 #include "parser/build.hpp"
 #include "parser/defaults.hpp"
+#include "parser/secret_mask.hpp"
 #include "parser/tree.hpp"
 
 namespace sempervivum::parser {
@@ -16,6 +17,7 @@ Loaded understand(Source source, Diagnostics diagnostics, const LoadOptions &opt
   if (!options.known) check_config(loaded.config, loaded.source, options.host, space, loaded.diagnostics);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
+  mask_secrets(loaded.source, loaded.diagnostics);
   return loaded;
 }
 

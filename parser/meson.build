@@ -23,6 +23,7 @@ parser_lib = static_library('parser',
   'diagnostics.cpp', 'dump.cpp', 'finding_kinds.cpp', 'invisible.cpp', 'json.cpp',
   'places.cpp', 'reload_loss.cpp', 'render.cpp', 'render_machine.cpp',
   'schema_json.cpp',
+  'secret_mask.cpp', 'secrets.cpp',
   include_directories: include_roots['parser'],
   implicit_include_directories: false,
   dependencies: [base_dep, boost, fmt])

@@ -90,7 +90,7 @@ std::optional<Parameters::Use> Parameters::use_at(std::string_view text, std::si
     if (!ends_bare_name(after.substr(name.size()))) return std::nullopt;
     return Use{name, {}, 1 + name.size()};
   }
-  const auto close = after.find('}');
+  const auto close = after.substr(0, max_use).find('}');
   if (close == std::string_view::npos) return std::nullopt;
   const auto argument = after.substr(1 + name.size(), close - 1 - name.size());
   if (!argument.empty() && !is_blank(argument.front())) return std::nullopt;
@@ -155,7 +155,8 @@ std::optional<Substituted> Parameters::substitute(const Fragment &line) {
   Substituted whole{line, {}, false};
   for (unsigned pass = 0; whole.line.text.find('$') != std::string_view::npos; ++pass) {
     if (pass == max_passes) {
-      reports_.add(FindingId::recursive_parameter, line, "a parameter here refers to itself");
+      reports_.add(FindingId::recursive_parameter, line,
+                   fmt::format("a parameter here refers to itself, or to others more than {} deep", max_passes));
       return std::nullopt;
     }
     auto next = one_pass(whole.line);

@@ -41,6 +41,8 @@ class Parameters {
  public:
   /// No text grows beyond this by substitution.
   static constexpr std::size_t max_line = 1UL << 20U;
+  /// The closing brace of `${NAME ARGUMENT}` or of a placeholder is looked for within so many bytes.
+  static constexpr std::size_t max_use = 1023;
   /// A parameter that needs more passes than this refers to itself.
   static constexpr unsigned max_passes = 64;
 

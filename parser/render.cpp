@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "parser/invisible.hpp"
+#include "parser/secret_mask.hpp"
 
 namespace sempervivum::parser {
 
@@ -44,8 +45,8 @@ Excerpt excerpt(std::string_view line, std::size_t column, std::size_t width) {
 
 class Renderer {
  public:
-  Renderer(const Source &source, const RenderOptions &options)
-      : source_{source}, options_{options}, palette_{options.colours ? coloured : plain} {}
+  Renderer(const Diagnostics &diagnostics, const Source &source, const RenderOptions &options)
+      : source_{source}, mask_{source, diagnostics}, options_{options}, palette_{options.colours ? coloured : plain} {}
 
   void finding(const Finding &finding) {
     const auto trace = source_.trace(finding.span);
@@ -53,7 +54,7 @@ class Renderer {
     const auto &kind = finding.kind();
     put("{}{}:{} {}{}{} [{}]\n", colour_of(palette_, kind.severity), to_words(kind.severity), palette_.reset,
         palette_.bold, printable(finding.message), palette_.reset, kind.name);
-    if (!trace.empty() && !finding.secret) source_line(finding.span, trace.front().position);
+    if (!trace.empty()) source_line(finding.span, trace.front().position);
     if (!finding.help.empty()) put("  help: {}\n", printable(finding.help));
     for (const auto &related : finding.related) relation(related);
     way(trace);
@@ -80,10 +81,10 @@ class Renderer {
   }
 
   void source_line(const SourceSpan &span, const Position &position) {
-    auto line = source_.file_line(position);
+    auto line = mask_.file_line(position);
     auto column = std::size_t{position.column} - 1;
     if (line.empty()) {  // a snapshot has no files: show the statement
-      line = source_.lines()[span.line].text;
+      line = mask_.statement(span.line);
       column = span.offset;
     }
     if (column > line.size()) return;
@@ -112,6 +113,7 @@ class Renderer {
   }
 
   const Source &source_;
+  SecretMask mask_;
   const RenderOptions &options_;
   const Palette &palette_;
   std::string out_;
@@ -136,7 +138,7 @@ std::string printable(std::string_view text) {
 
 std::string render(const Diagnostics &diagnostics, const Source &source, const RenderOptions &options) {
   if (std::ranges::all_of(diagnostics.findings(), &Finding::implied)) return {};
-  Renderer renderer{source, options};
+  Renderer renderer{diagnostics, source, options};
   // What is read last, above the prompt, is what matters most.
   for (const auto severity : {Severity::note, Severity::warning, Severity::error})
     for (const auto &finding : diagnostics.findings())

@@ -59,8 +59,8 @@ enum class Repeated : std::uint8_t {
   last_reported,  // the last one wins, and that is reported
 };
 
-/// What of a value is nobody else's business. Of a command it is always its arguments.
-enum class Secret : std::uint8_t { nothing, value, query };
+/// Which part of a value no output shows (parser/secrets.hpp). The arguments of a command are always secret.
+enum class Secret : std::uint8_t { nothing, value, query, arguments };
 
 struct Keyword {
   std::string_view name{};

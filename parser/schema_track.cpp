@@ -91,8 +91,9 @@ constexpr Binding both_delays{&read_both_delays, &unwritten};
 
 constexpr auto track_process_rows = std::to_array<Keyword>({
     name_row<TrackProcess>("Name of the tracker, for track_process."),
-    once(value("process", words("PATH [PARAMETER ...]"), member<&TrackProcess::process>,
-               "The program, and parameters it must have been started with.")),
+    once(secret(value("process", words("PATH [PARAMETER ...]"), member<&TrackProcess::process>,
+                      "The program, and parameters it must have been started with."),
+                Secret::arguments)),
     value("param_match", maybe(choice(param_matches)), member<&TrackProcess::param_match>,
           "initial: the last parameter may be longer, and more may follow; partial: more may follow; alone: neither."),
     mild(once(value("weight", exact(weight(254)), member<&TrackProcess::weight>,

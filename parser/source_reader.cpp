@@ -15,6 +15,9 @@ namespace sempervivum::parser {
 
 namespace {
 
+/// A file may have nothing but empty lines, so room for more is made only when it is needed.
+constexpr std::size_t most_reserved_lines = 1'000'000;
+
 std::string directory_of(const std::string &path, const std::string &otherwise) {
   const auto slash = path.rfind('/');
   return slash == std::string::npos ? otherwise : path.substr(0, slash == 0 ? 1 : slash);
@@ -26,6 +29,7 @@ constexpr bool is_brace_or_quote(char c) { return c == '{' || c == '}' || c == '
 /// none.
 std::size_t placeholder_size(std::string_view text) {
   if (text.size() < 2) return 0;  // a brace that ends its line, as nearly all do
+  text = text.substr(0, Parameters::max_use);
   for (const auto &[begin, end] : {std::pair{"{{", "}}"}, std::pair{"{%", "%}"}, std::pair{"{$", "}"}}) {
     const auto at = text.starts_with(begin) ? text.find(end, 2) : text.npos;
     if (at != text.npos) return at + std::string_view{end}.size();
@@ -33,22 +37,32 @@ std::size_t placeholder_size(std::string_view text) {
   return 0;
 }
 
+/// The size of `{NAME}` at `at` if a `$` stands before it; else 0.
+std::size_t parameter_size(std::string_view text, std::size_t at) {
+  if (at == 0 || text.compare(at - 1, 2, "${") != 0) return 0;
+  const auto close = text.substr(at, Parameters::max_use).find('}');
+  return close == std::string_view::npos ? 0 : close + 1;
+}
+
 /// The first brace outside double quotes, `${NAME}` and placeholders.
 std::size_t find_brace(std::string_view text) {
   bool quoted = false;
   for (auto at = find_where(is_brace_or_quote, text); at != std::string_view::npos;
        at = find_where(is_brace_or_quote, text, at + 1)) {
-    if (text[at] == '"')
-      quoted = !quoted;
-    else if (!quoted && text[at] == '{' && at > 0 && text[at - 1] == '$' &&
-             text.find('}', at) != std::string_view::npos)
-      at = text.find('}', at);
-    else if (const auto size = quoted ? 0 : placeholder_size(text.substr(at)))
-      at += size - 1;
-    else if (!quoted)
-      return at;
+    quoted ^= text[at] == '"';
+    if (quoted || text[at] == '"') continue;
+    auto size = parameter_size(text, at);
+    if (size == 0) size = placeholder_size(text.substr(at));
+    if (size == 0) return at;
+    at += size - 1;
   }
   return std::string_view::npos;
+}
+
+/// Whether it may be a condition, a definition, a repetition or an include.
+bool may_be_directive(std::string_view statement) {
+  return statement.starts_with('@') || statement.starts_with('$') || statement.starts_with('~') ||
+         statement.starts_with("include");
 }
 
 class SourceReader {
@@ -77,10 +91,10 @@ class SourceReader {
       return;
     }
     open_files_.assign(1, name);
-    read_text(name, std::move(*text), {SourceFile::no_file, 0, 0});
+    read_text(name, std::move(*text), {SourceFile::no_file, 0, 0}, 0);
   }
 
-  void read_text(const std::string &name, std::string text, Position included_at) {
+  void read_text(const std::string &name, std::string text, Position included_at, unsigned depth) {
     const auto outer_directory = std::exchange(directory_, directory_of(name, options_.working_directory));
     parameters_.set_directory(directory_);
     const auto encoding = encoding_of(text);
@@ -89,8 +103,9 @@ class SourceReader {
     const auto file = source_.add_file({name, included_at, bytes});
     report(encoding, file, bytes);
     // Braces make lines of their own, so there are more of them than the file has.
-    source_.expect_lines(static_cast<std::size_t>(std::ranges::count(bytes, '\n')) * 2);
-    physical_lines(file, bytes);
+    const auto line_count = static_cast<std::size_t>(std::ranges::count(bytes, '\n'));
+    source_.expect_lines(std::min(line_count * 2, most_reserved_lines));
+    physical_lines(file, bytes, depth);
     directory_ = outer_directory;
     parameters_.set_directory(directory_);
   }
@@ -116,19 +131,19 @@ class SourceReader {
           .help = "save it with the line ends of Unix";
   }
 
-  void physical_lines(std::uint32_t file, std::string_view bytes) {
+  void physical_lines(std::uint32_t file, std::string_view bytes, unsigned depth) {
     std::uint32_t number = 0;
     while (!bytes.empty() && !stopped_) {
       const auto end = std::min(bytes.find('\n'), bytes.size());
       Fragment line;
       line.text = bytes.substr(0, end);
       line.first.position = {file, ++number, 1};
-      physical_line(line);
+      if (end > 0 || open_definition_) physical_line(line, depth);
       bytes.remove_prefix(std::min(end + 1, bytes.size()));
     }
   }
 
-  void physical_line(const Fragment &whole) {
+  void physical_line(const Fragment &whole, unsigned depth) {
     const auto line = whole.sub(0, whole.text.find('\0'));
     // Nothing but NUL bytes is what a crash leaves at the end of a file.
     if (whole.text.find_first_not_of('\0', line.text.size()) != std::string_view::npos)
@@ -141,7 +156,7 @@ class SourceReader {
     // Also a comment with a backslash at its end continues a definition.
     continues_ = without_outer_blanks(line.text).ends_with('\\') || code.text.ends_with('\\');
     if (open_definition_) return continue_definition(code);
-    statement(begins_definition(code) ? code : with_backslash_glued(code), 0);
+    statement(begins_definition(code) ? code : with_backslash_glued(code), depth);
   }
 
   /// A definition, perhaps behind a condition.
@@ -181,44 +196,61 @@ class SourceReader {
     definition_lines_.clear();
   }
 
-  /// One statement and everything it expands to.
+  /// One line and everything it expands to. `depth` counts the includes, repetitions and parameters around it.
   void statement(Fragment line, unsigned depth) {
-    if (too_deep(line, depth)) return;
+    if (exceeds_limits(line, depth)) return;
+    // Each search through the rest of the line is made once, however many statements follow on it.
+    bool substituted = false;
+    bool may_repeat = true;
     while (!line.text.empty() && !stopped_) {
       if (line.text.front() == '@') {
         line = conditional(line);
         continue;
       }
       if (const auto definition = Parameters::definition(line)) return begin_definition(*definition);
-      if (line.text.front() == '~' && repetition_size(line.text)) return repeat(line, depth);
-      if (line.text.find('$') != std::string_view::npos) {
+      if (line.text.front() == '~' && std::exchange(may_repeat, false) && repetition_size(line.text))
+        return repeat(line, depth);
+      if (!std::exchange(substituted, true) && line.text.find('$') != std::string_view::npos) {
         auto next = parameters_.substitute(line);
         if (!next) return;
         if (next->changed) return expanded(*next, depth);
       }
       if (const auto include = read_include(line)) return include_files(*include, line, depth);
-      line = emit(line);
+      line = emit_up_to_directive(line);
     }
   }
 
-  bool too_deep(const Fragment &line, unsigned depth) {
-    if (depth > 0) repeated_bytes_ += line.text.size();
+  /// Stops the reading if one is exceeded.
+  bool exceeds_limits(const Fragment &line, unsigned depth) {
     const auto &most = options_.limits;
-    const bool small = source_.lines().size() < most.lines && source_.expansions().size() < most.expansions &&
-                       rounds_ <= most.expansions && source_.kept_bytes() - file_bytes_ + repeated_bytes_ <= most.bytes;
-    if (depth > max_depth || !small) stop(line, "the configuration expands without end");
+    if (depth > max_depth)
+      stop(line, fmt::format("includes, repetitions and parameters are nested more than {} deep", max_depth));
+    else if (source_.lines().size() >= most.lines)
+      stop(line, fmt::format("the configuration has more than {} statements and braces", most.lines));
+    else if (source_.expansions().size() >= most.expansions)
+      stop(line, fmt::format("parameters are used more than {} times", most.expansions));
+    else if (rounds_ > most.expansions)
+      stop(line, fmt::format("repetitions make more than {} rounds", most.expansions));
+    else if (source_.kept_bytes() - file_bytes_ + repeated_bytes_ > most.bytes)
+      stop(line, fmt::format("parameters and repetitions make more than {} MiB of text", most.bytes >> 20U));
     return stopped_;
   }
 
-  /// Nothing more is read: said once.
   void stop(const Fragment &line, std::string message) {
-    if (!stopped_) reports_.add(FindingId::expansion_too_large, line, std::move(message));
-    stopped_ = true;
+    if (std::exchange(stopped_, true)) return;
+    diagnostics_.keep_only_next();
+    reports_.add(FindingId::expansion_too_large, line, std::move(message)).help = "nothing is read from here on";
+  }
+
+  /// A line that a parameter or a repetition has made.
+  void generated(const Fragment &line, unsigned depth) {
+    repeated_bytes_ += line.text.size();
+    statement(line, depth + 1);
   }
 
   void expanded(const Substituted &result, unsigned depth) {
-    statement(without_comment(result.line, source_), depth + 1);
-    for (const auto &line : result.rest) statement(without_comment(line, source_), depth + 1);
+    generated(without_comment(result.line, source_), depth);
+    for (const auto &line : result.rest) generated(without_comment(line, source_), depth);
   }
 
   /// The rest of `@ID REST`, or nothing when it is not for us.
@@ -244,11 +276,11 @@ class SourceReader {
     }
     const auto body = trimmed(line.sub(size));
     rounds_ += repetition->rounds.size();
-    if (too_deep(line, depth)) return;
+    if (exceeds_limits(line, depth)) return;
     for (const auto &round : repetition->rounds) {
       if (stopped_) return;
       for (std::size_t i = 0; i < round.size(); ++i) define_variable(repetition->variables[i], round[i], line);
-      statement(body, depth + 1);
+      generated(body, depth);
     }
   }
 
@@ -272,21 +304,32 @@ class SourceReader {
   void include_file(const std::string &path, IncludeProblems &problems, const Fragment &line, unsigned depth) {
     const auto normal = [](const std::string &name) { return std::filesystem::path{name}.lexically_normal(); };
     const bool loop = std::ranges::find(open_files_, normal(path), normal) != open_files_.end();
-    if (loop || open_files_.size() > max_depth || depth > max_depth) return problems.too_deep(path);
+    if (loop) return problems.loop(path);
+    if (depth >= max_depth) return problems.too_deep(path, max_depth);
     auto text = files_.read(path);
     if (!text) return problems.unreadable(path, text.error());
-    if (source_.files().size() >= max_files || file_bytes_ + text->size() > max_bytes)
-      return stop(line, "more files are included than anybody can have meant");
+    if (source_.files().size() >= max_files) return stop(line, fmt::format("more than {} files are read", max_files));
+    if (file_bytes_ + text->size() > max_bytes)
+      return stop(line, fmt::format("the files have more than {} MiB together", max_bytes >> 20U));
     open_files_.push_back(path);
-    read_text(path, std::move(*text), line.position());
+    read_text(path, std::move(*text), line.position(), depth + 1);
     open_files_.pop_back();
   }
 
-  /// Adds the statement up to the next brace, or the brace; returns what follows.
-  Fragment emit(const Fragment &line) {
-    const auto brace = find_brace(line.text);
-    const auto size = brace == 0 ? 1 : std::min(brace, line.text.size());
-    const auto part = size == line.text.size() ? line : trimmed(line.sub(0, size));
+  /// Adds statements and braces; returns the rest of the line from the next directive on.
+  Fragment emit_up_to_directive(const Fragment &line) {
+    auto rest = line.text;
+    const auto offset = [&] { return static_cast<std::size_t>(rest.data() - line.text.data()); };
+    do {
+      const auto brace = find_brace(rest);
+      const auto size = brace == 0 ? 1 : std::min(brace, rest.size());
+      emit(size == line.text.size() ? line : trimmed(line.sub(offset(), size)));
+      rest = without_outer_blanks(rest.substr(size));
+    } while (!rest.empty() && !stopped_ && !may_be_directive(rest));
+    return rest.empty() ? Fragment{} : line.sub(offset(), rest.size());
+  }
+
+  void emit(const Fragment &part) {
     pieces_.assign(1, part.first);
     if (!part.more.empty()) pieces_.insert(pieces_.end(), part.more.begin(), part.more.end());
     source_.add_line(part.text, pieces_);
@@ -294,8 +337,7 @@ class SourceReader {
     report_placeholders(part.text);
     constexpr std::string_view include_check = "include_check";
     if (part.text.starts_with(include_check)) checks_ = include_checks(part.text, checks_);
-    if (source_.lines().size() >= options_.limits.lines) too_deep(line, 0);
-    return size == line.text.size() ? Fragment{} : trimmed(line.sub(size));
+    if (source_.lines().size() >= options_.limits.lines) exceeds_limits(part, 0);
   }
 
   /// `${NAME}` that is still there stands for nothing.

@@ -40,7 +40,7 @@ struct SourceOptions {
 inline constexpr std::size_t max_files = 20000;
 /// All files together have at most this many bytes.
 inline constexpr std::size_t max_bytes = DiskFiles::limit;
-/// Nested includes, repetitions and multi-line parameters beyond this are refused.
+/// Includes, repetitions and parameters may be nested this deep, all counted together.
 inline constexpr unsigned max_depth = 100;
 /// The incumbent reads lines of this many characters at most.
 inline constexpr std::size_t incumbent_line = 1023;

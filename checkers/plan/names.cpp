@@ -25,15 +25,4 @@ std::string service_name(const parser::Service &service, std::optional<parser::P
   return address_name(service.address, protocol, service.port.value_or(0));
 }
 
-std::string without_queries(std::string text) {
-  constexpr std::string_view hidden = "?...";
-  for (auto at = text.find('?'); at != std::string::npos; at = text.find('?', at + 1)) {
-    const auto close = text.rfind(')');
-    const bool is_enclosed = text.find('(') < at && close != std::string::npos && close > at;
-    const auto end = is_enclosed ? close : std::min(text.find_first_of(" )\"'<>", at), text.size());
-    if (end > at + 1) text.replace(at, end - at, hidden);
-  }
-  return text;
-}
-
 }  // namespace sempervivum::checkers

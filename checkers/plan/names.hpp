@@ -19,8 +19,4 @@ std::string address_name(const base::IpAddress &address, std::optional<parser::P
 /// The name of a virtual server; `protocol` is nothing for firewall marks.
 std::string service_name(const parser::Service &service, std::optional<parser::Protocol> protocol);
 
-/// Replaces the query of each URL in a text by "?...", because a query may hold a password. Within
-/// parentheses, as in "status 503 (url /health?...)", all up to the last closing one is hidden.
-std::string without_queries(std::string text);
-
 }  // namespace sempervivum::checkers

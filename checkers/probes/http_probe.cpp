@@ -7,12 +7,13 @@
 #include <utility>
 
 #include "checkers/probes/http_fetch.hpp"
+#include "parser/secrets.hpp"
 
 namespace sempervivum::checkers {
 
 Outcome judge_page(const HttpPage &page, HttpReply &reply, const std::optional<Outcome> &failed) {
   auto outcome = failed ? *failed : reply.judge();
-  if (outcome.kind != Outcome::Kind::good) outcome.why += fmt::format(" (url {})", page.path);
+  if (outcome.kind != Outcome::Kind::good) outcome.why += fmt::format(" (url {})", parser::masked_url(page.path));
   return outcome;
 }
 

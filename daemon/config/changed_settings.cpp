@@ -3,10 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+
+#include "parser/secrets.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -26,14 +27,9 @@ std::string header(const json::object &block) {
   return text == nullptr ? std::string{} : std::string{text->data(), text->size()};
 }
 
-bool may_be_secret(std::string_view keyword) {
-  constexpr std::array<std::string_view, 4> signs{"pass", "key", "hmac", "secret"};
-  return std::ranges::any_of(signs, [&](std::string_view sign) { return keyword.find(sign) != keyword.npos; });
-}
-
 /// Numbers, switches and single words; nothing for all else.
 std::string shown(std::string_view keyword, const json::value &value) {
-  if (may_be_secret(keyword)) return {};
+  if (parser::may_hold_secret(keyword)) return {};
   if (value.is_bool() || value.is_number()) return json::serialize(value);
   const auto *text = value.if_string();
   const std::string word = text == nullptr ? "" : text->c_str();

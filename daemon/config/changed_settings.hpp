@@ -1,7 +1,7 @@
 /// What differs between two configurations, keyword by keyword. Pure.
 ///
-/// They are compared as --dump-config=json has them, so that every keyword counts. What may be a
-/// password or the argument of a script is named and not shown.
+/// They are compared as --dump-config=json has them, so that every keyword counts. A keyword that the
+/// schema calls secret is named without its value.
 #pragma once
 
 #include <boost/json/object.hpp>

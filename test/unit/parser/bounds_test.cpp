@@ -105,6 +105,29 @@ TEST_CASE("nothing takes for ever, whatever it is") {
   }
 }
 
+TEST_CASE("includes, repetitions and parameters share one depth") {
+  const auto chain = [](unsigned files, std::size_t repetitions) {
+    std::map<std::string, std::string> texts{{"main.conf", "include 1\n"}, {std::to_string(files), "! the end\n"}};
+    for (unsigned file = 1; file < files; ++file)
+      texts[std::to_string(file)] = repeated("~SEQ(i,1) ", repetitions) + "include " + std::to_string(file + 1) + "\n";
+    return parse::files(texts);
+  };
+  CHECK(chain(max_depth, 0).valid());
+  CHECK(chain(10, 10).valid());
+  for (const auto &loaded : {chain(max_depth + 1, 0), chain(10, 90), chain(99, 6)})
+    CHECK(parse::rendered(loaded).find("nested more than 100 deep") != std::string::npos);
+}
+
+TEST_CASE("a limit that ends the reading is named with its number, and is the only finding") {
+  std::map<std::string, std::string> doubling{{"main.conf", "include 0\n"}};
+  for (int file = 0; file < 30; ++file)
+    doubling[std::to_string(file)] = "nonsense\n" + repeated("include " + std::to_string(file + 1) + "\n", 2);
+  const auto loaded = parse::files(doubling);
+  CHECK(parse::findings(loaded) == Lines{"expansion-too-large"});
+  CHECK(loaded.diagnostics.count(Severity::error) == 1);
+  CHECK(parse::rendered(loaded).find("more than 20000 files are read") != std::string::npos);
+}
+
 TEST_CASE("of a file that includes itself each include is said once") {
   const auto loaded = parse::text("include main.conf\ninclude main.conf\n");
   CHECK(parse::findings(loaded) == Lines{"include-too-deep", "include-too-deep"});

@@ -1,9 +1,16 @@
-// What a configuration tells others of itself: no secret, and where two are the same.
+// No output has a secret: neither the dump of a report nor any form of a finding.
+#include "parser/secrets.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
 #include <map>
+#include <sstream>
 
 #include "catch.hpp"
 #include "parse.hpp"
 #include "parser/dump.hpp"
+#include "parser/render_machine.hpp"
 #include "parser/schema.hpp"
 
 namespace secrets_test {
@@ -30,6 +37,12 @@ SSL {
 }
 vrrp_script chk {
   script "/bin/a -c 'x sesame' --key=sesame -psesame --verbose"
+}
+vrrp_track_process proc {
+  process /bin/a --token sesame
+}
+vrrp_track_process quoted {
+  process "/bin/a --token sesame"
 }
 vrrp_sync_group G {
   group {
@@ -90,9 +103,7 @@ virtual_server 10.0.0.100 80 {
 }
 )";
 
-bool is_secret(const Keyword &row) {
-  return row.alias_of.empty() && (row.secret != Secret::nothing || row.takes.kind == Argument::Kind::command);
-}
+bool is_secret(const Keyword &row) { return row.alias_of.empty() && secret_part(row) != Secret::nothing; }
 
 std::string told(const std::string &text) {
   std::map<std::string, std::size_t, std::less<>> marks;
@@ -101,7 +112,110 @@ std::string told(const std::string &text) {
   });
 }
 
+/// Every form in which findings leave the parser.
+std::string all_findings(const Loaded &loaded) {
+  const auto &[config, diagnostics, source] = loaded;
+  return render(diagnostics, source) + render_test(diagnostics, source).text + render_json(diagnostics, source) +
+         render_sarif(diagnostics, source, "0");
+}
+
+/// A line of `everything` that has a secret.
+struct Planted {
+  std::string keyword;
+  std::string values;
+  std::string before;
+  std::string behind;
+};
+
+std::vector<Planted> planted_lines() {
+  std::vector<Planted> all;
+  std::istringstream lines{everything};
+  std::size_t offset = 0;
+  for (std::string line; std::getline(lines, line); offset += line.size() + 1) {
+    if (line.find("sesame") == line.npos && line.find("73 65") == line.npos) continue;
+    const auto begin = line.find_first_not_of(' ');
+    const auto blank = line.find(' ', begin);
+    all.push_back({line.substr(begin, blank - begin), line.substr(blank + 1), everything.substr(0, offset),
+                   everything.substr(offset + line.size())});
+  }
+  return all;
+}
+
+/// Mistakes that put a finding on a statement: {0} is its keyword, {1} its values, {2} makes a line too long.
+constexpr auto mistakes = std::to_array<std::string_view>({
+    "{0} {1}{2}",
+    "@other {0} {1}{2}",
+    "# {0} {1}{2}",
+    "{0}x {1}",
+    "nothing_like_it {1}",
+    "{0}={1}",
+    "{0}: {1}",
+    "{0}\xc2\xa0{1}",
+    "\x1b[32m{0}\x1b[0m {1}",
+    "{0} {1}\"",
+    "{0} {1}\n{0} {1}{2}",
+    "track_interface {{ {0} {1} }}{2}",
+    "weight 1 {0} {1}",
+    "$V={1}{2}\n{0} $V",
+    "$V={1}{2}\n$W=${{V}}\n{0} $W",
+    "$K={0}\n$K {1}{2}",
+    "~LST(v, {1}) {0} $v{2}",
+});
+
 }  // namespace
+
+TEST_CASE("no finding shows a secret, whatever keyword holds it and whatever is wrong with its line") {
+  const std::string padding(incumbent_line, ' ');
+  for (const auto &[keyword, values, before, behind] : planted_lines())
+    for (const auto mistake : mistakes) {
+      const auto line = fmt::format(fmt::runtime(mistake), keyword, values, padding);
+      const auto loaded = parse::text(before + line + behind);
+      const auto text = render(loaded.diagnostics, loaded.source);
+      CAPTURE(keyword, mistake, text);
+      CHECK(text.find("esame") == std::string::npos);
+      CHECK(text.find("73 65") == std::string::npos);
+    }
+}
+
+TEST_CASE("messages do not quote a secret, in any form of output") {
+  const auto password = [](const std::string &line) { return parse::instance("authentication {\n" + line + "\n}"); };
+  const auto script = [](const std::string &line) {
+    return "vrrp_script s {\n" + line + "\n}\n" + parse::instance("track_script {\ns\n}");
+  };
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"long-password", password("auth_pass sesame-open-up")},
+      {"comment-in-value", password("auth_pass sesame!sesame")},
+      {"typographic-quotes", password("auth_pass \xe2\x80\x9csesame\xe2\x80\x9d")},
+      {"typographic-quotes", password("auth_pass \xe2\x80\x9csesame" + std::string(2000, 'x'))},
+      {"unknown-keyword", password("auth_pass open}sesame")},
+      {"bad-number", parse::instance("auth_hmac {\nkey sesame\n}")},
+      {"unquoted-command", script("script /bin/a -p sesame")},
+      {"shell-syntax", script(R"(script "/bin/a -p'sesame' | sesame")")},
+      {"shell-syntax", script(R"(script "/bin/a sesame;")")},
+      {"bad-value", "virtual_server 10.0.0.1 80 {\nreal_server 10.0.0.2 80 {\nUDP_CHECK {\npayload sesame\n}\n}\n}\n"},
+  };
+  for (const auto &[finding, conf] : cases) {
+    const auto loaded = parse::text(conf);
+    CAPTURE(conf, parse::rendered(loaded));
+    CHECK(parse::found(loaded, finding));
+    CHECK(all_findings(loaded).find("sesame") == std::string::npos);
+  }
+}
+
+TEST_CASE("what is no secret stays visible") {
+  CHECK(masked_line("  auth_pass sesame") == "  auth_pass ******");
+  CHECK(masked_line("authentication { auth_pass sesame }") == "authentication { auth_pass ****** }");
+  CHECK(masked_line("key 12 sesame") == "key 12 ******");
+  CHECK(masked_line(R"(notify "/bin/a -v x >/dev/null" root adm # why)") ==
+        R"(notify "/bin/a -v * >/dev/null" root adm # why)");
+  CHECK(masked_line("path http://u:p@host/a?b=c") == "path http://***@host/a?***");
+  CHECK(masked_line("ca /etc/key/password.pem") == "ca /etc/key/password.pem");
+  CHECK(masked_unknown_statement("priorty 100", "priority") == "priorty 100");
+  CHECK(masked_url("http://u:p@host/a?b=c") == "http://...@host/a?...");
+  CHECK(masked_url("/really?") == "/really?");
+  CHECK(parse::rendered(parse::text("SSL {\npassword ${VAULT}\n}\n")).find("no parameter ${VAULT}") !=
+        std::string::npos);
+}
 
 TEST_CASE("no secret is told, whatever keyword holds it") {
   for (const auto *place : all_places())

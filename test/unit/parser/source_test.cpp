@@ -147,7 +147,7 @@ TEST_CASE("a place is followed through expansions and includes") {
   const auto loaded = parse::files({{"main.conf", "$X=nonsense 5\n\ninclude a.conf"}, {"a.conf", "\n  $X"}});
   CHECK(parse::rendered(loaded) ==
         "main.conf:1:4: error: unknown keyword `nonsense` here [unknown-keyword]\n"
-        "    $X=nonsense 5\n"
+        "    $X=nonsense *\n"
         "       ^~~~~~~~\n"
         "  expanded from $X at a.conf:2:3\n"
         "  included from main.conf:3:1\n"

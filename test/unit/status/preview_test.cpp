@@ -60,6 +60,12 @@ TEST_CASE("settings are compared keyword by keyword, and secrets are not shown")
         Texts{"advert_int 1 -> 2", "nopreempt goes", "auth_pass", "script", "debug 3 is new"});
 }
 
+TEST_CASE("the schema says which settings are secret, not their names") {
+  CHECK(daemon::changed_settings(page_with(R"("payload":"5e5a","active_key":1)"),
+                                 page_with(R"("payload":"5e5b","active_key":2)")) ==
+        Texts{"payload", "active_key 1 -> 2"});
+}
+
 TEST_CASE("blocks are known by their names") {
   const auto before =
       page_with(R"("router_id":"a","vrrp_script":[{"NAME":"chk","interval":2},{"NAME":"old"}],"but":[{"NAME":"x"}])");
@@ -76,9 +82,9 @@ TEST_CASE("what is tried is shown without what may be a password") {
   plan.verdict.retry = 0;
   checkers::Trial trial;
   trial.dialogue = {
-      {true, "GET /a?key=sesame HTTP/1.0\r\nAuthorization: sesame\r\n\r\n"},
-      {false, "HTTP/1.0 302 Moved\r\nLocation: http://b/?token=sesame\r\nset-cookie: sesame\r\n\r\n\x1b[2J"}};
-  trial.outcome = checkers::bad("status 302 (url /a?key=sesame)");
+      {true, "GET /a?key=open sesame HTTP/1.0\r\nAuthorization: sesame\r\n\r\n"},
+      {false, "HTTP/1.0 302 Moved\r\nLocation: http://u:sesame@b/?token=sesame\r\nset-cookie: sesame\r\n\r\n\x1b[2J"}};
+  trial.outcome = checkers::bad("status 302 (url /a?...)");
   const daemon::Trials trials{"S", "A", {{&plan, trial}}};
   const auto text = daemon::trial_text(trials);
   CHECK(text.find("sesame") == std::string::npos);

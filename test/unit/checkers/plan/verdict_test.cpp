@@ -4,7 +4,6 @@
 #include <string_view>
 
 #include "catch.hpp"
-#include "checkers/plan/names.hpp"
 
 namespace verdict_test {
 
@@ -81,14 +80,6 @@ TEST_CASE("a reload keeps the verdict and the failures counted") {
   CHECK(verdict.failures() == 2);
   CHECK(verdict.record(CheckResult::failure, config(2)) == Decision{true, loop});
   CHECK_FALSE(verdict.up());
-}
-
-TEST_CASE("the query of a URL is hidden") {
-  using sempervivum::checkers::without_queries;
-  CHECK(without_queries("GET /health?key=sesame HTTP/1.0") == "GET /health?... HTTP/1.0");
-  CHECK(without_queries("<a href=\"/a?x=1\"> /b?y=2") == "<a href=\"/a?...\"> /b?...");
-  CHECK(without_queries("status 503 (url /health?key=open) sesame)") == "status 503 (url /health?...)");
-  CHECK(without_queries("Really? Yes.") == "Really? Yes.");
 }
 
 }  // namespace verdict_test
