@@ -8,7 +8,7 @@ import xml.etree.ElementTree
 
 # A program that ends with this status could not run here, and its last line says why.
 EXIT_SKIPPED = 77
-SUMMARY = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
+SUMMARY = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?(?:, (\d+) repeated)?")
 REASON = re.compile(r"^ *(\d+) skipped: (.*)$", re.M)
 CATCH_TOTALS = re.compile(r'<OverallResultsCases successes="(\d+)" failures="(\d+)"')
 # Catch2 2 cannot skip. A case that lacks something says WARN("skipped: WHY"), and passes.
@@ -22,12 +22,16 @@ class Count:
     failed: int = 0
     # A reason for each test that this machine cannot run.
     skipped: tuple = ()
+    # How often a test ran again because it had failed.
+    repeated: int = 0
 
     def __add__(self, other):
-        return Count(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped)
+        return Count(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped,
+                     self.repeated + other.repeated)
 
     def __str__(self):
-        return f"{self.passed} passed, {self.failed} failed" + (f", {len(self.skipped)} skipped" if self.skipped else "")
+        others = [f", {number} {word}" for number, word in ((len(self.skipped), "skipped"), (self.repeated, "repeated")) if number]
+        return f"{self.passed} passed, {self.failed} failed" + "".join(others)
 
     def reasons(self):
         """A line for each reason, with the number of its tests."""
@@ -50,7 +54,7 @@ def of_summary(output):
         return Count(0, 1)
     skipped = int(found[3] or 0)
     reasons = [reason for number, reason in REASON.findall(output) for _ in range(int(number))]
-    return Count(int(found[1]), int(found[2]), tuple((reasons + [NO_REASON] * skipped)[:skipped]))
+    return Count(int(found[1]), int(found[2]), tuple((reasons + [NO_REASON] * skipped)[:skipped]), int(found[4] or 0))
 
 
 def of_catch(output):
@@ -79,6 +83,7 @@ def of_pytest(path):
     total = Count()
     for case in xml.etree.ElementTree.parse(path).iter("testcase"):
         skipped = case.find("skipped")
+        total.repeated += sum(int(one.get("value")) for one in case.iterfind("properties/property[@name='repeated']"))
         if any(case.find(tag) is not None for tag in ("failure", "error", "skipped[@type='pytest.xfail']")):
             total += Count(0, 1)
         else:

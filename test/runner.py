@@ -173,7 +173,7 @@ def system_step(name, options, build, *which, next_build=None):
         return count
     print(f"    {len(failed)} of them once more, alone: {', '.join(failed)}", flush=True)
     again = pytest_step(f"{name} alone", "system", *options, build=build, tests=failed)
-    return Count(count.passed, 0, count.skipped) + again
+    return Count(count.passed, 0, count.skipped, count.repeated + len(failed)) + again
 
 
 def system_options(build):
@@ -202,7 +202,8 @@ def quick_steps(units, next_build):
 
 def thorough_steps(*options):
     """What proves more and takes longer; `options` are those of the sanitized build's system tests."""
-    yield system_step(f"{RELEASE.name}: timed system tests", system_options(RELEASE), RELEASE, "-m", "alone")
+    # They run alone already, so they get no second chance but that of test/system/timed.py.
+    yield pytest_step(f"{RELEASE.name}: timed system tests", "system", "-m", "alone", *system_options(RELEASE))
     yield from build_steps(SANITIZED, *options)
 
 
@@ -238,7 +239,7 @@ def vm_step(name, command, *arguments):
 
 
 def counting_step(name, command):
-    """A program that ends with "N passed, N failed" and perhaps ", N skipped"."""
+    """A program that ends with "N passed, N failed" and perhaps ", N skipped" and ", N repeated"."""
     return step(name, command, lambda: counts.of_summary(log_of(name).read_text(errors="replace")))
 
 

@@ -5,22 +5,28 @@ import os
 import pathlib
 
 ATTEMPTS = 4
+TICK = 1 / os.sysconf("SC_CLK_TCK")
 
 
 def stolen_time():
     """Seconds for which it has kept a processor to itself since the machine began."""
     ticks = pathlib.Path("/proc/stat").read_text().split("\n")[0].split()[8]
-    return int(ticks) / os.sysconf("SC_CLK_TCK")
+    return int(ticks) * TICK
 
 
-def undisturbed(run, failed, again=lambda stolen: None):
-    """What `run()` returns. What failed while the host took a processor away has shown nothing, and
-    runs again, a few times; `again` is told for how many seconds it did."""
+def explains(stolen, lateness):
+    """Whether that much stolen time can have caused that lateness. The kernel counts it in whole ticks."""
+    return stolen > 0 and 0 < lateness <= stolen + TICK
+
+
+def undisturbed(run, lateness, again=lambda stolen, late: None):
+    """Returns what `run()` returns. `lateness(result)` is the number of seconds by which a limit was exceeded,
+    or 0. A run is repeated, a few times, only if stolen time explains that; `again` is told both."""
     for _ in range(ATTEMPTS - 1):
         before = stolen_time()
         found = run()
-        stolen = stolen_time() - before
-        if stolen == 0 or not failed(found):
+        stolen, late = stolen_time() - before, lateness(found)
+        if not explains(stolen, late):
             return found
-        again(stolen)
+        again(stolen, late)
     return run()

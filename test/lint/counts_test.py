@@ -1,5 +1,6 @@
 """The totals of test/run: a test that could not run is neither passed nor failed, and keeps its reason."""
 
+import os
 import subprocess
 import sys
 
@@ -24,11 +25,39 @@ def test_skips(): pytest.skip("no qemu")
 @pytest.mark.xfail
 def test_is_known_to_fail(): assert False
 """
+# A host that steals 50 ms during each run of a test.
+THIEF = """import itertools
+from lab import host
+pytest_plugins = ["timed"]
+host.stolen_time = itertools.count(0, 0.05).__next__
+"""
+# Each test would pass in a second run.
+TIMED = """import pytest
+pytestmark = pytest.mark.alone
+a_little, much, wrong = iter([0.04, 0.0]), iter([0.5, 0.0]), iter(["FAULT", "MASTER"])
+def test_is_a_little_late(): assert next(a_little) < 0.02
+def test_is_much_too_late(): assert next(much) < 0.02
+def test_is_wrong(): assert next(wrong) == "MASTER"
+"""
 
 
 def test_the_last_line_names_skipped_tests_only_if_there_are_any():
     assert str(Count(3, 1)) == "3 passed, 1 failed"
     assert str(Count(3, 1) + Count(1, 0, ("no qemu", "no qemu"))) == "4 passed, 1 failed, 2 skipped"
+
+
+def test_repetitions_are_added_up_and_end_the_last_line():
+    total = counts.of_summary("2 passed, 0 failed, 1 skipped, 2 repeated\n") + counts.of_summary("1 passed, 0 failed, 1 repeated\n")
+    assert str(total) == "3 passed, 0 failed, 1 skipped, 3 repeated"
+
+
+def test_a_timed_test_is_repeated_only_if_stolen_time_explains_its_lateness(tmp_path):
+    (tmp_path / "conftest.py").write_text(THIEF)
+    (tmp_path / "test_some.py").write_text(TIMED)
+    paths = f"{tree.ROOT}/test:{tree.ROOT}/test/system"
+    subprocess.run([sys.executable, "-B", "-m", "pytest", "--junitxml=results.xml"], cwd=tmp_path, capture_output=True, check=False,
+                   env={**os.environ, "PYTHONPATH": paths})
+    assert counts.of_pytest(tmp_path / "results.xml") == Count(1, 2, repeated=1)
 
 
 def test_a_program_s_summary_is_read_with_its_reasons():

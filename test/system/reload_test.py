@@ -54,7 +54,7 @@ def test_pain_reload_reload_of_an_unchanged_file_changes_and_sends_nothing(maste
     assert {dataclasses.replace(advert, stamp=0) for advert in adverts} == {dataclasses.replace(adverts[0], stamp=0)}
     stamps = [advert.stamp for advert in adverts]
     steps = [later - earlier for earlier, later in zip(stamps, stamps[1:])]
-    assert all(abs(step - INTERVAL) < 0.005 * slack for step in steps), steps
+    assert max(abs(step - INTERVAL) for step in steps) < 0.005 * slack, steps
     assert changes(master) == [] and announced(master) == set()
     assert master.daemon.states() == ["BACKUP", "MASTER"]
 

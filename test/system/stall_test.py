@@ -27,10 +27,10 @@ def flap(node, times=300):
         node.lab.watch.drain()
 
 
-def in_time(node, slack):
+def worst_lateness(node):
     node.lab.wait_adverts(5)
     adverts = node.lab.capture.adverts()
-    return oracle.worst_lateness(adverts, 0.1) < LIMIT * slack
+    return oracle.worst_lateness(adverts, 0.1)
 
 
 @pytest.mark.alone
@@ -42,7 +42,7 @@ def test_a_log_file_that_nobody_reads_delays_no_advert(node, slack):
     node.wait_holds(ADDRESS)
     node.lab.capture.clear()
     flap(node)
-    assert in_time(node, slack)
+    assert worst_lateness(node) < LIMIT * slack
     os.close(stuck)
 
 
@@ -61,7 +61,7 @@ def test_a_full_disk_delays_no_advert(node, slack, log):
         node.daemon.signal(signal.SIGUSR1)
         node.daemon.signal(signal.SIGUSR2)
         flap(node, 60)
-    assert in_time(node, slack)
+    assert worst_lateness(node) < LIMIT * slack
 
 
 @pytest.mark.alone
@@ -76,7 +76,7 @@ def test_a_tracked_file_that_nobody_writes_to_delays_no_advert(node, slack):
     for _ in range(5):
         node.run("sh", "-c", "echo 5 1<> /run/lab/number")
         node.lab.wait_adverts(1)
-    assert in_time(node, slack)
+    assert worst_lateness(node) < LIMIT * slack
 
 
 @pytest.mark.alone
@@ -90,7 +90,7 @@ def test_two_hundred_hanging_scripts_delay_no_advert(node, slack):
     node.lab.watch.observe(3)
     node.lab.capture.clear()
     node.lab.watch.observe(5)
-    assert in_time(node, slack)
+    assert worst_lateness(node) < LIMIT * slack
 
 
 @pytest.mark.alone

@@ -1,13 +1,22 @@
 """Tests that measure time, on a machine whose host takes the processor away now and then.
 
-One that fails while that happened has shown nothing and runs again, a few times. On a
-machine of one's own nothing is ever taken away, and the first failure counts.
+A timed test states its limit as `assert measured < limit`, in seconds. If that assertion fails by no
+more than the time that the host has stolen meanwhile, the test runs again, a few times. Any other
+failure counts at once. The JUnit file has the number of repetitions as the property "repeated".
 """
 
 import pytest
 from _pytest.runner import runtestprotocol
 
 from lab import host
+
+# By how many seconds the running test has exceeded its limit.
+LATENESS = pytest.StashKey[float]()
+
+
+def pytest_assertrepr_compare(config, op, left, right):
+    """pytest calls this with the two sides of a comparison that has failed."""
+    config.stash[LATENESS] = left - right if op == "<" and isinstance(left, float) else 0.0
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -23,10 +32,20 @@ def pytest_runtest_protocol(item, nextitem):
 
 def reports_of(item, nextitem):
     """Of the attempt that counts."""
-    def again(stolen):
-        item.config.get_terminal_writer().line(f"\n{item.name}: again, the host took {stolen:.2f} s", flush=True)
+    repetitions = []
+
+    def attempt():
+        item.config.stash[LATENESS] = 0.0
+        item.user_properties[:] = [("repeated", len(repetitions))]
+        return runtestprotocol(item, nextitem=nextitem, log=False)
+
+    def lateness(reports):
+        return item.config.stash[LATENESS] if [report.when for report in reports if report.failed] == ["call"] else 0.0
+
+    def again(stolen, late):
+        repetitions.append(late)
+        item.config.get_terminal_writer().line(f"\n{item.name}: again, {late:.3f} s late while the host took {stolen:.2f} s", flush=True)
         # What pytest prepared for one run only.
         item._initrequest()
 
-    return host.undisturbed(lambda: runtestprotocol(item, nextitem=nextitem, log=False),
-                            lambda reports: any(report.failed for report in reports), again)
+    return host.undisturbed(attempt, lateness, again)
