@@ -64,7 +64,7 @@ std::vector<Tracked> TrackedObjects::of(const VrrpInstance &instance) const {
   std::vector<Tracked> all;
   for_each_track(instance, defaults_, [&](Tracked tracked) {
     const bool own = tracked.kind == Tracked::Kind::interface && tracked.name() == instance.interface;
-    if (own && !instance.dont_track_primary) return;
+    if (own) return;
     if (fixed) ignore_weight(tracked);
     all.push_back(tracked);
   });

@@ -156,10 +156,8 @@ PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership
                              const parser::VrrpInstance &instance) {
   Collector collector{config};
   auto own = collector.collect(instance);
-  if (!instance.dont_track_primary)
-    std::erase_if(own, [&](const TrackRule &rule) {
-      return rule.kind == TrackKind::interface && rule.name == instance.interface;
-    });
+  std::erase_if(
+      own, [&](const TrackRule &rule) { return rule.kind == TrackKind::interface && rule.name == instance.interface; });
   const auto *group = membership.of(instance);
   const auto shared = group == nullptr ? std::vector<TrackRule>{} : collector.collect(*group);
   const TrackScope scope{.in_group = group != nullptr,

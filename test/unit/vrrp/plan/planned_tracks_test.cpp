@@ -90,10 +90,10 @@ TEST_CASE("what is defined below the line that tracks it is not tracked") {
   CHECK(planned.rules[0].name == "other");
 }
 
-TEST_CASE("the own interface is tracked anyway, unless that is turned off") {
+TEST_CASE("the own interface in track_interface is ignored, also with dont_track_primary") {
   const std::string own = "track_interface {\n eth0 weight 5\n}\n";
   CHECK(tracks_of(instance("A", "1", own)).rules.empty());
-  CHECK(tracks_of(instance("A", "1", own + "dont_track_primary\n")).rules.size() == 1);
+  CHECK(tracks_of(instance("A", "1", own + "dont_track_primary\n")).rules.empty());
 }
 
 TEST_CASE("in a group weights are dropped, and that is said in keepalived's words") {
