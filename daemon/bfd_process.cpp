@@ -29,12 +29,14 @@ int BfdProcess::start(const Configuration &configuration, ParentLine parent) {
   configuration_ = &configuration;
   engine_.start(bfd::make_plan(configuration.config.bfd_instances), configuration.sessions,
                 options_.handover.has_value());
+  if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));
   return exit_ok;
 }
 
 base::Expected<void, std::string> BfdProcess::reload(const Configuration &configuration) {
   configuration_ = &configuration;
   engine_.reload(bfd::make_plan(configuration.config.bfd_instances));
+  if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));
   return {};
 }
 
@@ -46,8 +48,11 @@ void BfdProcess::stop(std::function<void()> done) {
 void BfdProcess::dump(DumpKind kind) {
   if (kind != DumpKind::data || configuration_ == nullptr) return;
   log_.info(messages::printing_bfd, getpid());
-  dumps_.write(dump_path(kind, "_bfd", options_, configuration_->config),
-               global_dump(*configuration_, options_, false) + bfd_dump(engine_));
+  dumps_.write(dump_path(kind, "_bfd", options_, configuration_->config), dump_text(vrrp::DumpTarget::file));
+}
+
+std::string BfdProcess::dump_text(vrrp::DumpTarget target) const {
+  return global_dump(*configuration_, options_, false) + bfd_dump(engine_, configuration_->config, target);
 }
 
 }  // namespace sempervivum::daemon

@@ -6,6 +6,7 @@
 
 #include "base/log.hpp"
 #include "bfd/engine.hpp"
+#include "daemon/dump/bfd_dump.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/process/child_process.hpp"
@@ -24,6 +25,8 @@ class BfdProcess final : public Engine {
   void dump(DumpKind kind) override;
 
  private:
+  std::string dump_text(vrrp::DumpTarget target) const;
+
   boost::asio::io_context &io_;
   base::Log log_;
   const Options &options_;

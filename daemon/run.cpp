@@ -246,7 +246,7 @@ class Parent {
   void dump(const Configuration &configuration) {
     log_.info(messages::printing_parent, getpid());
     const auto path = dump_path(DumpKind::data, "_parent", options_, configuration.config);
-    const auto done = write_dump(path, global_dump(configuration, options_, false));
+    const auto done = write_dump(path, parent_dump(configuration, options_));
     if (!done) log_.error("{}", done.error().message());
   }
 

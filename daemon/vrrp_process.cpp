@@ -87,6 +87,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
        .observer = observer_,
        .report = std::move(parent.show_status),
        .inherit = [this] { return inherit(); },
+       .applied = [this] { log_configuration(); },
        .follower = [this](std::string_view instance, vrrp::State state) { sync_.note(instance, state); },
        .orders = known_orders(configuration),
        .keep_orders =
@@ -208,6 +209,12 @@ void VrrpProcess::dump(DumpKind kind) {
   if (kind == DumpKind::statistics_and_clear) engine_->clear_counters();
 }
 
+void VrrpProcess::log_configuration() const {
+  if (!options_.dump_conf) return;
+  log_dump(log_, global_dump(*configuration_, options_, true));
+  log_dump(log_, vrrp::data_dump(engine_->view(*indexed_config_), vrrp::DumpTarget::log));
+}
+
 void VrrpProcess::report(const std::string &what, const ReportTo &to) {
   if (what != record_name) return reporter_.report(what, to);
   const auto epoch = base::Clock::now() -
@@ -237,7 +244,8 @@ void VrrpProcess::answer(BusRequest request) {
 std::string VrrpProcess::dump_text(DumpKind kind) const {
   const auto view = engine_->view(*indexed_config_);
   switch (kind) {
-    case DumpKind::data: return global_dump(*configuration_, options_, true) + vrrp::data_dump(view);
+    case DumpKind::data:
+      return global_dump(*configuration_, options_, true) + vrrp::data_dump(view, vrrp::DumpTarget::file);
     case DumpKind::json: return vrrp::json_dump(view);
     case DumpKind::statistics:
     case DumpKind::statistics_and_clear: break;

@@ -56,6 +56,7 @@ class VrrpProcess final : public Engine {
   std::optional<vrrp::HandoverState> inherit();
   static vrrp::StandingOrders known_orders(const Configuration &configuration);
   std::string dump_text(DumpKind kind) const;
+  void log_configuration() const;
   void set_up_messenger(const Configuration &configuration);
   void set_up_sync(const Configuration &configuration);
   /// "interface eth7 of VI_1 does not exist", or nothing.

@@ -148,6 +148,8 @@ struct GarpDefaults {
   std::optional<std::uint32_t> lower_prio_repeat;      // master_repeat
   std::optional<base::Duration> interval;              // vrrp_garp_interval: between ARPs on an interface, 0
   std::optional<base::Duration> gna_interval;          // vrrp_gna_interval, 0
+  SourceSpan lower_prio_delay_span;
+  SourceSpan lower_prio_repeat_span;
 
   bool operator==(const GarpDefaults &) const = default;
 };

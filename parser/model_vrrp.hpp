@@ -16,6 +16,7 @@ struct Script {
   OptionalCommand script;  // always set after load(): scripts without one are dropped
   base::Duration interval = std::chrono::seconds{1};
   std::optional<base::Duration> timeout;  // set by load(): the interval
+  SourceSpan timeout_span;
   Weight weight;
   unsigned rise = 1;
   unsigned fall = 1;

@@ -180,13 +180,13 @@ constexpr Binding or_alone{[](void *object, Arguments &arguments, Reading &readi
                            },
                            member<Member>.write};
 
-/// For checks that come later, `Span` says where the value stands.
-template <auto Member, auto Span>
+/// For checks that come later, `Span` says where the value stands. `Outer` leads to the struct that has both.
+template <auto Member, auto Span, auto... Outer>
 constexpr Binding placed{[](void *object, Arguments &arguments, Reading &reading) {
-                           if (const auto *word = arguments.peek()) member_of<Span>(object) = word->span;
-                           return member<Member>.read(object, arguments, reading);
+                           if (const auto *word = arguments.peek()) member_of<Outer..., Span>(object) = word->span;
+                           return member<Outer..., Member>.read(object, arguments, reading);
                          },
-                         member<Member>.write};
+                         member<Outer..., Member>.write};
 
 /// What is wrong with a value, and what helps; empty when it is right.
 struct Fault {

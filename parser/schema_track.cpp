@@ -15,7 +15,7 @@ constexpr auto script_rows = std::to_array<Keyword>({
     mild(value("script", command(), member<&Script::script>,
                "The command line; in quotes when it has arguments. Exit status 0 is success.")),
     value("interval", coarse_seconds(1, timer_limit * 1000), member<&Script::interval>, "Time between two runs.", "1"),
-    value("timeout", coarse_seconds(1, timer_limit * 1000), member<&Script::timeout>,
+    value("timeout", coarse_seconds(1, timer_limit * 1000), placed<&Script::timeout, &Script::timeout_span>,
           "A run that takes longer counts as a failure and is ended.", "(interval)"),
     value("weight", weight(254), member<&Script::weight>,
           "Added to the priority while the script succeeds (positive) or fails (negative); 0: failure is a fault.",

@@ -10,6 +10,7 @@
 #include "parser/model.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/instance.hpp"
+#include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/protocol/standing_orders.hpp"
 #include "vrrp/track/script_monitor.hpp"
 #include "vrrp/track/trackers.hpp"
@@ -37,6 +38,7 @@ struct DumpView {
   const parser::Config &config;
   const decltype(IndexedConfig::instances) &settings;
   const StandingOrders &orders;
+  const InterfaceSettings &sysctls;
 };
 
 }  // namespace sempervivum::vrrp

@@ -176,6 +176,7 @@ void Engine::start_instances(Plan plan) {
 void Engine::keep(Plan plan) {
   plan.instances = std::vector<InstancePlan>{};
   plan_ = std::move(plan);
+  options_.applied();
 }
 
 void Engine::note_unknown(base::Vrid vrid, const Arrival &arrival) const {
@@ -259,7 +260,8 @@ DumpView Engine::view(const IndexedConfig &config) const {
           .plan = plan_,
           .config = config.config,
           .settings = config.instances,
-          .orders = orders_.standing()};
+          .orders = orders_.standing(),
+          .sysctls = host_setup_.settings()};
 }
 
 void Engine::announce(std::string_view instance) {

@@ -81,6 +81,8 @@ class Engine {
     StateCounter::Report report = {};
     /// Asked once, when all is ready to run, for what a process before has left.
     std::function<std::optional<HandoverState>()> inherit = [] { return std::nullopt; };
+    /// Called when the plan of a start or a reload is in force.
+    std::function<void()> applied = [] {};
     /// Told of every change of an instance's state; must not come back to the engine.
     StateCounter::Follower follower = {};
     /// What operators have said in an earlier life, and who remembers what they say in this.

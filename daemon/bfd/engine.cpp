@@ -239,8 +239,15 @@ void Engine::settle(Running &one, base::Instant now) {
   next == base::Instant::max() ? one.alarm.cancel() : one.alarm.arm(next);
 }
 
-void Engine::for_each(const std::function<void(const SessionPlan &, const Session &)> &visit) const {
-  for (const auto &one : sessions_) visit(one->plan, one->session);
+void Engine::for_each(const std::function<void(const SessionPlan &, const Session &, const Sending &)> &visit) const {
+  for (const auto &one : sessions_)
+    visit(one->plan, one->session, {one->sender ? one->sender->descriptor() : -1, one->trouble != 0});
+}
+
+int Engine::listening_descriptor() const {
+  for (const auto &port : ports_)
+    if (port->listener) return port->listener->descriptor();
+  return -1;
 }
 
 void Engine::carry_out(Running &one, const Effect &effect) {

@@ -50,8 +50,15 @@ class Engine {
   /// Forgets the sessions without AdminDown, so that the neighbours detect a failure.
   void abandon();
 
+  /// A session's socket (-1 without one), and whether its last packet could not be sent.
+  struct Sending {
+    int descriptor = -1;
+    bool fails = false;
+  };
   /// For the dump, in the order of the plan.
-  void for_each(const std::function<void(const SessionPlan &plan, const Session &session)> &visit) const;
+  void for_each(const std::function<void(const SessionPlan &, const Session &, const Sending &)> &visit) const;
+  /// For the dump: the first socket that listens; -1 without one.
+  int listening_descriptor() const;
 
  private:
   struct Running;

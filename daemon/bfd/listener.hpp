@@ -48,6 +48,7 @@ class Listener {
 
   /// Receives all that waits; whether there was anything.
   bool drain();
+  int descriptor() const { return socket_.number(); }
 
  private:
   void watch();

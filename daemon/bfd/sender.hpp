@@ -21,6 +21,7 @@ class Sender {
   int send(std::span<const std::byte> packet);
   /// Whether the neighbour's interface has been replaced by another one of the same name.
   bool is_outdated(const SessionPlan &plan) const;
+  int descriptor() const { return socket_.number(); }
 
  private:
   Sender(base::UniqueFd socket, const SessionPlan &plan);

@@ -4,9 +4,11 @@
 #include <string>
 
 #include "bfd/engine.hpp"
+#include "parser/model.hpp"
+#include "vrrp/dump/dump_page.hpp"
 
 namespace sempervivum::daemon {
 
-std::string bfd_dump(const bfd::Engine &engine);
+std::string bfd_dump(const bfd::Engine &engine, const parser::Config &config, vrrp::DumpTarget target);
 
 }  // namespace sempervivum::daemon

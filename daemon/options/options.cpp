@@ -28,7 +28,6 @@ constexpr auto no_effect = [](Parsed &parsed, Value) { parsed.options.without_ef
 
 constexpr std::string_view use_file_help = "read FILE instead of " SEMPERVIVUM_SYSCONFDIR "/keepalived/keepalived.conf";
 static_assert(use_file_help.ends_with(default_config_file));
-constexpr const char *name_dump_conf = "dump-conf";
 constexpr const char *name_pattern = "core-dump-pattern";
 
 void use_file(Parsed &parsed, Value value) {
@@ -157,7 +156,8 @@ constexpr std::array table{
     OptionRow{'R', "dont-respawn", none, "", "stop instead of restarting a child that died",
               set<&Options::respawn, false>},
     OptionRow{'n', "dont-fork", none, "", "stay in the foreground", set<&Options::foreground, true>},
-    OptionRow{'d', name_dump_conf, none, "", "does nothing; see --dump-config", no_effect<name_dump_conf>},
+    OptionRow{'d', "dump-conf", none, "", "log the configuration at the start and at each reload",
+              set<&Options::dump_conf, true>},
     OptionRow{'p', "pid", required, "FILE", "pid file of the parent", keep<&Options::parent_pid_file>},
     OptionRow{'r', "vrrp_pid", required, "FILE", "pid file of the VRRP child", keep<&Options::vrrp_pid_file>},
     OptionRow{'c', "checkers_pid", required, "FILE", "pid file of the checker child",

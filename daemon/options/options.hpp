@@ -59,6 +59,8 @@ struct Options {
   /// --no-new-privileges: scripts cannot gain any.
   bool no_new_privileges = false;
   bool core_dump = false;
+  /// -d: each child logs its configuration at the start and at every reload.
+  bool dump_conf = false;
   /// -V: addresses stay and no resignation is sent at stop.
   bool release_vrrp = true;
   /// --hold-addresses=always: they stay until another router has them, even if scripts or

@@ -16,7 +16,7 @@ constexpr std::string_view compiler =
 /// In the words of keepalived's own build: monitoring looks for some of them before it asks
 /// for a JSON dump, say.
 constexpr std::string_view configure_options =
-    "--enable-json --enable-regex --enable-sha1 --with-init=systemd"
+    "--enable-json --enable-bfd --enable-regex --enable-sha1 --with-init=systemd"
 #ifdef SEMPERVIVUM_SNMP
     " --enable-snmp --enable-snmp-rfcv2 --enable-snmp-rfcv3"
 #endif
@@ -26,7 +26,7 @@ constexpr std::string_view configure_options =
     ;
 
 constexpr std::string_view features =
-    "NFTABLES LVS REGEX VRRP VRRP_AUTH VRRP_VMAC JSON OLD_CHKSUM_COMPAT"
+    "NFTABLES LVS REGEX VRRP VRRP_AUTH VRRP_VMAC JSON BFD OLD_CHKSUM_COMPAT"
 #ifdef SEMPERVIVUM_SNMP
     " SNMP_V3_FOR_V2 SNMP_VRRP SNMP_CHECKER SNMP_RFCV2 SNMP_RFCV3"
 #endif
@@ -38,7 +38,7 @@ constexpr std::string_view features =
 }  // namespace
 
 std::string product_line() {
-  return fmt::format("Keepalived v{} (Sempervivum {})", compatible_version, SEMPERVIVUM_VERSION);
+  return fmt::format("Keepalived v{} (Sempervivum-{})", compatible_version, SEMPERVIVUM_VERSION);
 }
 
 std::string_view own_version() { return SEMPERVIVUM_VERSION; }

@@ -10,7 +10,7 @@ namespace sempervivum::daemon {
 /// read `keepalived -v` decide by this number what they may ask for.
 inline constexpr std::string_view compatible_version = "2.2.7";
 
-/// "Keepalived v2.2.7 (Sempervivum 0.1.0)"
+/// "Keepalived v2.2.7 (Sempervivum-0.1.0)": three words, because programs take the version up to the last blank.
 std::string product_line();
 
 /// Ours: "0.1.0".

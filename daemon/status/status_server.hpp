@@ -11,7 +11,8 @@
 namespace sempervivum::daemon {
 
 /// Its argv[0]; behind it stand two descriptors: the socket that listens, and the line to the parent.
-inline constexpr const char *status_server_name = "keepalived_status";
+/// The name lacks "keepalived", so that monitoring which counts processes by that name is not misled.
+inline constexpr const char *status_server_name = "vrrp_status";
 
 bool is_status_server(std::span<char *const> argv);
 /// Returns the exit status.

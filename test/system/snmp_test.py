@@ -6,7 +6,7 @@ import socket
 
 import pytest
 
-from dump_test import EVERYTHING
+from snmp_site import EVERYTHING
 from lab import config, incumbent, oracle
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp

@@ -1,7 +1,10 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <ctime>
+#include <cmath>
+#include <optional>
+#include <string>
+#include <variant>
 #include <vector>
 
 #include "vrrp/dump/data_dump_objects.hpp"
@@ -18,24 +21,7 @@ using std::chrono::duration_cast;
 std::int64_t whole(base::Duration duration) { return duration_cast<std::chrono::seconds>(duration).count(); }
 std::int64_t micro(base::Duration duration) { return duration_cast<std::chrono::microseconds>(duration).count(); }
 
-/// "1795433003.141847 (Mon Nov 23 11:23:23.141847 2026)"
-std::string stamp(double when) {
-  const auto seconds = static_cast<std::time_t>(when);
-  const auto fraction = fmt::format("{:.6f}", when - static_cast<double>(seconds)).substr(1);
-  std::tm local{};
-  localtime_r(&seconds, &local);
-  std::array<char, 64> before{};
-  std::array<char, 16> year{};
-  std::strftime(before.data(), before.size(), "%a %b %e %H:%M:%S", &local);
-  std::strftime(year.data(), year.size(), "%Y", &local);
-  return fmt::format("{:.6f} ({}{} {})", when, before.data(), fraction, year.data());
-}
-
-/// A deadline of our clock as the time of day.
-double time_of(base::Instant deadline) {
-  const auto left = std::chrono::duration<double>(deadline - base::Clock::now());
-  return (std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()) + left).count();
-}
+std::string stamp(double when) { return stamp_words(when, StampForm::fraction_in_time); }
 
 base::Instant next_deadline(const Router &router) {
   return router.deadline(Timer::advert).value_or(router.deadline(Timer::master_down).value_or(base::Clock::now()));
@@ -43,6 +29,9 @@ base::Instant next_deadline(const Router &router) {
 
 /// One row per AuthType.
 constexpr std::array authentication_words{"none", "SIMPLE_PASSWORD", "IPSEC_AH"};
+
+/// One row per OldChecksum.
+constexpr std::array old_checksum_words{"no", "config", "never"};
 
 class InstancePage {
  public:
@@ -71,46 +60,66 @@ class InstancePage {
     page_.line("   VRRP Version = {}", router_.config().version == Version::v2 ? 2 : 3);
     if (const auto *group = instance_.group()) page_.line("   Sync group = {}", group->plan().name);
     if (plan_.family == base::Family::ipv6) page_.line("   Using Native IPv6");
-    page_.line("   State = {}", to_words(router_.state()));
-    if (router_.state() == State::backup) write_master();
+    if (page_.shows_state()) page_.line("   State = {}", to_words(router_.state()));
+    if (follows_master()) write_master();
     write_flags();
-    page_.line("   Wantstate = {}", to_words(wanted_state()));
-    const auto &faults = instance_.health().faults;
-    page_.line("   Number of config faults = 0");
-    page_.line("   Number of interface and track script faults = {}", faults.size());
-    if (!faults.empty()) page_.line("   Fault reasons = {}", describe(faults));
-    page_.line("   Number of track scripts init = {}", instance_.health().ready ? 0 : 1);
+    const auto wanted = page_.shows_state() ? wanted_state(view_, instance_) : configured_state(view_, instance_);
+    page_.line("   Wantstate = {}", to_words(wanted));
+    page_.line("   Number of config faults = {}", plan_.fault_without_peer && !plan_.unicast() ? 1 : 0);
+    if (page_.shows_state()) write_timers();
+  }
+
+  void write_timers() {
+    const auto is_pending = [this](const TrackedScript &script) {
+      return script.weight == 0 && view_.scripts.verdict(script.name) == Verdict::unknown;
+    };
+    page_.line("   Number of interface and track script faults = {}", instance_.health().faults.size());
+    page_.line("   Number of track scripts init = {}", std::ranges::count_if(plan_.scripts, is_pending));
     page_.line("   Last transition = {}", stamp(instance_.last_transition()));
     const bool waits = router_.state() != State::fault;
-    page_.line("   Read timeout = {}", waits ? stamp(time_of(next_deadline(router_))) : "DISABLED");
-    page_.line("   Master down timer = {} usecs", micro(router_.master_down_interval()));
+    page_.line("   Read timeout = {}", waits ? stamp(time_of_day(next_deadline(router_))) : "DISABLED");
+    // keepalived makes an owner master by letting it wait for one microsecond.
+    const bool is_owner = router_.state() == State::master && router_.config().priority == base::owner_priority &&
+                          configured_state(view_, instance_) == State::master;
+    page_.line("   Master down timer = {} usecs", is_owner ? 1 : micro(router_.master_down_interval()));
+  }
+
+  bool follows_master() const { return page_.shows_state() && router_.state() == State::backup; }
+
+  base::Duration master_interval() const {
+    return router_.master() ? router_.master()->interval : router_.config().advert_interval;
   }
 
   /// Whom a backup follows.
   void write_master() {
     const auto &master = router_.master();
-    page_.line("   Master router = {}", (master ? master->sender : base::IpAddress::any(plan_.family)).to_string());
+    page_.line("   Master router = {}", master ? master->sender.to_string() : "(null)");
     page_.line("   Master priority = {}", master ? master->priority.value() : 0);
-    if (master && router_.config().version == Version::v3)
-      page_.line("   Master advert int = {:.2f} sec", base::in_seconds(master->interval));
+    if (router_.config().version == Version::v3)
+      page_.line("   Master advert int = {:.2f} sec", base::in_seconds(master_interval()));
+  }
+
+  const std::optional<parser::ExtraInterfaces> &extra_interfaces() const {
+    return settings_.garp_extra_if ? settings_.garp_extra_if : view_.config.global.vrrp_garp_extra_if;
   }
 
   void write_flags() {
-    const bool misplaced = settings_.check_unicast_src && !plan_.unicast();
-    const bool any = plan_.unicast() || misplaced || plan_.source || !plan_.track_primary || link_ != nullptr ||
+    const bool unicast_option = plan_.unicast() || settings_.check_unicast_src || settings_.unicast_src_ip ||
+                                settings_.unicast_fault_no_peer || settings_.unicast_ttl;
+    const bool any = unicast_option || plan_.source || plan_.track_source || !plan_.track_primary || link_ != nullptr ||
                      plan_.skip_check_addresses || plan_.promote_secondaries || router_.config().nopreempt ||
-                     settings_.garp_extra_if;
+                     settings_.use_vmac_addr || settings_.linkbeat_use_polling ||
+                     (extra_interfaces() && extra_interfaces()->all);
     page_.line("   Flags:{}", any ? "" : " none");
     if (plan_.unicast()) page_.line("     Using unicast");
-    if (misplaced) page_.line("     Unicast config option specified but using multicast");
-  }
-
-  State wanted_state() const {
-    return settings_.state == parser::InitialState::master ? State::master : router_.state();
+    if (unicast_option && !plan_.unicast()) page_.line("     Unicast config option specified but using multicast");
+    if (plan_.fault_without_peer) page_.line("     If unicast go to fault state if no peers");
   }
 
   void write_address() {
+    write_virtual_link();
     write_interface();
+    if (!plan_.vrf.empty()) page_.line("   VRF = {}", plan_.vrf.view());
     if (!plan_.track_primary) page_.line("   VRRP interface tracking disabled");
     if (plan_.skip_check_addresses) page_.line("   Skip checking advert IP addresses");
     if (settings_.strict_mode.value_or(false)) page_.line("   Enforcing strict VRRP compliance");
@@ -124,18 +133,43 @@ class InstancePage {
                has_scope ? fmt::format(", ifindex {}", link->index.value()) : "");
   }
 
-  void write_interface() {
-    if (link_ == nullptr) return page_.line("   Interface = {}", plan_.interface.view());
-    const auto *there = view_.picture.link(link_->name);
-    const bool up = there != nullptr && there->is_up();
-    if (std::holds_alternative<netlink::Ipvlan>(link_->kind)) {
-      page_.line("   Use IPVLAN, i/f {}, is_up = {}", link_->name, true_false(up));
-      return page_.line("   Interface = {}, ipvlan on {}", link_->name, link_->base);
+  bool sends_from_base() const { return link_ != nullptr && plan_.interface != link_->name; }
+
+  void write_virtual_link() {
+    const auto *exists = true_false(link_ != nullptr && view_.picture.link(link_->name) != nullptr);
+    const auto *ipvlan = link_ == nullptr ? nullptr : std::get_if<netlink::Ipvlan>(&link_->kind);
+    if (link_ != nullptr && ipvlan == nullptr) {
+      page_.line("   Use VMAC, i/f name {}, is_up = {}, xmit_base = {}", link_->name, exists,
+                 true_false(sends_from_base()));
+      if (settings_.use_vmac && settings_.use_vmac->address) page_.line("     MAC = {}", link_->hardware.to_string());
     }
-    const bool from_base = plan_.interface != link_->name;
-    page_.line("   Use VMAC, i/f name {}, is_up = {}, xmit_base = {}", link_->name, true_false(up),
-               true_false(from_base));
-    page_.line("   Interface = {}, vmac on {}{}", link_->name, link_->base, from_base ? ", xmit base i/f" : "");
+    if (settings_.use_vmac_addr) return page_.line("   Use VMAC for VIPs on other interfaces");
+    if (ipvlan != nullptr)
+      page_.line("   Use IPVLAN, i/f {}, is_up = {}{}, type {}", link_->name, exists,
+                 link_->address ? ", i/f address = " + dump_words(*link_->address) : "", dump_words(*ipvlan));
+  }
+
+  void write_interface() {
+    if (link_ == nullptr)
+      return page_.line("   Interface = {}", plan_.interface.empty() ? "not configured" : plan_.interface.view());
+    const auto *lower = lower_link(view_, link_->base);
+    const bool has_mac = std::holds_alternative<netlink::Macvlan>(link_->kind);
+    page_.line("   Interface = {}, {} on {}{}", link_->name, has_mac ? "vmac" : "ipvlan",
+               lower != nullptr ? lower->name : link_->base, has_mac && sends_from_base() ? ", xmit base i/f" : "");
+    if (lower != nullptr) page_.line("   Configured interface = {}", link_->base);
+  }
+
+  void write_extra_announcing() {
+    if (plan_.extra.interfaces.empty() || plan_.extra.interval == base::Duration::zero()) return;
+    page_.line("   Gratuitous ARP for each secondary {} = {}",
+               extra_interfaces() && extra_interfaces()->all ? "i/f" : "VMAC", whole(plan_.extra.interval));
+    // They are sent at this interval from the transition on.
+    const auto interval = base::in_seconds(plan_.extra.interval);
+    const auto rounds = std::ceil((time_of_day(base::Clock::now()) - instance_.last_transition()) / interval);
+    const bool sends = page_.shows_state() && router_.state() == State::master;
+    page_.line(
+        "   Next gratuitous ARP for such secondary = {}",
+        stamp_words(sends ? instance_.last_transition() + rounds * interval : 0, StampForm::fraction_after_year));
   }
 
   void write_announcing() {
@@ -148,6 +182,7 @@ class InstancePage {
     page_.line("   Gratuitous ARP lower priority delay = {}", whole(announce.lower_priority_delay));
     page_.line("   Gratuitous ARP lower priority repeat = {}", announce.lower_priority_repeat);
     page_.line("   Down timer adverts = {}", config.down_timer_adverts);
+    write_extra_announcing();
     page_.line("   Send advert after receive lower priority advert = {}", true_false(!config.lower_priority_no_advert));
     page_.line("   Send advert after receive higher priority advert = {}",
                true_false(config.higher_priority_send_advert));
@@ -157,63 +192,64 @@ class InstancePage {
     const auto &config = router_.config();
     page_.line("   Virtual Router ID = {}", config.vrid.value());
     page_.line("   Priority = {}", config.priority.value());
-    page_.line("   Effective priority = {}", router_.priority().value());
-    page_.line("   Total priority = {}", instance_.health().unclamped);
+    if (page_.shows_state()) {
+      page_.line("   Effective priority = {}", router_.priority().value());
+      page_.line("   Total priority = {}", instance_.health().unclamped);
+    }
     if (config.version == Version::v2)
       page_.line("   Advert interval = {} sec", whole(config.advert_interval));
     else
       page_.line("   Advert interval = {} milli-sec", micro(config.advert_interval) / 1000);
-    const auto &master = router_.master();
-    if (config.version == Version::v3 && master && router_.state() == State::backup)
-      page_.line("   Master advert interval = {} milli-sec", micro(master->interval) / 1000);
-    page_.line("   Accept = {}", enabled(accepts(view_, instance_)));
+    if (config.version == Version::v3 && follows_master())
+      page_.line("   Master advert interval = {} milli-sec", micro(master_interval()) / 1000);
+    page_.line("   Accept = {}", enabled(accepts(settings_)));
     page_.line("   Preempt = {}", enabled(!config.nopreempt));
     if (config.preempt_delay > base::Duration::zero())
       page_.line("   Preempt delay = {} secs", seconds_in_words(config.preempt_delay));
     page_.line("   Promote_secondaries = {}", enabled(plan_.promote_secondaries && link_ == nullptr));
-    if (settings_.debug > 0) page_.line("   Debug level = {}", settings_.debug);
     if (config.version == Version::v2)
       page_.line("   Authentication type = {}", authentication_words[static_cast<std::size_t>(plan_.auth)]);
-    if (plan_.auth != AuthType::none) page_.line("   Password = {}", masked_password);
+    if (plan_.auth != AuthType::none && plan_.auth != AuthType::ah) page_.line("   Password = {}", masked_password);
+    page_.given("   Kernel rx buffer size", settings_.kernel_rx_buf_size);
+    if (settings_.debug > 0) page_.line("   Debug level = {}", settings_.debug);
+  }
+
+  void write_list(std::string_view title, const std::vector<std::string> &items) {
+    if (!items.empty()) page_.line("   {}:", title);
+    for (const auto &item : items) page_.line("     {}", item);
   }
 
   void write_resources() {
-    const auto write = [this](const PlannedAddress &address) {
-      page_.line("     {}", address_words(view_, instance_, address));
-    };
-    if (!plan_.addresses.empty()) page_.line("   Virtual IP ({}):", plan_.addresses.size());
-    std::ranges::for_each(plan_.addresses, write);
-    if (!plan_.excluded.empty()) page_.line("   Virtual IP Excluded :");
-    std::ranges::for_each(plan_.excluded, write);
+    write_list(fmt::format("Virtual IP ({})", plan_.addresses.size()),
+               address_words(view_, instance_, plan_.addresses, page_.shows_state()));
+    write_list("Virtual IP Excluded ", address_words(view_, instance_, plan_.excluded, page_.shows_state()));
     if (plan_.unicast()) write_peers();
-    page_.line("   fd_in {}, fd_out {}", instance_.descriptor(), instance_.descriptor());
-    if (!plan_.routes.empty()) page_.line("   Virtual Routes :");
-    for (const auto &route : plan_.routes) page_.line("     {}", dump_words(route));
-    if (!plan_.rules.empty()) page_.line("   Virtual Rules :");
-    for (const auto &rule : plan_.rules) page_.line("     {}", dump_words(rule));
+    if (page_.shows_state())
+      page_.line("   fd_in {}, fd_out {}", instance_.descriptor(), instance_.descriptor());
+    else
+      page_.line("   No sockets allocated");
+    write_list("Virtual Routes ", virtual_route_words(view_, instance_, page_.shows_state()));
+    write_list("Virtual Rules ", dump_words(plan_.rules, settings_.virtual_rules));
   }
 
   void write_peers() {
-    page_.line("   Unicast TTL = {}", plan_.ttl);
-    page_.line("   Check unicast src : {}", yes_no(plan_.check_unicast_source));
+    if (settings_.unicast_ttl || plan_.family == base::Family::ipv4) page_.line("   Unicast TTL = {}", plan_.ttl);
+    const auto has_limits = [](const parser::UnicastPeer &peer) { return peer.min_ttl || peer.max_ttl; };
+    page_.line("   Check unicast src : {}",
+               yes_no(settings_.check_unicast_src || std::ranges::any_of(settings_.unicast_peer, has_limits)));
     page_.line("   Unicast Peer :");
     for (const auto &peer : plan_.peers)
       page_.line("     {} min_ttl {} max_ttl {}", peer.address.to_string(), peer.min_ttl, peer.max_ttl);
-    page_.line("   Unicast checksum compatibility = no");
-  }
-
-  void write_tracks(std::string_view title, const std::vector<TrackedScript> &tracks, std::string_view comma) {
-    if (!tracks.empty()) page_.line("   {} :", title);
-    for (const auto &track : tracks)
-      page_.line("     {}{} weight {}{}", track.name, comma, track.weight, track.reverse ? " reverse" : "");
+    page_.line("   Unicast checksum compatibility = {}",
+               old_checksum_words[static_cast<std::size_t>(settings_.old_unicast_checksum)]);
   }
 
   void write_trackers() {
-    write_tracks("Tracked interfaces", tracked_interfaces(view_, instance_), "");
-    write_tracks("Tracked scripts", plan_.scripts, "");
-    write_tracks("Tracked files", plan_.files, ",");
-    write_tracks("Tracked processes", plan_.processes, ",");
-    write_tracks("Tracked BFDs", plan_.bfds, ":");
+    write_tracks(page_, "Tracked interfaces", tracked_interfaces(view_, instance_), "");
+    write_tracks(page_, "Tracked scripts", own_tracks(plan_.scripts, settings_.track_script), "");
+    write_tracks(page_, "Tracked files", own_tracks(plan_.files, settings_.track_file), ",");
+    write_tracks(page_, "Tracked processes", own_tracks(plan_.processes, settings_.track_process), ",");
+    write_tracks(page_, "Tracked BFDs", own_tracks(plan_.bfds, settings_.track_bfd), ":");
   }
 
   void write_notification() {
@@ -233,43 +269,18 @@ class InstancePage {
   const Router &router_;
 };
 
-/// One that has none is alone.
-bool is_same_socket(const Instance &one, const Instance &other) {
-  return &one == &other || (one.descriptor() >= 0 && one.descriptor() == other.descriptor());
-}
-
-void write_sockets(DumpPage &page, const DumpView &view) {
-  page.section("VRRP Sockpool");
-  std::vector<const Instance *> shown;
-  for (const auto &instance : view.instances) {
-    const auto shares = [&](const auto *other) { return is_same_socket(*other, *instance); };
-    if (std::ranges::any_of(shown, shares)) continue;
-    shown.push_back(instance.get());
-    const auto &plan = instance->plan();
-    page.line(" fd_in {} fd_out = {}", instance->descriptor(), instance->descriptor());
-    page.line("   Interface = {}", plan.interface.view());
-    page.line("   Family = {}", plan.family == base::Family::ipv4 ? "IPv4" : "IPv6");
-    page.line("   Protocol = {}", plan.auth == AuthType::ah ? "AH" : "VRRP");
-    page.line("   Type = {}", plan.unicast() ? "Unicast" : "Multicast");
-    if (plan.unicast()) page.line("   Address = {}", instance->source().to_string());
-    page.line("   Rx buf size = 0");
-    page.line("   VRRP instances");
-    for (const auto &other : view.instances)
-      if (is_same_socket(*other, *instance))
-        page.line("     {} vrid {}", other->plan().name, other->plan().router.vrid.value());
-  }
-}
-
 }  // namespace
 
-std::string data_dump(const DumpView &view) {
-  DumpPage page;
+std::string data_dump(const DumpView &view, DumpTarget target) {
+  DumpPage page{target};
+  write_garp_delays(page, view);
   write_static_resources(page, view);
   if (!view.instances.empty()) page.section("VRRP Topology");
   for (const auto &instance : view.instances) InstancePage{page, view, *instance}.write();
-  write_sockets(page, view);
+  if (page.shows_state()) write_sockets(page, view);
   write_objects(page, view);
-  write_counters(page, view);
+  write_interfaces(page, view);
+  if (page.shows_state()) write_counters(page, view);
   return page.take();
 }
 

@@ -1,16 +1,18 @@
 #include "vrrp/dump/data_dump_objects.hpp"
 
-#include <net/if_arp.h>
-
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <limits>
+#include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/shown_instance.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/protocol/counters.hpp"
 
@@ -18,81 +20,112 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-using std::chrono::duration_cast;
-
-constexpr std::array<std::string_view, 3> match_words{"", " initial", " partial"};
+constexpr std::array<std::string_view, 3> match_words{"", " = initial", " = partial"};
 
 std::string weight_words(const parser::Weight &weight) {
   return fmt::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
 }
 
-/// Which instances track the object, with which weight.
-void write_users(DumpPage &page, const DumpView &view, std::vector<TrackedScript> InstancePlan::*list,
-                 std::string_view name) {
-  page.line("   Tracking instances :");
-  for (const auto &instance : view.instances)
-    for (const auto &track : instance->plan().*list)
-      if (track.name == name)
-        page.line("     {}, weight {}{}", instance->plan().name, track.weight, track.reverse ? " reverse" : "");
+/// Which instances track an object, with which weight. What they track themselves comes before what
+/// their sync groups track.
+class TrackUsers {
+ public:
+  TrackUsers(const DumpView &view, std::vector<TrackedScript> InstancePlan::*planned,
+             std::vector<parser::Track> parser::VrrpInstance::*given) {
+    for (const bool own : {true, false})
+      for (const auto &instance : view.instances) {
+        const auto &lines = settings_of(view, *instance).*given;
+        for (const auto &track : instance->plan().*planned)
+          if (own == (std::ranges::find(lines, track.name, &parser::Track::name) != lines.end()))
+            users_[track.name].push_back(
+                fmt::format("{}, weight {}", instance->plan().name, weight_words({track.weight, track.reverse})));
+      }
+  }
+
+  bool has(const std::string &object) const { return users_.contains(object); }
+  bool empty() const { return users_.empty(); }
+
+  void write(DumpPage &page, const std::string &object) const {
+    if (!has(object)) return;
+    page.line("   Tracking instances :");
+    for (const auto &user : users_.at(object)) page.line("     {}", user);
+  }
+
+ private:
+  std::map<std::string, std::vector<std::string>> users_;
+};
+
+void write_group_tracks(DumpPage &page, const parser::SyncGroup &given, const InstancePlan &member) {
+  write_tracks(page, "Tracked interfaces", own_tracks(member.interfaces, given.track_interface), "");
+  write_tracks(page, "Tracked scripts", own_tracks(member.scripts, given.track_script), "");
+  write_tracks(page, "Tracked files", own_tracks(member.files, given.track_file), ",");
+  write_tracks(page, "Tracked process", own_tracks(member.processes, given.track_process), ",");
+  write_tracks(page, "Tracked BFDs", own_tracks(member.bfds, given.track_bfd), ":");
+}
+
+void write_group(DumpPage &page, const Group &group, const parser::SyncGroup &given) {
+  const auto &members = group.members();
+  const auto faulty = std::ranges::count_if(members, [](const auto *one) { return one->member_health().faulted; });
+  const auto waiting = std::ranges::count_if(members, [](const auto *one) { return !one->member_health().ready; });
+  page.line(" VRRP Sync Group = {}, {}", group.plan().name, to_words(group.state()));
+  page.line("   Num member fault {}, num member init {}", faulty, waiting);
+  page.line("   VRRP member instances :");
+  for (const auto *member : members) page.line("     {}", member->plan().name);
+  if (given.sync_group_tracking_weight) page.line("   sync group tracking weight set");
+  page.line("   Using smtp notification = {}", yes_no(group.plan().notify.mails));
+  if (given.notify_priority_changes)
+    page.line("   Notify priority changes = {}", yes_no(*given.notify_priority_changes));
+  if (!members.empty()) write_group_tracks(page, given, members.front()->plan());
+  write_scripts(page, group.plan().notify);
 }
 
 void write_groups(DumpPage &page, const DumpView &view) {
-  if (view.groups.all().empty()) return;
-  page.section("VRRP Sync groups");
-  for (const auto &group : view.groups.all()) {
-    std::size_t faulty = 0;
-    for (const auto *member : group->members()) faulty += member->member_health().faulted;
-    page.line(" VRRP Sync Group = {}, {}", group->plan().name, to_words(group->state()));
-    page.line("   Num member fault {}, num member init 0", faulty);
-    page.line("   VRRP member instances :");
-    for (const auto *member : group->members()) page.line("     {}", member->plan().name);
-    if (std::ranges::any_of(view.config.sync_groups, [&](const parser::SyncGroup &given) {
-          return given.name == group->plan().name && given.sync_group_tracking_weight;
-        }))
-      page.line("   sync group tracking weight set");
-    page.line("   Using smtp notification = {}", yes_no(group->plan().notify.mails));
-    write_scripts(page, group->plan().notify);
-  }
+  if (!view.groups.all().empty()) page.section("VRRP Sync groups");
+  for (const auto &group : view.groups.all())
+    if (const auto *given = group_settings(view, group.get())) write_group(page, *group, *given);
 }
 
 /// One row per Verdict.
-constexpr std::array status_words{"INIT", "INIT", "GOOD", "BAD"};
+constexpr std::array init_state_words{"INIT", "INIT/FAILED", "unknown", "unknown"};
 
 void write_track_scripts(DumpPage &page, const DumpView &view) {
   if (view.plan.scripts.empty()) return;
   page.section("VRRP Scripts");
+  const TrackUsers users{view, &InstancePlan::scripts, &parser::VrrpInstance::track_script};
   for (const auto &script : view.plan.scripts) {
     const auto *given = parser::find_script(view.config, script.name);
     page.line(" VRRP Script = {}", script.name);
     page.line("   Command = {}", dump_words(script.command));
     page.line("   Interval = {} sec", seconds_in_words(script.interval));
-    const bool has_timeout = given != nullptr && given->timeout;
+    const bool has_timeout = given != nullptr && given->timeout_span.is_set();
     page.line("   Timeout = {} sec", has_timeout ? seconds_in_words(script.timeout) : "0");
     page.line("   Weight = {}", weight_words(given != nullptr ? given->weight : parser::Weight{}));
     page.line("   Rise = {}", script.rise);
     page.line("   Fall = {}", script.fall);
-    page.line("   Result = {}", view.scripts.result(script.name));
-    page.line("   Insecure = no");
     const auto verdict = view.scripts.verdict(script.name);
-    page.line("   Init state = {}", verdict == Verdict::assumed_bad ? "failed" : "unknown");
-    page.line("   Status = {}", status_words[static_cast<std::size_t>(verdict)]);
+    const auto first_result = page.shows_state() ? script.rise - 1 : 0;
+    page.line("   Result = {}", verdict == Verdict::unknown ? first_result : view.scripts.result(script.name));
+    page.line("   Insecure = no");
+    page.line("   Init state = {}", init_state_words[static_cast<std::size_t>(verdict)]);
+    page.line("   Status = {}", verdict == Verdict::good ? "GOOD" : "BAD");
     page.line("   Script uid:gid = {}:{}", script.command.user, script.command.group);
     page.line("   VRRP instances :");
-    write_users(page, view, &InstancePlan::scripts, script.name);
-    page.line("   State = {}", view.scripts.is_running(script.name) ? "running" : "idle");
+    users.write(page, script.name);
+    page.line("   State = {}", page.shows_state() && view.scripts.is_running(script.name) ? "running" : "idle");
   }
 }
 
 void write_track_files(DumpPage &page, const DumpView &view) {
-  if (view.plan.trackers.files.empty()) return;
+  const TrackUsers users{view, &InstancePlan::files, &parser::VrrpInstance::track_file};
+  if (users.empty()) return;
   page.section("VRRP Track files");
   for (const auto &file : view.config.track_files) {
-    if (!file.file) continue;
+    if (!file.file || !users.has(file.name)) continue;
     page.line(" Track file = {}", file.name);
     page.line("   File = {}", *file.file);
     page.line("   Status = {}", view.trackers.files().number(file.name).value_or(0));
     page.line("   Weight = {}", weight_words(file.weight.value_or(parser::Weight{1})));
-    write_users(page, view, &InstancePlan::files, file.name);
+    users.write(page, file.name);
   }
 }
 
@@ -109,28 +142,32 @@ void write_track_process(DumpPage &page, const ProcessPlan &plan, const Quorum &
   page.line("   Weight = {}", weight_words(weight));
   page.line("   Terminate delay = {:.6f}s", base::in_seconds(plan.terminate_delay));
   page.line("   Fork delay = {:.6f}s", base::in_seconds(plan.fork_delay));
-  page.line("   Fork delay timer {}running", quorum.deadline() && !good ? "" : "not ");
-  page.line("   Terminate delay timer {}running", quorum.deadline() && good ? "" : "not ");
+  if (page.shows_state()) {
+    page.line("   Fork delay timer {}running", quorum.deadline() && !good ? "" : "not ");
+    page.line("   Terminate delay timer {}running", quorum.deadline() && good ? "" : "not ");
+  }
   page.line("   Full command = {}", true_false(plan.full_command));
 }
 
 void write_track_processes(DumpPage &page, const DumpView &view) {
-  if (view.plan.trackers.processes.empty()) return;
+  const TrackUsers users{view, &InstancePlan::processes, &parser::VrrpInstance::track_process};
+  if (users.empty()) return;
   page.section("VRRP Track processes");
   for (const auto &plan : view.plan.trackers.processes) {
     const auto *quorum = view.trackers.processes().quorum(plan.name);
-    if (quorum == nullptr) continue;
+    if (quorum == nullptr || !users.has(plan.name)) continue;
     parser::Weight weight;
     for (const auto &given : view.config.track_processes)
       if (given.name == plan.name) weight = given.weight;
     write_track_process(page, plan, *quorum, weight);
-    write_users(page, view, &InstancePlan::processes, plan.name);
+    users.write(page, plan.name);
   }
 }
 
 void write_track_sessions(DumpPage &page, const DumpView &view) {
   if (view.plan.trackers.sessions.empty()) return;
   page.section("VRRP Track BFDs");
+  const TrackUsers users{view, &InstancePlan::bfds, &parser::VrrpInstance::track_bfd};
   for (const auto &session : view.plan.trackers.sessions) {
     page.line(" VRRP Track BFD = {}", session.name);
     const auto &all = view.config.bfd_instances;
@@ -138,114 +175,35 @@ void write_track_sessions(DumpPage &page, const DumpView &view) {
     page.line("   Weight = {}", weight_words(given != all.end() ? given->weight : parser::Weight{}));
     page.line("   Bfd is {}", view.trackers.is_session_up(session.name) ? "up" : "down");
     page.line("   Tracking VRRP instances :");
-    write_users(page, view, &InstancePlan::bfds, session.name);
+    users.write(page, session.name);
   }
 }
 
-/// An interface's own addresses of a family; of IPv6 those adverts may come from.
-std::vector<std::string> own_addresses(const DumpView &view, const netlink::Link &link, base::Family family) {
-  std::vector<std::string> found;
-  const auto is_virtual = [&](const base::IpAddress &address) {
-    const auto is_it = [&](const PlannedAddress &planned) { return planned.address.address == address; };
-    return std::ranges::any_of(view.instances, [&](const auto &instance) {
-      const auto &plan = instance->plan();
-      return std::ranges::any_of(plan.addresses, is_it) || std::ranges::any_of(plan.excluded, is_it);
-    });
-  };
-  view.picture.for_each_address(link.index, [&](const netlink::Address &address) {
-    const bool wanted =
-        address.address.family() == family && (family == base::Family::ipv4 || address.address.is_link_local());
-    if (wanted && !is_virtual(address.address)) found.push_back(address.address.to_string());
-  });
-  return found;
-}
-
-void write_addresses(DumpPage &page, const DumpView &view, const netlink::Link &link) {
-  const auto four = own_addresses(view, link, base::Family::ipv4);
-  const auto six = own_addresses(view, link, base::Family::ipv6);
-  page.line("   IPv4 address = {}", four.empty() ? "(none)" : four.front());
-  page.line("   IPv6 address = {}", six.empty() ? "(none)" : six.front());
-  if (four.size() > 1) page.line("   Additional IPv4 addresses :");
-  for (std::size_t at = 1; at < four.size(); ++at) page.line("     {}", four[at]);
-  if (six.size() > 1) page.line("   Additional IPv6 addresses :");
-  for (std::size_t at = 1; at < six.size(); ++at) page.line("     {}", six[at]);
-}
-
-std::string link_state(const netlink::Link &link) {
-  using netlink::LinkFlag;
-  std::string words{link.has(LinkFlag::up) ? "UP" : "not UP"};
-  words += link.has(LinkFlag::running) ? ", RUNNING" : ", not RUNNING";
-  if (!link.has(LinkFlag::broadcast)) words += ", no broadcast";
-  if (link.has(LinkFlag::loopback)) words += ", loopback";
-  if (link.has(LinkFlag::point_to_point)) words += ", point to point";
-  if (link.has(LinkFlag::no_arp)) words += ", no arp";
-  if (!link.has(LinkFlag::multicast)) words += ", no multicast";
-  return words;
-}
-
-std::string_view hardware_words(std::uint16_t type) {
-  switch (type) {
-    case ARPHRD_LOOPBACK: return "LOOPBACK";
-    case ARPHRD_ETHER: return "ETHERNET";
-    case ARPHRD_INFINIBAND: return "INFINIBAND";
-    default: return "UNKNOWN";
+/// The plan has static lines by track_group, and the dump has them in the order of the file. `words` gives
+/// the texts of one group from its plan and its lines.
+template <class Line>
+void write_static(DumpPage &page, std::string_view title, const DumpView &view, const std::vector<Line> &lines,
+                  const auto &words) {
+  std::multimap<std::uint32_t, std::string> texts;
+  for (const auto &plan : view.plan.static_resources) {
+    std::vector<Line> own;
+    std::ranges::copy_if(lines, std::back_inserter(own),
+                         [&](const Line &line) { return line.track_group.value_or("") == plan.group; });
+    auto found = words(plan, own);
+    for (std::size_t at = 0; at < found.size() && at < own.size(); ++at)
+      texts.emplace(own[at].span.line, std::move(found[at]));
   }
+  if (!texts.empty()) page.section(title);
+  for (const auto &[line, text] : texts) page.line("     {}", text);
 }
 
-base::Duration delay_of(const DumpView &view, const std::string &interface, base::Duration LinkDelay::*which) {
-  for (const auto &delay : view.plan.trackers.delays)
-    if (delay.interface == interface) return delay.*which;
-  return {};
-}
-
-void write_interface_users(DumpPage &page, const DumpView &view, const std::string &name) {
-  bool first = true;
-  const auto user = [&](const std::string &instance, int weight) {
-    if (std::exchange(first, false)) page.line("   Tracking VRRP instances :");
-    page.line("     {}, weight {}", instance, weight);
-  };
-  for (const auto &instance : view.instances) {
-    const auto &plan = instance->plan();
-    if (plan.interface == name && plan.track_primary) user(plan.name, 0);
-    for (const auto &track : plan.interfaces)
-      if (track.name == name && !(plan.interface == name && plan.track_primary)) user(plan.name, track.weight);
+void write_static_groups(DumpPage &page, const DumpView &view) {
+  if (!view.config.track_groups.empty()) page.section("Static Track groups");
+  for (const auto &group : view.config.track_groups) {
+    page.line(" Static Track Group = {}", group.name);
+    if (!group.group.empty()) page.line("   VRRP member instances :");
+    for (const auto &member : group.group) page.line("     {}", member.name);
   }
-}
-
-void write_own_link(DumpPage &page, const DumpView &view, const netlink::Link &link) {
-  const auto plan = std::ranges::find(view.plan.links, link.name, &VirtualLinkPlan::name);
-  if (plan == view.plan.links.end()) return;
-  const auto *lower = view.picture.link(plan->base);
-  if (std::holds_alternative<netlink::Macvlan>(plan->kind) && lower != nullptr)
-    page.line("   VMAC type private, underlying interface = {}, state = {}", plan->base, link_state(*lower));
-  page.line("   I/f created by keepalived");
-}
-
-void write_interface(DumpPage &page, const DumpView &view, const netlink::Link &link) {
-  const auto micro = [&](base::Duration LinkDelay::*which) {
-    return duration_cast<std::chrono::microseconds>(delay_of(view, link.name, which)).count();
-  };
-  page.line(" Name = {}", link.name);
-  page.line("   index = {}", link.index.value());
-  write_addresses(page, view, link);
-  if (link.hardware_type != ARPHRD_LOOPBACK) {
-    page.line("   MAC = {}", link.address.to_string());
-    page.line("   MAC broadcast = {}", link.broadcast.to_string());
-  }
-  page.line("   State = {}", link_state(link));
-  page.line("   Seen up = {}", link.is_up() ? 1 : 0);
-  page.line("   Delayed state change running = {}", true_false(view.trackers.is_up(link) != link.is_up()));
-  page.line("   Up debounce timer = {}us", micro(&LinkDelay::up));
-  page.line("   Down debounce timer = {}us", micro(&LinkDelay::down));
-  write_own_link(page, view, link);
-  page.line("   MTU = {}", link.mtu);
-  page.line("   HW Type = {}", hardware_words(link.hardware_type));
-  page.line("   NIC netlink status update");
-  // keepalived's counts of the sysctls it has changed here; ours are not per interface.
-  for (const auto *name : {"Reset ARP config counter", "Original arp_ignore", "Original arp_filter",
-                           "Original promote_secondaries", "Reset promote_secondaries counter"})
-    page.line("   {} 0", name);
-  write_interface_users(page, view, link.name);
 }
 
 struct CounterRow {
@@ -290,19 +248,29 @@ void write_scripts(DumpPage &page, const NotifyPlan &notify) {
   script("Master rx lower pri", notify.of(Event::master_rx_lower_priority));
 }
 
+void write_tracks(DumpPage &page, std::string_view title, const std::vector<TrackedScript> &tracks,
+                  std::string_view comma) {
+  if (!tracks.empty()) page.line("   {} :", title);
+  for (const auto &track : tracks)
+    page.line("     {}{} weight {}", track.name, comma, weight_words({track.weight, track.reverse}));
+}
+
 void write_static_resources(DumpPage &page, const DumpView &view) {
-  const auto write = [&](std::string_view title, auto Resources::*list, auto words) {
-    bool first = true;
-    for (const auto &static_resource : view.plan.static_resources)
-      for (const auto &planned : static_resource.resources.*list) {
-        if (std::exchange(first, false)) page.section(title);
-        page.line("     {}", words(planned));
-      }
-  };
-  write("Static Addresses", &Resources::addresses,
-        [](const PlannedAddress &planned) { return dump_words(planned, AddressMarks{.held = true}); });
-  write("Static Routes", &Resources::routes, [](const PlannedRoute &planned) { return dump_words(planned); });
-  write("Static Rules", &Resources::rules, [](const PlannedRule &planned) { return dump_words(planned); });
+  write_static(page, "Static Addresses", view, view.config.static_addresses, [&](const StaticPlan &plan, const auto &) {
+    std::vector<std::string> texts;
+    for (const auto &planned : plan.resources.addresses) {
+      const auto *lower = lower_link(view, planned.interface.view());
+      texts.push_back(dump_words(
+          planned,
+          {.base = lower != nullptr ? std::string_view{lower->name} : "", .track_group = plan.group, .held = true}));
+    }
+    return texts;
+  });
+  write_static(page, "Static Routes", view, view.config.static_routes,
+               [](const StaticPlan &plan, const auto &lines) { return dump_words(plan.resources.routes, lines); });
+  write_static(page, "Static Rules", view, view.config.static_rules,
+               [](const StaticPlan &plan, const auto &lines) { return dump_words(plan.resources.rules, lines); });
+  write_static_groups(page, view);
 }
 
 void write_objects(DumpPage &page, const DumpView &view) {
@@ -311,8 +279,6 @@ void write_objects(DumpPage &page, const DumpView &view) {
   write_track_files(page, view);
   write_track_processes(page, view);
   write_track_sessions(page, view);
-  page.section("Interfaces");
-  view.picture.for_each_link([&](const netlink::Link &link) { write_interface(page, view, link); });
 }
 
 void write_counters(DumpPage &page, const DumpView &view) {
@@ -320,6 +286,8 @@ void write_counters(DumpPage &page, const DumpView &view) {
   page.section("VRRP Counters");
   for (const auto &instance : view.instances) {
     page.line(" VRRP Instance {}", instance->plan().name);
+    if (const auto &faults = instance->health().faults; !faults.empty())
+      page.line("   Fault reasons = {}", describe(faults));
     write_one(page, instance->counters());
   }
 }

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdint>
 #include <iterator>
 #include <string>
 #include <string_view>
@@ -10,8 +11,14 @@
 
 namespace sempervivum::vrrp {
 
+/// The log (--dump-conf) gets the configuration only, and a file gets the state too.
+enum class DumpTarget : std::uint8_t { file, log };
+
 class DumpPage {
  public:
+  explicit DumpPage(DumpTarget target = DumpTarget::file) : target_{target} {}
+
+  bool shows_state() const { return target_ == DumpTarget::file; }
   void section(std::string_view title) { line("------< {} >------", title); }
 
   template <class... Args>
@@ -28,6 +35,7 @@ class DumpPage {
   std::string take() { return std::move(text_); }
 
  private:
+  DumpTarget target_;
   std::string text_;
 };
 

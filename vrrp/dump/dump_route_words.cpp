@@ -1,12 +1,15 @@
 // Routes and rules as keepalived's dumps have them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <linux/icmpv6.h>
 #include <linux/rtnetlink.h>
 
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <optional>
 #include <utility>
+#include <variant>
 
 #include "vrrp/dump/dump_words.hpp"
 
@@ -29,30 +32,6 @@ class Sentence {
   std::string text_;
 };
 
-struct MetricWord {
-  Metric metric;
-  std::string_view word;
-  /// What the kernel's unit has to be divided by.
-  std::uint32_t divisor = 1;
-  std::string_view unit = {};
-};
-
-constexpr std::array metric_table{
-    MetricWord{Metric::rtt, "rtt", 8, "ms"},
-    MetricWord{Metric::rttvar, "rttvar", 4, "ms"},
-    MetricWord{Metric::rto_min, "rto_min", 1, "ms"},
-    MetricWord{Metric::mtu, "mtu"},
-    MetricWord{Metric::window, "window"},
-    MetricWord{Metric::cwnd, "cwnd"},
-    MetricWord{Metric::ssthresh, "ssthresh"},
-    MetricWord{Metric::advmss, "advmss"},
-    MetricWord{Metric::reordering, "reordering"},
-    MetricWord{Metric::hoplimit, "hoplimit"},
-    MetricWord{Metric::initcwnd, "initcwnd"},
-    MetricWord{Metric::initrwnd, "initrwnd"},
-    MetricWord{Metric::quickack, "quickack"},
-};
-
 std::string_view insert_word(netlink::RouteInsert insert) {
   switch (insert) {
     case netlink::RouteInsert::prepend: return "prepend";
@@ -72,97 +51,198 @@ std::string_view type_word(netlink::RouteType type) {
   return place < words.size() ? words[place] : "";
 }
 
-void add_hop(Sentence &words, const netlink::NextHop &hop, const std::string &interface) {
+void add_encapsulation(Sentence &words, const netlink::Encap &encap,
+                       const std::optional<parser::Encapsulation> &given) {
+  if (const auto *mpls = std::get_if<netlink::MplsEncap>(&encap)) {
+    // The entries of the label stack (RFC 3032); the last one has the bottom-of-stack bit.
+    std::vector<std::uint32_t> entries;
+    for (const auto label : mpls->labels) entries.push_back(label << 12);
+    if (!entries.empty()) entries.back() |= 0x100;
+    words.add("encap mpls {:x}", fmt::join(entries, "/"));
+  }
+  if (const auto *ila = std::get_if<netlink::IlaEncap>(&encap)) words.add("encap ila {}", ila->locator);
+  const auto *ip = std::get_if<netlink::IpEncap>(&encap);
+  if (ip == nullptr || !given) return;
+  const bool ipv4 = ip->family == base::Family::ipv4;
+  words.add("encap {}", ipv4 ? "ip" : "ip6");
+  if (given->id) words.add("id {}", ip->id);
+  if (ip->destination) words.add("dst {}", ip->destination->to_string());
+  if (ip->source) words.add("src {}", ip->source->to_string());
+  if (given->tos) words.add("{} {}", ipv4 ? "tos" : "tc", ip->tos);
+  if (given->ttl) words.add("{} {}", ipv4 ? "ttl" : "hoplimit", ip->ttl);
+  if (given->flags) words.add("flags 0x{:x}", ip->flags);
+}
+
+void add_way(Sentence &words, const netlink::NextHop &hop, const std::string &interface) {
   if (hop.gateway)
     words.add("via {} {}", hop.gateway->family() == base::Family::ipv4 ? "inet" : "inet6", hop.gateway->to_string());
   if (!interface.empty()) words.add("dev {}", interface);
-  if (hop.onlink) words.add("onlink");
 }
 
-void add_metrics(Sentence &words, const netlink::Metrics &metrics) {
-  for (const auto &[metric, word, divisor, unit] : metric_table)
-    if (const auto value = metrics.get(metric); value != 0)
-      words.add("{}{} {}{}", word, metrics.is_locked(metric) ? " lock" : "", value / divisor, unit);
+void add_realms(Sentence &words, std::uint32_t realms) {
+  if (realms > 0xffff) return words.add("realms {}/{}", realms >> 16, realms & 0xffff);
+  if (realms != 0) words.add("realm {}", realms);
 }
 
-void add_options(Sentence &words, const PlannedRoute &planned) {
+void add_metrics(Sentence &words, const netlink::Metrics &metrics, const parser::Route &line) {
+  const auto lock = [&](Metric metric) { return metrics.is_locked(metric) ? " lock" : ""; };
+  const auto number = [&](std::string_view word, Metric metric, const auto &given) {
+    if (given) words.add("{}{} {}", word, lock(metric), metrics.get(metric));
+  };
+  const auto time = [&](std::string_view word, Metric metric, const auto &given, double units_per_millisecond) {
+    const auto milliseconds = metrics.get(metric) / units_per_millisecond;
+    if (given && milliseconds < 1000) words.add("{}{} {:g}ms", word, lock(metric), milliseconds);
+    if (given && milliseconds >= 1000) words.add("{}{} {:g}s", word, lock(metric), milliseconds / 1000);
+  };
+  if (line.congctl) words.add("congctl {}{}", line.congctl->value, line.congctl->lock ? "lock " : "");
+  time("rtt", Metric::rtt, line.rtt, 8);
+  time("rttvar", Metric::rttvar, line.rttvar, 4);
+  time("rto_min", Metric::rto_min, line.rto_min, 1);
+  if (line.features) words.add("features ecn");
+  number("mtu", Metric::mtu, line.mtu);
+  number("window", Metric::window, line.window);
+  number("ssthresh", Metric::ssthresh, line.ssthresh);
+  number("cwnd", Metric::cwnd, line.cwnd);
+  number("advmss", Metric::advmss, line.advmss);
+  number("reordering", Metric::reordering, line.reordering);
+  number("hoplimit", Metric::hoplimit, line.hoplimit);
+  number("initcwnd", Metric::initcwnd, line.initcwnd);
+  number("initrwnd", Metric::initrwnd, line.initrwnd);
+  number("quickack", Metric::quickack, line.quickack);
+}
+
+std::string_view preference_word(std::uint8_t preference) {
+  if (preference == ICMPV6_ROUTER_PREF_MEDIUM) return "medium";
+  return preference == ICMPV6_ROUTER_PREF_HIGH ? "high" : "low";
+}
+
+void add_options(Sentence &words, const PlannedRoute &planned, const parser::Route &line) {
   const auto &route = planned.route;
   if (!planned.vrf.empty()) words.add("vrf {}", planned.vrf);
   if (planned.vrf.empty() && route.table != RT_TABLE_MAIN) words.add("table {}", route.table);
-  if (planned.track || route.protocol != netlink::keepalived_protocol) words.add("proto {}", route.protocol);
-  if (route.scope != RT_SCOPE_UNIVERSE) words.add("scope {}", route.scope);
-  if (route.metric != 0) words.add("metric {}", route.metric);
-  add_metrics(words, route.metrics);
-  if (route.preference != ICMPV6_ROUTER_PREF_MEDIUM)
-    words.add("pref {}", route.preference == ICMPV6_ROUTER_PREF_HIGH ? "high" : "low");
+  if (planned.track || line.protocol) words.add("proto {}", route.protocol);
+  if (line.scope) words.add("scope {}", route.scope);
+  if (line.metric) words.add("metric {}", route.metric);
+  if (line.onlink && route.family() == base::Family::ipv4) words.add("onlink");
+  if (line.realms && !route.hops.empty()) add_realms(words, route.hops.front().realms);
+  if (line.expires) words.add("expires {}sec", route.expires);
+  add_metrics(words, route.metrics, line);
+  if (line.pref) words.add("pref {}", preference_word(route.preference));
+  if (line.fastopen_no_cookie) words.add("fastopen_no_cookie {}", *line.fastopen_no_cookie);
+  if (line.ttl_propagate) words.add("ttl-propagate {}", *line.ttl_propagate ? "enabled" : "disabled");
 }
 
-/// A route that names no interface cannot be tracked by one.
-bool is_tracked(const PlannedRoute &planned) {
-  return planned.track && std::ranges::any_of(planned.interfaces, [](const auto &name) { return !name.empty(); });
-}
-
-void add_conditions(Sentence &words, const netlink::Rule &rule) {
-  if (!rule.input.empty()) words.add("iif {}", rule.input);
-  if (!rule.output.empty()) words.add("oif {}", rule.output);
-  if (rule.mark && rule.mark->mask == netlink::Mark{}.mask) words.add("fwmark 0x{:x}", rule.mark->value);
-  if (rule.mark && rule.mark->mask != netlink::Mark{}.mask)
-    words.add("fwmark 0x{:x}/0x{:x}", rule.mark->value, rule.mark->mask);
-  if (rule.suppress_prefix_length) words.add("suppress_prefixlen {}", *rule.suppress_prefix_length);
-  if (rule.suppress_group) words.add("suppress_ifgroup {}", *rule.suppress_group);
-  if (rule.tunnel != 0) words.add("tunnel-id {}", rule.tunnel);
-  if (rule.uids) words.add("uidrange {}-{}", rule.uids->first, rule.uids->last);
-}
-
-void add_action(Sentence &words, const netlink::Rule &rule) {
-  using enum netlink::RuleAction;
-  switch (rule.action) {
-    case lookup: return rule.l3mdev ? words.add("l3mdev") : words.add("lookup {}", rule.table);
-    case go_to: return words.add("goto {}", rule.target);
-    case nop: return words.add("type nop");
-    case blackhole: return words.add("type blackhole");
-    case unreachable: return words.add("type unreachable");
-    case prohibit: return words.add("type prohibit");
+void add_next_hops(Sentence &words, const PlannedRoute &planned, const parser::Route &line) {
+  for (std::size_t at = 0; at < planned.route.hops.size(); ++at) {
+    const auto &hop = planned.route.hops[at];
+    const auto given = at < line.nexthop.size() ? line.nexthop[at] : parser::NextHop{};
+    words.add("nexthop");
+    add_way(words, hop, given.dev.value_or(""));
+    if (given.weight) words.add("weight {}", hop.weight);
+    if (given.onlink) words.add("onlink");
+    if (given.realms) add_realms(words, hop.realms);
+    if (given.encap) add_encapsulation(words, hop.encap, given.encap);
   }
 }
 
-}  // namespace
-
-std::string dump_words(const PlannedRoute &planned) {
+std::string route_words(const PlannedRoute &planned, const parser::Route &line) {
   const auto &route = planned.route;
+  const bool has_next_hops = !line.nexthop.empty() || line.or_via;
   Sentence words;
   words.add("{}", insert_word(planned.insert));
   if (const auto type = type_word(route.type); !type.empty()) words.add("{}", type);
   words.add("{}", dump_words(route.destination));
   if (route.source) words.add("from {}", dump_words(*route.source));
   if (route.preferred_source) words.add("src {}", route.preferred_source->to_string());
-  if (route.tos != 0) words.add("tos {}", route.tos);
-  if (route.hops.size() == 1) add_hop(words, route.hops[0], planned.interfaces[0]);
-  add_options(words, planned);
-  for (std::size_t at = 0; route.hops.size() > 1 && at < route.hops.size(); ++at) {
-    words.add("nexthop");
-    add_hop(words, route.hops[at], planned.interfaces[at]);
-    words.add("weight {}", route.hops[at].weight);
-  }
-  if (!is_tracked(planned)) words.add("no_track");
+  if (line.tos) words.add("tos {}", route.tos);
+  const auto hop = has_next_hops || route.hops.empty() ? netlink::NextHop{} : route.hops.front();
+  add_encapsulation(words, hop.encap, line.encap);
+  add_way(words, hop, line.dev.value_or(""));
+  add_options(words, planned, line);
+  if (has_next_hops) add_next_hops(words, planned, line);
+  // A route that names no interface cannot be tracked by one.
+  if (!planned.track || !line.dev) words.add("no_track");
+  if (line.track_group && line.dev) words.add("track_group {}", *line.track_group);
   return words.take();
 }
 
-std::string dump_words(const PlannedRule &planned) {
+void add_conditions(Sentence &words, const netlink::Rule &rule) {
+  if (rule.mark && rule.mark->mask == netlink::Mark{}.mask) words.add("fwmark 0x{:x}", rule.mark->value);
+  if (rule.mark && rule.mark->mask != netlink::Mark{}.mask)
+    words.add("fwmark 0x{:x}/0x{:x}", rule.mark->value, rule.mark->mask);
+  if (!rule.input.empty()) words.add("iif {}", rule.input);
+  if (!rule.output.empty()) words.add("oif {}", rule.output);
+  if (rule.suppress_prefix_length) words.add("suppress_prefixlen {}", *rule.suppress_prefix_length);
+  if (rule.suppress_group) words.add("suppress_ifgroup {}", *rule.suppress_group);
+  if (rule.tunnel != 0) words.add("tunnel-id {}", rule.tunnel);
+  if (rule.uids) words.add("uidrange {}-{}", rule.uids->first, rule.uids->last);
+  if (rule.l3mdev) words.add("l3mdev");
+}
+
+void add_action(Sentence &words, const netlink::Rule &rule) {
+  using enum netlink::RuleAction;
+  switch (rule.action) {
+    case lookup: return words.add("lookup {}", rule.table);
+    case go_to: return words.add("goto {}", rule.target);
+    case nop: return words.add("nop");
+    case blackhole: return words.add("type blackhole");
+    case unreachable: return words.add("type unreachable");
+    case prohibit: return words.add("type prohibit");
+  }
+}
+
+std::string rule_words(const PlannedRule &planned, const parser::Rule &line) {
   const auto &rule = planned.rule;
   Sentence words;
+  if (!rule.source && !rule.destination && rule.family == base::Family::ipv6) words.add("inet6");
   if (rule.inverted) words.add("not");
   words.add("from {}", rule.source ? dump_words(*rule.source) : "all");
   if (rule.destination) words.add("to {}", dump_words(*rule.destination));
   words.add("priority {} tos 0x{:x}", rule.priority, rule.tos);
   add_conditions(words, rule);
-  if (rule.protocol != 0) words.add("protocol {}", rule.protocol);
-  if (rule.ip_protocol != 0) words.add("ipproto {}", rule.ip_protocol);
+  if (planned.track || line.protocol) words.add("protocol {}", rule.protocol);
+  if (line.ipproto) words.add("ipproto {}", rule.ip_protocol);
   if (rule.source_ports) words.add("sport {}-{}", rule.source_ports->first, rule.source_ports->last);
   if (rule.destination_ports) words.add("dport {}-{}", rule.destination_ports->first, rule.destination_ports->last);
+  if (rule.realms != 0) words.add("realms {}/{}", rule.realms >> 16, rule.realms & 0xffff);
   add_action(words, rule);
   if (!planned.track) words.add("no_track");
+  if (line.track_group) words.add("track_group {}", *line.track_group);
   return words.take();
+}
+
+bool is_same_prefix(const std::optional<netlink::Prefix> &planned, const std::optional<parser::Prefix> &given) {
+  return !given || (planned && planned->address == given->address && planned->length == given->effective_length());
+}
+
+/// Walks both lists in step. A planned item without a line, of an instance that a reload is about to remove,
+/// is shown as if its line gave no options.
+template <class Planned, class Line>
+std::vector<std::string> paired_words(const std::vector<Planned> &planned, const std::vector<Line> &lines,
+                                      const auto &is_line_of, const auto &words_of) {
+  std::vector<std::string> texts;
+  auto next = lines.begin();
+  for (const auto &item : planned) {
+    next = std::find_if(next, lines.end(), [&](const Line &line) { return is_line_of(item, line); });
+    texts.push_back(next == lines.end() ? words_of(item, Line{}) : words_of(item, *next++));
+  }
+  return texts;
+}
+
+}  // namespace
+
+std::vector<std::string> dump_words(const std::vector<PlannedRoute> &planned, const std::vector<parser::Route> &lines) {
+  const auto is_line_of = [](const PlannedRoute &item, const parser::Route &line) {
+    return is_same_prefix(item.route.destination, line.destination);
+  };
+  return paired_words(planned, lines, is_line_of, route_words);
+}
+
+std::vector<std::string> dump_words(const std::vector<PlannedRule> &planned, const std::vector<parser::Rule> &lines) {
+  const auto is_line_of = [](const PlannedRule &item, const parser::Rule &line) {
+    return is_same_prefix(item.rule.source, line.from) && is_same_prefix(item.rule.destination, line.to);
+  };
+  return paired_words(planned, lines, is_line_of, rule_words);
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <functional>
+
 #include "parser/json.hpp"
 #include "vrrp/dump/dump_words.hpp"
 #include "vrrp/dump/pages.hpp"
@@ -29,7 +31,7 @@ void write_identity(JsonWriter &json, const DumpView &view, const Instance &inst
   bit(json, "skip_check_adv_addr", plan.skip_check_addresses);
   bit(json, "strict_mode", settings_of(view, instance).strict_mode.value_or(false));
   json.member("vmac_ifname", link != nullptr ? link->name : "");
-  json.member("ifp_ifname", link != nullptr ? link->name : plan.interface.text());
+  if (const auto interface = shown_interface(view, instance); !interface.empty()) json.member("ifp_ifname", interface);
   const auto &master = instance.router().master();
   json.member("master_priority", master ? master->priority.value() : 0);
   json.key("last_transition").raw(fmt::format("{:.6f}", instance.last_transition()));
@@ -59,12 +61,11 @@ void write_protocol(JsonWriter &json, const DumpView &view, const Instance &inst
   boolean(json, "promote_secondaries", plan.promote_secondaries && own_link(view, instance) == nullptr);
   decimal(json, "adver_int", config.advert_interval);
   decimal(json, "master_adver_int", router.master() ? router.master()->interval : config.advert_interval);
-  bit(json, "accept", accepts(view, instance));
+  bit(json, "accept", accepts(settings_of(view, instance)));
   boolean(json, "nopreempt", config.nopreempt);
   put_seconds(json, "preempt_delay", config.preempt_delay);
   json.member("state", static_cast<std::int64_t>(router.state()));
-  const bool begins_as_master = settings_of(view, instance).state == parser::InitialState::master;
-  json.member("wantstate", static_cast<std::int64_t>(begins_as_master ? State::master : router.state()));
+  json.member("wantstate", static_cast<std::int64_t>(wanted_state(view, instance)));
   json.member("version", config.version == Version::v2 ? 2 : 3);
 }
 
@@ -83,14 +84,14 @@ void write_notification(JsonWriter &json, const NotifyPlan &notify, Commands com
   script("script_master", notify.of(Event::master));
   script("script_fault", notify.of(Event::fault));
   script("script_stop", notify.of(Event::stop));
-  script("script", notify.any());
   script("script_deleted", notify.of(Event::deleted));
+  script("script", notify.any());
   script("script_master_rx_lower_pri", notify.of(Event::master_rx_lower_priority));
 }
 
 /// An array that is there only if it is not empty.
-template <class Items, class Words>
-void write_list(JsonWriter &json, std::string_view key, const Items &items, Words words) {
+template <class Items, class Words = std::identity>
+void write_list(JsonWriter &json, std::string_view key, const Items &items, Words words = {}) {
   if (items.empty()) return;
   json.key(key).begin_array();
   for (const auto &item : items) json.string(words(item));
@@ -105,15 +106,14 @@ std::string script_words(const Plan &plan, const TrackedScript &tracked, Command
 
 void write_resources(JsonWriter &json, const Instance &instance, const DumpView &view, Commands commands) {
   const auto &plan = instance.plan();
-  const auto address = [&](const PlannedAddress &one) { return address_words(view, instance, one); };
-  const auto words = [](const auto &one) { return dump_words(one); };
+  const auto &settings = settings_of(view, instance);
   const auto name = [](const TrackedScript &one) { return one.name; };
-  write_list(json, "vips", plan.addresses, address);
-  write_list(json, "evips", plan.excluded, address);
-  write_list(json, "vroutes", plan.routes, words);
-  write_list(json, "vrules", plan.rules, words);
+  write_list(json, "vips", address_words(view, instance, plan.addresses, true));
+  write_list(json, "evips", address_words(view, instance, plan.excluded, true));
+  write_list(json, "vroutes", virtual_route_words(view, instance, true));
+  write_list(json, "vrules", dump_words(plan.rules, settings.virtual_rules));
   write_list(json, "track_ifp", tracked_interfaces(view, instance), name);
-  write_list(json, "track_script", plan.scripts,
+  write_list(json, "track_script", own_tracks(plan.scripts, settings.track_script),
              [&](const auto &one) { return script_words(view.plan, one, commands); });
   if (view.config.global.files.json_version == 2) write_list(json, "track_process", plan.processes, name);
 }
@@ -180,7 +180,13 @@ std::string json_dump(const DumpView &view) {
   if (view.instances.empty()) return {};
   JsonDump dump{JsonDump::Commands::whole};
   dump.add(view, view.instances.size());
-  return dump.take();
+  // keepalived escapes slashes, which JSON allows but does not require. They occur only in strings.
+  std::string text;
+  for (const char letter : dump.take()) {
+    if (letter == '/') text += '\\';
+    text += letter;
+  }
+  return text;
 }
 
 std::string statistics_dump(const DumpView &view) {

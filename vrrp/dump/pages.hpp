@@ -6,6 +6,7 @@
 #include <string>
 
 #include "parser/json.hpp"
+#include "vrrp/dump/dump_page.hpp"
 #include "vrrp/dump_view.hpp"
 
 namespace sempervivum::vrrp {
@@ -35,7 +36,7 @@ class JsonDump {
   std::size_t next_ = 0;
   bool second_version_ = false;
 };
-/// keepalived.data from VRRP Topology on, with keepalived's names and order.
-std::string data_dump(const DumpView &view);
+/// keepalived.data behind the global definitions.
+std::string data_dump(const DumpView &view, DumpTarget target);
 
 }  // namespace sempervivum::vrrp

@@ -164,7 +164,7 @@ TEST_CASE("version and help are answered where they stand") {
 }
 
 TEST_CASE("options without effect are remembered by name") {
-  CHECK(parse({"-d", "-M"}).options.without_effect == std::vector<std::string>{"dump-conf", "core-dump-pattern"});
+  CHECK(parse({"-d", "-M"}).options.without_effect == std::vector<std::string>{"core-dump-pattern"});
 }
 
 TEST_CASE("SNMP can be asked for without the configuration") {
