@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <boost/json/serialize.hpp>
+#include <optional>
 #include <set>
 
 #include "checkers/reload_preview.hpp"
@@ -13,83 +12,69 @@
 #include "daemon/config/configuration.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/log/messages.hpp"
-#include "daemon/status/json.hpp"
+#include "daemon/status/preview.hpp"
 #include "daemon/vrrp_process.hpp"
 #include "parser/dump.hpp"
-#include "vrrp/notify/reload_preview.hpp"
+#include "vrrp/reload_preview.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
-namespace json = boost::json;
-
-constexpr std::array<std::string_view, 3> kinds{"added", "removed", "changed"};
-constexpr std::array<std::string_view, 4> server_kinds{"added", "removed", "drained", "changed"};
-
-template <class Kind, std::size_t count>
-std::string_view word(const std::array<std::string_view, count> &words, Kind kind) {
-  return words[static_cast<std::size_t>(kind)];
+template <class Kind>
+Change to_change(Kind kind) {
+  if (kind == Kind::added) return Change::added;
+  if (kind == Kind::removed) return Change::removed;
+  return kind == Kind::changed ? Change::changed : Change::drained;
 }
 
-json::array list(const std::vector<std::string> &texts) { return json::array(texts.begin(), texts.end()); }
+/// A configuration as --dump-config=json prints it, in which every keyword can be compared.
+struct Dump {
+  explicit Dump(const parser::Config &config) : keywords{as_object(read_json(parser::dump_json(config)))} {}
 
-/// Both as --dump-config=json has them, to compare keywords.
-struct Dumps {
-  json::value before;
-  json::value after;
+  boost::json::object keywords;
+  NamedBlocks instances{keywords, "vrrp_instance"};
 };
 
-std::vector<std::string> settings_of(const Dumps &dumps, const vrrp::InstanceChange &change) {
-  if (change.before == nullptr || change.after == nullptr) return {};
-  constexpr std::array<std::string_view, 4> told{"NAME", "priority", "virtual_ipaddress", "virtual_ipaddress_excluded"};
-  auto before = block_called(as_object(dumps.before), "vrrp_instance", change.before->name);
-  auto after = block_called(as_object(dumps.after), "vrrp_instance", change.after->name);
-  for (const auto key : told) {
-    before.erase(key);
-    after.erase(key);
+std::optional<int> priority_of(const vrrp::InstancePlan *instance) {
+  return instance == nullptr ? std::nullopt : std::optional<int>{instance->router.priority.value()};
+}
+
+InstancePreview preview_of(const Dump &before, const Dump &after, const vrrp::InstanceChange &change) {
+  const auto &known = change.after != nullptr ? *change.after : *change.before;
+  InstancePreview preview{.name = known.name,
+                          .change = to_change(change.kind),
+                          .priority = {priority_of(change.before), priority_of(change.after)},
+                          .preempts = !known.router.nopreempt,
+                          .new_addresses = change.new_addresses,
+                          .lost_addresses = change.lost_addresses,
+                          .scripts = change.scripts,
+                          .keeps_peers = change.keeps_peers,
+                          .lost_peers = change.lost_peers};
+  if (change.before != nullptr) preview.was = change.before->name;
+  if (change.replaces != nullptr) preview.replaces = change.replaces->name;
+  const auto *previous = change.before != nullptr ? change.before : change.replaces;
+  if (previous == nullptr || change.after == nullptr) return preview;
+  auto old = before.instances[previous->name];
+  auto fresh = after.instances[change.after->name];
+  for (const auto *listed : {"NAME", "priority", "virtual_ipaddress", "virtual_ipaddress_excluded"}) {
+    old.erase(listed);
+    fresh.erase(listed);
   }
-  return changed_settings(before, after);
+  preview.settings = changed_settings(old, fresh);
+  return preview;
 }
 
-json::value priority_of(const vrrp::InstancePlan *instance) {
-  return instance == nullptr ? json::value{} : json::value(instance->router.priority.value());
-}
-
-json::object to_json(const Dumps &dumps, const vrrp::InstanceChange &change) {
-  const auto *known = change.after != nullptr ? change.after : change.before;
-  return {{"name", known->name},
-          {"change", word(kinds, change.kind)},
-          {"was", change.before == nullptr ? json::value{} : json::value(change.before->name)},
-          {"priority", json::array{priority_of(change.before), priority_of(change.after)}},
-          {"preempts", !known->router.nopreempt},
-          {"new_addresses", list(change.new_addresses)},
-          {"lost_addresses", list(change.lost_addresses)},
-          {"settings", list(settings_of(dumps, change))},
-          {"scripts", list(change.scripts)}};
-}
-
-json::object to_json(const checkers::ServerChange &change) {
-  return {{"server", change.server},
-          {"change", word(server_kinds, change.kind)},
-          {"weight", json::array{change.weight_before, change.weight}}};
-}
-
-json::object to_json(const Dumps &dumps, const checkers::ServiceChange &change) {
-  json::array servers;
-  for (const auto &server : change.servers) servers.push_back(to_json(server));
-  std::vector<std::string> settings;
-  if (change.kind == checkers::ServiceChange::Kind::changed)
-    settings = changed_settings(block_at(as_object(dumps.before), "virtual_server", change.given_before),
-                                block_at(as_object(dumps.after), "virtual_server", change.given));
-  return {{"service", change.service},  {"change", word(kinds, change.kind)}, {"loses_quorum", change.loses_quorum},
-          {"settings", list(settings)}, {"servers", std::move(servers)},      {"scripts", list(change.scripts)}};
-}
-
-template <class Changes>
-json::array to_json(const Dumps &dumps, const Changes &changes) {
-  json::array all;
-  for (const auto &change : changes) all.push_back(to_json(dumps, change));
-  return all;
+ServicePreview preview_of(const Dump &before, const Dump &after, const checkers::ServiceChange &change) {
+  ServicePreview preview{.service = change.service,
+                         .change = to_change(change.kind),
+                         .loses_quorum = change.loses_quorum,
+                         .scripts = change.scripts};
+  for (const auto &server : change.servers)
+    preview.servers.push_back({server.server, to_change(server.kind), {server.weight_before, server.weight}});
+  if (preview.change == Change::changed)
+    preview.settings = changed_settings(block_at(before.keywords, "virtual_server", change.given_before),
+                                        block_at(after.keywords, "virtual_server", change.given));
+  return preview;
 }
 
 /// What the VRRP process would refuse: an interface that is not there, and was not before.
@@ -106,21 +91,20 @@ std::string missing_interface(const parser::Config &running, const parser::Confi
   return {};
 }
 
-void compare(const Configuration &running, const Configuration &fresh, json::object &told) {
-  const Dumps dumps{read_json(parser::dump_json(running.config)), read_json(parser::dump_json(fresh.config))};
+void compare(const Configuration &running, const Configuration &fresh, ReloadPreview &preview) {
+  const Dump before{running.config};
+  const Dump after{fresh.config};
   const auto vrrp_before = VrrpProcess::plan(running);
   const auto vrrp_after = VrrpProcess::plan(fresh);
-  const auto balanced_before = checkers_plan(running);
-  const auto balanced_after = checkers_plan(fresh);
-  auto instances = to_json(dumps, vrrp::preview_reload(vrrp_before, vrrp_after));
-  auto services = to_json(dumps, checkers::preview_reload(balanced_before, balanced_after));
-  auto settings = changed_blocks(as_object(dumps.before), as_object(dumps.after), {"vrrp_instance", "virtual_server"});
-  told["changes"] = instances.size() + services.size() + settings.size();
-  told["instances"] = std::move(instances);
-  told["services"] = std::move(services);
-  told["settings"] = list(settings);
-  told["instance_count"] = vrrp_after.instances.size();
-  told["service_count"] = balanced_after.services.size();
+  const auto checkers_after = checkers_plan(fresh);
+  for (const auto &change : vrrp::preview_reload(vrrp_before, vrrp_after))
+    preview.instances.push_back(preview_of(before, after, change));
+  for (const auto &change : checkers::preview_reload(checkers_plan(running), checkers_after))
+    preview.services.push_back(preview_of(before, after, change));
+  preview.settings = changed_blocks(before.keywords, after.keywords, {"vrrp_instance", "virtual_server"});
+  preview.changes = preview.instances.size() + preview.services.size() + preview.settings.size();
+  preview.instance_count = vrrp_after.instances.size();
+  preview.service_count = checkers_after.services.size();
 }
 
 }  // namespace
@@ -132,13 +116,9 @@ std::string reload_preview(const Options &options, const Configuration &running,
   const auto loaded = load_configuration(chosen, {}, &running);
   auto why = reason_to_refuse(running, loaded, rule);
   if (why.empty()) why = missing_interface(running.config, loaded.configuration->config);
-  json::object told{{"ok", why.empty()},
-                    {"file", chosen.config_file},
-                    {"why", why},
-                    {"findings", findings_of(chosen)},
-                    {"changes", nullptr}};
-  if (why.empty()) compare(running, *loaded.configuration, told);
-  return json::serialize(told) + "\n";
+  ReloadPreview preview{.ok = why.empty(), .file = chosen.config_file, .why = why, .findings = findings_of(chosen)};
+  if (preview.ok) compare(running, *loaded.configuration, preview);
+  return record::to_json(preview);
 }
 
 }  // namespace sempervivum::daemon

@@ -48,7 +48,7 @@ std::string difference(std::string_view keyword, const json::value &before, cons
   const auto old = shown(keyword, before);
   const auto fresh = shown(keyword, after);
   if (!old.empty() && !fresh.empty()) return fmt::format("{} {} -> {}", keyword, old, fresh);
-  if (after.is_null()) return fmt::format("{} goes", keyword);
+  if (after.is_null()) return fmt::format("{} is removed", keyword);
   if (before.is_null()) return fmt::format("{}{}{} is new", keyword, fresh.empty() ? "" : " ", fresh);
   return std::string{keyword};
 }
@@ -57,17 +57,20 @@ void compare_blocks(std::string_view keyword, const json::object &before, const 
                     std::vector<std::string> &changes) {
   const auto name = fmt::format("{} {}", keyword, header(before.empty() ? after : before));
   if (before.empty()) return changes.push_back(name + " is new");
-  if (after.empty()) return changes.push_back(name + " goes");
+  if (after.empty()) return changes.push_back(name + " is removed");
   for (const auto &text : changed_settings(before, after)) changes.push_back(fmt::format("{}: {}", name, text));
 }
 
+/// Calls visit(keyword, block, the block of the same name in `other`).
 template <class Visit>
-void for_each_block(const json::object &config, const std::vector<std::string_view> &but, Visit visit) {
+void for_each_block(const json::object &config, const json::object &other, const std::vector<std::string_view> &but,
+                    Visit visit) {
   for (const auto &[key, value] : config) {
     const auto *blocks = blocks_of(value);
     const auto keyword = word(key);
     if (blocks == nullptr || std::ranges::find(but, keyword) != but.end()) continue;
-    for (const auto &block : *blocks) visit(keyword, block.as_object());
+    const NamedBlocks others{other, keyword};
+    for (const auto &block : *blocks) visit(keyword, block.as_object(), others[header(block.as_object())]);
   }
 }
 
@@ -94,22 +97,24 @@ const json::object &block_at(const json::object &config, std::string_view keywor
   return blocks != nullptr && place < blocks->size() ? blocks->at(place).as_object() : nothing;
 }
 
-const json::object &block_called(const json::object &config, std::string_view keyword, std::string_view name) {
-  const auto *blocks = blocks_of(member(config, keyword));
-  if (blocks == nullptr) return nothing;
-  const auto *found =
-      std::ranges::find_if(*blocks, [&](const json::value &block) { return header(block.as_object()) == name; });
-  return found == blocks->end() ? nothing : found->as_object();
+NamedBlocks::NamedBlocks(const json::object &config, std::string_view keyword) {
+  if (const auto *blocks = blocks_of(member(config, keyword)))
+    for (const auto &block : *blocks) blocks_.emplace(header(block.as_object()), &block.as_object());
+}
+
+const json::object &NamedBlocks::operator[](const std::string &name) const {
+  const auto found = blocks_.find(name);
+  return found == blocks_.end() ? nothing : *found->second;
 }
 
 std::vector<std::string> changed_blocks(const json::object &before, const json::object &after,
                                         const std::vector<std::string_view> &but) {
   std::vector<std::string> changes;
-  for_each_block(before, but, [&](std::string_view keyword, const json::object &block) {
-    compare_blocks(keyword, block, block_called(after, keyword, header(block)), changes);
+  for_each_block(before, after, but, [&](std::string_view keyword, const json::object &old, const json::object &fresh) {
+    compare_blocks(keyword, old, fresh, changes);
   });
-  for_each_block(after, but, [&](std::string_view keyword, const json::object &block) {
-    if (block_called(before, keyword, header(block)).empty()) compare_blocks(keyword, nothing, block, changes);
+  for_each_block(after, before, but, [&](std::string_view keyword, const json::object &fresh, const json::object &old) {
+    if (old.empty()) compare_blocks(keyword, old, fresh, changes);
   });
   for (const auto &text : changed_settings(without_blocks(before), without_blocks(after)))
     changes.push_back("global_defs: " + text);

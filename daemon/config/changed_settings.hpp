@@ -5,6 +5,7 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,8 +23,16 @@ std::vector<std::string> changed_blocks(const boost::json::object &before, const
 
 /// A block of `keyword` by its place in the file; an empty one if there is none.
 const boost::json::object &block_at(const boost::json::object &config, std::string_view keyword, std::size_t place);
-/// By its name.
-const boost::json::object &block_called(const boost::json::object &config, std::string_view keyword,
-                                        std::string_view name);
+
+/// The blocks of one keyword by their names. The configuration must outlive it.
+class NamedBlocks {
+ public:
+  NamedBlocks(const boost::json::object &config, std::string_view keyword);
+  /// Returns an empty block for an unknown name.
+  const boost::json::object &operator[](const std::string &name) const;
+
+ private:
+  std::map<std::string, const boost::json::object *> blocks_;
+};
 
 }  // namespace sempervivum::daemon

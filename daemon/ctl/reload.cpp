@@ -55,25 +55,29 @@ std::string whole_path(const Invocation &invocation) {
   return std::filesystem::absolute(invocation.arguments.front(), none).string();
 }
 
-boost::json::object page_now(const Invocation &invocation) {
+daemon::StatusPage page_now(const Invocation &invocation) {
   const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
-  return as_object(read_json(reply.body));
+  return record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
 }
 
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
-  const auto preview = give({.path = "/v1/reload/dry-run",
-                             .body = {{"file", whole_path(invocation)}, {"force", invocation.force}},
-                             .limit = longest_preview},
-                            invocation);
-  if (!preview) return preview.error();
-  const bool good = truth_of(*preview, "ok").value_or(false);
-  const auto status = good ? exit_yes : exit_no;
-  if (invocation.format != Format::text) return print_json(*preview), status;
-  complain(text_of(*preview, "findings"));
-  if (!good) return give_up(status, text_of(*preview, "why"));
-  print(preview_text(*preview, page_now(invocation)));
+  const auto reply = give({.path = "/v1/reload/dry-run",
+                           .body = {{"file", whole_path(invocation)}, {"force", invocation.force}},
+                           .limit = longest_preview},
+                          invocation);
+  if (!reply) return reply.error();
+  daemon::ReloadPreview preview;
+  record::read(*reply, preview);
+  const auto status = preview.ok ? exit_yes : exit_no;
+  if (invocation.format != Format::text) {
+    print_json(*reply);
+    return status;
+  }
+  complain(preview.findings);
+  if (!preview.ok) return give_up(status, preview.why);
+  print(preview_text(preview, page_now(invocation)));
   return status;
 }
 

@@ -1,13 +1,15 @@
-/// What a reload would do, in words. Pure.
+/// Formats the result of `reload --dry-run`. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
+
+#include "daemon/status/page.hpp"
+#include "daemon/status/preview.hpp"
 
 namespace sempervivum::ctl {
 
-/// `preview`: the daemon's answer (daemon/reload_preview.hpp); `page`: how all is now, or an empty
-/// one, where that is not known. "nothing changes", or a line for each change and a sum.
-std::string preview_text(const boost::json::object &preview, const boost::json::object &page);
+/// Returns "nothing changes", or one line for each change and a summary. `page` is the current status; it is empty if
+/// the daemon did not provide it.
+std::string preview_text(const daemon::ReloadPreview &preview, const daemon::StatusPage &page);
 
 }  // namespace sempervivum::ctl

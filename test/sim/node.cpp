@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "vrrp/simulation/hearing.hpp"
+#include "vrrp/driver/hearing.hpp"
 
 namespace sempervivum::sim {
 namespace {
@@ -232,7 +232,7 @@ vrrp::Arrival Node::arrival(const Packet &packet) const {
 }
 
 std::optional<vrrp::HeardAdvert> Node::read(const Packet &packet) const {
-  return simulation::read_advert({plan_->instances[0], address_}, packet.message(), arrival(packet));
+  return vrrp::read_advert({plan_->instances[0], address_}, packet.message(), arrival(packet));
 }
 
 bool Node::receive(const Packet &packet, Instant now) {
@@ -352,7 +352,7 @@ void Node::send(base::Priority priority, Instant now) {
   const auto &plan = plan_->instances[0];
   auto &packet = outbox_.emplace_back();
   packet.from = index_;
-  packet.size = simulation::write_advert({plan, address_}, priority, plan.multicast_group, packet.bytes);
+  packet.size = vrrp::write_advert({plan, address_}, priority, plan.multicast_group, packet.bytes);
 }
 
 void Node::entered(State from, Instant now) {

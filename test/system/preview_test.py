@@ -44,7 +44,7 @@ def test_what_moves_is_said_and_does_not_move(node):
     assert "VI_1  10.9.0.77/24 is added and announced\n" in said
     assert "debug 0 -> 1" in said and said.endswith("1 of 1 instances change\n")
     status, said, _ = preview(node, "vrrp_script chk {\n script /bin/true\n}\n")
-    assert re.search(rf"VI_1  is removed: resigns, {ADDRESS}/24 goes\nVI_1  runs \S*/true\n", said)
+    assert re.search(rf"VI_1  is removed: resigns and releases {ADDRESS}/24\nVI_1  runs \S*/true\n", said)
     assert "vrrp_script chk is new" in said and "secret" not in said
     assert node.daemon.states() == ["BACKUP", "MASTER"] and node.daemon.said("Reloading") is None
 
@@ -86,7 +86,7 @@ def test_servers_that_go_are_named_with_their_connections(lab, binaries, tmp_pat
     status, said, _ = preview(balancer.node, service("192.0.2.1 80", tcp(), TWO, THREE))
     name = "[192.0.2.1]:tcp:80  "
     assert status == 0
-    assert f"{name}[127.0.1.1]:tcp:8001 goes at once, with 799 connections (no drain_timeout)\n" in said
+    assert f"{name}[127.0.1.1]:tcp:8001 is removed at once, with 799 connections (no drain_timeout)\n" in said
     assert f"{name}[127.0.1.3]:tcp:8001 is added\n" in said and said.endswith("1 of 1 services change\n")
     assert balancer.kernel.servers("tcp 192.0.2.1:80") == BOTH
     balancer.kernel.close()

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "parser/cluster_nodes.hpp"
-#include "vrrp/simulation/hearing.hpp"
+#include "vrrp/driver/hearing.hpp"
 #include "vrrp/simulation/node.hpp"
 #include "vrrp/simulation/plan_index.hpp"
 
@@ -156,7 +156,7 @@ Session session(const Whole &whole, const ClusterPlan &plan, std::size_t node, c
 
 void find_receivers(ClusterPlan &plan) {
   const auto speaker = [&](const Place &place) {
-    return Speaker{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
+    return vrrp::Speaker{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
   };
   plan.receivers.resize(plan.nodes.size());
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)

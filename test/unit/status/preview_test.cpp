@@ -16,9 +16,11 @@ namespace {
 using Texts = std::vector<std::string>;
 
 std::string instance(const std::string &change, const std::string &live) {
-  const auto page = page_with(R"("instances":[{"name":"VI_1",)" + live + "}]");
-  const auto text = ctl::preview_text(
-      page_with(R"("changes":1,"instance_count":2,"instances":[{"name":"VI_1","was":"VI_1",)" + change + "}]"), page);
+  const auto page = record::from_json<daemon::StatusPage>(R"({"instances":[{"name":"VI_1",)" + live + "}]}");
+  const auto preview = record::from_json<daemon::ReloadPreview>(
+      R"({"changes":1,"instance_count":2,"instances":[{"name":"VI_1","was":"VI_1","keeps_peers":true,)" + change +
+      "}]}");
+  const auto text = ctl::preview_text(preview.value(), page.value());
   return text.substr(0, text.find('\n'));
 }
 
@@ -37,18 +39,18 @@ TEST_CASE("who is master after another priority is told as far as it is known") 
   CHECK(instance(R"("change":"changed","preempts":false,"priority":[100,120])", backup) ==
         "VI_1  priority 100 -> 120: stays backup");
   CHECK(instance(R"("change":"changed","priority":[100,90])", master) ==
-        "VI_1  priority 100 -> 90: stays master unless another has more");
+        "VI_1  priority 100 -> 90: stays master unless a backup has a higher priority");
 }
 
 TEST_CASE("only a master's addresses move") {
   const std::string gone = R"("change":"removed","lost_addresses":["10.0.0.1/24"])";
-  CHECK(instance(gone, master) == "VI_1  is removed: resigns, 10.0.0.1/24 goes");
+  CHECK(instance(gone, master) == "VI_1  is removed: resigns and releases 10.0.0.1/24");
   CHECK(instance(gone, backup) == "VI_1  is removed: nothing moves, it is BACKUP");
   CHECK(instance(R"("change":"changed","new_addresses":["10.0.0.2/24"])", backup) == "VI_1  10.0.0.2/24 is added");
 }
 
 TEST_CASE("nothing is said in two words") {
-  CHECK(ctl::preview_text(page_with(R"("changes":0)"), {}) == "nothing changes\n");
+  CHECK(ctl::preview_text({.changes = 0}, {}) == "nothing changes\n");
   CHECK(ctl::preview_text({}, {}) == "nothing changes\n");
 }
 
@@ -57,7 +59,7 @@ TEST_CASE("settings are compared keyword by keyword, and secrets are not shown")
       page_with(R"("advert_int":1,"nopreempt":true,"auth_pass":"a","script":"\"/x secret\"","same":[1])");
   const auto after = page_with(R"("advert_int":2,"auth_pass":"b","script":"\"/y secret\"","same":[1],"debug":3)");
   CHECK(daemon::changed_settings(before, after) ==
-        Texts{"advert_int 1 -> 2", "nopreempt goes", "auth_pass", "script", "debug 3 is new"});
+        Texts{"advert_int 1 -> 2", "nopreempt is removed", "auth_pass", "script", "debug 3 is new"});
 }
 
 TEST_CASE("the schema says which settings are secret, not their names") {
@@ -71,7 +73,7 @@ TEST_CASE("blocks are known by their names") {
       page_with(R"("router_id":"a","vrrp_script":[{"NAME":"chk","interval":2},{"NAME":"old"}],"but":[{"NAME":"x"}])");
   const auto after = page_with(R"("router_id":"b","vrrp_script":[{"NAME":"new"},{"NAME":"chk","interval":3}])");
   CHECK(daemon::changed_blocks(before, after, {"but"}) == Texts{"vrrp_script chk: interval 2 -> 3",
-                                                                "vrrp_script old goes", "vrrp_script new is new",
+                                                                "vrrp_script old is removed", "vrrp_script new is new",
                                                                 "global_defs: router_id a -> b"});
   CHECK(daemon::changed_blocks(before, before, {}).empty());
 }

@@ -8,10 +8,10 @@
 #include "base/address.hpp"
 #include "vrrp/plan/plan.hpp"
 
-namespace sempervivum::simulation {
+namespace sempervivum::vrrp {
 
 struct Speaker {
-  const vrrp::InstancePlan &plan;
+  const InstancePlan &plan;
   /// Where its adverts come from.
   const base::IpAddress &source;
 };
@@ -20,10 +20,10 @@ struct Speaker {
 std::size_t write_advert(const Speaker &speaker, base::Priority priority, const base::IpAddress &destination,
                          std::span<std::byte> packet);
 /// What an instance hears of a packet; nothing: it has no use for it.
-std::optional<vrrp::HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
-                                             const vrrp::Arrival &arrival);
+std::optional<HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
+                                       const Arrival &arrival);
 
 /// Whether an instance uses the adverts of another node's.
 bool hears(const Speaker &listener, const Speaker &speaker);
 
-}  // namespace sempervivum::simulation
+}  // namespace sempervivum::vrrp

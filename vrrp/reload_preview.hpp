@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,12 @@ struct InstanceChange {
   std::vector<std::string> lost_addresses = {};
   /// Paths, without arguments.
   std::vector<std::string> scripts = {};
+  /// For an added instance: the removed one that had its name or one of its VIPs.
+  const InstancePlan *replaces = nullptr;
+  /// Whether it still exchanges adverts with peers that keep the previous settings; empty if the plans do not tell.
+  std::optional<bool> keeps_peers = true;
+  /// For unicast: the peers with which it no longer does.
+  std::vector<std::string> lost_peers = {};
 };
 
 /// Instances that are alike in both are not mentioned. Both plans must outlive the changes.

@@ -1,4 +1,4 @@
-#include "vrrp/simulation/hearing.hpp"
+#include "vrrp/driver/hearing.hpp"
 
 #include <algorithm>
 #include <array>
@@ -6,10 +6,8 @@
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/protocol/advert.hpp"
 
-namespace sempervivum::simulation {
+namespace sempervivum::vrrp {
 namespace {
-
-using vrrp::AuthType;
 
 /// Whether its packets get to the listener's socket at all.
 bool reaches(const Speaker &speaker, const Speaker &listener) {
@@ -17,7 +15,7 @@ bool reaches(const Speaker &speaker, const Speaker &listener) {
   const auto &to = listener.plan;
   if (from.router.vrid != to.router.vrid || from.family != to.family || from.unicast() != to.unicast()) return false;
   if (!from.unicast()) return from.multicast_group == to.multicast_group;
-  return std::ranges::find(from.peers, listener.source, &vrrp::Peer::address) != from.peers.end();
+  return std::ranges::find(from.peers, listener.source, &Peer::address) != from.peers.end();
 }
 
 }  // namespace
@@ -26,18 +24,18 @@ std::size_t write_advert(const Speaker &speaker, base::Priority priority, const 
                          std::span<std::byte> packet) {
   const auto &plan = speaker.plan;
   const auto addresses = packed_addresses(plan);
-  const auto advert = vrrp::advert_of(plan, addresses, priority);
-  return vrrp::encode(advert, speaker.source, destination, packet, plan.checksum);
+  const auto advert = advert_of(plan, addresses, priority);
+  return encode(advert, speaker.source, destination, packet, plan.checksum);
 }
 
-std::optional<vrrp::HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
-                                             const vrrp::Arrival &arrival) {
+std::optional<HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
+                                       const Arrival &arrival) {
   const auto &plan = listener.plan;
   const auto addresses = packed_addresses(plan);
-  const auto expected = vrrp::expectation_of(plan, addresses, listener.source);
-  const auto advert = vrrp::decode(packet, arrival);
-  if (!advert || vrrp::mismatch(*advert, arrival, expected).reject) return std::nullopt;
-  return vrrp::HeardAdvert{.sender = arrival.source, .priority = advert->priority, .interval = advert->interval};
+  const auto expected = expectation_of(plan, addresses, listener.source);
+  const auto advert = decode(packet, arrival);
+  if (!advert || mismatch(*advert, arrival, expected).reject) return std::nullopt;
+  return HeardAdvert{.sender = arrival.source, .priority = advert->priority, .interval = advert->interval};
 }
 
 bool hears(const Speaker &listener, const Speaker &speaker) {
@@ -45,13 +43,13 @@ bool hears(const Speaker &listener, const Speaker &speaker) {
   const auto &from = speaker.plan;
   const auto &to = listener.plan;
   if (from.auth == AuthType::ah && to.auth == AuthType::ah && from.auth_data != to.auth_data) return false;
-  const vrrp::Arrival arrival{.source = speaker.source,
-                              .destination = from.unicast() ? listener.source : from.multicast_group,
-                              .ttl = from.ttl,
-                              .authenticated = from.auth == AuthType::ah};
-  std::array<std::byte, vrrp::max_advert_size> packet;
+  const Arrival arrival{.source = speaker.source,
+                        .destination = from.unicast() ? listener.source : from.multicast_group,
+                        .ttl = from.ttl,
+                        .authenticated = from.auth == AuthType::ah};
+  std::array<std::byte, max_advert_size> packet;
   const auto size = write_advert(speaker, from.router.priority, arrival.destination, packet);
   return read_advert(listener, std::span{packet}.first(size), arrival).has_value();
 }
 
-}  // namespace sempervivum::simulation
+}  // namespace sempervivum::vrrp

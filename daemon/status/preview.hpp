@@ -1,0 +1,77 @@
+/// What a reload would change (POST /v1/reload/dry-run). The described members are JSON keys: add new ones at the end.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/status/record.hpp"
+
+namespace sempervivum::daemon {
+
+/// Only a real server is `drained`: it keeps its connections for drain_timeout.
+enum class Change : std::uint8_t { added, removed, drained, changed };
+BOOST_DESCRIBE_ENUM(Change, added, removed, drained, changed)
+
+struct InstancePreview {
+  std::string name{};
+  Change change = Change::changed;
+  /// The name in the running configuration.
+  std::optional<std::string> was{};
+  /// The priority before and after the reload.
+  std::vector<std::optional<int>> priority{};
+  bool preempts = true;
+  std::vector<std::string> new_addresses{}, lost_addresses{};
+  /// The other differences, such as "advert_int 1 -> 2".
+  std::vector<std::string> settings{};
+  /// The notify scripts that the reload would run.
+  std::vector<std::string> scripts{};
+  /// For an added instance: the removed one that had its name or one of its VIPs.
+  std::optional<std::string> replaces{};
+  /// Whether it still exchanges adverts with peers that keep the previous settings; empty if that is not known.
+  std::optional<bool> keeps_peers{};
+  /// For unicast: the peers with which it no longer does.
+  std::vector<std::string> lost_peers{};
+};
+BOOST_DESCRIBE_STRUCT(InstancePreview, (),
+                      (name, change, was, priority, preempts, new_addresses, lost_addresses, settings, scripts,
+                       replaces, keeps_peers, lost_peers))
+
+struct ServerPreview {
+  std::string server{};
+  Change change = Change::changed;
+  /// The weight before and after the reload.
+  std::vector<std::uint32_t> weight{};
+};
+BOOST_DESCRIBE_STRUCT(ServerPreview, (), (server, change, weight))
+
+struct ServicePreview {
+  std::string service{};
+  Change change = Change::changed;
+  bool loses_quorum = false;
+  std::vector<std::string> settings{};
+  std::vector<ServerPreview> servers{};
+  std::vector<std::string> scripts{};
+};
+BOOST_DESCRIBE_STRUCT(ServicePreview, (), (service, change, loses_quorum, settings, servers, scripts))
+
+struct ReloadPreview {
+  /// Whether the reload would be accepted. If not, `why` has the reason and `changes` is empty.
+  bool ok = false;
+  std::string file{};
+  std::string why{};
+  /// The output of --check.
+  std::string findings{};
+  std::optional<std::uint64_t> changes{};
+  std::vector<InstancePreview> instances{};
+  std::vector<ServicePreview> services{};
+  /// The differences outside instances and virtual servers.
+  std::vector<std::string> settings{};
+  /// The numbers after the reload.
+  std::uint64_t instance_count = 0, service_count = 0;
+};
+BOOST_DESCRIBE_STRUCT(ReloadPreview, (),
+                      (ok, file, why, findings, changes, instances, services, settings, instance_count, service_count))
+
+}  // namespace sempervivum::daemon
