@@ -2,7 +2,7 @@
 #pragma once
 
 #include "daemon/options/options.hpp"
-#include "daemon/process/supervisor.hpp"
+#include "daemon/process/child_role.hpp"
 
 namespace sempervivum::daemon {
 

@@ -22,10 +22,10 @@
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/process_tuning.hpp"
 #include "daemon/options/options.hpp"
+#include "daemon/process/child_role.hpp"
 #include "daemon/process/events.hpp"
 #include "daemon/process/handover.hpp"
 #include "daemon/process/order.hpp"
-#include "daemon/process/supervisor.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {

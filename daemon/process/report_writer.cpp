@@ -1,4 +1,5 @@
-// The parent's part of a report: what runs, what has happened, and what the VRRP process has kept.
+#include "daemon/process/report_writer.hpp"
+
 #include <fmt/format.h>
 #include <sys/utsname.h>
 
@@ -7,7 +8,6 @@
 
 #include "base/host_name.hpp"
 #include "daemon/options/version.hpp"
-#include "daemon/process/supervisor.hpp"
 #include "daemon/status/report_lines.hpp"
 #include "daemon/status/report_names.hpp"
 #include "parser/dump.hpp"
@@ -15,9 +15,9 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds longest_wait{2};
-/// Of thousands of instances.
-constexpr std::chrono::seconds longest_report{10};
+constexpr std::chrono::seconds record_timeout{2};
+/// This is enough for thousands of instances.
+constexpr std::chrono::seconds writing_timeout{10};
 
 std::string first_line() {
   utsname kernel{};
@@ -38,37 +38,40 @@ std::string configuration_line(const parser::Config &config) {
 
 }  // namespace
 
-void Supervisor::write_report(HttpServer::Respond respond) {
-  waiting_for_report_.push_back(std::move(respond));
-  if (waiting_for_report_.size() > 1) return;
-  const auto &vrrp = *find(ChildKind::vrrp);
+void ReportWriter::request(const Child &vrrp, HttpServer::Respond respond) {
+  clients_.push_back(std::move(respond));
+  if (clients_.size() > 1) return;
   const bool asked =
       vrrp.running() && vrrp.started && vrrp.channel->send({ControlMessage::Kind::report_wanted, record_name});
-  if (!asked) return finish_report({});
-  lifeline_.call_after(report_limit_, longest_wait, [this] {
-    finish_report(record::to_json(ReportLine{LineKind::missing, "the vrrp process does not answer"}));
+  if (!asked) return finish({});
+  lifeline_.call_after(timeout_, record_timeout, [this] {
+    finish(record::to_json(ReportLine{LineKind::missing, "the vrrp process does not answer"}));
   });
 }
 
 /// A side process writes the report, because that takes long with thousands of instances.
-void Supervisor::finish_report(const std::string &record) {
-  report_limit_.cancel();
-  if (waiting_for_report_.empty() || writing_report_) return;
+void ReportWriter::finish(const std::string &record) {
+  timeout_.cancel();
+  if (clients_.empty() || writing_) return;
   const auto write = [this, record] {
-    auto lines = first_line() + configuration_line(running().config);
+    auto lines = first_line() + configuration_line(configurations_.running().config);
     for (const auto &event : events_.after(0))
       lines += record::to_json(ReportLine{.kind = LineKind::event, .event = event});
     return lines + record;
   };
   const auto done = [this](const std::optional<std::string> &report) {
-    const auto respond_to = std::exchange(waiting_for_report_, {});
-    for (const auto &respond : respond_to)
-      report ? respond({200, *report, "application/x-ndjson", {}}) : respond({503, "the report cannot be written\n"});
-    writing_report_.reset();
+    const auto respond_to = std::exchange(clients_, {});
+    for (const auto &respond : respond_to) {
+      if (report)
+        respond({200, *report, "application/x-ndjson", {}});
+      else
+        respond({503, "the report cannot be written\n"});
+    }
+    writing_.reset();
   };
-  auto begun = SideProcess::begin(io_, write, longest_report, done);
+  auto begun = SideProcess::begin(io_, write, writing_timeout, done);
   if (!begun) return done(std::nullopt);
-  writing_report_ = std::move(*begun);
+  writing_ = std::move(*begun);
 }
 
 }  // namespace sempervivum::daemon

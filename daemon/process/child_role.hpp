@@ -1,0 +1,24 @@
+/// What a newly forked child process receives from the parent.
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "base/fd.hpp"
+#include "daemon/config/configuration.hpp"
+#include "daemon/options/child.hpp"
+
+namespace sempervivum::daemon {
+
+/// The text of a hand_over message to a child that has to wait for vrrp::time_to_release() if no successor comes.
+inline constexpr std::string_view stops_after_vrrp = "after vrrp";
+
+struct ChildRole {
+  ChildKind kind = ChildKind::vrrp;
+  base::UniqueFd control;
+  std::shared_ptr<Configuration> configuration;
+  /// The socket for process events, which must be opened before privileges are dropped. It may be closed.
+  base::UniqueFd process_events = {};
+};
+
+}  // namespace sempervivum::daemon
