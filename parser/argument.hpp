@@ -51,7 +51,10 @@ struct Argument {
   bool any_case = false;
   /// The address or number must be the whole word. Elsewhere "/LENGTH" or "-LAST" behind an address is
   /// ignored, and of a word that is no number the first digits count, or 0. Of bytes: all digits are given.
+  /// Of a command or a path: an empty one is an error, not only ignored.
   bool exact = false;
+  /// A weight that overrides another one, so that `noreverse` may follow it.
+  bool overrides = false;
 };
 
 constexpr Argument nothing() { return {}; }
@@ -87,6 +90,11 @@ constexpr Argument text_pattern() { return {Argument::Kind::pattern, "PATTERN"};
 constexpr Argument identity() { return {Argument::Kind::identity, "USER [GROUP]"}; }
 constexpr Argument weight(std::int64_t largest) {
   return {Argument::Kind::weight, "NUMBER [reverse]", -largest, largest};
+}
+constexpr Argument overriding_weight(std::int64_t largest) {
+  auto argument = weight(largest);
+  argument.overrides = true;
+  return argument;
 }
 constexpr Argument choice(std::span<const Choice> choices) { return {Argument::Kind::choice, {}, 0, 0, 0, choices}; }
 constexpr Argument any_case(std::span<const Choice> choices) {

@@ -117,7 +117,7 @@ Number read_decimal(std::string_view word, unsigned places) {
   const auto used = read_decimal_text(word, text);
   if (used == 0) return {};
   auto quality = text.fraction.size() > places ? Number::Quality::too_many_places : Number::Quality::good;
-  if (used != word.size()) quality = Number::Quality::trailing_text;
+  if (used != word.size() || (places == 0 && word.ends_with('.'))) quality = Number::Quality::trailing_text;
   const auto value = scaled(text.whole, text.fraction, places);
   return {quality, text.negative ? -value : value};
 }

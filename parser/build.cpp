@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <bitset>
 #include <map>
 #include <set>
 #include <string>
@@ -18,6 +19,13 @@ namespace {
 struct Outer {
   const Place *place = nullptr;
   const Outer *next = nullptr;
+};
+
+/// The options of a line that have been read so far.
+struct SeenOptions {
+  std::bitset<128> rows;
+  /// The one that has to stand last, once it was there.
+  const Keyword *last = nullptr;
 };
 
 bool repeats(const Directive &directive) {
@@ -37,7 +45,7 @@ class Builder {
       if (!directive.keyword) continue;  // reported when the tree was built
       const auto &keyword = *directive.keyword;
       const bool again = keyword.repeated != Repeated::last_wins && !seen.insert(&keyword).second;
-      if (again) repeated(directive);
+      if (again) repeated(keyword, span(directive));
       if (!again || keyword.repeated == Repeated::last_reported) statement(object, directive, at);
     }
   }
@@ -50,11 +58,11 @@ class Builder {
     return {directive.line, 0, static_cast<std::uint32_t>(text(directive).size())};
   }
 
-  void repeated(const Directive &directive) {
-    const bool first = directive.keyword->repeated == Repeated::first_kept;
-    diagnostics().add(first ? FindingId::duplicate : FindingId::duplicate_ignored, span(directive),
-                      fmt::format("`{}` is given a second time; the {} one is kept", directive.keyword->name,
-                                  first ? "first" : "last"));
+  void repeated(const Keyword &keyword, SourceSpan where) {
+    const bool first = keyword.repeated == Repeated::first_kept;
+    diagnostics().add(
+        first ? FindingId::duplicate : FindingId::duplicate_ignored, where,
+        fmt::format("`{}` is given a second time; the {} one is kept", keyword.name, first ? "first" : "last"));
   }
 
   void statement(void *object, const Directive &directive, std::uint32_t at) {
@@ -129,7 +137,10 @@ class Builder {
     const auto *word = arguments.peek();
     if (!word) return;
     const auto &keyword = *directive.keyword;
-    if (const auto *swallowed = sibling(directive, word->text))
+    if (keyword.no_extra_words || keyword.shape == Shape::items)
+      diagnostics().add(FindingId::tolerated, word->span, fmt::format("`{}` takes no more words", keyword.name),
+                        "remove them: keepalived complains about this line");
+    else if (const auto *swallowed = sibling(directive, word->text))
       diagnostics().add(FindingId::swallowed_keyword, word->span,
                         fmt::format("`{}` is swallowed by `{}` and has no effect", swallowed->name, keyword.name),
                         "give it a line of its own");
@@ -212,6 +223,7 @@ class Builder {
   }
 
   void items(void *parent, const Directive &directive, std::uint32_t at) {
+    if (auto arguments = arguments_of(directive, true); directive.has_block) superfluous(arguments, directive);
     for (auto child = at + 1; child < directive.end; child = tree_[child].end)
       item(parent, tree_[child], *directive.keyword);
     if (directive.keyword->wants_items && !directive.keyword->opens.at(parent, 0)) empty(directive);
@@ -276,10 +288,12 @@ class Builder {
     if (!header(place, object, arguments, owner)) return false;
     bool sound = true;
     bool kept = true;
+    SeenOptions seen;
     while (const auto *word = arguments.peek()) {
       reading_.mild = !place.strict;
       const auto *row = find_keyword(place, word->text);
       if (!row && knows(outer, word->text)) break;
+      if (row && !admits(*row, place, arguments, seen)) continue;
       if (row) {
         const bool bare = arguments.left() == 1;
         const bool good = option(*row, place, object, arguments, outer);
@@ -291,6 +305,24 @@ class Builder {
         sound = unknown_option(arguments, place, owner), kept &= !place.whole;
     }
     return kept && (sound || !place.strict);
+  }
+
+  /// Reports an option that is repeated or stands too late. Returns false if it is skipped.
+  bool admits(const Keyword &row, const Place &place, Arguments &arguments, SeenOptions &seen) {
+    const auto where = arguments.peek()->span;
+    if (seen.last && seen.last != &row)
+      diagnostics().add(FindingId::tolerated, where,
+                        fmt::format("keepalived ignores `{}` after `{}`", row.name, seen.last->name),
+                        fmt::format("move it before the first `{}`", seen.last->name));
+    if (row.stands_last) seen.last = &row;
+    const auto index = static_cast<std::size_t>(&row - place.rows.data());
+    const bool again = row.repeated != Repeated::last_wins && seen.rows.test(index);
+    seen.rows.set(index);
+    if (again) repeated(row, where);
+    if (!again || row.repeated != Repeated::first_kept) return true;
+    arguments.take();  // the option
+    arguments.take();  // its value
+    return false;
   }
 
   /// Whether it was right; so are those below.

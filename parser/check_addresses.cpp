@@ -110,17 +110,26 @@ class RepeatedAddresses {
 };
 
 void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
-  const bool ipv6 = address.prefix.address.family() == base::Family::ipv6;
-  if (ipv6 && (address.brd || address.label))
+  const auto family = address.prefix.address.family();
+  const bool ipv6 = family == base::Family::ipv6;
+  const auto ignored = [&](std::string_view option, std::string_view why) {
     diagnostics.add(FindingId::ignored_setting, address.span,
-                    fmt::format("{}: brd and label are for IPv4 addresses", address.prefix.address.to_string()));
-  const bool other_broadcast = address.brd && address.brd->kind == Broadcast::Kind::given &&
-                               address.brd->address.family() != address.prefix.address.family();
-  if (!ipv6 && other_broadcast)
+                    fmt::format("{}: {} is ignored, because {}", address.prefix.address.to_string(), option, why));
+  };
+  if (ipv6 && address.label) ignored("`label`", "it is for IPv4 addresses");
+  if (ipv6 && address.scope.value_or(0) != 0) ignored("`scope`", "it is for IPv4 addresses");
+  const bool given_broadcast = address.brd && address.brd->kind == Broadcast::Kind::given;
+  if (address.brd && ipv6)
+    ignored("`brd`", "it is for IPv4 addresses");
+  else if (address.brd && address.peer)
+    ignored("`brd`", "the address has a peer");
+  else if (address.brd && !given_broadcast && address.prefix.effective_length() > 30)
+    ignored("`brd`", "the prefix is too long to have a broadcast address");
+  if (!ipv6 && given_broadcast && address.brd->address.family() != family)
     diagnostics.add(FindingId::address_family, address.span, "the broadcast address is of another family");
-  if (address.peer && address.prefix.length)
-    diagnostics.add(FindingId::ignored_setting, address.span, "an address with a peer has no prefix length");
-  if (address.peer && address.peer->address.family() != address.prefix.address.family())
+  if (address.peer && address.prefix.effective_length() != base::full_prefix(family))
+    ignored("the prefix length", "the address has a peer");
+  if (address.peer && address.peer->address.family() != family)
     diagnostics.add(FindingId::address_family, address.span, "the peer is of another family than the address");
 }
 
@@ -170,17 +179,26 @@ void check_authentication(const Config &config, const Places &places, Diagnostic
   for (const auto &instance : config.instances) {
     if (instance.auth_hmac) check_keys(instance, *instance.auth_hmac, diagnostics);
     const auto &authentication = instance.authentication;
-    if (!authentication || is_strict(config, instance)) continue;
+    if (!authentication) continue;
     const auto add = [&](FindingId id, std::string_view message) -> Finding & {
       return diagnostics.add(id, places.of(instance.span, "authentication"),
                              fmt::format("({}) {}", instance.name, message));
     };
-    if (authentication->password.size() > 8)
-      diagnostics.add(FindingId::long_password, authentication->password_span,
-                      fmt::format("({}) only the first 8 characters of auth_pass count", instance.name),
-                      "use at most 8 characters, the same on all routers");
-    if (deduced_version(config, instance) == VrrpVersion::v3)
+    const bool strict = is_strict(config, instance);
+    const bool version_3 = deduced_version(config, instance) == VrrpVersion::v3;
+    const bool ipv6_ah = deduced_family(instance) == base::Family::ipv6 && authentication->type == AuthType::ah;
+    const bool overruled = authentication->type && (strict || version_3 || ipv6_ah);
+    if (authentication->password.size() > 8 && !overruled)
+      diagnostics
+          .add(FindingId::long_password, authentication->password_span,
+               fmt::format("({}) only the first 8 characters of auth_pass count", instance.name),
+               "use at most 8 characters, the same on all routers")
+          .implied = !authentication->type;
+    if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
+    if (overruled && version_3)
       add(FindingId::password_v3, "VRRP version 3 has no authentication; it is ignored");
+    else if (overruled)
+      add(FindingId::ignored_setting, "auth_type AH is for IPv4 only; authentication is ignored");
     else if (authentication->type && authentication->password.empty())
       add(FindingId::authentication_incomplete, "there is no auth_pass; authentication is ignored").implied =
           is_explained(config, instance, "auth_pass", diagnostics);

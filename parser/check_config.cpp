@@ -9,11 +9,14 @@ namespace {
 
 void check_on_host(const Config &config, const Places &places, const HostFacts &host, const HostFacts *network,
                    Diagnostics &diagnostics) {
-  if (network)
+  if (network) {
     check_host_network(config, places, *network, diagnostics);
-  else
+    check_link_kinds(config, places, *network, diagnostics);
+  } else {
     diagnostics.add(FindingId::hidden_namespace, {},
                     "interfaces are not checked: we may not look into the network namespace", "run this as root");
+  }
+  check_paths(config, places, host, diagnostics);
   check_host(config, places, host, diagnostics);
 }
 
@@ -30,6 +33,8 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   const auto *network = host && net_namespace && !lost ? host->within(*net_namespace) : host;
   const Places places{source};
   check_commands(config, diagnostics);
+  check_globals(config, places, diagnostics);
+  check_links(config, places, diagnostics);
   check_instances(config, places, network, diagnostics);
   check_vrids(config, diagnostics);
   check_addresses(config, diagnostics);
@@ -39,6 +44,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   check_groups(config, diagnostics);
   check_routes(config, diagnostics);
   check_services(config, places, diagnostics);
+  check_probes(config, diagnostics);
   check_sessions(config, diagnostics);
   if (host) check_small_weights(config, places, diagnostics);
   // Nothing of the host can be told without its namespace.

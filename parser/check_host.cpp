@@ -72,11 +72,6 @@ class HostCheck {
 
   void settings() {
     const auto &global = config_.global;
-    const auto &folder = global.files.config_save_dir;
-    const auto slash = folder ? folder->find_last_of('/', folder->size() - 2) : std::string::npos;
-    if (slash != std::string::npos && slash > 0 && !host_.directory_exists(folder->substr(0, slash)))
-      add(FindingId::bad_value, "config_save_dir", fmt::format("there is no directory {}", folder->substr(0, slash)),
-          "make it, or name another one");
     processors("vrrp_cpu_affinity", global.vrrp_tuning);
     processors("checker_cpu_affinity", global.checker_tuning);
     processors("bfd_cpu_affinity", global.bfd_tuning);
@@ -94,18 +89,32 @@ class HostCheck {
     diagnostics_.add(id, places_.anywhere("global_defs", keyword), std::move(message), std::move(help));
   }
 
+  static bool is(const Command &given, const OptionalCommand &setting) { return setting && &*setting == &given; }
+
+  bool is_start_or_stop(const Command &given) const {
+    return is(given, config_.global.startup_script) || is(given, config_.global.shutdown_script);
+  }
+
+  /// The script of a FIFO runs only beside the instances or virtual servers that write to it.
+  bool has_occasion(const Command &given) const {
+    const auto &global = config_.global;
+    if (is(given, global.vrrp_notify_fifo.script)) return !config_.instances.empty();
+    if (is(given, global.lvs_notify_fifo.script)) return !config_.virtual_servers.empty();
+    return !is(given, global.notify_fifo.script) || !config_.instances.empty() || !config_.virtual_servers.empty();
+  }
+
   void command(const Command &given, const Identity *run_as, CommandRole role) {
     const auto *identity = run_as ? run_as : config_.global.script_user ? &*config_.global.script_user : nullptr;
     const auto facts = host_.script(given, identity, config_.global);
     const bool runs =
         facts.verdict == Verdict::fine || (facts.verdict == Verdict::unsafe && !config_.global.enable_script_security);
     if (runnable_scripts_ == 0) first_script_ = given.span;
-    runnable_scripts_ += runs || facts.verdict == Verdict::not_executable;
+    runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && has_occasion(given);
     if (facts.verdict == Verdict::fine) return;
     // Behind a command without quotes the first argument is a user.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
     auto &finding = diagnostics_.add(
-        finding_for(facts.verdict, role, run_as != nullptr), given.span,
+        finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
         fmt::format("script {} is {}: {}", given.argv.front(), runs ? "not safe" : "not used", facts.reason),
         swallowed
             ? fmt::format("`{}` is taken for a user: put the command and its arguments in quotes", given.run_as->user)
@@ -204,9 +213,8 @@ class NetworkCheck {
           "name its interface with `dev`, or all of them with default_interface in global_defs");
   }
 
-  /// Those must be there, whatever dynamic_interfaces says.
   void polled(const std::string &name, SourceSpan span) {
-    if (!known(name))
+    if (config_.global.dynamic_interfaces == DynamicInterfaces::no && !known(name))
       diagnostics_.add(FindingId::no_such_interface, span,
                        fmt::format("there is no interface {}; the daemon will not start here", name));
   }
@@ -216,12 +224,7 @@ class NetworkCheck {
     for (const auto *address : all_addresses(instance)) optional(instance.name, address->dev, address->span);
     for (const auto &line : instance.virtual_routes) route(instance.name, line);
     for (const auto &line : instance.virtual_rules) rule(instance.name, line);
-    const auto *vmac = instance.use_vmac ? &*instance.use_vmac : nullptr;
-    if (vmac && vmac->name && known(*vmac->name) && !host_.is_virtual_link(*vmac->name))
-      diagnostics_.add(
-          FindingId::ignored_setting, places_.of(instance.span, "use_vmac"),
-          fmt::format("({}) {} is there already and is no VMAC; another name is used", instance.name, *vmac->name),
-          "choose a name that no interface has");
+    if (instance.vrf) use(instance.name, *instance.vrf, places_.of(instance.span, "vrf"));
   }
 
   void route(std::string_view owner, const Route &route) {
@@ -229,7 +232,9 @@ class NetworkCheck {
     for (const auto &hop : route.nexthop) {
       optional(owner, hop.dev, route.span);
       realms(hop.realms, route.span);
+      if (hop.encap) word(RoutingWord::dsfield, hop.encap->tos, route.span);
     }
+    if (route.encap) word(RoutingWord::dsfield, route.encap->tos, route.span);
     word(RoutingWord::dsfield, route.tos, route.span);
     word(RoutingWord::table, route.table, route.span);
     word(RoutingWord::protocol, route.protocol, route.span);
@@ -271,8 +276,8 @@ class NetworkCheck {
 
   static std::uint64_t largest(RoutingWord kind) {
     switch (kind) {
-      case RoutingWord::table:
-      case RoutingWord::group: return UINT32_MAX;
+      case RoutingWord::table: return UINT32_MAX;
+      case RoutingWord::group: return INT32_MAX;
       case RoutingWord::realm: return UINT16_MAX;
       case RoutingWord::protocol:
       case RoutingWord::scope:
@@ -295,9 +300,9 @@ class NetworkCheck {
     if (!text) return;
     const auto slash = text->find('/');
     const std::string_view all{*text};
-    const auto second = slash == std::string::npos ? std::string_view{} : all.substr(slash + 1);
+    const auto second = slash == std::string::npos ? all : all.substr(slash + 1);
     for (const auto one : {all.substr(0, slash), second})
-      if (!one.empty() && !exists(RoutingWord::realm, one)) unknown(one, kind_name(RoutingWord::realm), span);
+      if (!exists(RoutingWord::realm, one)) unknown(one, kind_name(RoutingWord::realm), span);
   }
 
   const Config &config_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <tuple>
+#include <vector>
 
 #include "parser/atoms.hpp"
 #include "parser/checks.hpp"
@@ -34,7 +35,7 @@ class InstanceCheck {
     unicast();
     announcements();
     addresses();
-    interfaces();
+    peers();
     tracked_interfaces();
   }
 
@@ -95,8 +96,8 @@ class InstanceCheck {
     if (instance_.nopreempt && (master || owner))
       add(FindingId::preempt_with_master, "nopreempt", "nopreempt has no effect with `state MASTER` or priority 255",
           "use `state BACKUP` and a priority below 255 on all routers");
-    if (delayed && master)
-      add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect with `state MASTER`",
+    if (delayed && (master || (owner && !instance_.state)))
+      add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect in initial state MASTER",
           "use `state BACKUP` on all routers");
     else if (delayed && instance_.nopreempt)
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect with nopreempt",
@@ -141,7 +142,8 @@ class InstanceCheck {
     };
     refuse(instance_.state && instance_.priority && owner != master, "state",
            "the state is MASTER exactly for priority 255");
-    refuse(instance_.authentication.has_value(), "authentication", "there is no authentication; it is ignored");
+    refuse(instance_.authentication && instance_.authentication->type, "authentication",
+           "there is no authentication; it is ignored");
     refuse(instance_.preempt_delay > base::Duration::zero(), "preempt_delay",
            "there is no preempt_delay; it is ignored");
     refuse(repeats, "garp_lower_prio_repeat", "garp_lower_prio_delay and garp_lower_prio_repeat are 0");
@@ -158,7 +160,7 @@ class InstanceCheck {
       diagnostics_.add(FindingId::strict_mode, first->span,
                        "in strict mode the first IPv6 virtual address is link-local");
     const bool accepts = instance_.accept && deduced_version(config_, instance_) == VrrpVersion::v3;
-    if (instance_.accept && !accepts)
+    if (instance_.accept && !accepts && !owner)
       add(FindingId::strict_mode, "accept", "in strict mode `accept` has no effect in VRRP version 2");
     if (!accepts && !owner && first != nullptr) unreachable(*first);
   }
@@ -177,7 +179,8 @@ class InstanceCheck {
   void unicast() {
     const bool settings = instance_.unicast_src_ip || instance_.unicast_ttl || instance_.check_unicast_src ||
                           instance_.old_unicast_checksum != OldUnicastChecksum::automatic;
-    if (settings && instance_.unicast_peer.empty())
+    const bool may_lack_peers = instance_.unicast_fault_no_peer && !instance_.unicast_ttl;
+    if (settings && instance_.unicast_peer.empty() && !may_lack_peers)
       missing(FindingId::unicast_without_peers, "unicast_peer",
               "unicast settings without unicast peers: multicast is used", "add a `unicast_peer` block");
     if (instance_.unicast_src_ip && host_ != nullptr && !host_->has_address(*instance_.unicast_src_ip) &&
@@ -188,14 +191,23 @@ class InstanceCheck {
           "name an address of this router, not of its peer");
     if (!instance_.unicast_peer.empty() && instance_.mcast_dst_ip)
       add(FindingId::ignored_setting, "mcast_dst_ip", "mcast_dst_ip has no effect with unicast peers");
-    const bool unicast = !instance_.unicast_peer.empty() || instance_.unicast_fault_no_peer;
-    if (unicast && instance_.use_vmac && !instance_.vmac_xmit_base)
-      add(FindingId::vmac_without_xmit_base, "use_vmac",
-          "unicast adverts with a VMAC need vmac_xmit_base, which is set");
-    for (const auto &peer : instance_.unicast_peer)
+  }
+
+  void peers() {
+    const bool has_empty_list = instance_.unicast_peer.empty() && !instance_.unicast_fault_no_peer &&
+                                places_.of(instance_.span, "unicast_peer").line != instance_.span.line;
+    if (has_empty_list)
+      diagnostics_
+          .add(FindingId::empty_list, places_.of(instance_.span, "unicast_peer"), "`unicast_peer` has nothing in it")
+          .implied = is_explained(config_, instance_, "unicast_peer", diagnostics_);
+    for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))
         diagnostics_.add(FindingId::own_address_as_peer, peer.span,
                          fmt::format("{} is this router's own address", peer.address.to_string()));
+      if (peer.min_ttl.value_or(0) > peer.max_ttl.value_or(255))
+        diagnostics_.add(FindingId::doubtful_value, peer.span,
+                         "min_ttl is above max_ttl, so all adverts of this peer are dropped");
+    }
   }
 
   void announcements() {
@@ -216,25 +228,12 @@ class InstanceCheck {
     };
     fits(instance_.unicast_src_ip, "unicast_src_ip");
     fits(instance_.mcast_src_ip, "mcast_src_ip");
-    if (fits(instance_.mcast_dst_ip, "mcast_dst_ip") && !instance_.mcast_dst_ip->is_multicast())
-      add(FindingId::bad_value, "mcast_dst_ip", "mcast_dst_ip is not a multicast address");
+    if (fits(instance_.mcast_dst_ip, "mcast_dst_ip") && !is_advert_group(*instance_.mcast_dst_ip))
+      add(instance_.mcast_dst_ip->is_multicast() ? FindingId::ignored_setting : FindingId::bad_value, "mcast_dst_ip",
+          fmt::format("mcast_dst_ip is not a {}multicast address and is ignored",
+                      family == base::Family::ipv6 ? "link-local " : ""));
     if (instance_.native_ipv6 && family == base::Family::ipv4)
       add(FindingId::address_family, "native_ipv6", "native_ipv6 does not go with IPv4 addresses");
-  }
-
-  void interfaces() {
-    const auto &ipvlan = instance_.use_ipvlan;
-    if (ipvlan && !ipvlan->address && !instance_.mcast_src_ip && deduced_family(instance_) == base::Family::ipv4)
-      add(FindingId::ipvlan_without_source, "use_ipvlan",
-          "an IPv4 ipvlan needs a source address; without it the instance is in fault",
-          "add one behind `use_ipvlan`, or mcast_src_ip");
-    if (instance_.vmac_xmit_base && !instance_.use_vmac)
-      add(FindingId::ignored_setting, "vmac_xmit_base", "vmac_xmit_base has no effect without use_vmac");
-    if (instance_.promote_secondaries && instance_.use_vmac)
-      add(FindingId::ignored_setting, "promote_secondaries",
-          "promote_secondaries always holds on a virtual MAC's link");
-    if (instance_.vrf && instance_.interface)
-      add(FindingId::ignored_setting, "vrf", "vrf is for instances without an interface");
   }
 
   void tracked_interfaces() {
@@ -253,53 +252,39 @@ class InstanceCheck {
   Diagnostics &diagnostics_;
 };
 
-void check_link_names(const Config &config, const Places &places, Diagnostics &diagnostics) {
-  std::map<std::string_view, std::string_view> users;
-  for (const auto &instance : config.instances) {
-    if (!instance.use_vmac || !instance.use_vmac->name) continue;
-    const auto [first, is_new] = users.emplace(*instance.use_vmac->name, instance.name);
-    if (is_new) continue;
-    diagnostics.add(
-        FindingId::duplicate, places.of(instance.span, "use_vmac"),
-        fmt::format("({}) {} has a virtual MAC of that name: this one gets another", instance.name, first->second));
-  }
-}
-
-void check_global(const GlobalDefs &global, Diagnostics &diagnostics) {
-  if (global.garp.master_repeat == 0U || global.garp.master_refresh_repeat == 0U)
-    diagnostics.add(FindingId::zero_repeat, {},
-                    "vrrp_garp_master_repeat and vrrp_garp_master_refresh_repeat are at least 1");
-  if (global.smtp_connect_timeout == base::Duration::zero())
-    diagnostics.add(FindingId::limited_value, {}, "smtp_connect_timeout is at least 1");
-  for (const auto *tuning : {&global.vrrp_tuning, &global.checker_tuning, &global.bfd_tuning})
-    if (tuning->rt_priority && (*tuning->rt_priority < 1 || *tuning->rt_priority > 99))
-      diagnostics.add(FindingId::limited_value, {},
-                      fmt::format("a realtime priority is within 1..99, not {}", *tuning->rt_priority));
-}
-
 /// Where adverts are heard. Unicast adverts come from each of an instance's
-/// peers, multicast ones by its group, if it names one.
+/// peers, multicast ones by its group.
 using WireKey = std::tuple<std::string_view, base::Vrid, base::Family, bool, std::optional<base::IpAddress>>;
 
 class VridCheck {
  public:
-  explicit VridCheck(Diagnostics &diagnostics) : diagnostics_{diagnostics} {}
+  VridCheck(const GlobalDefs &global, Diagnostics &diagnostics) : global_{global}, diagnostics_{diagnostics} {}
 
   void run(const VrrpInstance &instance) {
     const bool unicast = !instance.unicast_peer.empty();
     const VrrpInstance *other = nullptr;
     const auto look = [&](const std::optional<base::IpAddress> &heard_by) {
       const WireKey key{*instance.interface, *instance.virtual_router_id, deduced_family(instance), unicast, heard_by};
-      const auto entry = first_.try_emplace(key, &instance).first;
+      auto &earlier = users_[key];
       // The first of the instances met, whichever peer it shares; a peer may be named twice.
-      if (entry->second != &instance && (!other || entry->second < other)) other = entry->second;
+      const auto rival = std::ranges::find_if(earlier, [&](const VrrpInstance *one) {
+        return one != &instance && !(unicast && have_different_sources(*one, instance));
+      });
+      if (rival == earlier.end())
+        earlier.push_back(&instance);
+      else if (!other || *rival < other)
+        other = *rival;
     };
-    if (!unicast) look(instance.mcast_dst_ip);
+    if (!unicast) look(instance.mcast_dst_ip.value_or(global_group(global_, deduced_family(instance))));
     for (const auto &peer : instance.unicast_peer) look(peer.address);
     if (other) complain(instance, *other);
   }
 
  private:
+  static bool have_different_sources(const VrrpInstance &one, const VrrpInstance &other) {
+    return one.unicast_src_ip && other.unicast_src_ip && one.unicast_src_ip != other.unicast_src_ip;
+  }
+
   void complain(const VrrpInstance &instance, const VrrpInstance &other) {
     auto &finding = diagnostics_.add(FindingId::duplicate_vrid, instance.span,
                                      fmt::format("({}) virtual_router_id {} is already used on {} by {}", instance.name,
@@ -308,8 +293,9 @@ class VridCheck {
     finding.related.push_back({other.span, "the other one is here"});
   }
 
+  const GlobalDefs &global_;
   Diagnostics &diagnostics_;
-  std::map<WireKey, const VrrpInstance *> first_;
+  std::map<WireKey, std::vector<const VrrpInstance *>> users_;
 };
 
 }  // namespace
@@ -322,13 +308,11 @@ bool is_explained(const Config &config, const VrrpInstance &instance, std::strin
 }
 
 void check_instances(const Config &config, const Places &places, const HostFacts *host, Diagnostics &diagnostics) {
-  check_global(config.global, diagnostics);
-  check_link_names(config, places, diagnostics);
   for (const auto &instance : config.instances) InstanceCheck{config, instance, places, host, diagnostics}.run();
 }
 
 void check_vrids(const Config &config, Diagnostics &diagnostics) {
-  VridCheck check{diagnostics};
+  VridCheck check{config.global, diagnostics};
   for (const auto &instance : config.instances)
     if (instance.virtual_router_id && instance.interface) check.run(instance);
 }

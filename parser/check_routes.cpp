@@ -5,56 +5,56 @@
 #include <optional>
 #include <set>
 
+#include "parser/atoms.hpp"
 #include "parser/checks.hpp"
+#include "parser/route_faults.hpp"
 #include "parser/suggest.hpp"
 
 namespace sempervivum::parser {
 
 namespace {
 
-void check_families(const Route &route, Diagnostics &diagnostics);
+/// What is tracked is marked with keepalived's own protocol.
+template <class Line>
+void check_protocol(const Line &line, Diagnostics &diagnostics) {
+  constexpr unsigned own_protocol = 18;
+  if (line.no_track || !line.protocol || line.protocol == "keepalived" || read_unsigned(*line.protocol) == own_protocol)
+    return;
+  diagnostics.add(FindingId::ignored_setting, line.span, "`protocol` is ignored unless the line has `no_track`");
+}
+
+bool is_router_preference(std::string_view text) {
+  return text == "low" || text == "medium" || text == "high" || read_unsigned(text).value_or(UINT64_MAX) <= UINT8_MAX;
+}
 
 void check_route(const Route &route, Diagnostics &diagnostics) {
-  check_families(route, diagnostics);
-  if (!route.dev && !route.no_track)
+  if (const auto fault = fault_of(route)) {
+    diagnostics.add(fault->id, route.span, fmt::format("{}; the route is left out", fault->message));
+    return;
+  }
+  if (const auto usable = usable_nexthops(route); usable < route.nexthop.size())
+    diagnostics.add(
+        FindingId::address_family, route.span,
+        fmt::format("next hop {} does not fit the route's address family; it and those after it are left out",
+                    usable + 1));
+  if (route.pref && !is_router_preference(*route.pref))
+    diagnostics.add(FindingId::unknown_name, route.span, fmt::format("there is no router preference `{}`", *route.pref),
+                    "expected low, medium or high");
+  check_protocol(route, diagnostics);
+  if (!route.dev && (!route.no_track || route.track_group))
     diagnostics.add(FindingId::route_not_tracked, route.span, "a route without an interface cannot be tracked",
-                    "name its interface with `dev`, or add `no_track`");
-}
-
-/// The families of what is given must be one.
-template <class... Prefixes>
-bool mixed(const Prefixes &...prefixes) {
-  std::optional<base::Family> family;
-  bool different = false;
-  const auto look = [&](const auto &given) {
-    if (!given) return;
-    base::Family own;
-    if constexpr (requires { given->address; })
-      own = given->address.family();
-    else
-      own = given->family();
-    different = different || (family && *family != own);
-    family = own;
-  };
-  (look(prefixes), ...);
-  return different;
-}
-
-void check_families(const Route &route, Diagnostics &diagnostics) {
-  if (mixed(route.destination, route.src, route.from, route.via, route.or_via))
-    diagnostics.add(FindingId::address_family, route.span, "a route cannot mix IPv4 and IPv6 addresses");
-  const bool ipv4 = route.destination && route.destination->address.family() == base::Family::ipv4;
-  if (ipv4 && (route.expires || route.pref || route.from || route.family == base::Family::ipv6))
-    diagnostics.add(FindingId::ignored_setting, route.span, "from, expires, pref and inet6 are for IPv6 routes");
+                    route.track_group ? "name its interface with `dev`, or remove `track_group`"
+                                      : "name its interface with `dev`, or add `no_track`");
 }
 
 void check_rule(const Rule &rule, Diagnostics &diagnostics) {
-  if (mixed(rule.from, rule.to))
-    diagnostics.add(FindingId::address_family, rule.span, "a rule cannot mix IPv4 and IPv6 addresses");
-  const bool ipv4 = (rule.from && rule.from->address.family() == base::Family::ipv4) ||
-                    (rule.to && rule.to->address.family() == base::Family::ipv4);
-  if (ipv4 && rule.family == base::Family::ipv6)
-    diagnostics.add(FindingId::address_family, rule.span, "inet6 is given for a rule of IPv4 addresses");
+  if (const auto fault = fault_of(rule)) {
+    diagnostics.add(fault->id, rule.span, fmt::format("{}; the rule is left out", fault->message));
+    return;
+  }
+  check_protocol(rule, diagnostics);
+  if (rule.track_group && !rule.iif)
+    diagnostics.add(FindingId::tolerated, rule.span, "keepalived ignores the track_group of a rule without `iif`");
   if (rule.goto_preference && rule.preference && *rule.goto_preference <= *rule.preference)
     diagnostics.add(FindingId::rule_conflict, rule.span,
                     fmt::format("goto {} must lead to a preference beyond the rule's own, {}", *rule.goto_preference,
@@ -102,6 +102,7 @@ void check_routes(const Config &config, Diagnostics &diagnostics) {
     for (const auto &route : instance.virtual_routes) check_route(route, diagnostics);
     for (const auto &rule : instance.virtual_rules) check_rule(rule, diagnostics);
   }
+  for (const auto &route : config.static_routes) check_route(route, diagnostics);
   for (const auto &rule : config.static_rules) check_rule(rule, diagnostics);
   check_track_groups(config, diagnostics);
   check_garp_groups(config, diagnostics);

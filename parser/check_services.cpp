@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "parser/checks.hpp"
+#include "parser/defaults.hpp"
 #include "parser/suggest.hpp"
 
 namespace sempervivum::parser {
@@ -23,8 +24,6 @@ std::string name_of(const Service &service) {
 
 /// What virtual servers may name.
 struct Watched {
-  std::set<std::string_view> files;
-  std::set<std::string_view> sessions;
   std::map<std::string_view, const VirtualServerGroup *> groups;
 };
 
@@ -46,9 +45,10 @@ class ServiceCheck {
     if (server_.real_server.empty()) return add(FindingId::no_real_servers, "has no real servers and is left out");
     settings();
     flags();
-    sorry_server();
+    method(server_.lb_kind, server_.span, "lb_kind");
     std::int64_t total = 0;
     for (const auto &real : server_.real_server) total += real_server(real);
+    sorry_server();
     quorum(total);
   }
 
@@ -84,15 +84,17 @@ class ServiceCheck {
 
   void settings() {
     if (!server_.lb_algo) lacks("lb_algo", "has no lb_algo; wlc is used");
-    if (!server_.lb_kind) lacks("lb_kind", "has no lb_kind; NAT is used");
+    const bool inherits_method =
+        (server_.sorry_server && !server_.sorry_server_lvs_method) ||
+        std::ranges::any_of(server_.real_server, [](const RealServer &real) { return !real.lvs_method; });
+    if (!server_.lb_kind && inherits_method) lacks("lb_kind", "has no lb_kind; NAT is used");
     if (has_addresses() && !server_.protocol)
       lacks("protocol", "has no protocol; UDP is used", "most services want `protocol TCP`");
     if (!has_addresses() && server_.protocol)
       add_at(FindingId::service_conflict, "protocol",
              by_mark_ ? "is a firewall mark, so its protocol is ignored"
                       : "has firewall marks only: its protocol is ignored");
-    const bool any_port = server_.service.port.value_or(0) == 0;
-    if (by_address_ && any_port && !server_.persistence_timeout)
+    if (has_all_ports() && !server_.persistence_timeout)
       add(FindingId::service_conflict, "has no port, which needs persistence; it is set");
   }
 
@@ -105,6 +107,14 @@ class ServiceCheck {
   }
   bool has_addresses() const { return has(Service::Kind::address); }
 
+  bool has_all_ports() const {
+    if (by_address_) return server_.service.port.value_or(0) == 0;
+    const auto group = watched_.groups.find(server_.service.group);
+    return group != watched_.groups.end() && std::ranges::any_of(group->second->entries, [](const GroupEntry &entry) {
+             return entry.kind == Service::Kind::address && entry.port.value_or(0) == 0;
+           });
+  }
+
   static bool forwards_as_is(const std::optional<ForwardingMethod> &own, const std::optional<ForwardingMethod> &usual) {
     const auto &method = own ? own : usual;
     return method && method->kind != ForwardingMethod::Kind::nat;
@@ -112,6 +122,11 @@ class ServiceCheck {
 
   void sorry_server() {
     const auto &sorry = server_.sorry_server;
+    follows_sorry_server(server_.sorry_server_inhibit, "sorry_server_inhibit");
+    follows_sorry_server(server_.sorry_server_lvs_method.has_value(), "sorry_server_lvs_method");
+    method(server_.sorry_server_lvs_method, server_.span, "sorry_server_lvs_method");
+    if (sorry && !fits(*sorry, server_.sorry_server_lvs_method))
+      add(FindingId::service_conflict, "has a sorry_server of another address family");
     const auto is_other = [&](const RealServer &real) {
       return real.service.address == sorry->address && real.service.port == sorry->port &&
              real.inhibit_on_failure.value_or(server_.inhibit_on_failure) != server_.sorry_server_inhibit;
@@ -120,9 +135,9 @@ class ServiceCheck {
       add_at(FindingId::service_conflict, "sorry_server",
              "has a real server as its sorry_server; whether a failure inhibits is taken from that",
              "give it `sorry_server_inhibit` exactly if that has `inhibit_on_failure`");
-    const auto port = sorry ? sorry->port.value_or(0) : 0;
+    const auto port = sorry ? sorry->port.value_or(0) : std::uint16_t{0};
     if (port == 0 || !forwards_as_is(server_.sorry_server_lvs_method, server_.lb_kind)) return;
-    if (by_mark_ || (by_address_ && port != server_.service.port.value_or(0)))
+    if (is_other_port(port))
       add_at(FindingId::service_conflict, "sorry_server",
              "has a sorry_server of another port, which only NAT allows; the port is ignored");
   }
@@ -134,19 +149,30 @@ class ServiceCheck {
     if (server_.ha_suspend && has(Service::Kind::fwmark))
       add_at(FindingId::service_conflict, "ha_suspend",
              "has ha_suspend, which needs addresses; with a firewall mark it has no effect", "remove it, or the mark");
-    if ((flags.sh_port || flags.sh_fallback) && server_.lb_algo != Scheduler::sh)
-      add(FindingId::service_conflict, "has flags of the scheduler sh, which it does not use");
-    if ((flags.mh_port || flags.mh_fallback) && server_.lb_algo != Scheduler::mh)
-      add(FindingId::service_conflict, "has flags of the scheduler mh, which it does not use");
     if (flags.hashed && server_.lb_algo != Scheduler::sh && server_.lb_algo != Scheduler::mh)
       add(FindingId::service_conflict, "has the flag hashed of a scheduler it does not use");
     if (by_address_ && server_.ip_family && *server_.ip_family != server_.service.address.family())
       add(FindingId::service_conflict, "has an ip_family other than its address's");
-    if (by_address_ && server_.sorry_server &&
-        server_.sorry_server->address.family() != server_.service.address.family())
-      add(FindingId::service_conflict, "has a sorry_server of another address family");
-    if (server_.sorry_server_inhibit && !server_.sorry_server)
-      add(FindingId::service_conflict, "has sorry_server_inhibit without a sorry_server");
+  }
+
+  void method(const std::optional<ForwardingMethod> &method, const SourceSpan &block, std::string_view keyword) {
+    const auto fault = method ? fault_of(*method) : std::string_view{};
+    if (fault.empty()) return;
+    auto span = places_.of(block, keyword);
+    if (span.line == block.line) span = places_.of(block, "lvs_method");
+    const bool gue = method->type == ForwardingMethod::Tunnel::gue;
+    add(gue ? FindingId::incomplete_tunnel : FindingId::service_conflict, span,
+        fmt::format("{}; the tunnel options are ignored", fault));
+  }
+
+  /// Settings of the sorry server belong below it.
+  void follows_sorry_server(bool given, std::string_view keyword) {
+    if (!given) return;
+    const auto span = places_.of(server_.span, keyword);
+    if (!server_.sorry_server)
+      at(FindingId::service_conflict, span, fmt::format("has {} without a sorry_server", keyword));
+    else if (span.line < places_.of(server_.span, "sorry_server").line)
+      add(FindingId::tolerated, span, fmt::format("keepalived ignores {} above sorry_server", keyword), "move it down");
   }
 
   /// Whether this server was there before.
@@ -154,10 +180,14 @@ class ServiceCheck {
     return !seen_.emplace(real.service.address, real.service.port.value_or(0)).second;
   }
 
-  bool fits(const RealServer &real) const {
-    const auto &method = real.lvs_method ? real.lvs_method : server_.lb_kind;
-    const bool tunnel = method && method->kind == ForwardingMethod::Kind::tun;
-    return !by_address_ || tunnel || real.service.address.family() == server_.service.address.family();
+  /// Only a tunnel leads to a server of another family. A service without an address has the family of
+  /// ip_family, or else that of its first server.
+  bool fits(const Service &service, const std::optional<ForwardingMethod> &own) {
+    const auto &method = own ? own : server_.lb_kind;
+    if (method && method->kind == ForwardingMethod::Kind::tun) return true;
+    if (!family_)
+      family_ = by_address_ ? server_.service.address.family() : server_.ip_family.value_or(service.address.family());
+    return service.address.family() == family_;
   }
 
   void quorum(std::int64_t total) {
@@ -174,7 +204,13 @@ class ServiceCheck {
 
   /// Its weight; 0 for one that is left out.
   std::int64_t real_server(const RealServer &real) {
-    if (!fits(real)) {
+    method(real.lvs_method, real.span, "lvs_method");
+    const bool fitting = fits(real.service, real.lvs_method);
+    if (!fitting && !by_address_)
+      add(FindingId::service_conflict, real.span,
+          "keepalived leaves out a real server of another address family than the service's",
+          "give each family a virtual_server of its own");
+    if (!fitting && by_address_) {
       add(FindingId::address_family, real.span, "a real server of another address family is left out");
       return 0;
     }
@@ -183,7 +219,6 @@ class ServiceCheck {
       return 0;
     }
     port(real);
-    checks(real);
     return real.weight.value_or(server_.weight.value_or(1));
   }
 
@@ -206,72 +241,13 @@ class ServiceCheck {
           "lthreshold is above uthreshold, so the kernel refuses this server", "let uthreshold be the larger one");
   }
 
-  /// What a check connects from and to.
-  void connection(const Connection &connection, const RealServer &real, const SourceSpan &span) {
-    const auto target = connection.connect_ip.value_or(real.service.address);
-    if (target.is_link_local() && !connection.bind_if)
-      add(FindingId::service_conflict, span, "a link-local address is reached by one interface only",
-          "name it with `bind_if`");
-    if (connection.bindto && connection.bindto->family() != target.family())
-      add(FindingId::address_family, span, "bindto is of another family than the address that is connected to");
-  }
-
-  template <class Checks>
-  void connections(const Checks &checks, const RealServer &real) {
-    for (const auto &check : checks) connection(check.connection, real, check.span);
-  }
-
-  void checks(const RealServer &real) {
-    connections(real.tcp_check, real);
-    connections(real.udp_check, real);
-    connections(real.http_get, real);
-    connections(real.ssl_get, real);
-    connections(real.dns_check, real);
-    const auto incomplete = [&](const SourceSpan &span, std::string_view what) {
-      add(FindingId::incomplete_check, span, what);
-    };
-    for (const auto &check : real.misc_check)
-      if (!check.misc_path) incomplete(check.span, "MISC_CHECK has no misc_path and is left out");
-    for (const auto &check : real.file_check)
-      if (!check.track_file)
-        incomplete(check.span, "FILE_CHECK has no track_file and is left out");
-      else
-        known(watched_.files, *check.track_file, "track_file", check.span);
-    for (const auto &check : real.bfd_check)
-      if (!check.name)
-        incomplete(check.span, "BFD_CHECK has no name and is left out");
-      else
-        known(watched_.sessions, *check.name, "bfd_instance", check.span);
-    for (const auto &check : real.udp_check)
-      if (check.min_reply_length.value_or(0) > check.max_reply_length.value_or(255))
-        incomplete(check.span, "UDP_CHECK wants longer answers than it allows");
-    for (const auto *checks : {&real.http_get, &real.ssl_get})
-      for (const auto &check : *checks) urls(check);
-  }
-
-  void known(const std::set<std::string_view> &names, const std::string &name, std::string_view kind,
-             const SourceSpan &span) {
-    if (names.contains(name)) return;
-    const std::vector<std::string_view> all{names.begin(), names.end()};
-    diagnostics_.add(FindingId::unknown_tracked_object, span, fmt::format("there is no {} `{}`", kind, name),
-                     did_you_mean(name, all));
-  }
-
-  void urls(const HttpCheck &check) {
-    if (check.url.empty()) add(FindingId::incomplete_check, check.span, "a check without a url is left out");
-    for (const auto &url : check.url)
-      if (url.digest && url.digest->size() != 32)
-        add(FindingId::incomplete_check, url.span, "a digest has 32 hexadecimal digits");
-    for (const auto &url : check.url)
-      if (!url.path) add(FindingId::incomplete_check, url.span, "a url without a path is left out");
-  }
-
   const VirtualServer &server_;
   std::uint32_t end_;
   const Watched &watched_;
   const Places &places_;
   bool by_address_;
   bool by_mark_;
+  std::optional<base::Family> family_;
   std::set<std::pair<base::IpAddress, std::uint16_t>> seen_;
   Diagnostics &diagnostics_;
 };
@@ -281,6 +257,21 @@ std::string key_of(const VirtualServer &server) {
   const auto protocol = static_cast<int>(server.protocol.value_or(Protocol::udp));
   return server.service.kind == Service::Kind::address ? fmt::format("{} {}", name_of(server.service), protocol)
                                                        : name_of(server.service);
+}
+
+void check_service_group(const VirtualServerGroup &group, Diagnostics &diagnostics) {
+  if (group.entries.empty())
+    diagnostics.add(FindingId::empty_group, group.span,
+                    fmt::format("virtual_server_group {} has no entries and is left out", group.name));
+  std::set<std::optional<base::Family>> families;
+  for (const auto &entry : group.entries)
+    families.insert(entry.kind == Service::Kind::fwmark ? entry.family : entry.first.family());
+  if (families.size() == 3)
+    diagnostics.add(
+        FindingId::service_conflict, group.span,
+        fmt::format("virtual_server_group {} has IPv4 and IPv6 entries, so the family of a mark is not known",
+                    group.name),
+        "add `inet` or `inet6` to each fwmark: keepalived leaves this group out");
 }
 
 void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
@@ -300,8 +291,6 @@ void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
 
 void check_services(const Config &config, const Places &places, Diagnostics &diagnostics) {
   Watched watched;
-  for (const auto &file : config.track_files) watched.files.insert(file.name);
-  for (const auto &session : config.bfd_instances) watched.sessions.insert(session.name);
   for (const auto &group : config.virtual_server_groups) watched.groups.emplace(group.name, &group);
   const auto &servers = config.virtual_servers;
   for (std::size_t i = 0; i < servers.size(); ++i) {
@@ -309,10 +298,7 @@ void check_services(const Config &config, const Places &places, Diagnostics &dia
     ServiceCheck{servers[i], end, watched, places, diagnostics}.run();
   }
   check_repeated_services(config, diagnostics);
-  for (const auto &group : config.virtual_server_groups)
-    if (group.entries.empty())
-      diagnostics.add(FindingId::empty_group, group.span,
-                      fmt::format("virtual_server_group {} has no entries and is left out", group.name));
+  for (const auto &group : config.virtual_server_groups) check_service_group(group, diagnostics);
 }
 
 }  // namespace sempervivum::parser

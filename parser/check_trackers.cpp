@@ -170,6 +170,20 @@ void check_members(const Instances &instances, const SyncGroup &group,
         fmt::format("vrrp_sync_group {} has {} members; two or more make sense", group.name, group.group.size()));
 }
 
+/// Whether the group begins with owners in `state MASTER`, and the first other member has `state BACKUP`.
+bool has_conflicting_states(const Instances &instances, const SyncGroup &group) {
+  bool after_owner = false;
+  for (const auto &member : group.group) {
+    const auto found = instances.find(member.name);
+    if (found == instances.end()) continue;
+    const auto &instance = *found->second;
+    if (instance.state != InitialState::master || instance.priority != base::owner_priority)
+      return after_owner && instance.state == InitialState::backup;
+    after_owner = true;
+  }
+  return false;
+}
+
 /// An owner is master at once and for good; the others have to be elected.
 void check_owners(const Instances &instances, const SyncGroup &group, Diagnostics &diagnostics) {
   const auto owns = [&](const Named &member) {
@@ -177,7 +191,13 @@ void check_owners(const Instances &instances, const SyncGroup &group, Diagnostic
     return found != instances.end() && is_owner(*found->second);
   };
   const auto owners = std::ranges::count_if(group.group, owns);
-  if (owners != 0 && owners != std::ssize(group.group))
+  if (has_conflicting_states(instances, group))
+    diagnostics.add(
+        FindingId::state_conflict, group.span,
+        fmt::format(
+            "vrrp_sync_group {} has members of priority 255 and others in `state BACKUP`: they do not move together",
+            group.name));
+  else if (owners != 0 && owners != std::ssize(group.group))
     diagnostics.add(FindingId::sync_group_owner, group.span,
                     fmt::format("vrrp_sync_group {} has members of priority 255 and others: they do not move together",
                                 group.name));
@@ -188,6 +208,12 @@ void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Di
   for (const auto &member : group.group) {
     const auto found = instances.find(member.name);
     if (found == instances.end()) continue;
+    const auto own = std::ranges::find(group.track_interface, found->second->interface.value_or(""), &Track::name);
+    if (own != group.track_interface.end() && !found->second->dont_track_primary)
+      diagnostics.add(
+          FindingId::own_interface_tracked, own->span,
+          fmt::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
+          "remove it: an instance always follows its own interface");
     for (const auto &track : found->second->track_interface)
       if (std::ranges::find(group.track_interface, track.name, &Track::name) != group.track_interface.end())
         diagnostics.add(FindingId::ignored_setting, track.span,
@@ -201,13 +227,14 @@ void check_files_and_processes(const Config &config, Diagnostics &diagnostics) {
     if (!file.file)
       diagnostics.add(FindingId::incomplete_tracker, file.span,
                       fmt::format("track_file {} has no `file` and is left out", file.name));
+    else if (file.init_file && std::abs(file.init_file->value) > 254)
+      diagnostics.add(
+          FindingId::doubtful_value, file.span,
+          fmt::format("track_file {}: the value of init_file is beyond -254..254, the range of priorities", file.name));
   for (const auto &process : config.track_processes)
     if (process.process.empty())
       diagnostics.add(FindingId::incomplete_tracker, process.span,
                       fmt::format("vrrp_track_process {} has no `process` and is left out", process.name));
-    else if (process.quorum && process.quorum_max && *process.quorum_max < *process.quorum)
-      diagnostics.add(FindingId::incomplete_tracker, process.span,
-                      fmt::format("vrrp_track_process {}: quorum_max is less than quorum", process.name));
 }
 
 void check_session(const BfdInstance &session, std::span<const BfdInstance> before, Diagnostics &diagnostics) {

@@ -26,7 +26,7 @@ class WeightCheck {
     constexpr auto unsaid = FindingId::weight_without_effect;
     for (const auto &track : instance_.track_script) judge(track, weight_of(track, defaults.scripts), said);
     for (const auto &track : instance_.track_process) judge(track, weight_of(track, defaults.processes), unsaid);
-    for (const auto &track : instance_.track_bfd) judge(track, weight_of(track, defaults.sessions), unsaid);
+    for (const auto &track : instance_.track_bfd) judge(track, weight_of(track, defaults.sessions), said);
     for (const auto &track : instance_.track_interface) judge_interface(track);
     // A file's number may have either sign.
     for (const auto &track : instance_.track_file)

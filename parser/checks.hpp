@@ -24,6 +24,16 @@ struct ScriptFacts {
 /// Whose names iproute2's files give to numbers, and protocols(5).
 enum class RoutingWord : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
 
+/// What kind of interface it is.
+struct LinkFacts {
+  bool is_ethernet = true;
+  bool has_multicast = true;
+  bool is_vrf = false;
+};
+
+/// `unknown` also stands for a path that we may not look at.
+enum class PathKind : std::uint8_t { unknown, missing, directory, regular, other };
+
 /// What only the host can tell; daemon/ implements it. Without it those checks are left out.
 class HostFacts {
  public:
@@ -47,9 +57,11 @@ class HostFacts {
   virtual std::string interface_behind(const std::string &) const { return {}; }
   /// Whether this interface is a macvlan or ipvlan, as a daemon that runs or ran has made it.
   virtual bool is_virtual_link(const std::string &) const { return false; }
+  /// Nothing if the interface does not exist or its kind is not known.
+  virtual std::optional<LinkFacts> link(const std::string &) const { return std::nullopt; }
+  virtual PathKind path_kind(const std::string &) const { return PathKind::unknown; }
   /// How many processors there are; 0 if that is not known.
   virtual unsigned processors() const { return 0; }
-  virtual bool directory_exists(const std::string &) const { return true; }
   /// Whether sockets may have an address that is not here (ip_nonlocal_bind).
   virtual bool may_use_foreign_addresses(base::Family) const { return false; }
   /// Whether it is on one of its interfaces.
@@ -64,6 +76,10 @@ bool is_explained(const Config &config, const VrrpInstance &instance, std::strin
                   const Diagnostics &diagnostics);
 
 void check_instances(const Config &config, const Places &places, const HostFacts *host, Diagnostics &diagnostics);
+/// Settings of global_defs that contradict each other or name what is not there.
+void check_globals(const Config &config, const Places &places, Diagnostics &diagnostics);
+/// VMAC and ipvlan interfaces, and instances without an interface.
+void check_links(const Config &config, const Places &places, Diagnostics &diagnostics);
 /// Instances that cannot be told apart on the wire.
 void check_vrids(const Config &config, Diagnostics &diagnostics);
 void check_addresses(const Config &config, Diagnostics &diagnostics);
@@ -77,8 +93,14 @@ void check_routes(const Config &config, Diagnostics &diagnostics);
 /// What only the text of commands tells: shell syntax, which no shell reads.
 void check_commands(const Config &config, Diagnostics &diagnostics);
 void check_services(const Config &config, const Places &places, Diagnostics &diagnostics);
+/// The checks of real servers.
+void check_probes(const Config &config, Diagnostics &diagnostics);
 void check_sessions(const Config &config, Diagnostics &diagnostics);
 void check_host_network(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
+/// Interfaces that exist but are of the wrong kind.
+void check_link_kinds(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
+/// Files and directories, and the owners of FIFOs.
+void check_paths(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
 /// Users and scripts.
 void check_host(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
 

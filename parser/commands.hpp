@@ -23,8 +23,8 @@ void for_each_command(const Config &config, Visit visit) {
       optional(*one);
   };
   const auto &global = config.global;
-  for (const auto *one :
-       {&global.startup_script, &global.shutdown_script, &global.notify_fifo.script, &global.vrrp_notify_fifo.script})
+  for (const auto *one : {&global.startup_script, &global.shutdown_script, &global.notify_fifo.script,
+                          &global.vrrp_notify_fifo.script, &global.lvs_notify_fifo.script})
     optional(*one);
   for (const auto &script : config.scripts)
     if (script.script && !config.instances.empty())

@@ -6,6 +6,8 @@
 #include <set>
 #include <string>
 
+#include "parser/route_faults.hpp"
+
 namespace sempervivum::parser {
 
 namespace {
@@ -41,8 +43,8 @@ void resolve(GlobalDefs &global) {
   if (global.vrrp_min_garp) minimise(global.garp);
   resolve(global.garp);
   set_if_unset(global.vrrp_down_timer_adverts, 3U);
-  if (!global.vrrp_mcast_group4) global.vrrp_mcast_group4 = base::IpAddress::parse("224.0.0.18");
-  if (!global.vrrp_mcast_group6) global.vrrp_mcast_group6 = base::IpAddress::parse("ff02::12");
+  global.vrrp_mcast_group4 = global_group(global, base::Family::ipv4);
+  global.vrrp_mcast_group6 = global_group(global, base::Family::ipv6);
 }
 
 /// Of two that go to one neighbour from the same address, or from any, the second is left out.
@@ -51,6 +53,30 @@ void resolve(std::vector<BfdInstance> &sessions) {
   for (auto &session : sessions)
     if (!fault_of(session, kept)) kept.push_back(std::move(session));
   sessions = std::move(kept);
+}
+
+/// Removes the options that an address cannot have.
+void resolve(std::vector<VirtualAddress> &addresses) {
+  for (auto &address : addresses) {
+    const bool ipv6 = address.prefix.address.family() == base::Family::ipv6;
+    if (ipv6 || address.peer) address.brd.reset();
+    if (!ipv6) continue;
+    address.label.reset();
+    address.scope.reset();
+  }
+}
+
+/// A method with wrong tunnel options keeps its kind.
+void resolve(std::optional<ForwardingMethod> &method) {
+  if (!method || fault_of(*method).empty()) return;
+  const auto kind = method->kind;
+  method.emplace().kind = kind;
+}
+
+void resolve(VirtualServer &server) {
+  resolve(server.lb_kind);
+  resolve(server.sorry_server_lvs_method);
+  for (auto &real : server.real_server) resolve(real.lvs_method);
 }
 
 void clamp(Weight &weight) { weight.value = std::clamp(weight.value, -253, 253); }
@@ -162,7 +188,8 @@ void resolve_authentication(VrrpInstance &instance) {
   auto &authentication = instance.authentication;
   if (!authentication) return;
   const bool usable = authentication->type && !authentication->password.empty();
-  if (!usable || instance.version == VrrpVersion::v3) return authentication.reset();
+  const bool ipv6_ah = instance.family == base::Family::ipv6 && authentication->type == AuthType::ah;
+  if (!usable || ipv6_ah || instance.version == VrrpVersion::v3) return authentication.reset();
   if (authentication->password.size() > 8) authentication->password.resize(8);
 }
 
@@ -175,6 +202,13 @@ void resolve(const Config &config, const KnownNames &known, VrrpInstance &instan
   std::erase_if(instance.unicast_peer, [=](const UnicastPeer &peer) { return peer.address.family() != family; });
   for (auto *source : {&instance.unicast_src_ip, &instance.mcast_src_ip, &instance.mcast_dst_ip})
     if (*source && (*source)->family() != family) source->reset();
+  if (instance.mcast_dst_ip && !is_advert_group(*instance.mcast_dst_ip)) instance.mcast_dst_ip.reset();
+  if (auto &ipvlan = instance.use_ipvlan; ipvlan && ipvlan->address && ipvlan->address->address.family() != family)
+    ipvlan->address.reset();
+  resolve(instance.virtual_ipaddress);
+  resolve(instance.virtual_ipaddress_excluded);
+  remove_faulty(instance.virtual_routes);
+  remove_faulty(instance.virtual_rules);
   instance.advert_int = rounded_interval(instance.advert_int.value_or(std::chrono::seconds{1}), *instance.version);
   resolve_announcements(config.global.garp, instance);
   resolve_switches(config.global, instance);
@@ -231,6 +265,28 @@ std::optional<std::string> fault_of(const BfdInstance &session, std::span<const 
   return std::nullopt;
 }
 
+std::string_view fault_of(const ForwardingMethod &method) {
+  using Tunnel = ForwardingMethod::Tunnel;
+  using Checksum = ForwardingMethod::Checksum;
+  const auto tunnel = method.type.value_or(Tunnel::ipip);
+  const auto checksum = method.checksum.value_or(Checksum::nocsum);
+  if (tunnel == Tunnel::gue) return method.port ? std::string_view{} : "`type gue` needs a port";
+  if (method.port) return "only `type gue` has a port";
+  if (checksum == Checksum::remcsum) return "only `type gue` has `remcsum`";
+  return tunnel == Tunnel::ipip && checksum == Checksum::csum ? "an IPIP tunnel has no checksum" : std::string_view{};
+}
+
+bool is_advert_group(const base::IpAddress &address) {
+  if (!address.is_multicast()) return false;
+  return address.family() == base::Family::ipv4 || (address.bytes()[1] & std::byte{0x0f}) == std::byte{2};
+}
+
+base::IpAddress global_group(const GlobalDefs &global, base::Family family) {
+  const bool ipv4 = family == base::Family::ipv4;
+  const auto &given = ipv4 ? global.vrrp_mcast_group4 : global.vrrp_mcast_group6;
+  return given ? *given : *base::IpAddress::parse(ipv4 ? "224.0.0.18" : "ff02::12");
+}
+
 bool is_owner(const VrrpInstance &instance) {
   if (instance.priority) return *instance.priority == base::owner_priority;
   return instance.state == InitialState::master;
@@ -244,6 +300,10 @@ void resolve_defaults(Config &config) {
   resolve(config.global);
   resolve(config.scripts);
   resolve(config.bfd_instances);
+  resolve(config.static_addresses);
+  remove_faulty(config.static_routes);
+  remove_faulty(config.static_rules);
+  for (auto &server : config.virtual_servers) resolve(server);
   const KnownNames known{config};
   for (auto &instance : config.instances) resolve(config, known, instance);
   for (auto &group : config.sync_groups) resolve(config, known, group);

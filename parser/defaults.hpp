@@ -4,6 +4,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "parser/model.hpp"
 
@@ -24,6 +25,15 @@ bool is_strict(const Config &config, const VrrpInstance &instance);
 
 /// Why a bfd_instance cannot run beside those before it; nothing if it can.
 std::optional<std::string> fault_of(const BfdInstance &session, std::span<const BfdInstance> before);
+
+/// Why the tunnel options of a forwarding method are ignored; empty if they are right.
+std::string_view fault_of(const ForwardingMethod &method);
+
+/// Whether mcast_dst_ip may be this address: a multicast one, for IPv6 of link-local scope.
+bool is_advert_group(const base::IpAddress &address);
+
+/// The multicast group of instances that name none.
+base::IpAddress global_group(const GlobalDefs &global, base::Family family);
 
 /// Whether its priority is 255, be it written or what `state MASTER` alone means: it owns its
 /// addresses, and no weight changes that.

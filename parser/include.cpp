@@ -146,7 +146,8 @@ std::vector<std::string> IncludeProblems::matches(const Include &include, const 
   auto found = files.glob(pattern);
   const bool wildcard = has_wildcard(pattern);
   if (found.empty()) {
-    const bool is_error = wildcard ? checks_.wildcard_match : checks_.match;
+    const bool lacks_alternative = checks_.brace_match && pattern.find('{') != std::string::npos;
+    const bool is_error = lacks_alternative || (wildcard ? checks_.wildcard_match : checks_.match);
     reports_
         .add(is_error ? FindingId::include_unreadable : FindingId::include_no_match, line_,
              wildcard ? fmt::format("No config files matched '{}'.", include.pattern)

@@ -14,6 +14,7 @@ parser_lib = static_library('parser',
   'schema_service.cpp', 'schema_track.cpp', 'schema_vrrp.cpp', 'schema_vrrp_lines.cpp',
   # 4: model
   'build.cpp', 'check_addresses.cpp', 'check_commands.cpp', 'check_config.cpp', 'check_host.cpp',
+  'check_globals.cpp', 'check_links.cpp', 'check_paths.cpp', 'check_probes.cpp', 'route_faults.cpp',
   'check_instances.cpp', 'check_routes.cpp', 'check_services.cpp', 'check_trackers.cpp', 'check_weights.cpp',
   'defaults.cpp', 'load.cpp', 'model.cpp', 'tracked.cpp',
   # several nodes

@@ -91,6 +91,10 @@ struct Keyword {
   bool wants_items = false;
   /// An option without whose right value its line is left out.
   bool vital = false;
+  /// keepalived complains if more words follow the value.
+  bool no_extra_words = false;
+  /// keepalived complains if another option follows this one on its line.
+  bool stands_last = false;
   /// Takes the words of its line that are no options.
   bool fallback = false;
   Repeated repeated = Repeated::last_wins;

@@ -32,13 +32,13 @@ constexpr Keyword broadcast_address_row =
 constexpr auto address_rows = std::to_array<Keyword>({
     positional(value("ADDRESS[/LENGTH]", prefix(), member<&V::prefix>,
                      "The address. Without a length it is a host address (/32 or /128).")),
-    vital(value("dev", interface_name(), member<&V::dev>, "The interface it is on.", "(the instance's own)")),
+    last(vital(value("dev", interface_name(), member<&V::dev>, "The interface it is on.", "(the instance's own)"))),
     value("scope", c_number_or(scopes, 0, 255), member<&V::scope>, "Scope of the address. IPv4 only.", "global"),
     broadcast_address_row,
     alias("broadcast", broadcast_address_row),
     vital(value("label", word("LABEL", 15), member<&V::label>,
                 "Label of the address, as ip-address(8) shows it. IPv4 only.")),
-    value("peer", exact(address()), peer, "The other end of a point-to-point address."),
+    once(value("peer", exact(address()), peer, "The other end of a point-to-point address.")),
     flag("home", member<&V::home>, "Marks an IPv6 home address (RFC 6275)."),
     flag("-nodad", member<&V::nodad>, "No duplicate address detection for an IPv6 address."),
     flag("mngtmpaddr", member<&V::mngtmpaddr>, "The kernel manages temporary addresses made from this one."),
@@ -55,8 +55,8 @@ constexpr auto address_rows = std::to_array<Keyword>({
 constexpr auto static_rows = [] {
   std::array<Keyword, address_rows.size()> rows = address_rows;
   std::ranges::find(rows, "dev", &Keyword::name)->otherwise = "(default_interface)";
-  rows.back() = value("track_group", word("NAME"), member<&V::track_group>,
-                      "The track_group in whose members' fault the address is not restored.");
+  rows.back() = once(value("track_group", word("NAME"), member<&V::track_group>,
+                           "The track_group in whose members' fault the address is not restored."));
   return rows;
 }();
 
@@ -79,7 +79,9 @@ constexpr Binding own_weight{[](void *object, Arguments &arguments, Reading &rea
                                auto &track = *static_cast<Track *>(object);
                                const auto before = arguments.left();
                                if (!read_value(arguments, reading, track.weight)) return false;
-                               if (before - arguments.left() > 1) return true;
+                               const bool has_direction = before - arguments.left() > 1;
+                               ignore_rest(arguments, reading);
+                               if (has_direction) return true;
                                const auto &objects = reading.config->*Objects;
                                const auto has_name = [&](const auto &one) { return one.name == track.name; };
                                const auto found = std::ranges::find_if(objects, has_name);
@@ -92,12 +94,22 @@ constexpr Binding own_weight{[](void *object, Arguments &arguments, Reading &rea
                                return true;
                              }};
 
+/// The last value of its line.
+template <auto Member>
+constexpr Binding final_value{[](void *object, Arguments &arguments, Reading &reading) {
+                                if (!member<Member>.read(object, arguments, reading)) return false;
+                                ignore_rest(arguments, reading);
+                                return true;
+                              },
+                              member<Member>.write};
+
 constexpr std::array<Keyword, 2> track_rows(std::string_view shown, std::string_view otherwise, Binding fills,
-                                            std::string_view weight_help = usual_weight) {
+                                            std::string_view weight_help = usual_weight,
+                                            Argument takes = overriding_weight(254)) {
   return {{positional(value(shown, word(shown), member<&Track::name>, "What is tracked, by its name.")),
-           value("weight", weight(254), fills, weight_help, otherwise)}};
+           value("weight", takes, fills, weight_help, otherwise)}};
 }
-constexpr auto interface_rows = track_rows("INTERFACE", "0", member<&Track::weight>);
+constexpr auto interface_rows = track_rows("INTERFACE", "0", final_value<&Track::weight>, usual_weight, weight(254));
 constexpr auto tracked_script_rows = track_rows("NAME", "(the script's)", own_weight<&Config::scripts>);
 constexpr auto tracked_file_rows = track_rows("NAME", "(the file's)", own_weight<&Config::track_files>, file_weight);
 constexpr auto process_rows = track_rows("NAME", "(the process's)", own_weight<&Config::track_processes>);
@@ -116,7 +128,7 @@ constexpr auto delay_rows = std::to_array<Keyword>({
     positional(value("INTERFACE", interface_name(), member<&InterfaceDelay::interface>, "The interface.")),
     positional(value("DOWN_DELAY", seconds(0, 255'000'000), member<&InterfaceDelay::down>,
                      "How long the interface must be down to count as down.")),
-    positional(value("UP_DELAY", maybe(seconds(0, 255'000'000)), member<&InterfaceDelay::up>,
+    positional(value("UP_DELAY", maybe(seconds(0, 255'000'000)), final_value<&InterfaceDelay::up>,
                      "How long the interface must be up to count as up.", "0")),
 });
 

@@ -135,10 +135,15 @@ constexpr auto stack_rows = std::to_array<Keyword>({
 });
 constexpr Place stack_line{"virtual_server/real_server/HTTP_GET/url/regex_stack (line)", stack_rows, "regex_stack"};
 
+Fault other_than_digest(const std::string &digest, std::string_view) {
+  const bool good = digest.size() == 32 && digest.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos;
+  return good ? Fault{} : Fault{"a digest has 32 hexadecimal digits; this one is ignored", "genhash(1) prints it"};
+}
+
 constexpr auto url_rows = std::to_array<Keyword>({
     secret(value("path", path(), member<&Url::path>, "The path asked for; required."), Secret::query),
-    value("digest", word("MD5", 32), member<&Url::digest>,
-          "MD5 of the answer in 32 hexadecimal digits, as genhash(1) prints it."),
+    once(value("digest", word("MD5"), checked<&Url::digest, other_than_digest>,
+               "MD5 of the answer in 32 hexadecimal digits, as genhash(1) prints it.")),
     value("status_code", special("CODE|CODE-CODE ..."), member<&Url::status_code>, "Status codes that succeed.",
           "200-299"),
     mild(value("virtualhost", word("HOST"), member<&Url::virtualhost>, "The Host header.", "(the check's)")),
@@ -212,12 +217,13 @@ constexpr auto dns_rows =
 
 constexpr auto file_check_rows = std::to_array<Keyword>({
     value("track_file", word("NAME"), member<&FileCheck::track_file>, "The track_file whose number decides; required."),
-    mild(value("weight", weight(int32_limit), member<&FileCheck::weight>,
+    mild(value("weight", overriding_weight(int32_limit), member<&FileCheck::weight>,
                "The number times this is added to the weight.", "(the track_file's)")),
 });
 
 constexpr auto bfd_check_rows = std::to_array<Keyword>({
-    mild(value("name", word("NAME", 31), member<&BfdCheck::name>, "The bfd_instance whose state decides; required.")),
+    once(no_extra_words(mild(
+        value("name", word("NAME", 31), member<&BfdCheck::name>, "The bfd_instance whose state decides; required.")))),
     value("alpha", boolean(), member<&BfdCheck::alpha>, "Counts as failed until the first success."),
 });
 

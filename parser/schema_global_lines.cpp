@@ -1,6 +1,8 @@
 // Keywords of global_defs that have options on their line.
+#include <arpa/inet.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 #include "parser/atoms.hpp"
@@ -15,8 +17,18 @@ using G = GlobalDefs;
 using F = NotifyFifo;
 using S = LvsSyncDaemon;
 
-/// host:25 is no name that anybody resolves.
-Fault host_with_port(const std::string &host, std::string_view) {
+/// Whether it looks like an IPv4 address but is none, such as 192.0.2.300.
+bool is_mistyped_address(const std::string &host) {
+  const auto last_label = host.rfind('.') + 1;
+  in_addr unused{};
+  return std::ranges::count(host, '.') == 3 && host.find_first_not_of("0123456789.") > last_label &&
+         inet_aton(host.c_str(), &unused) == 0;
+}
+
+/// Finds the names that no name server resolves, such as host:25.
+Fault impossible_host(const std::string &host, std::string_view) {
+  if (host.empty() || host.find('/') != std::string::npos || is_mistyped_address(host))
+    return {fmt::format("`{}` is neither an IP address nor a host name", host)};
   const auto colon = host.rfind(':');
   const bool port = colon != std::string::npos && colon + 1 < host.size() && !base::IpAddress::parse(host) &&
                     host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
@@ -27,7 +39,8 @@ Fault host_with_port(const std::string &host, std::string_view) {
 }
 
 constexpr auto smtp_server_rows = std::to_array<Keyword>({
-    positional(value("HOST", word("HOST"), checked<&G::smtp_server, host_with_port>, "Name or address of the server.")),
+    positional(
+        value("HOST", word("HOST"), checked<&G::smtp_server, impossible_host>, "Name or address of the server.")),
     positional(value("PORT", maybe(integer(1, 65535)), member<&G::smtp_server_port>, "Its port.", "25")),
 });
 
@@ -45,21 +58,24 @@ constexpr auto timeouts_rows = std::to_array<Keyword>({
     timeout_row("udp", member<&LvsTimeouts::udp>),
 });
 
-/// Behind the interface: the instance, and in the old form its number.
-constexpr Binding sync_word{[](void *object, Arguments &arguments, Reading &reading) {
-                              auto &daemon = *static_cast<S *>(object);
-                              if (daemon.instance.empty()) return read_value(arguments, reading, daemon.instance);
-                              const auto number = read_integer(arguments.peek()->text);
-                              const auto *word = arguments.take();
-                              const bool good =
-                                  number.quality == Number::Quality::good && number.value >= 0 && number.value <= 255;
-                              if (good) daemon.id = static_cast<std::uint8_t>(number.value);
-                              if (!good)
-                                reading.complain(FindingId::unknown_option, word->span,
-                                                 fmt::format("`{}` is no option of `lvs_sync_daemon`", word->text));
-                              return good;
-                            },
-                            &unwritten};
+/// The old form of the line has the instance as its second value and the ID as its third.
+bool read_sync_word(void *object, Arguments &arguments, Reading &reading) {
+  auto &daemon = *static_cast<S *>(object);
+  const auto position = arguments.position();
+  if (position == 2) return read_value(arguments, reading, daemon.instance);
+  const auto *word = arguments.take();
+  const auto number = read_integer(word->text);
+  if (position != 3 || number.quality != Number::Quality::good || number.value < 0 || number.value > 255) {
+    reading.complain(FindingId::unknown_option, word->span,
+                     fmt::format("`{}` is no option of `lvs_sync_daemon`", word->text));
+    return false;
+  }
+  reading.complain(FindingId::deprecated, word->span, "an ID without `id` is an old form",
+                   fmt::format("write `id {}`", word->text));
+  daemon.id = static_cast<std::uint8_t>(number.value);
+  return true;
+}
+constexpr Binding sync_word{&read_sync_word, &unwritten};
 
 Fault other_than_multicast(const base::IpAddress &group, std::string_view written) {
   return group.is_multicast() ? Fault{} : Fault{fmt::format("{} is not a multicast address", written)};
@@ -67,7 +83,7 @@ Fault other_than_multicast(const base::IpAddress &group, std::string_view writte
 
 constexpr auto sync_rows = std::to_array<Keyword>({
     positional(value("INTERFACE", interface_name(), member<&S::interface>, "Where the messages go.")),
-    value("inst", word("INSTANCE"), member<&S::instance>, "The instance that decides which end sends."),
+    once(value("inst", word("INSTANCE"), member<&S::instance>, "The instance that decides which end sends.")),
     value("id", integer(0, 255, "ID"), member<&S::id>, "Number of the synchronisation.", "(the instance's VRID, or 0)"),
     value("maxlen", integer(1, 65507, "BYTES"), member<&S::maxlen>, "Longest message."),
     value("port", integer(1, 65535, "PORT"), member<&S::port>, "UDP port.", "8848"),

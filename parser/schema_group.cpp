@@ -36,9 +36,9 @@ constexpr auto group_rows = std::to_array<Keyword>({
 using L = SslSettings;
 constexpr auto ssl_rows = std::to_array<Keyword>({
     mild(last(secret(value("password", word("PASSWORD"), member<&L::password>, "Password of the key.")))),
-    mild(value("ca", path(), member<&L::ca>, "Certificates of authorities.")),
-    mild(value("certificate", path(), member<&L::certificate>, "Our certificate.")),
-    mild(value("key", path(), member<&L::key>, "Our key.")),
+    mild(last(value("ca", path(), member<&L::ca>, "Certificates of authorities."))),
+    mild(last(value("certificate", path(), member<&L::certificate>, "Our certificate."))),
+    mild(last(value("key", path(), member<&L::key>, "Our key."))),
 });
 
 // bfd_instance.

@@ -1,6 +1,8 @@
 // virtual_routes and static_routes: the tokens of a line.
 #include "parser/schema_route.hpp"
 
+#include "parser/suggest.hpp"
+
 namespace sempervivum::parser {
 
 namespace {
@@ -39,8 +41,12 @@ constexpr Binding bare_destination{&read_destination, &unwritten};
 template <auto... Path>
 bool read_gateway(void *object, Arguments &arguments, Reading &reading) {
   const auto *word = arguments.peek();
-  if (word && (word->text == "inet" || word->text == "inet6")) arguments.take();
-  return member<Path...>.read(object, arguments, reading);
+  const bool has_family = word && (word->text == "inet" || word->text == "inet6");
+  if (has_family) arguments.take();
+  const auto *address = arguments.peek();
+  if (!member<Path...>.read(object, arguments, reading)) return false;
+  const bool ipv6 = member_of<Path...>(object)->family() == base::Family::ipv6;
+  return !has_family || ipv6 == (word->text == "inet6") || wrong(*address, reading);
 }
 template <auto... Path>
 constexpr Binding gateway{&read_gateway<Path...>, member<Path...>.write};
@@ -75,12 +81,13 @@ std::optional<TimeMetric> parse_time(std::string_view text) {
   const auto unit = text.substr(digits);
   const auto number = read_decimal(text.substr(0, digits), 3);
   if (number.quality == Number::Quality::none || number.quality == Number::Quality::trailing_text) return std::nullopt;
+  const auto is_unit = [unit](std::string_view name) { return same_but_case(unit, name); };
   TimeMetric time;
   if (unit.empty())
     time.raw = static_cast<std::uint32_t>(number.value / 1000);
-  else if (unit == "s" || unit == "sec" || unit == "secs")
+  else if (is_unit("s") || is_unit("sec") || is_unit("secs"))
     time.time = std::chrono::milliseconds{number.value};
-  else if (unit == "ms" || unit == "msec" || unit == "msecs")
+  else if (is_unit("ms") || is_unit("msec") || is_unit("msecs"))
     time.time = std::chrono::microseconds{number.value};
   else
     return std::nullopt;
@@ -94,6 +101,12 @@ bool read_time(void *object, Arguments &arguments, Reading &reading) {
   if (!word) return false;
   auto time = parse_time(word->text);
   if (!time) return wrong(*word, reading);
+  const auto whole = std::chrono::duration_cast<std::chrono::milliseconds>(time->time).count();
+  if (time->raw.value_or(0) + whole > reading.keyword->takes.max) return wrong(*word, reading);
+  const bool in_seconds = !time->raw && word->text.find_first_of("mM") == std::string_view::npos;
+  if (!in_seconds && word->text.find('.') != std::string_view::npos)
+    reading.complain(FindingId::too_many_places, word->span,
+                     fmt::format("the fraction of `{}` is dropped", word->text));
   time->lock = lock;
   member_of<Member>(object) = *time;
   return true;
@@ -110,15 +123,24 @@ bool write_time(const void *object, const Keyword &, std::string &out) {
 template <auto Member>
 constexpr Binding time_metric{&read_time<Member>, &write_time<Member>};
 
-/// There is one.
+/// There is one. A wrong one does not cost the route.
 constexpr Binding features{[](void *object, Arguments &arguments, Reading &reading) {
                              const auto *word = require(arguments, reading);
                              if (!word) return false;
-                             if (word->text != "ecn") return wrong(*word, reading);
-                             static_cast<R *>(object)->features = std::string{word->text};
+                             if (word->text == "ecn")
+                               static_cast<R *>(object)->features = std::string{word->text};
+                             else
+                               wrong(*word, reading);
                              return true;
                            },
                            member<&R::features>.write};
+
+/// A wrong value does not cost the route.
+constexpr Binding propagation{[](void *object, Arguments &arguments, Reading &reading) {
+                                const bool has_value = !arguments.empty();
+                                return member<&R::ttl_propagate>.read(object, arguments, reading) || has_value;
+                              },
+                              member<&R::ttl_propagate>.write};
 
 // Encapsulation.
 
@@ -170,6 +192,9 @@ std::string_view encap_lacks(const void *object) {
     case E::Kind::ip:
     case E::Kind::ip6: break;
   }
+  const auto family = encap.kind == E::Kind::ip ? base::Family::ipv4 : base::Family::ipv6;
+  for (const auto &address : {encap.dst, encap.src})
+    if (address && address->family() != family) return "addresses of the family of its type";
   return encap.id || encap.dst ? std::string_view{} : "id or dst";
 }
 
@@ -192,8 +217,9 @@ constexpr Place nexthop_line{
 constexpr Keyword lockable(std::string_view name, Binding fills, std::string_view help) {
   return value(name, integer(0, uint32_limit, "[lock] NUMBER"), fills, help);
 }
-constexpr Keyword timed(std::string_view name, Binding fills, std::string_view help) {
-  return value(name, special("[lock] TIME[s|ms]"), fills, help);
+/// `units`: how many of the kernel's units a millisecond has. The limit is two minutes in these units.
+constexpr Keyword timed(std::string_view name, std::int64_t units, Binding fills, std::string_view help) {
+  return value(name, {Argument::Kind::special, "[lock] TIME[s|ms]", 0, 120'000 * units}, fills, help);
 }
 
 constexpr Keyword via_row = value("via", exact(address("[inet|inet6] ADDRESS")), gateway<&R::via>, "The gateway.");
@@ -244,9 +270,9 @@ constexpr auto route_rows = std::to_array<Keyword>({
     lockable("mtu", metric<&R::mtu>, "MTU along the path."),
     number("hoplimit", 255, member<&R::hoplimit>, "Hop limit of packets."),
     lockable("advmss", metric<&R::advmss>, "Maximal segment size advertised to TCP peers."),
-    timed("rtt", time_metric<&R::rtt>, "Initial round-trip time."),
-    timed("rttvar", time_metric<&R::rttvar>, "Initial variance of the round-trip time."),
-    timed("rto_min", time_metric<&R::rto_min>, "Minimal TCP retransmission timeout."),
+    timed("rtt", 8, time_metric<&R::rtt>, "Initial round-trip time."),
+    timed("rttvar", 4, time_metric<&R::rttvar>, "Initial variance of the round-trip time."),
+    timed("rto_min", 1, time_metric<&R::rto_min>, "Minimal TCP retransmission timeout."),
     lockable("reordering", metric<&R::reordering>, "Maximal reordering on the path."),
     number("window", uint32_limit, member<&R::window>, "Maximal window advertised to TCP peers."),
     lockable("cwnd", metric<&R::cwnd>, "Clamp of the congestion window."),
@@ -258,8 +284,7 @@ constexpr auto route_rows = std::to_array<Keyword>({
     number("quickack", 1, member<&R::quickack>, "Quick acknowledgements on (1) or off (0)."),
     value("congctl", word("[lock] NAME"), metric<&R::congctl>, "TCP congestion control algorithm."),
     text("pref", "low|medium|high|NUMBER", member<&R::pref>, "Router preference. IPv6 only."),
-    value("ttl-propagate", choice(ttl_propagation), member<&R::ttl_propagate>,
-          "Whether the TTL is copied to an MPLS header."),
+    value("ttl-propagate", choice(ttl_propagation), propagation, "Whether the TTL is copied to an MPLS header."),
     number("fastopen_no_cookie", 1, member<&R::fastopen_no_cookie>,
            "TCP fast open without a cookie, on (1) or off (0)."),
     mark<&R::placing, R::Placing::add>("add", "The route must not exist before."),
@@ -268,7 +293,7 @@ constexpr auto route_rows = std::to_array<Keyword>({
     value("vrf", interface_name(), member<&R::vrf>, "The VRF whose table is used."),
     flag("no_track", member<&R::no_track>,
          "It is not put back when somebody removes it, and its interface is not tracked."),
-    options("nexthop", object<&R::nexthop>, nexthop_line, "One of several next hops; they stand last."),
+    stands_last(options("nexthop", object<&R::nexthop>, nexthop_line, "One of several next hops; they stand last.")),
     fallback(value("ADDRESS[/LENGTH]", prefix("ADDRESS[/LENGTH]|default"), bare_destination, "The destination.")),
 });
 

@@ -58,7 +58,7 @@ template <auto Member>
 constexpr Binding number_text{&read_number_text<Member>, &write_plainly<Member>};
 
 constexpr Keyword track_group_row(Binding fills) {
-  return value("track_group", word("NAME"), fills, "The track_group in whose members' fault it is not restored.");
+  return once(value("track_group", word("NAME"), fills, "The track_group in whose members' fault it is not restored."));
 }
 
 }  // namespace sempervivum::parser

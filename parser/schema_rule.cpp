@@ -63,12 +63,32 @@ bool write_fwmark(const void *object, const Keyword &, std::string &out) {
   return true;
 }
 
+/// A rule with two actions is left out.
+template <RuleAction Action>
+bool set_action(void *object, Arguments &arguments, Reading &reading) {
+  auto &given = static_cast<U *>(object)->action;
+  if (given) {
+    reading.complain(FindingId::rule_conflict, arguments.last_span(),
+                     "a rule has only one action; this rule is left out");
+    return false;
+  }
+  given = Action;
+  return true;
+}
+
+/// An action without a value.
+template <RuleAction Action>
+constexpr Keyword plain_action(std::string_view name, std::string_view help) {
+  auto row = mark<&U::action, Action>(name, help);
+  row.fills.read = &set_action<Action>;
+  return row;
+}
+
 /// An action with a value.
 template <auto Member, RuleAction Action>
 constexpr Binding action{[](void *object, Arguments &arguments, Reading &reading) {
-                           const bool good = member<Member>.read(object, arguments, reading);
-                           if (good) static_cast<U *>(object)->action = Action;
-                           return good;
+                           return member<Member>.read(object, arguments, reading) &&
+                                  set_action<Action>(object, arguments, reading);
                          },
                          member<Member>.write};
 
@@ -121,7 +141,7 @@ constexpr auto rule_rows = std::to_array<Keyword>({
     value("oif", interface_name(), member<&U::oif>, "Interface the packets go out by; its state is tracked."),
     value("tunnel-id", special("ID"), wide<&U::tunnel_id>, "Tunnel ID of the packets."),
     value("uidrange", range_of(uint32_limit), range<&U::uidrange>, "Users whose packets match."),
-    mark<&U::action, RuleAction::l3mdev>("l3mdev", "Action: look up in the table of the interface's VRF."),
+    plain_action<RuleAction::l3mdev>("l3mdev", "Action: look up in the table of the interface's VRF."),
     value("protocol", integer(0, 255, "PROTOCOL"), number_text<&U::protocol>,
           "Routing protocol; keepalived's own unless no_track is given."),
     text("ipproto", "PROTOCOL", member<&U::ipproto>, "IP protocol of the packets, a number or a name."),
@@ -129,13 +149,12 @@ constexpr auto rule_rows = std::to_array<Keyword>({
     value("dport", range_of(65535), range<&U::dport>, "Destination ports of the packets."),
     flag("type", {[](void *, Arguments &, Reading &) { return true; }, &unwritten},
          "May stand before an action; means nothing."),
-    mark<&U::action, RuleAction::blackhole>("blackhole", "Action: packets are dropped silently."),
-    mark<&U::action, RuleAction::unreachable>("unreachable",
-                                              "Action: packets are dropped, network unreachable is sent."),
-    mark<&U::action, RuleAction::prohibit>("prohibit", "Action: packets are dropped, prohibited is sent."),
+    plain_action<RuleAction::blackhole>("blackhole", "Action: packets are dropped silently."),
+    plain_action<RuleAction::unreachable>("unreachable", "Action: packets are dropped, network unreachable is sent."),
+    plain_action<RuleAction::prohibit>("prohibit", "Action: packets are dropped, prohibited is sent."),
     value("goto", c_integer(0, uint32_limit, "PREFERENCE"), action<&U::goto_preference, RuleAction::goto_>,
           "Action: go on with the rule of this higher preference."),
-    mark<&U::action, RuleAction::nop>("nop", "Action: none."),
+    plain_action<RuleAction::nop>("nop", "Action: none."),
     flag("no_track", member<&U::no_track>,
          "It is not put back when somebody removes it, and its interface is not tracked."),
 });

@@ -51,29 +51,32 @@ constexpr Binding any_service{[](void *object, Arguments &arguments, Reading &re
 constexpr std::uint32_t default_persistence = 360;
 
 /// An IPv4 netmask, or the length of an IPv6 prefix.
-bool is_granularity(std::string_view text) {
+bool is_granularity(std::string_view text, const Virtual &server) {
   constexpr std::int64_t longest_prefix = 128;
   const auto length = read_integer(text);
   if (length.quality == Number::Quality::good) return length.value >= 1 && length.value <= longest_prefix;
   const auto netmask = base::IpAddress::parse(text);
-  return netmask && netmask->family() == base::Family::ipv4;
+  const bool by_address = server.service.kind == Service::Kind::address;
+  const bool ipv6 = (by_address ? server.service.address.family() : server.ip_family) == base::Family::ipv6;
+  return netmask && netmask->family() == base::Family::ipv4 && !ipv6;
 }
 
-constexpr Binding granularity{[](void *object, Arguments &arguments, Reading &reading) {
-                                auto &server = *static_cast<Virtual *>(object);
-                                const auto *word = arguments.peek();
-                                std::string given;
-                                if (!read_value(arguments, reading, given)) return false;
-                                if (!is_granularity(given)) {
-                                  reading.complain(FindingId::bad_value, word->span,
-                                                   fmt::format("`{}` is no netmask and no prefix length", given));
-                                  return false;
-                                }
-                                server.persistence_granularity = std::move(given);
-                                if (!server.persistence_timeout) server.persistence_timeout = default_persistence;
-                                return true;
-                              },
-                              member<&Virtual::persistence_granularity>.write};
+constexpr Binding granularity{
+    [](void *object, Arguments &arguments, Reading &reading) {
+      auto &server = *static_cast<Virtual *>(object);
+      const auto *word = arguments.peek();
+      std::string given;
+      if (!read_value(arguments, reading, given)) return false;
+      if (!is_granularity(given, server)) {
+        reading.complain(FindingId::bad_value, word->span,
+                         fmt::format("`{}` is neither the netmask of an IPv4 service nor a prefix length", given));
+        return false;
+      }
+      server.persistence_granularity = std::move(given);
+      if (!server.persistence_timeout) server.persistence_timeout = default_persistence;
+      return true;
+    },
+    member<&Virtual::persistence_granularity>.write};
 
 constexpr auto method_rows = std::to_array<Keyword>({
     positional(value("METHOD", choice(methods), member<&M::kind>, "NAT, direct routing or a tunnel.")),
@@ -84,15 +87,7 @@ constexpr auto method_rows = std::to_array<Keyword>({
     mark<&M::checksum, M::Checksum::remcsum>("remcsum", "Remote checksum offload (GUE)."),
 });
 
-/// GUE is UDP and needs a port; no other tunnel has one.
-std::string_view method_lacks(const void *object) {
-  const auto &method = *static_cast<const M *>(object);
-  const bool gue = method.kind == M::Kind::tun && method.type == M::Tunnel::gue;
-  if (gue && !method.port) return "port";
-  return method.kind == M::Kind::tun && !gue && method.port ? "`type gue` for a port" : std::string_view{};
-}
-constexpr Place method_line{
-    .path = "virtual_server/lb_kind (line)", .rows = method_rows, .title = "lb_kind", .lacks = &method_lacks};
+constexpr Place method_line{"virtual_server/lb_kind (line)", method_rows, "lb_kind"};
 
 constexpr Keyword method(std::string_view name, Opening opens, std::string_view otherwise) {
   auto row = options(name, opens, method_line, "How packets are forwarded.");
@@ -136,7 +131,7 @@ constexpr auto real_rows = std::to_array<Keyword>({
           "(smtp_alert_checker, else smtp_alert, else true)"),
     mild(value("virtualhost", word("HOST"), member<&Real::virtualhost>, "The Host header of its checks.",
                "(the virtual server's)")),
-    mild(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Its name in SNMP.")),
+    no_extra_words(mild(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Its name in SNMP."))),
     block("MISC_CHECK", object<&Real::misc_check>, misc_place, "Runs a program."),
     block("SMTP_CHECK", object<&Real::smtp_check>, smtp_place, "Says HELO to a mail server."),
     block("TCP_CHECK", object<&Real::tcp_check>, tcp_place, "Connects."),
@@ -151,6 +146,20 @@ constexpr auto real_rows = std::to_array<Keyword>({
 constexpr Place real_server_place{"virtual_server/real_server", real_rows, "real_server"};
 
 // virtual_server.
+
+/// A flag of the scheduler sh or mh, which has to be chosen above it.
+template <auto Flag, Scheduler Owner>
+constexpr Binding scheduler_flag{
+    [](void *object, Arguments &arguments, Reading &reading) {
+      auto &server = *static_cast<Virtual *>(object);
+      if (server.lb_algo == Owner) return server.flags.*Flag = true;
+      const bool hashes = server.lb_algo == Scheduler::sh || server.lb_algo == Scheduler::mh;
+      reading.complain(hashes ? FindingId::ignored_value : FindingId::service_conflict, arguments.end_span(),
+                       fmt::format("`{}` is ignored unless `lb_algo {}` stands above it", reading.name(),
+                                   reading.name().substr(0, 2)));
+      return false;
+    },
+    member<&Virtual::flags, Flag>.write};
 
 constexpr Keyword scheduler_row =
     value("lb_algo", choice(schedulers), member<&Virtual::lb_algo>, "The scheduler.", "wlc");
@@ -180,15 +189,15 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
     flag("flag-1", member<&Virtual::flags, &Flags::flag_1>, "Scheduler flag 1."),
     flag("flag-2", member<&Virtual::flags, &Flags::flag_2>, "Scheduler flag 2."),
     flag("flag-3", member<&Virtual::flags, &Flags::flag_3>, "Scheduler flag 3."),
-    flag("sh-port", member<&Virtual::flags, &Flags::sh_port>, "Scheduler sh hashes the port too."),
-    flag("sh-fallback", member<&Virtual::flags, &Flags::sh_fallback>,
+    flag("sh-port", scheduler_flag<&Flags::sh_port, Scheduler::sh>, "Scheduler sh hashes the port too."),
+    flag("sh-fallback", scheduler_flag<&Flags::sh_fallback, Scheduler::sh>,
          "Scheduler sh takes another server for one that is not there."),
-    flag("mh-port", member<&Virtual::flags, &Flags::mh_port>, "Scheduler mh hashes the port too."),
-    flag("mh-fallback", member<&Virtual::flags, &Flags::mh_fallback>,
+    flag("mh-port", scheduler_flag<&Flags::mh_port, Scheduler::mh>, "Scheduler mh hashes the port too."),
+    flag("mh-fallback", scheduler_flag<&Flags::mh_fallback, Scheduler::mh>,
          "Scheduler mh takes another server for one that is not there."),
     kind_row,
     alias("lvs_method", kind_row),
-    value("persistence_engine", word("NAME", 15), member<&Virtual::persistence_engine>,
+    value("persistence_engine", word("NAME", 16), member<&Virtual::persistence_engine>,
           "Persistence engine, such as sip."),
     value("persistence_timeout", exact(maybe(integer(1, 2678400, "SECONDS"))),
           or_alone<&Virtual::persistence_timeout, default_persistence>,
@@ -202,7 +211,7 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
     value("smtp_alert", boolean(), member<&Virtual::smtp_alert>, "Sends mail when quorum is gained or lost.",
           "(smtp_alert_checker, else smtp_alert, else false)"),
     mild(value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "The Host header of checks.")),
-    mild(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Its name in SNMP.")),
+    no_extra_words(mild(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Its name in SNMP."))),
     flag("alpha", member<&Virtual::alpha>, "Servers count as failed until their first success."),
     flag("omega", member<&Virtual::omega>, "quorum_down and notify_down are run at stop."),
     notify_row("quorum_up", member<&Virtual::quorum_up>, "Run when quorum is gained."),

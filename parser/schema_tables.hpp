@@ -102,6 +102,8 @@ constexpr Keyword with(bool Keyword::*property, Keyword row) {
 constexpr Keyword positional(Keyword row) { return with(&Keyword::positional, row); }
 constexpr Keyword fallback(Keyword row) { return with(&Keyword::fallback, row); }
 constexpr Keyword vital(Keyword row) { return with(&Keyword::vital, row); }
+constexpr Keyword no_extra_words(Keyword row) { return with(&Keyword::no_extra_words, row); }
+constexpr Keyword stands_last(Keyword row) { return with(&Keyword::stands_last, row); }
 constexpr Keyword unique(Keyword row) { return with(&Keyword::unique, row); }
 constexpr Keyword wanting(Keyword row) { return with(&Keyword::wants_items, row); }
 constexpr Keyword deprecated(Keyword row) { return with(&Keyword::deprecated, row); }

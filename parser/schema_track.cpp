@@ -1,4 +1,6 @@
 // vrrp_script and the other trackers, sync groups and other groups.
+#include <fmt/format.h>
+
 #include <array>
 
 #include "parser/schema_tables.hpp"
@@ -60,21 +62,33 @@ constexpr auto sync_group_rows = std::to_array<Keyword>({
 
 constexpr auto track_group_rows = std::to_array<Keyword>({
     name_row<TrackGroup>("Name of the group, for static addresses, routes and rules."),
-    once(word_items("group", "NAME ...", word_list<&TrackGroup::group>, "The instances of the group.")),
+    once(wanting(word_items("group", "NAME ...", word_list<&TrackGroup::group>, "The instances of the group."))),
 });
 
 constexpr auto init_file_rows = std::to_array<Keyword>({
-    positional(value("VALUE", maybe(integer(-int32_limit, int32_limit)), member<&InitFile::value>, "The number.", "0")),
+    fallback(value("VALUE", maybe(integer(-int32_limit, int32_limit)), member<&InitFile::value>, "The number.", "0")),
     flag("overwrite", member<&InitFile::overwrite>, "Also when the file exists."),
 });
 
 constexpr Place init_file_line{"track_file/init_file (line)", init_file_rows, "init_file"};
 
+/// The first weight that differs from the default counts.
+template <auto Member, int Default>
+constexpr Binding first_weight{[](void *object, Arguments &arguments, Reading &reading) {
+                                 const std::optional<Weight> before = member_of<Member>(object);
+                                 if (!before || before->value == Default)
+                                   return member<Member>.read(object, arguments, reading);
+                                 reading.complain(FindingId::duplicate, arguments.end_span(),
+                                                  "`weight` is given a second time; the first one is kept");
+                                 return false;
+                               },
+                               member<Member>.write};
+
 constexpr auto track_file_rows = std::to_array<Keyword>({
     name_row<TrackFile>("Name of the file, for track_file."),
     mild(once(value("file", path(), member<&TrackFile::file>,
                     "The file that holds a number; missing or no number counts as 0."))),
-    mild(value("weight", weight(254), member<&TrackFile::weight>,
+    mild(value("weight", weight(254), first_weight<&TrackFile::weight, 1>,
                "The number times this is added to the priority; 0: a number other than 0 is a fault.", "1")),
     options("init_file", object<&TrackFile::init_file>, init_file_line,
             "Writes the file at start, if it does not exist."),
@@ -89,6 +103,24 @@ bool read_both_delays(void *object, Arguments &arguments, Reading &reading) {
 /// Written as the two keywords it stands for.
 constexpr Binding both_delays{&read_both_delays, &unwritten};
 
+/// Of a quorum and a smaller quorum_max the one that comes second is ignored.
+bool read_quorum(void *object, Arguments &arguments, Reading &reading) {
+  auto &process = *static_cast<TrackProcess *>(object);
+  const bool is_max = reading.name() == "quorum_max";
+  auto quorum = process.quorum;
+  auto quorum_max = process.quorum_max;
+  if (!read_value(arguments, reading, is_max ? quorum_max : quorum)) return false;
+  if (is_max && quorum_max == 0U && quorum == 1U) quorum.reset();
+  if (quorum && quorum_max && *quorum_max < *quorum) {
+    reading.complain(FindingId::incomplete_tracker, arguments.end_span(),
+                     "quorum_max is less than quorum; this line is ignored");
+    return false;
+  }
+  process.quorum = quorum;
+  process.quorum_max = quorum_max;
+  return true;
+}
+
 constexpr auto track_process_rows = std::to_array<Keyword>({
     name_row<TrackProcess>("Name of the tracker, for track_process."),
     once(secret(value("process", words("PATH [PARAMETER ...]"), member<&TrackProcess::process>,
@@ -96,11 +128,10 @@ constexpr auto track_process_rows = std::to_array<Keyword>({
                 Secret::arguments)),
     value("param_match", maybe(choice(param_matches)), member<&TrackProcess::param_match>,
           "initial: the last parameter may be longer, and more may follow; partial: more may follow; alone: neither."),
-    mild(once(value("weight", exact(weight(254)), member<&TrackProcess::weight>,
-                    "Added to the priority while it runs (positive) or not (negative); 0: not running is a fault.",
-                    "0"))),
-    value("quorum", integer(1, 65535), member<&TrackProcess::quorum>, "How many must run.", "1"),
-    value("quorum_max", integer(0, 65535), member<&TrackProcess::quorum_max>,
+    mild(value("weight", exact(weight(254)), first_weight<&TrackProcess::weight, 0>,
+               "Added to the priority while it runs (positive) or not (negative); 0: not running is a fault.", "0")),
+    value("quorum", integer(1, 65535), {&read_quorum, member<&TrackProcess::quorum>.write}, "How many must run.", "1"),
+    value("quorum_max", integer(0, 65535), {&read_quorum, member<&TrackProcess::quorum_max>.write},
           "How many may run; 0 without quorum: none.", "(no limit)"),
     value("delay", seconds(1, 3'600'000'000), both_delays, "Sets fork_delay and terminate_delay."),
     value("terminate_delay", seconds(1, 3'600'000'000), member<&TrackProcess::terminate_delay>,
@@ -122,12 +153,13 @@ bool read_interface(void *object, Arguments &arguments, Reading &reading) {
 constexpr Binding one_interface{&read_interface, &unwritten};
 
 constexpr auto garp_group_rows = std::to_array<Keyword>({
-    value("garp_interval", seconds(0, timer_limit_micro), member<&GarpGroup::garp_interval>,
+    value("garp_interval", seconds(0, int32_limit), member<&GarpGroup::garp_interval>,
           "Time between two gratuitous ARPs on the interfaces together."),
-    value("gna_interval", seconds(0, timer_limit_micro), member<&GarpGroup::gna_interval>,
+    value("gna_interval", seconds(0, int32_limit), member<&GarpGroup::gna_interval>,
           "Time between two neighbour advertisements on the interfaces together."),
     value("interface", interface_name(), one_interface, "An interface of the group."),
-    word_items("interfaces", "INTERFACE ...", word_list<&GarpGroup::interfaces>, "The interfaces of the group."),
+    wanting(
+        word_items("interfaces", "INTERFACE ...", word_list<&GarpGroup::interfaces>, "The interfaces of the group.")),
 });
 
 }  // namespace

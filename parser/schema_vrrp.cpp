@@ -42,6 +42,18 @@ bool read_version(void *object, Arguments &arguments, Reading &reading) {
 }
 constexpr Binding version{&read_version, member<&I::version>.write};
 
+/// `state BACKUP` does not take back a `state MASTER` above it.
+bool read_state(void *object, Arguments &arguments, Reading &reading) {
+  auto &state = static_cast<I *>(object)->state;
+  const auto before = state;
+  if (!read_value(arguments, reading, state)) return false;
+  if (before != InitialState::master || state == before) return true;
+  reading.complain(FindingId::state_conflict, arguments.last_span(),
+                   "`state MASTER` stands above; this line is ignored", "remove one of the two");
+  state = before;
+  return true;
+}
+
 bool read_notify_deleted(void *object, Arguments &arguments, Reading &reading) {
   auto &deleted = static_cast<I *>(object)->notify_deleted;
   NotifyDeleted read;
@@ -93,7 +105,7 @@ constexpr std::uint8_t default_priority = 100;
 
 constexpr auto instance_rows = std::to_array<Keyword>({
     name_row<I>("Name of the instance."),
-    value("state", choice(states), member<&I::state>,
+    value("state", choice(states), {&read_state, member<&I::state>.write},
           "MASTER turns nopreempt and preempt_delay off, and without a priority means priority 255. Who becomes master "
           "is for the priorities to say.",
           "(MASTER with priority 255, else BACKUP)"),
@@ -130,8 +142,8 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     items("virtual_routes", object<&I::virtual_routes>, route_line, "Routes the master has, as in ip-route(8)."),
     items("virtual_rules", object<&I::virtual_rules>, rule_line, "Rules the master has, as in ip-rule(8)."),
 
-    wanting(items("unicast_peer", object<&I::unicast_peer>, unicast_peer_line,
-                  "Adverts go to these routers instead of the multicast group.")),
+    items("unicast_peer", object<&I::unicast_peer>, unicast_peer_line,
+          "Adverts go to these routers instead of the multicast group."),
     value("unicast_src_ip", address(), member<&I::unicast_src_ip>, "Source address of unicast adverts.",
           "(the first address of the interface)"),
     value("mcast_src_ip", address(), member<&I::mcast_src_ip>, "Source address of multicast adverts.",
@@ -214,7 +226,8 @@ constexpr auto instance_rows = std::to_array<Keyword>({
                  "Sends from an ipvlan interface with an address of its own.")),
     flag("use_vmac_addr", member<&I::use_vmac_addr>, "Puts addresses of other interfaces on VMACs too."),
     flag("vmac_xmit_base", member<&I::vmac_xmit_base>, "With a VMAC, adverts go out of the base interface."),
-    value("vrf", interface_name(), member<&I::vrf>, "The VRF adverts are sent and received in, without an interface."),
+    once(value("vrf", interface_name(), member<&I::vrf>,
+               "The VRF adverts are sent and received in, without an interface.")),
     flag("accept", instead<&I::accept, &I::no_accept>,
          "Packets to virtual addresses are accepted; the default except in strict mode."),
     flag("no_accept", instead<&I::no_accept, &I::accept>,
@@ -228,8 +241,8 @@ constexpr auto instance_rows = std::to_array<Keyword>({
                      "Interface of the IPVS synchronisation; use lvs_sync_daemon of global_defs.")),
     needless(value("debug", integer(0, 4, "LEVEL"), member<&I::debug>, "Debug level; has no effect."),
              "instances have no debug level"),
-    mild(value("kernel_rx_buf_size", exact(integer(0, uint32_limit, "BYTES")), member<&I::kernel_rx_buf_size>,
-               "Receive buffer of the instance's socket.")),
+    no_extra_words(mild(value("kernel_rx_buf_size", exact(integer(0, uint32_limit, "BYTES")),
+                              member<&I::kernel_rx_buf_size>, "Receive buffer of the instance's socket."))),
 });
 
 }  // namespace

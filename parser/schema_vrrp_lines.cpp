@@ -1,4 +1,6 @@
 // The options of use_vmac, use_ipvlan and garp_extra_if; auth_hmac.
+#include <fmt/format.h>
+
 #include <array>
 
 #include "parser/atoms.hpp"
@@ -8,16 +10,44 @@ namespace sempervivum::parser {
 
 namespace {
 
+/// Takes the next word and reports why it is ignored. The rest of the line is used.
+bool skip_link_word(Arguments &arguments, const Reading &reading, std::string_view why) {
+  const auto *word = arguments.take();
+  reading.complain(FindingId::ignored_setting, word->span, fmt::format("`{}` is ignored: {}", word->text, why));
+  return false;
+}
+
+bool read_link_name(Arguments &arguments, Reading &reading, std::optional<std::string> &name) {
+  const auto text = arguments.peek()->text;
+  if (name) return skip_link_word(arguments, reading, "the interface has a name already");
+  if (text == "." || text == ".." || text.find_first_of("/: \t") != std::string_view::npos)
+    return skip_link_word(arguments, reading, "no interface can have this name");
+  return read_value(arguments, reading, name);
+}
+
+/// Why a VMAC cannot have this address; empty if it can.
+std::string_view fault_of_mac(const std::optional<base::HardwareAddress> &address) {
+  if (!address || address->bytes().size() > 6) return "a MAC address has 6 octets, or 5 to which the VRID is appended";
+  if ((address->bytes().front() & std::byte{1}) != std::byte{}) return "it is a multicast address";
+  const auto text = address->to_string();
+  const bool reserved = text.starts_with("00:00:5e:00:01") || text.starts_with("00:00:5e:00:02");
+  return reserved ? "VRRP reserves it for the default addresses" : std::string_view{};
+}
+
 /// Words of use_vmac that are no options: a hardware address, or the name.
-constexpr Binding vmac_word{[](void *object, Arguments &arguments, Reading &reading) {
-                              auto &vmac = *static_cast<Vmac *>(object);
-                              const auto address = read_hardware_address(arguments.peek()->text);
-                              if (!address) return read_value(arguments, reading, vmac.name);
-                              arguments.take();
-                              vmac.address = address;
-                              return true;
-                            },
-                            member<&Vmac::address>.write};
+bool read_vmac_word(void *object, Arguments &arguments, Reading &reading) {
+  auto &vmac = *static_cast<Vmac *>(object);
+  auto text = arguments.peek()->text;
+  if (text.find(':') == std::string_view::npos) return read_link_name(arguments, reading, vmac.name);
+  if (vmac.address) return skip_link_word(arguments, reading, "the interface has a MAC address already");
+  if (text.ends_with(':')) text.remove_suffix(1);
+  const auto address = read_hardware_address(text);
+  if (const auto fault = fault_of_mac(address); !fault.empty()) return skip_link_word(arguments, reading, fault);
+  arguments.take();
+  vmac.address = address;
+  return true;
+}
+constexpr Binding vmac_word{&read_vmac_word, member<&Vmac::address>.write};
 
 constexpr auto vmac_rows = std::to_array<Keyword>({
     value("name", interface_name(), member<&Vmac::name>, "Name of the VMAC interface.", {}, "2.3.0"),
@@ -33,17 +63,34 @@ constexpr auto vmac_rows = std::to_array<Keyword>({
 constexpr Binding ipvlan_word{[](void *object, Arguments &arguments, Reading &reading) {
                                 auto &ipvlan = *static_cast<Ipvlan *>(object);
                                 if (!read_prefix(arguments.peek()->text).address)
-                                  return read_value(arguments, reading, ipvlan.name);
+                                  return read_link_name(arguments, reading, ipvlan.name);
+                                if (ipvlan.address)
+                                  return skip_link_word(arguments, reading, "the interface has an address already");
                                 return read_value(arguments, reading, ipvlan.address);
                               },
                               member<&Ipvlan::address>.write};
 
+/// The first mode counts.
+template <Ipvlan::Mode Mode>
+constexpr Keyword ipvlan_mode(std::string_view name, std::string_view help) {
+  auto row = mark<&Ipvlan::mode, Mode>(name, help);
+  row.fills.read = [](void *object, Arguments &arguments, Reading &reading) {
+    auto &mode = static_cast<Ipvlan *>(object)->mode;
+    if (mode)
+      reading.complain(FindingId::duplicate, arguments.last_span(),
+                       "the mode is given a second time; the first one is kept");
+    else
+      mode = Mode;
+    return true;
+  };
+  return row;
+}
+
 constexpr auto ipvlan_rows = std::to_array<Keyword>({
     value("name", interface_name(), member<&Ipvlan::name>, "Name of the ipvlan interface.", {}, "2.3.0"),
-    mark<&Ipvlan::mode, Ipvlan::Mode::bridge>("bridge", "Interfaces on the same base reach one another."),
-    mark<&Ipvlan::mode, Ipvlan::Mode::private_>("private", "Interfaces on the same base do not reach one another."),
-    mark<&Ipvlan::mode, Ipvlan::Mode::vepa>("vepa",
-                                            "Interfaces on the same base reach one another through the switch."),
+    ipvlan_mode<Ipvlan::Mode::bridge>("bridge", "Interfaces on the same base reach one another."),
+    ipvlan_mode<Ipvlan::Mode::private_>("private", "Interfaces on the same base do not reach one another."),
+    ipvlan_mode<Ipvlan::Mode::vepa>("vepa", "Interfaces on the same base reach one another through the switch."),
     value("group", integer(0, uint32_limit, "GROUP"), member<&Ipvlan::group>, "Link group of the interface.", {},
           "2.3.0"),
     fallback(value("ADDRESS", {Argument::Kind::interface, "[INTERFACE] [ADDRESS[/LENGTH]]", 0, 15}, ipvlan_word,

@@ -30,6 +30,8 @@ class Arguments {
   const Word *peek() const { return empty() ? nullptr : &words_[at_]; }
   const Word *take() { return empty() ? nullptr : &words_[at_++]; }
   std::size_t left() const { return words_.size() - at_; }
+  /// The position of the next word; the keyword is at 0.
+  std::size_t position() const { return at_; }
   /// The word taken last, or the next one at the beginning.
   SourceSpan last_span() const;
   /// Where a missing word should have stood.
@@ -86,6 +88,9 @@ inline constexpr bool is_optional<base::Rare<T>> = true;
 
 /// The next word, or a complaint that there is none.
 const Word *require(Arguments &arguments, const Reading &reading);
+
+/// Takes the rest of a line of options, with a warning if there is any.
+void ignore_rest(Arguments &arguments, const Reading &reading);
 
 /// Within the row's limits.
 std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading);

@@ -97,7 +97,7 @@ bool read_span(std::string_view text, GroupEntry &entry) {
   const auto dash = text.find('-');
   if (dash == std::string_view::npos) {
     const auto prefix = read_prefix(text);
-    if (!prefix.address || prefix.bad_length) return false;
+    if (!prefix.address || prefix.bad_length || prefix.length == 0) return false;
     if (prefix.length && has_host_bits(*prefix.address, *prefix.length)) return false;
     entry.first = *prefix.address;
     entry.last = prefix.length ? last_of(entry.first, *prefix.length) : entry.first;
@@ -169,12 +169,19 @@ bool read_value(Arguments &arguments, Reading &reading, GroupEntry &entry) {
     return true;
   }
   if (!read_span(word->text, entry)) return wrong(*word, reading, "an address, a range or a prefix");
+  const auto dash = word->text.find('-');
+  if (dash != std::string_view::npos && entry.first == entry.last &&
+      !base::IpAddress::parse(word->text.substr(dash + 1)))
+    reading.complain(FindingId::tolerated, word->span, "keepalived ignores a range of one address",
+                     fmt::format("write `{}`", entry.first.to_string()));
   if (!read_port(arguments, reading, entry.port)) return false;
   if (entry.port) entry.text += fmt::format(" {}", *entry.port);
   return true;
 }
 
 bool read_value(Arguments &arguments, Reading &reading, BytePattern &pattern) {
+  if (arguments.left() == 1 && arguments.peek()->text.empty())
+    return wrong(*arguments.take(), reading, "a string of hexadecimal digits");
   int high = -1;
   int high_mask = 0;
   const auto *word = next(arguments, reading, "hexadecimal digits");
@@ -213,8 +220,10 @@ bool read_value(Arguments &arguments, Reading &reading, std::vector<StatusRange>
     const auto dash = std::min(word->text.find('-'), word->text.size());
     const auto first = bounded(word->text.substr(0, dash), 100, 599);
     const auto last = dash == word->text.size() ? first : bounded(word->text.substr(dash + 1), 100, 599);
-    if (!first || !last || *last < *first) return wrong(*word, reading, "a status code or a range of them, 100 to 599");
-    codes.push_back({static_cast<std::uint16_t>(*first), static_cast<std::uint16_t>(*last)});
+    if (!first || !last || *last < *first)
+      wrong(*word, reading, "a status code or a range of them, 100 to 599");
+    else
+      codes.push_back({static_cast<std::uint16_t>(*first), static_cast<std::uint16_t>(*last)});
   }
   return !codes.empty();
 }

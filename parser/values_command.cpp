@@ -59,7 +59,9 @@ bool read_value(Arguments &arguments, Reading &reading, Command &value) {
   auto argv = split_command(word.text);
   if (!argv) argv = split_once(word, span, reading);
   if (!argv || argv->empty()) {
-    reading.complain(FindingId::bad_command, span,
+    const auto &takes = reading.keyword->takes;
+    const bool is_empty_notify = argv && takes.max > 0 && !takes.exact;
+    reading.complain(is_empty_notify ? FindingId::ignored_value : FindingId::bad_command, span,
                      argv ? "the command is empty" : "a quote inside this command is never closed",
                      argv ? "" : "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
     return false;

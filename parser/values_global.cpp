@@ -31,21 +31,24 @@ constexpr auto mode_names = std::to_array<Choice>({{"IRUSR", 0400},
 
 constexpr auto include_problems = std::to_array<std::string_view>({"read", "match", "wildcard_match", "brace_match"});
 
-std::optional<unsigned> parse_mask(std::string_view text) {
+std::optional<unsigned> parse_mask_number(std::string_view text) {
   const auto number = read_c_integer(text);
-  if (number.quality == Number::Quality::good && number.value >= 0 && number.value <= 0777)
-    return static_cast<unsigned>(number.value);
+  if (number.quality != Number::Quality::good || number.value > 0777) return std::nullopt;
+  return static_cast<unsigned>(number.value);
+}
+
+std::optional<unsigned> parse_mask_names(std::string_view text) {
   unsigned bits = 0;
-  while (!text.empty()) {
-    const auto bar = std::min(text.find('|'), text.size());
+  for (;;) {
+    const auto bar = text.find('|');
     auto name = text.substr(0, bar);
     if (name.starts_with("S_")) name.remove_prefix(2);
     const auto found = std::ranges::find(mode_names, name, &Choice::word);
     if (found == mode_names.end()) return std::nullopt;
     bits |= static_cast<unsigned>(found->value);
-    text.remove_prefix(std::min(bar + 1, text.size()));
+    if (bar == std::string_view::npos) return bits;
+    text.remove_prefix(bar + 1);
   }
-  return bits;
 }
 
 }  // namespace
@@ -54,10 +57,18 @@ bool read_mask(void *object, Arguments &arguments, Reading &reading) {
   const auto span = arguments.peek() ? arguments.peek()->span : arguments.end_span();
   std::string text;
   if (!read_value(arguments, reading, text)) return false;
-  const auto bits = parse_mask(text);
-  if (bits) static_cast<GlobalDefs *>(object)->umask = bits;
-  if (!bits) reading.complain(FindingId::bad_value, span, fmt::format("`{}` is no set of mode bits", text));
-  return bits.has_value();
+  const bool is_number = text.find_first_of("0123456789") == 0;
+  // Blanks may stand around the bars.
+  while (!is_number && !arguments.empty()) text += arguments.take()->text;
+  const auto bits = is_number ? parse_mask_number(text) : parse_mask_names(text);
+  if (!bits) {
+    reading.complain(FindingId::bad_value, span, fmt::format("`{}` is no set of mode bits", text));
+    return false;
+  }
+  if (text.find("S_") != std::string::npos)
+    reading.complain(FindingId::tolerated, span, "keepalived knows the mode bits only without `S_`");
+  static_cast<GlobalDefs *>(object)->umask = bits;
+  return true;
 }
 
 bool write_mask(const void *object, const Keyword &, std::string &out) {
@@ -70,6 +81,9 @@ bool read_include_checks(void *object, Arguments &arguments, Reading &reading) {
   std::vector<std::string> kept;
   while (const auto *word = arguments.take()) {
     const bool sign = word->text.starts_with('+') || word->text.starts_with('-');
+    if (!sign && !kept.empty())
+      reading.complain(FindingId::tolerated, word->span, "keepalived ignores a second check without a sign",
+                       fmt::format("write `+{}`", word->text));
     if (std::ranges::count(include_problems, word->text.substr(sign)) > 0)
       kept.emplace_back(word->text);
     else

@@ -5,6 +5,7 @@
 #include <linux/ethtool.h>
 #include <linux/sockios.h>
 #include <net/if.h>
+#include <net/if_arp.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <pwd.h>
@@ -106,22 +107,36 @@ std::string ThisHost::name_in_kernel(const std::string &name) const {
   return ioctl(socket_.number(), SIOCGIFNAME, &request) == 0 ? std::string{request.ifr_name} : std::string{};
 }
 
-bool ThisHost::interface_exists(const std::string &name) const { return name_in_kernel(name) == name; }
+bool ThisHost::interface_exists(const std::string &name) const { return !name.empty() && name_in_kernel(name) == name; }
 
 std::string ThisHost::interface_behind(const std::string &name) const {
   auto own = name_in_kernel(name);
   return own == name ? std::string{} : own;
 }
 
-bool ThisHost::is_virtual_link(const std::string &name) const {
+std::string ThisHost::driver_of(const std::string &name) const {
   ethtool_drvinfo driver{};
   driver.cmd = ETHTOOL_GDRVINFO;
   ifreq request{};
   name.copy(request.ifr_name, sizeof(request.ifr_name) - 1);
   request.ifr_data = reinterpret_cast<char *>(&driver);
-  if (ioctl(socket_.number(), SIOCETHTOOL, &request) != 0) return false;
-  const std::string_view kind{driver.driver};
-  return kind == "macvlan" || kind == "ipvlan";
+  return ioctl(socket_.number(), SIOCETHTOOL, &request) == 0 ? std::string{driver.driver} : std::string{};
+}
+
+bool ThisHost::is_virtual_link(const std::string &name) const {
+  const auto driver = driver_of(name);
+  return driver == "macvlan" || driver == "ipvlan";
+}
+
+std::optional<parser::LinkFacts> ThisHost::link(const std::string &name) const {
+  ifreq request{};
+  name.copy(request.ifr_name, sizeof(request.ifr_name) - 1);
+  if (ioctl(socket_.number(), SIOCGIFFLAGS, &request) != 0) return std::nullopt;
+  const bool has_multicast = (request.ifr_flags & IFF_MULTICAST) != 0;
+  if (ioctl(socket_.number(), SIOCGIFHWADDR, &request) != 0) return std::nullopt;
+  return parser::LinkFacts{.is_ethernet = request.ifr_hwaddr.sa_family == ARPHRD_ETHER,
+                           .has_multicast = has_multicast,
+                           .is_vrf = driver_of(name) == "vrf"};
 }
 
 unsigned ThisHost::processors() const {
@@ -129,9 +144,16 @@ unsigned ThisHost::processors() const {
   return count > 0 ? static_cast<unsigned>(count) : 0;
 }
 
-bool ThisHost::directory_exists(const std::string &path) const {
-  std::error_code none;
-  return std::filesystem::is_directory(path, none);
+parser::PathKind ThisHost::path_kind(const std::string &path) const {
+  using std::filesystem::file_type;
+  std::error_code ignored;
+  switch (std::filesystem::status(path, ignored).type()) {
+    case file_type::none: return parser::PathKind::unknown;
+    case file_type::not_found: return parser::PathKind::missing;
+    case file_type::directory: return parser::PathKind::directory;
+    case file_type::regular: return parser::PathKind::regular;
+    default: return parser::PathKind::other;
+  }
 }
 
 bool ThisHost::may_use_foreign_addresses(base::Family family) const {

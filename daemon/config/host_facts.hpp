@@ -26,8 +26,9 @@ class ThisHost final : public parser::HostFacts {
   bool interface_exists(const std::string &name) const override;
   std::string interface_behind(const std::string &name) const override;
   bool is_virtual_link(const std::string &name) const override;
+  std::optional<parser::LinkFacts> link(const std::string &name) const override;
+  parser::PathKind path_kind(const std::string &path) const override;
   unsigned processors() const override;
-  bool directory_exists(const std::string &path) const override;
   bool may_use_foreign_addresses(base::Family family) const override;
   bool has_address(const base::IpAddress &address) const override;
   parser::ScriptFacts script(const parser::Command &command, const parser::Identity *run_as,
@@ -36,6 +37,8 @@ class ThisHost final : public parser::HostFacts {
  private:
   /// What the kernel calls the interface it finds by this name; empty if it finds none.
   std::string name_in_kernel(const std::string &name) const;
+  /// The name of its driver; empty if it is not known.
+  std::string driver_of(const std::string &name) const;
 
   ThisSystem system_;
   /// Read when a route or rule first asks.

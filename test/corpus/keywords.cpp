@@ -24,24 +24,6 @@ using namespace corpus;
 const std::set<std::string_view> positional{"IPADDR[/PREFIX]", "IPADDR", "IFNAME", "NAME", "[type]", "[to] PREFIX"};
 const std::string interfaces = "eth0,eth1";
 
-void replace_all(std::string &text, std::string_view from, std::string_view to) {
-  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-    text.replace(at, from.size(), to);
-}
-
-std::map<std::string, std::string> read_contexts(const std::string &path) {
-  constexpr std::string_view mark = "%%% ";
-  std::map<std::string, std::string> contexts;
-  std::ifstream stream{path};
-  std::string name;
-  for (std::string line; std::getline(stream, line);)
-    if (line.starts_with(mark))
-      name = line.substr(mark.size());
-    else
-      contexts[name] += line + "\n";
-  return contexts;
-}
-
 /// "PATH\tKEYWORD" of every row of the schema dump, read as the lines of text it is.
 std::set<std::string> schema_keywords() {
   std::set<std::string> keywords;

@@ -27,3 +27,13 @@ test('keywords', corpus_keywords,
   args: [files('keyword_contexts.conf', 'keywords.tsv')] +
     (import('fs').exists(reference_keywords) ? [reference_keywords] : []),
   suite: 'corpus')
+
+# A smallest configuration for each complaint of keepalived 2.2.7.
+corpus_complaints = executable('corpus_complaints', 'complaints.cpp',
+  include_directories: include_directories('.'),
+  implicit_include_directories: false,
+  dependencies: [parser_dep, fmt])
+
+test('complaints', corpus_complaints,
+  args: files('complaint_contexts.conf', 'complaints.tsv', '../../contrib/docs/differences.md'),
+  suite: 'corpus')

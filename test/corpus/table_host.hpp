@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 #include <map>
+#include <optional>
 #include <set>
 #include <sstream>
 #include <string>
@@ -38,6 +39,25 @@ inline std::vector<Row> read_table(const std::string &path) {
     rows.push_back(std::move(row));
   }
   return rows;
+}
+
+inline void replace_all(std::string &text, std::string_view from, std::string_view to) {
+  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+    text.replace(at, from.size(), to);
+}
+
+/// The configurations of a file by their names; each begins with a line "%%% NAME".
+inline std::map<std::string, std::string> read_contexts(const std::string &path) {
+  constexpr std::string_view mark = "%%% ";
+  std::map<std::string, std::string> contexts;
+  std::ifstream stream{path};
+  std::string name;
+  for (std::string line; std::getline(stream, line);)
+    if (line.starts_with(mark))
+      name = line.substr(mark.size());
+    else
+      contexts[name] += line + "\n";
+  return contexts;
 }
 
 /// The programs among the scripts of both collections that the recording machine had.
@@ -77,11 +97,22 @@ class TableHost final : public HostFacts {
     return routing_names.contains(text);
   }
   bool interface_exists(const std::string &name) const override { return names_.contains(name); }
+  std::optional<LinkFacts> link(const std::string &name) const override {
+    if (!interface_exists(name)) return std::nullopt;
+    return LinkFacts{.is_ethernet = name != "tun0", .has_multicast = name != "nomcast0"};
+  }
+  PathKind path_kind(const std::string &path) const override {
+    if (path.starts_with("/nonexistent") || path.starts_with(no_program + "/")) return PathKind::missing;
+    return path == no_program ? PathKind::regular : path == "/tmp" ? PathKind::directory : PathKind::unknown;
+  }
   ScriptFacts script(const Command &command, const Identity *run_as, const GlobalDefs &global) const override {
     if (global.enable_script_security && !run_as)
       return {ScriptFacts::Verdict::unknown_user, "there is no user keepalived_script"};
     if (run_as && !user_exists(run_as->user)) return {ScriptFacts::Verdict::unknown_user, "there is no such user"};
+    if (run_as && run_as->group == "no_such_group")
+      return {ScriptFacts::Verdict::unknown_user, "there is no such group"};
     if (programs.contains(command.argv.front())) return {};
+    if (command.argv.front() == "/mnt/writable") return {ScriptFacts::Verdict::unsafe, "writable by everybody"};
     if (command.argv.front() == no_program) return {ScriptFacts::Verdict::not_executable, "not executable"};
     return {ScriptFacts::Verdict::not_found, "not found"};
   }

@@ -104,6 +104,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   void note_trouble(const Place &place, const std::string &why);
   std::size_t receive_buffer(const netlink::Link *link) const;
   bool knows(const base::IpAddress &sender) const override;
+  bool sends_from(const base::IpAddress &address) const override { return address == source_; }
   Advert own_advert(base::Priority priority) const;
   void send_to(const base::IpAddress &destination, const Advert &advert);
   const base::IpAddress &checksum_destination(const base::IpAddress &destination) const;

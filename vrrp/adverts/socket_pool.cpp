@@ -132,9 +132,14 @@ void SocketPool::dispatch(SharedSocket &shared, std::span<const std::byte> messa
   const auto vrid = vrid_of(shared.key, message);
   auto *endpoint = shared.at(vrid);
   if (endpoint == nullptr) return note_unknown(shared.key, vrid, arrival);
-  if (endpoint->next_ != nullptr)
-    while (endpoint != nullptr && !endpoint->subscriber_.knows(arrival.source)) endpoint = endpoint->next_;
-  if (endpoint != nullptr) endpoint->subscriber_.receive(message, arrival);
+  if (endpoint->next_ == nullptr) return endpoint->subscriber_.receive(message, arrival);
+  Endpoint::Subscriber *chosen = nullptr;
+  for (; endpoint != nullptr; endpoint = endpoint->next_) {
+    auto &subscriber = endpoint->subscriber_;
+    if (subscriber.knows(arrival.source) && (chosen == nullptr || subscriber.sends_from(arrival.destination)))
+      chosen = &subscriber;
+  }
+  if (chosen != nullptr) chosen->receive(message, arrival);
 }
 
 void SocketPool::note_unknown(const SocketKey &key, base::Vrid vrid, const Arrival &arrival) {

@@ -47,6 +47,8 @@ class Endpoint {
     virtual void receive(std::span<const std::byte> message, const Arrival &arrival) = 0;
     /// Where several have the same VRID on one socket (unicast only): whether the sender is its.
     virtual bool knows(const base::IpAddress &sender) const = 0;
+    /// Where several of those know the sender: whether the advert is addressed to its source address.
+    virtual bool sends_from(const base::IpAddress &address) const = 0;
   };
 
   Endpoint(const Endpoint &) = delete;

@@ -29,6 +29,12 @@ class SomeHost final : public HostFacts {
   bool has_address(const sempervivum::base::IpAddress &address) const override {
     return address == sempervivum::base::IpAddress::parse("192.0.2.1");
   }
+  std::optional<LinkFacts> link(const std::string &name) const override {
+    return LinkFacts{.has_multicast = name != "eth1"};
+  }
+  PathKind path_kind(const std::string &path) const override {
+    return path == "/plain" ? PathKind::regular : PathKind::unknown;
+  }
   ScriptFacts script(const Command &command, const Identity *, const GlobalDefs &) const override {
     using Verdict = ScriptFacts::Verdict;
     const auto &name = command.argv.front();
@@ -116,6 +122,8 @@ const std::multimap<std::string_view, std::string> examples{
     {"bad-value", global("vrrp_mcast_group4 192.0.2.1")},
     {"too-long", parse::instance("interface averyveryverylongname")},
     {"ignored-value", global("smtp_helo_name")},
+    {"doubtful-value", global("vrrp_mcast_group6 ff05::12")},
+    {"tolerated", global("snmp_socket a b")},
     {"default-value", global("vrrp_garp_interval 0")},
     {"comment-in-value", parse::instance("authentication {\n auth_type PASS\n auth_pass top!secret\n}")},
     {"odd-quotes", script("", "\"/x it\\'s\"")},
@@ -202,6 +210,12 @@ const std::multimap<std::string_view, std::string> examples{
     {"ipvlan-without-source", parse::instance("use_ipvlan")},
     {"vmac-without-xmit-base", parse::instance("use_vmac\nunicast_peer {\n 192.0.2.5\n}")},
     {"vmac-without-xmit-base", parse::instance("use_vmac\nunicast_fault_no_peer")},
+    {"state-conflict", parse::instance("state MASTER\nstate BACKUP")},
+    {"shared-vmac", parse::instance("use_vmac") +
+                        parse::instance("interface eth1\nvirtual_ipaddress {\n 192.0.2.9 dev eth0 use_vmac\n}", "B")},
+    {"unsuitable-interface", parse::instance("interface eth1")},
+    {"unusable-path", global("config_save_dir /plain")},
+    {"incomplete-tunnel", service("lb_kind TUN type gue")},
     {"ah-with-master", parse::instance("state MASTER\npriority 100\nauthentication {\n auth_type AH\n auth_pass 1\n}")},
     {"zero-repeat", parse::instance("garp_master_repeat 0")},
     {"limited-value", global("vrrp_rt_priority 100")},
@@ -315,6 +329,9 @@ const std::multimap<std::string_view, std::string> good{
     {"unused-script", "\xef\xbb\xbf" + script("") + parse::instance(tracking)},
     {"weight-without-effect", script("weight 5") + parse::instance(tracking) +
                                   "vrrp_sync_group G {\n group {\n VI_1\n VI_2\n }\n sync_group_tracking_weight\n}\n"},
+    {"long-password",
+     "vrrp_instance A {\n authentication {\n auth_type PASS\n auth_pass 123456789\n }\n virtual_ipaddress {\n "
+     "fe80::1\n }\n}\n"},
     {"owner-priority",
      "vrrp_instance A {\n interface eth0\n virtual_router_id 5\n priority 255\n virtual_ipaddress {\n"
      " 192.0.2.1/24\n }\n}\n"},

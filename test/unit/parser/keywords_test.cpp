@@ -1,5 +1,6 @@
 // Every keyword, by the tables themselves: a configuration is made for each row.
 #include <map>
+#include <set>
 
 #include "catch.hpp"
 #include "parse.hpp"
@@ -37,6 +38,7 @@ std::string example(const Keyword &row) {
   if (row.name == "vrrp_mcast_group6") return "ff02::13";
   if (row.name == "include_check") return "read -match";
   if (row.name == "persistence_granularity") return "255.255.255.0";
+  if (row.name == "digest") return std::string(32, 'f');
   if (row.name == "features") return "ecn";
   if (row.name == "group" && row.takes.kind == Kind::address) return "224.0.0.81";
   switch (row.takes.kind) {
@@ -96,6 +98,12 @@ std::string what_it_lacks(const Place &place) {
   return place.path.ends_with("routes/ (line)") ? "198.51.100.0/24" : "";
 }
 
+bool is_action(const std::string &statement) {
+  const std::set<std::string> actions{"table",       "lookup",   "l3mdev", "blackhole",
+                                      "unreachable", "prohibit", "goto",   "nop"};
+  return actions.contains(statement.substr(0, statement.find(' ')));
+}
+
 /// `statement` where it belongs, with all blocks around it.
 std::string within(const Place &place, std::string statement) {
   static const auto all = ways();
@@ -106,7 +114,8 @@ std::string within(const Place &place, std::string statement) {
     case Shape::block: return within(*way.outer, name + positionals(place) + " {\n" + statement + "\n}");
     case Shape::items:
       // A rule is nothing without an action.
-      if (place.path.ends_with("_rules/ (line)")) statement = "table 7 preference 5 " + statement;
+      if (place.path.ends_with("_rules/ (line)"))
+        statement = (is_action(statement) ? "preference 5 " : "table 7 preference 5 ") + statement;
       statement = positionals(place) + " " + what_it_lacks(place) + " " + statement;
       return within(*way.outer, name.empty() ? statement : name + " {\n" + statement + "\n}");
     default: return within(*way.outer, name + positionals(place) + " " + what_it_lacks(place) + " " + statement);

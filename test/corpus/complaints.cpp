@@ -1,0 +1,97 @@
+// One smallest configuration for each complaint of keepalived 2.2.7, and similar ones that it accepts.
+//
+//   complaints CONTEXTS TABLE DIFFERENCES
+//
+// TABLE is tab separated and has a heading. Its columns:
+//   context, statement  the configuration: that context of CONTEXTS with the statement in place of @@, where
+//                       " ; " ends a line
+//   rc_2.2.7            the exit status of keepalived's -t (see record_complaints)
+//   runs_2.2.7          whether keepalived runs the configuration; if it does, we must
+//   finding             what --check must show; "-" if nothing is required
+//   ours, difference    our exit status where it differs on purpose, and the row of DIFFERENCES that says why
+#include <fmt/format.h>
+
+#include "parser/dump.hpp"
+#include "parser/load.hpp"
+#include "parser/render.hpp"
+#include "table_host.hpp"
+
+namespace {
+
+using namespace corpus;
+
+/// The configuration, and the directory /tmp.
+class CaseFiles final : public FileReader {
+ public:
+  explicit CaseFiles(std::string text) : files_{{{"main.conf", std::move(text)}, {"/tmp", ""}}} {}
+  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
+    if (path == "/tmp") return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::directory, 0});
+    return files_.read(path);
+  }
+  std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
+
+ private:
+  MemoryFiles files_;
+};
+
+/// `host` is null for a start of the daemon, which does not ask it.
+Loaded load_case(const std::string &text, const HostFacts *host, bool testing) {
+  CaseFiles files{text};
+  LoadOptions options;
+  options.source.file = std::string{"main.conf"};
+  options.testing = testing;
+  options.host = host;
+  return load(options, files);
+}
+
+bool shows(const Loaded &loaded, std::string_view name) {
+  return std::ranges::any_of(loaded.diagnostics.findings(),
+                             [=](const Finding &finding) { return !finding.implied && finding.kind().name == name; });
+}
+
+/// What is wrong with our answers to one case; empty if they are right.
+std::string judge(const std::string &text, Row row, const std::string &differences) {
+  const TableHost host{"eth0,eth1,tun0,nomcast0", false};
+  const auto tested = load_case(text, &host, true);
+  const auto verdict = render_test(tested.diagnostics, tested.source);
+  const auto &wanted = row["ours"].empty() ? row["rc_2.2.7"] : row["ours"];
+  if (std::to_string(verdict.exit_code) != wanted)
+    return fmt::format("-t ends with {} instead of {}\n{}", verdict.exit_code, wanted, verdict.text);
+  if (!row["ours"].empty() && differences.find(fmt::format("\n| {} |", row["difference"])) == std::string::npos)
+    return "its difference is not documented";
+  const auto checked = load_case(text, &host, false);
+  if (row["finding"] == "-" ? verdict.exit_code != 0 : !shows(checked, row["finding"]))
+    return fmt::format("--check does not show {}\n{}", row["finding"], render(checked.diagnostics, checked.source));
+  const auto started = load_case(text, nullptr, false);
+  if (row["runs_2.2.7"] == "yes" && !started.runnable()) return "keepalived runs it, and we do not";
+  if (load_case(dump_text(started.config), nullptr, false).config != started.config)
+    return "the dump reads back as something else";
+  return {};
+}
+
+}  // namespace
+
+int main(int count, char **arguments) {
+  if (count != 4) {
+    fmt::print("complaints CONTEXTS TABLE DIFFERENCES\n");
+    return 2;
+  }
+  const auto contexts = read_contexts(arguments[1]);
+  const auto rows = read_table(arguments[2]);
+  std::stringstream differences;
+  differences << std::ifstream{arguments[3]}.rdbuf();
+  std::size_t wrong = 0;
+  std::size_t reviewed = 0;
+  for (const auto &row : rows) {
+    auto statement = row.at("statement");
+    replace_all(statement, " ; ", "\n");
+    auto text = contexts.at(row.at("context"));
+    replace_all(text, "@@", statement);
+    const auto fault = judge(text, row, differences.str());
+    if (!fault.empty()) fmt::print("{}: {}: {}\n", row.at("context"), row.at("statement"), fault);
+    wrong += !fault.empty();
+    reviewed += row.contains("ours") && !row.at("ours").empty();
+  }
+  fmt::print("{} cases, {} reviewed differences, {} wrong\n", rows.size(), reviewed, wrong);
+  return wrong == 0 && !rows.empty() ? 0 : 1;
+}
