@@ -10,6 +10,9 @@
 
 namespace sempervivum::base {
 
+template <class T>
+concept Described = boost::describe::has_describe_members<T>::value;
+
 /// Calls visit(name, member) in the order of the description. Members of base classes come first.
 template <class T, class Visit>
 void for_each_member(T &value, Visit visit) {

@@ -2,12 +2,11 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
-#include <string_view>
 
 #include "base/bfd_event.hpp"
 #include "base/clock.hpp"
+#include "base/describe.hpp"
 #include "base/log.hpp"
 
 namespace sempervivum::daemon {
@@ -21,15 +20,12 @@ struct SessionReport {
   /// The monotonic clock is the same in all processes.
   base::Instant at{};
 };
+BOOST_DESCRIBE_STRUCT(SessionReport, (), (session, event, for_vrrp, for_checkers, at))
 
 /// keepalived's line for it, under -D.
 void log_session(const SessionReport &report, base::Log log);
 
 /// The last of each session, by its name.
 using KnownSessions = std::map<std::string, base::BfdEvent, std::less<>>;
-
-std::string serialise(const SessionReport &report);
-/// Nothing if the bytes are damaged.
-std::optional<SessionReport> deserialise_report(std::string_view bytes);
 
 }  // namespace sempervivum::daemon

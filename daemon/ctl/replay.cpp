@@ -7,7 +7,6 @@
 #include <cmath>
 #include <cstdio>
 #include <fstream>
-#include <iterator>
 #include <optional>
 #include <system_error>
 
@@ -73,11 +72,21 @@ void print_all(const Invocation &invocation, const std::vector<EventRecord> &all
   for (const auto &one : all) print(lines.text(one, invocation));
 }
 
+/// The next line, at most `budget` bytes long; its length is subtracted. Nothing at the end of the input or the budget.
+std::optional<std::string> read_line(std::istream &input, std::size_t &budget) {
+  std::string line;
+  for (char byte = 0; input.get(byte) && budget > 0; line += byte) {
+    --budget;
+    if (byte == '\n') return line;
+  }
+  return input.eof() && !line.empty() ? std::optional{std::move(line)} : std::nullopt;
+}
+
 }  // namespace
 
-base::Expected<Report, std::string> read_report(std::string_view text) {
-  const auto end = std::min(text.find('\n'), text.size());
-  const auto header = record::from_json<daemon::ReportHeader>(text.substr(0, end));
+base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size) {
+  std::size_t header_budget = 4096;
+  const auto header = record::from_json<daemon::ReportHeader>(read_line(input, header_budget).value_or(""));
   if (!header || header->report < 1) return base::unexpected(std::string{"this is no report of keepalivedctl"});
   if (header->report > daemon::report_version)
     return base::unexpected(
@@ -87,26 +96,25 @@ base::Expected<Report, std::string> read_report(std::string_view text) {
   Report report;
   report.node = header->node;
   daemon::LifeReader lives;
-  for (auto rest = text.substr(std::min(end + 1, text.size())); !rest.empty();) {
-    const auto line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    const auto value = read_json(line);
+  auto budget = max_size;
+  while (const auto line = read_line(input, budget)) {
+    const auto value = read_json(*line);
     daemon::ReportLine read;
     const bool fits = record::read(value, read);
     if (!value.is_object() || (read.kind == daemon::LineKind::input && !lives.add(value.get_object())))
       ++report.damaged;
     if (fits && read.event && read.event->from && read.event->to) report.decisions.push_back(*read.event);
   }
+  if (!input.eof()) return base::unexpected(fmt::format("a report has at most {} MiB", max_size >> 20U));
   report.lives = lives.take();
   return report;
 }
 
 int replay(const Invocation &invocation, const std::string &file) {
   std::ifstream stream{file, std::ios::binary};
-  const std::string text{std::istreambuf_iterator<char>{stream}, {}};
+  const auto report = read_report(stream);
   if (!stream.is_open() || stream.bad())
     return give_up(exit_usage, fmt::format("cannot read {}: {}", file, std::generic_category().message(errno)));
-  const auto report = read_report(text);
   if (!report) return give_up(exit_usage, fmt::format("{}: {}", file, report.error()));
   if (report->damaged > 0) give_up(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
   if (report->lives.empty()) return give_up(exit_usage, fmt::format("{}: nothing is recorded of any router", file));

@@ -1,8 +1,9 @@
 /// A report read again: what routers were told, and what they decided then.
 #pragma once
 
+#include <cstddef>
+#include <istream>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/expected.hpp"
@@ -21,8 +22,12 @@ struct Report {
   std::size_t damaged = 0;
 };
 
-/// Fails, with a reason, if it is no report, or one of a version that says more than we know.
-base::Expected<Report, std::string> read_report(std::string_view text);
+/// A report of a thousand instances has a few megabytes.
+inline constexpr std::size_t max_report_size = 256U << 20U;
+
+/// Fails, with a reason, if the input is not a report, is of a later version, or is longer than `max_size` bytes.
+/// The first line decides, so little is read of a file that is not a report.
+base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size = max_report_size);
 
 /// keepalivedctl simulate --replay: recorded routers live their lives again.
 ///

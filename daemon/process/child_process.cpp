@@ -5,6 +5,7 @@
 
 #include <cerrno>
 
+#include "daemon/host/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "vrrp/plan/stop_hold.hpp"
@@ -44,7 +45,7 @@ int ChildProcess::run() {
                             },
                         .report_session =
                             [this](const SessionReport &report) {
-                              channel_.send({ControlMessage::Kind::session, serialise(report)});
+                              channel_.send({ControlMessage::Kind::session, to_bytes(report)});
                             },
                         .keep_orders =
                             [this](const std::string &orders) {
@@ -73,7 +74,7 @@ void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
   if (message.kind == ControlMessage::Kind::names) return learn_names(message.text);
   if (message.kind == ControlMessage::Kind::session)
-    if (const auto report = deserialise_report(message.text)) return engine_.hear(*report);
+    if (const auto report = from_bytes<SessionReport>(message.text)) return engine_.hear(*report);
   if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
   if (message.kind == ControlMessage::Kind::order) return obey(message);
   if (message.kind == ControlMessage::Kind::ask) channel_.send({ControlMessage::Kind::alive});

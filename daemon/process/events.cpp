@@ -3,28 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <cstring>
-#include <limits>
-#include <type_traits>
 #include <utility>
 
 #include "base/wall_time.hpp"
+#include "daemon/host/byte_stream.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
-struct Header {
-  base::Instant at;
-  std::optional<vrrp::Explain> decision;
-  EventKind kind;
-  std::uint8_t name_size;
-  std::uint16_t text_size;
-};
-static_assert(std::is_trivially_copyable_v<Header>);
-
-std::string_view beginning(std::string_view text, std::size_t most) { return text.substr(0, most); }
+constexpr std::size_t max_event_name = 255;
+constexpr std::size_t max_event_text = 1000;
 
 /// What has just happened asks for more than to be told.
 constexpr base::Duration moment = std::chrono::milliseconds{50};
@@ -46,29 +35,10 @@ EventRecord event_record(EventHistory::Id id, double at, const ChildEvent &event
 
 }  // namespace
 
-void append(std::string &bytes, const ChildEvent &event) {
-  constexpr std::size_t longest_text = 1000;
-  const auto name = beginning(event.name, std::numeric_limits<std::uint8_t>::max());
-  const auto text = beginning(event.text, longest_text);
-  const Header header{event.at, event.decision, event.kind, static_cast<std::uint8_t>(name.size()),
-                      static_cast<std::uint16_t>(text.size())};
-  std::array<char, sizeof header> raw{};
-  std::memcpy(raw.data(), &header, sizeof header);
-  bytes.append(raw.data(), raw.size()).append(name).append(text);
-}
-
 std::vector<ChildEvent> read_events(std::string_view bytes) {
   std::vector<ChildEvent> all;
-  while (bytes.size() >= sizeof(Header)) {
-    Header header;
-    std::memcpy(&header, bytes.data(), sizeof header);
-    bytes.remove_prefix(sizeof header);
-    const std::size_t name_size = header.name_size;
-    if (header.kind > EventKind::lost || bytes.size() < name_size + header.text_size) break;
-    all.push_back({header.at, header.kind, std::string{bytes.substr(0, name_size)},
-                   std::string{bytes.substr(name_size, header.text_size)}, header.decision});
-    bytes.remove_prefix(name_size + header.text_size);
-  }
+  ByteReader in{bytes};
+  for (ChildEvent event; in.read(event);) all.push_back(event);
   return all;
 }
 
@@ -78,6 +48,8 @@ void EventSender::note(ChildEvent event) {
     ++lost_;
     return;
   }
+  event.name.resize(std::min(event.name.size(), max_event_name));
+  event.text.resize(std::min(event.text.size(), max_event_text));
   waiting_.push_back(std::move(event));
   if (!due_) send_later(moment);
 }
@@ -92,7 +64,7 @@ void EventSender::send() {
   std::string bytes;
   auto event = waiting_.begin();
   for (std::size_t count = 0; event != waiting_.end() && count < most_at_once && bytes.size() < enough; ++count)
-    append(bytes, *event++);
+    bytes += to_bytes(*event++);
   // Otherwise the parent is busy.
   if (send_(bytes)) waiting_.erase(waiting_.begin(), event);
   if (!waiting_.empty()) return send_later(sending_pause);

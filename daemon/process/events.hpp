@@ -28,10 +28,9 @@ struct ChildEvent {
   /// Of a decision; has its words.
   std::optional<vrrp::Explain> decision{};
 };
+BOOST_DESCRIBE_STRUCT(ChildEvent, (), (at, kind, name, text, decision))
 
-/// Appends its bytes, which only a process of the same program reads.
-void append(std::string &bytes, const ChildEvent &event);
-/// Up to the first that is damaged.
+/// The events of a message from EventSender, up to the first that is cut off.
 std::vector<ChildEvent> read_events(std::string_view bytes);
 
 /// In a child: what happened, on its way to the parent, which keeps it.
@@ -42,7 +41,7 @@ std::vector<ChildEvent> read_events(std::string_view bytes);
 /// Thread: that of the io_context.
 class EventSender {
  public:
-  /// Takes what append() made; returns whether it has left.
+  /// Sends one message of events; returns false if the parent is busy.
   using Send = std::function<bool(const std::string &bytes)>;
 
   explicit EventSender(boost::asio::io_context &io) : timer_{io} {}

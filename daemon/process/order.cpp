@@ -4,7 +4,6 @@
 #include <signal.h>
 
 #include <cerrno>
-#include <charconv>
 #include <utility>
 #include <vector>
 
@@ -13,17 +12,15 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// A body may be longer than a message.
-base::UniqueFd as_file(const std::string &body) {
-  auto file = memory_file("order", body);
-  return file ? std::move(*file) : base::UniqueFd{};
+/// The record travels in a memory file, because a body may be longer than a message.
+ControlMessage file_message(ControlMessage::Kind kind, std::string_view bytes) {
+  auto file = memory_file("order", bytes);
+  return {kind, {}, file ? std::move(*file) : base::UniqueFd{}};
 }
 
-/// False: there is none.
-bool read_body(const ControlMessage &message, std::string &body) {
-  auto read = message.file ? read_memory_file(message.file.borrow()) : base::unexpected(base::SystemError{});
-  if (read) body = std::move(*read);
-  return read.has_value();
+template <class Record>
+std::optional<Record> record_in(const ControlMessage &message) {
+  return from_bytes<Record>(read_memory_file(message.file.borrow()).value_or(""));
 }
 
 constexpr unsigned unavailable = 503;
@@ -38,37 +35,13 @@ OrderAnswer absence(ChildKind kind, std::string_view how) {
 }  // namespace
 
 ControlMessage to_message(const NumberedOrder &order) {
-  const auto client = static_cast<std::uint32_t>(order.order.client);
-  const auto begin_by = std::to_string(order.begin_by.time_since_epoch().count());
-  auto text = ByteWriter{}.put(order.number, order.order.path, order.order.by, client, begin_by).take();
-  return {ControlMessage::Kind::order, std::move(text), as_file(order.order.body)};
+  return file_message(ControlMessage::Kind::order, to_bytes(order));
 }
 
-std::optional<NumberedOrder> order_of(const ControlMessage &message) {
-  NumberedOrder read;
-  auto &order = read.order;
-  std::uint32_t client = 0;
-  std::string begin_by;
-  if (!ByteReader{message.text}.read(read.number, order.path, order.by, client, begin_by) ||
-      !read_body(message, order.body))
-    return std::nullopt;
-  order.client = static_cast<pid_t>(client);
-  base::Instant::rep ticks = 0;
-  std::from_chars(begin_by.data(), begin_by.data() + begin_by.size(), ticks);
-  read.begin_by = base::Instant{base::Instant::duration{ticks}};
-  return read;
-}
+std::optional<NumberedOrder> order_of(const ControlMessage &message) { return record_in<NumberedOrder>(message); }
 
 ControlMessage to_message(const NumberedAnswer &answer) {
-  auto text = ByteWriter{}.put(answer.number, answer.answer.status).take();
-  return {ControlMessage::Kind::order_answer, std::move(text), as_file(answer.answer.body)};
-}
-
-std::optional<NumberedAnswer> answer_of(const ControlMessage &message) {
-  NumberedAnswer read;
-  auto &[status, body] = read.answer;
-  if (!ByteReader{message.text}.read(read.number, status) || !read_body(message, body)) return std::nullopt;
-  return read;
+  return file_message(ControlMessage::Kind::order_answer, to_bytes(answer));
 }
 
 bool is_abandoned(const NumberedOrder &order, base::Instant now) {
@@ -90,7 +63,7 @@ void PendingOrders::give(ChildKind kind, ControlChannel *channel, ControlOrder o
 }
 
 void PendingOrders::take(const ControlMessage &message) {
-  const auto told = answer_of(message);
+  const auto told = record_in<NumberedAnswer>(message);
   const auto found = told ? pending_.find(told->number) : pending_.end();
   if (found == pending_.end()) return;
   if (told->answer.status != order_begun) return finish(told->number, told->answer);

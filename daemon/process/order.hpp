@@ -12,6 +12,7 @@
 #include <string>
 
 #include "base/clock.hpp"
+#include "base/describe.hpp"
 #include "base/lifeline.hpp"
 #include "daemon/host/control_channel.hpp"
 #include "daemon/options/child.hpp"
@@ -28,6 +29,7 @@ struct ControlOrder {
   /// The client's process; 0: it is not known.
   pid_t client = 0;
 };
+BOOST_DESCRIBE_STRUCT(ControlOrder, (), (path, body, by, client))
 
 struct OrderAnswer {
   /// As HTTP has it: 200 done, 400 not understood, 404 nothing is called so, 409 refused.
@@ -35,6 +37,7 @@ struct OrderAnswer {
   /// JSON.
   std::string body;
 };
+BOOST_DESCRIBE_STRUCT(OrderAnswer, (), (status, body))
 /// HTTP's Insufficient Storage: done, and it will be forgotten at a restart.
 inline constexpr unsigned not_written = 507;
 /// HTTP's Processing: the child has begun, and its answer follows.
@@ -49,15 +52,16 @@ struct NumberedOrder {
   /// After this the parent no longer expects the child to begin.
   base::Instant begin_by{};
 };
+BOOST_DESCRIBE_STRUCT(NumberedOrder, (), (number, order, begin_by))
 struct NumberedAnswer {
   std::uint32_t number = 0;
   OrderAnswer answer;
 };
+BOOST_DESCRIBE_STRUCT(NumberedAnswer, (), (number, answer))
 
 ControlMessage to_message(const NumberedOrder &order);
 std::optional<NumberedOrder> order_of(const ControlMessage &message);
 ControlMessage to_message(const NumberedAnswer &answer);
-std::optional<NumberedAnswer> answer_of(const ControlMessage &message);
 
 /// In a child that gets to an order: whether it is too late for it, or its client has gone. Such an order is dropped.
 bool is_abandoned(const NumberedOrder &order, base::Instant now);

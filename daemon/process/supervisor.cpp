@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "daemon/host/byte_stream.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -177,7 +178,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
 
 /// Passes the new state of a BFD session to the children that track it.
 void Supervisor::forward_bfd_report(const ControlMessage &message) {
-  const auto report = deserialise_report(message.text);
+  const auto report = from_bytes<SessionReport>(message.text);
   if (!report) return;
   for (const auto &[kind, wanted] :
        {std::pair{ChildKind::vrrp, report->for_vrrp}, std::pair{ChildKind::checkers, report->for_checkers}}) {

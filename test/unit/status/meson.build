@@ -17,6 +17,7 @@ unit_tests += {'status': {
     'routes_test.cpp',
     'server_test.cpp',
     'status_page_test.cpp',
+    'stored_test.cpp',
     'tables_test.cpp',
   ),
   'dependencies': [ctl_dep, daemon_dep, status_data],

@@ -64,6 +64,14 @@ TEST_CASE("a file of another version is read as far as it is understood") {
   CHECK(orders.maintenance().empty());
 }
 
+TEST_CASE("an order for an instance whose name is not UTF-8 is kept") {
+  StandingOrders orders;
+  orders.hold({.instance = "B\xfcro", .by = "root"});
+  StandingOrders read;
+  CHECK(daemon::read_orders(daemon::to_json(orders), read));
+  CHECK(read == orders);
+}
+
 TEST_CASE("each daemon has files of its own") {
   const auto usual = daemon::order_files("/run/keepalived/control.sock");
   CHECK(usual.held == "/run/keepalived/held");

@@ -10,13 +10,7 @@ namespace pinned_test {
 
 using namespace sempervivum;
 using test::data_file;
-
-namespace {
-
-/// The same keys and values in the notation of record::to_json().
-std::string normalized(const std::string &json) { return record::to_json(read_json(json)); }
-
-}  // namespace
+using test::normalized;
 
 TEST_CASE("a status page keeps its keys, their order and its values") {
   const auto text = data_file(GENERATE("status/lb1.json", "status/lb2.json"));

@@ -1,6 +1,8 @@
 // What a report says of routers, written and read again.
 #include "daemon/ctl/report.hpp"
 
+#include <sstream>
+
 #include "catch.hpp"
 #include "daemon/ctl/event_lines.hpp"
 #include "daemon/status/life_json.hpp"
@@ -69,6 +71,11 @@ std::string report_of(const std::string &lines, int version = 1) {
   return "{\"report\":" + std::to_string(version) + ",\"node\":\"lb1\"}\n" + lines;
 }
 
+auto read_report(const std::string &text, std::size_t max_size = ctl::max_report_size) {
+  std::istringstream input{text};
+  return ctl::read_report(input, max_size);
+}
+
 std::string words(const std::vector<vrrp::ReplayedDecision> &all, base::Instant since) {
   std::string text;
   for (const auto &[at, decision] : all) text += std::to_string((at - since).count()) + " " + to_words(decision) + "\n";
@@ -79,7 +86,7 @@ std::string words(const std::vector<vrrp::ReplayedDecision> &all, base::Instant 
 
 TEST_CASE("a life is the same after it was written and read") {
   const auto lives = full_life();
-  const auto report = ctl::read_report(report_of(daemon::to_lines(lives, epoch)));
+  const auto report = read_report(report_of(daemon::to_lines(lives, epoch)));
   REQUIRE(report);
   CHECK(report->damaged == 0);
   REQUIRE(report->lives.size() == 1);
@@ -106,7 +113,7 @@ TEST_CASE("a master that is told to go although nobody comes goes in a replay as
   REQUIRE(router.state() == vrrp::State::backup);
 
   const auto lives = recorder.record.lives();
-  const auto report = ctl::read_report(report_of(daemon::to_lines(lives, epoch)));
+  const auto report = read_report(report_of(daemon::to_lines(lives, epoch)));
   REQUIRE(report);
   const auto decisions = replay(report->lives.at(0));
   REQUIRE(!decisions.empty());
@@ -116,11 +123,11 @@ TEST_CASE("a master that is told to go although nobody comes goes in a replay as
 
 TEST_CASE("a report that is cut off or damaged loses no more than that") {
   const auto lines = daemon::to_lines(full_life(), epoch);
-  const auto cut = ctl::read_report(report_of(lines.substr(0, lines.size() - 20)));
+  const auto cut = read_report(report_of(lines.substr(0, lines.size() - 20)));
   REQUIRE(cut);
   CHECK(cut->damaged == 1);
   CHECK(cut->lives.front().inputs.size() == full_life().front().inputs.size() - 1);
-  const auto strange = ctl::read_report(report_of("no JSON\n{\"kind\":\"unheard of\"}\n" + lines));
+  const auto strange = read_report(report_of("no JSON\n{\"kind\":\"unheard of\"}\n" + lines));
   REQUIRE(strange);
   CHECK(strange->damaged == 1);
   CHECK(strange->lives.size() == 1);
@@ -132,7 +139,7 @@ TEST_CASE("every byte of a report may be another") {
     for (const char other : {'9', '-', '"'}) {
       auto text = whole;
       text[at] = other;
-      const auto report = ctl::read_report(text);
+      const auto report = read_report(text);
       if (report)
         for (const auto &life : report->lives) replay(life);
     }
@@ -140,9 +147,18 @@ TEST_CASE("every byte of a report may be another") {
 }
 
 TEST_CASE("what is no report, or one that says more than we know, is refused with a reason") {
-  CHECK(ctl::read_report("").error() == "this is no report of keepalivedctl");
-  CHECK(ctl::read_report("global_defs {\n}\n").error() == "this is no report of keepalivedctl");
-  CHECK(ctl::read_report(report_of("", 2)).error().starts_with("this report is of version 2"));
+  CHECK(read_report("").error() == "this is no report of keepalivedctl");
+  CHECK(read_report("global_defs {\n}\n").error() == "this is no report of keepalivedctl");
+  CHECK(read_report(report_of("", 2)).error().starts_with("this report is of version 2"));
+}
+
+TEST_CASE("a file that is not a report is refused by its beginning, and a report has a limit") {
+  std::istringstream zeros{std::string(1U << 20U, '\0')};
+  CHECK_FALSE(ctl::read_report(zeros));
+  CHECK(zeros.tellg() < 5000);
+  const auto line = std::string((1U << 20U) - 1, ' ') + "\n";
+  CHECK(read_report(report_of(line), 1U << 20U));
+  CHECK(read_report(report_of(line + "\n"), 1U << 20U).error() == "a report has at most 1 MiB");
 }
 
 TEST_CASE("events are lines with a time, who, what and why") {

@@ -4,6 +4,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
+#include "daemon/host/byte_stream.hpp"
 #include "namespace.hpp"
 
 namespace events_test {
@@ -29,9 +30,8 @@ ChildEvent fault(std::string text) {
 }  // namespace
 
 TEST_CASE("events are the same in the other process") {
-  std::string bytes;
-  daemon::append(bytes, {.at = base::Instant{7s}, .name = "VI_1", .decision = taken_over});
-  daemon::append(bytes, fault("interface down (eth0)"));
+  const auto bytes = daemon::to_bytes(ChildEvent{.at = base::Instant{7s}, .name = "VI_1", .decision = taken_over}) +
+                     daemon::to_bytes(fault("interface down (eth0)"));
   const auto read = daemon::read_events(bytes);
   REQUIRE(read.size() == 2);
   CHECK(read[0].at == base::Instant{7s});

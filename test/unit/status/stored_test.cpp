@@ -1,0 +1,87 @@
+// What earlier releases have stored. The samples are named after the commit that wrote them, and never change.
+#include <sstream>
+
+#include "catch.hpp"
+#include "checkers/server_orders.hpp"
+#include "daemon/ctl/report.hpp"
+#include "daemon/host/byte_stream.hpp"
+#include "daemon/status/order_record.hpp"
+#include "daemon/temporary_directory.hpp"
+#include "status/data.hpp"
+#include "vrrp/protocol/handover_state.hpp"
+#include "vrrp/protocol/replay.hpp"
+
+namespace stored_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using test::data_file;
+using vrrp::State;
+
+TEST_CASE("the handover state of each release is read, and written as it was") {
+  const std::string release = GENERATE("53852c6", "0b6755f");
+  const auto text = data_file("stored/" + release + ".handover");
+  const auto state = vrrp::decode_handover_state(text).value();
+  REQUIRE(state.instances.size() == 2);
+  const auto &[name, vrid, master, sequence] = state.instances[0];
+  CHECK((name == "WEB" && vrid.value() == 51 && sequence == 77));
+  CHECK(master.state == State::master);
+  CHECK(master.deadlines[0] == base::Instant{1h + 1s});
+  const auto &backup = state.instances[1].memory;
+  CHECK(backup.master == vrrp::HeardAdvert{base::IpAddress::parse("fe80::7").value(), base::Priority{200}, 100ms});
+  CHECK(backup.knows_peer == (release == "0b6755f"));
+  CHECK(state.groups.at("G") == State::backup);
+  CHECK(state.scripts.at("chk") == vrrp::Verdict::bad);
+  CHECK(state.settings.at("ipv4/conf/eth0/rp_filter") == 2);
+  CHECK(encode(state) == text);
+}
+
+TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted strings") {
+  const std::uint32_t two = 2;
+  const std::string number{reinterpret_cast<const char *>(&two), sizeof two};
+  CHECK(daemon::ByteWriter{}.put(uid_t{2}, gid_t{2}, "ab").take() == number + number + number + "ab");
+}
+
+TEST_CASE("the holds and the maintenance of 0b6755f are read, and written as they were") {
+  const auto record = daemon::load_orders({TEST_DATA "/stored/0b6755f.held", TEST_DATA "/stored/0b6755f.maintenance"});
+  CHECK(record.damaged.empty());
+  REQUIRE(record.orders.hold_of("HELD") != nullptr);
+  CHECK(record.orders.hold_of("HELD")->by == "root");
+  REQUIRE(record.orders.maintenance_of("AWAY") != nullptr);
+  CHECK(std::abs(record.orders.maintenance_of("AWAY")->until - 1798263801.3415) < 1e-3);
+
+  const test::TemporaryDirectory folder;
+  const daemon::OrderFiles files{folder.path("held"), folder.path("maintenance")};
+  REQUIRE(daemon::save_orders(files, record.orders));
+  CHECK(test::normalized(test::contents(files.held)) == test::normalized(data_file("stored/0b6755f.held")));
+  CHECK(test::normalized(test::contents(files.maintenance)) ==
+        test::normalized(data_file("stored/0b6755f.maintenance")));
+}
+
+TEST_CASE("the server orders of 0b6755f are read, and written as they were") {
+  const auto text = data_file("stored/0b6755f.orders");
+  const checkers::ServerOrders orders{text};
+  const auto *order = orders.find("[192.0.2.1]:tcp:80", "[127.0.1.2]:tcp:8001");
+  REQUIRE(order != nullptr);
+  CHECK(order->state == checkers::AdminState::drain);
+  CHECK(orders.text() == text);
+}
+
+TEST_CASE("a report of 0b6755f is read whole, and its routers decide the same again") {
+  std::istringstream input{data_file("stored/0b6755f.report")};
+  const auto report = ctl::read_report(input).value();
+  CHECK(report.damaged == 0);
+  REQUIRE(report.lives.size() == 6);
+  for (const auto &life : report.lives) {
+    std::vector<std::string> recorded;
+    for (const auto &event : report.decisions)
+      if (event.name == life.name) recorded.push_back(record::to_text(*event.from) + record::to_text(*event.to));
+    std::vector<std::string> replayed;
+    for (const auto &[at, decision] : vrrp::replay(life))
+      replayed.push_back(record::to_text(decision.from) + record::to_text(decision.to));
+    CHECK(recorded.size() >= 2);
+    CHECK(replayed == recorded);
+  }
+}
+
+}  // namespace stored_test
