@@ -1,9 +1,10 @@
 /// How far a real server is from having no connection. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
 #include <string_view>
+
+#include "daemon/status/page.hpp"
 
 namespace sempervivum::ctl {
 
@@ -32,6 +33,6 @@ struct Drain {
 };
 
 /// By a status page, for names as the daemon gives them.
-Drain drain_of(const boost::json::object &page, std::string_view service, std::string_view server);
+Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::string_view server);
 
 }  // namespace sempervivum::ctl

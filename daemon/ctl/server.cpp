@@ -54,8 +54,8 @@ void tell(const Invocation &invocation, const json::object &answer) {
 Drain look(const Invocation &invocation, const json::object &answer) {
   const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
-  const auto page = read_json(reply.body);
-  return drain_of(as_object(page), text_of(answer, "service"), text_of(answer, "server"));
+  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  return drain_of(page, text_of(answer, "service"), text_of(answer, "server"));
 }
 
 /// Until there is something to say, or the time is over.
@@ -98,32 +98,25 @@ int tell_end(const Drain &drain) {
                  "keepalived does not say how many connections there are; what was ordered still holds");
 }
 
-Drain drain_of_server(const json::object &service, const json::object &server) {
-  if (object_of(server, "order").empty()) return {Drain::Kind::taken_back};
-  if (!number_of(server, "active")) return {Drain::Kind::uncounted};
-  if (text_of(server, "state") == "down" && !truth_of(server, "in_table").value_or(true)) return {Drain::Kind::failed};
-  const auto count = [&](std::string_view key) {
-    return static_cast<std::uint64_t>(number_of(server, key).value_or(0));
-  };
+Drain drain_of_server(const daemon::ServiceReport &service, const daemon::ServerReport &server) {
+  if (!server.order) return {Drain::Kind::taken_back};
+  if (!server.active) return {Drain::Kind::uncounted};
+  if (server.state == daemon::ServerState::down && !server.in_table.value_or(true)) return {Drain::Kind::failed};
   // IPVS counts every UDP flow as inactive.
-  const auto active = count("active") + (text_of(service, "protocol") == "udp" ? count("inactive") : 0);
-  const auto persistent = count("persistent");
+  const auto active = *server.active + (service.protocol.value_or("") == "udp" ? server.inactive.value_or(0) : 0);
+  const auto persistent = server.persistent.value_or(0);
   return {active + persistent > 0 ? Drain::Kind::busy : Drain::Kind::empty, active, persistent};
 }
 
 }  // namespace
 
-Drain drain_of(const json::object &page, std::string_view service, std::string_view server) {
-  const auto &process = called(array_of(page, "processes"), "name", "checkers");
-  const bool answers = truth_of(process, "started").value_or(false) && !number_of(process, "silent_for");
-  if (!answers) return {Drain::Kind::unknown};
+Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::string_view server) {
+  const auto process = std::ranges::find(page.processes, std::string_view{"checkers"}, &daemon::ProcessReport::name);
+  if (process == page.processes.end() || !process->started || process->silent_for) return {Drain::Kind::unknown};
   // The virtual servers of one group have the same name.
-  for (const auto &entry : array_of(page, "services")) {
-    const auto &candidate = as_object(entry);
-    if (text_of(candidate, "service") != service) continue;
-    const auto &found = called(array_of(candidate, "servers"), "server", server);
-    if (!found.empty()) return drain_of_server(candidate, found);
-  }
+  for (const auto &candidate : page.services)
+    for (const auto &member : candidate.servers)
+      if (candidate.service == service && member.server == server) return drain_of_server(candidate, member);
   return {Drain::Kind::gone};
 }
 

@@ -14,8 +14,8 @@ using ctl::Drain;
 namespace {
 
 Drain drain(const std::string &server, const std::string &process = R"("started":true)") {
-  const auto page = test::page_with(R"("processes":[{"name":"checkers",)" + process +
-                                    R"(}],"services":[{"service":"S","servers":[)" + server + "]}]");
+  const auto page = test::status_with(R"("processes":[{"name":"checkers",)" + process +
+                                      R"(}],"services":[{"service":"S","servers":[)" + server + "]}]");
   return ctl::drain_of(page, "S", "A");
 }
 
@@ -43,10 +43,10 @@ TEST_CASE("a server is not free while persistence or UDP flows lead to it") {
   CHECK(drain(drained + R"("inactive":3})").kind == Drain::Kind::empty);
   CHECK(drain(drained + R"("state":"down","in_table":true})").kind == Drain::Kind::empty);
   CHECK(drain(drained + R"("state":"down","in_table":false})").kind == Drain::Kind::failed);
-  const auto group = test::page_with(R"("processes":[{"name":"checkers","started":true}],"services":[)"
-                                     R"({"service":"S","protocol":"tcp","servers":[{"server":"B"}]},)"
-                                     R"({"service":"S","protocol":"udp","servers":[)" +
-                                     drained + R"("inactive":3}]}])");
+  const auto group = test::status_with(R"("processes":[{"name":"checkers","started":true}],"services":[)"
+                                       R"({"service":"S","protocol":"tcp","servers":[{"server":"B"}]},)"
+                                       R"({"service":"S","protocol":"udp","servers":[)" +
+                                       drained + R"("inactive":3}]}])");
   CHECK(ctl::drain_of(group, "S", "A") == Drain{Drain::Kind::busy, 3});
 }
 
