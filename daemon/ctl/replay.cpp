@@ -35,33 +35,34 @@ std::vector<EventRecord> replay_all(const Report &report) {
   return all;
 }
 
-/// When the last life of that name began, as far as it is known; nothing if none is.
-std::optional<double> beginning(const Report &report, const std::string &name) {
+/// The daemon's times have microseconds, but come from another clock than those of the inputs.
+constexpr double precision = 1e-3;
+
+/// Whether a decision was made during the last recorded life of its router.
+bool is_covered(const Report &report, const EventRecord &decision) {
   using What = vrrp::RouterInput::What;
-  const auto is_timed = [](const vrrp::RecordedInput &one) {
+  const auto life =
+      std::ranges::find(report.lives.rbegin(), report.lives.rend(), decision.name, &vrrp::RecordedLife::name);
+  if (life == report.lives.rend()) return false;
+  // A router that resumes after a handover leaves INIT without an input, and a new life begins after that.
+  const auto is_start = [](const vrrp::RecordedInput &one) { return one.input.what == What::start; };
+  if (!life->before.started && std::ranges::none_of(life->inputs, is_start)) return false;
+  if (decision.from == vrrp::State::init && life->before.memory.state != vrrp::State::init) return false;
+  const auto first = std::ranges::find_if(life->inputs, [](const vrrp::RecordedInput &one) {
     return one.input.what != What::source && one.input.what != What::gate;
-  };
-  std::optional<double> last;
-  for (const auto &life : report.lives) {
-    const auto first = std::ranges::find_if(life.inputs, is_timed);
-    if (life.name == name && first != life.inputs.end()) last = seconds(first->input.at);
-  }
-  return last;
+  });
+  return first != life->inputs.end() && decision.at >= seconds(first->input.at) - precision;
 }
 
 /// Recorded decisions that the routers do not come to again. Those from before a life cannot be.
 std::vector<EventRecord> missing(const Report &report, const std::vector<EventRecord> &again) {
-  /// The daemon tells microseconds.
-  constexpr double precision = 1e-3;
   std::vector<EventRecord> all;
   for (const auto &recorded : report.decisions) {
-    const auto begun = beginning(report, recorded.name);
-    const bool known = begun && recorded.at >= *begun - precision;
     const bool found = std::ranges::any_of(again, [&](const EventRecord &one) {
       return one.name == recorded.name && std::abs(one.at - recorded.at) < precision && one.from == recorded.from &&
              one.to == recorded.to && one.text == recorded.text;
     });
-    if (known && !found) all.push_back(recorded);
+    if (!found && is_covered(report, recorded)) all.push_back(recorded);
   }
   return all;
 }

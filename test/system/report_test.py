@@ -9,10 +9,12 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.daemon import OPTIONS
 from lab.namespace import children
 from status_test import CTL, ctl, ctl_beside, started
 
 FILE = "/run/lab/night.report"
+HANDOVER = (*OPTIONS, "--handover=3")
 SECRET = "sesame"
 NOTIFY = f'notify_master "/bin/true {SECRET}"'
 
@@ -43,6 +45,19 @@ def replay(binaries, node, *options):
 
 def moves(events):
     return [one for one in events if one["from"] != one["to"]]
+
+
+def test_a_report_after_a_handover_replays(lab, binaries, node):
+    text = config.pair(config.V3, 1, 200)
+    old = node.start(text, options=HANDOVER)
+    old.wait_state("MASTER")
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    node.start(text, options=HANDOVER).wait_said("goes on as MASTER")
+    lab.watch.until(lambda: "INIT -> MASTER" in ctl(node, "events")[1], 10, "the parent has the event")
+    report(node)
+    replayed = replay(binaries, node)
+    assert (replayed.returncode, replayed.stderr) == (0, "")
 
 
 @pytest.mark.parametrize("other", ("ours", "keepalived"))
