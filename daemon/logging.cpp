@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <system_error>
 
+#include "base/escape.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::daemon {
@@ -23,7 +24,8 @@ Logging::Logging(const Options &options, std::string ident, Delivery delivery) :
 }
 
 void Logging::write(base::Severity severity, std::string_view line) noexcept {
-  for (const auto &target : targets_) target->write(severity, line);
+  const auto escaped = base::for_log(line);
+  for (const auto &target : targets_) target->write(severity, escaped);
   if (file_ != nullptr) tell_failure();
 }
 

@@ -36,6 +36,10 @@ bool is_among(std::span<const CodeRange> ranges, const Character &character) {
       ranges, [&](const CodeRange &range) { return character.code >= range.first && character.code <= range.last; });
 }
 
+bool is_control(const Character &character) {
+  return is_among(control_codes, character) || is_among(layout_codes, character);
+}
+
 /// Decodes the beginning of a text that is not empty (RFC 3629).
 Character first_character(std::string_view text) {
   const auto lead = static_cast<unsigned char>(text.front());
@@ -78,10 +82,8 @@ std::string hex_escapes(const Character &character, std::string_view backslash =
 }  // namespace
 
 std::string for_terminal(std::string_view text) {
-  return replace_characters(text, [](const Character &one) {
-    const bool is_safe = one.is_valid && !is_among(control_codes, one) && !is_among(layout_codes, one);
-    return is_safe ? std::string{} : hex_escapes(one);
-  });
+  return replace_characters(
+      text, [](const Character &one) { return one.is_valid && !is_control(one) ? std::string{} : hex_escapes(one); });
 }
 
 std::string for_log(std::string_view text) {
@@ -94,7 +96,7 @@ std::string for_json(std::string_view text) {
   return replace_characters(text, [](const Character &one) -> std::string {
     if (!one.is_valid) return "\\ufffd";
     if (one.code == '"' || one.code == '\\') return fmt::format("\\{}", one.bytes);
-    if (is_among(control_codes, one)) return fmt::format("\\u{:04x}", static_cast<unsigned>(one.code));
+    if (is_control(one)) return fmt::format("\\u{:04x}", static_cast<unsigned>(one.code));
     return {};
   });
 }
@@ -116,7 +118,7 @@ std::string for_label(std::string_view text) {
   return replace_characters(text, [](const Character &one) -> std::string {
     if (one.code == '\n') return "\\n";
     if (one.code == '"' || one.code == '\\') return fmt::format("\\{}", one.bytes);
-    if (!one.is_valid || is_among(control_codes, one)) return hex_escapes(one, "\\\\");
+    if (!one.is_valid || is_control(one)) return hex_escapes(one, "\\\\");
     return {};
   });
 }

@@ -15,7 +15,8 @@ namespace {
 std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
   out.put(loaded.exit_status, loaded.loss, loaded.lines);
-  if (loaded.configuration) out.put(loaded.configuration->snapshot, loaded.configuration->mistakes);
+  if (const auto &fresh = loaded.configuration)
+    out.put(fresh->snapshot, fresh->mistakes, fresh->digest, fresh->random_seed);
   return out.take();
 }
 
@@ -28,6 +29,7 @@ ConfigReading::Result deserialise_reading(std::string_view bytes) {
   if (!configuration) return base::unexpected(std::move(configuration.error()));
   loaded.configuration = std::move(*configuration);
   loaded.configuration->mistakes = std::move(mistakes);
+  in.read(loaded.configuration->digest, loaded.configuration->random_seed);
   return loaded;
 }
 

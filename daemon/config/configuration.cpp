@@ -73,6 +73,23 @@ std::string consolidated(const parser::Source &source) {
   return text;
 }
 
+/// Returns the 32-bit FNV-1a hash of the words and line ends of a source.
+std::uint32_t digest_of(const parser::Source &source) {
+  std::uint32_t hash = 2166136261U;
+  const auto add = [&hash](char byte) { hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619U; };
+  for (const auto &line : source.lines()) {
+    bool in_word = false;
+    bool is_empty = true;
+    for (const char byte : line.text) {
+      const bool is_blank = byte == ' ' || byte == '\t';
+      if (!is_blank && !in_word) add(std::exchange(is_empty, false) ? '\n' : ' ');
+      if (!is_blank) add(byte);
+      in_word = !is_blank;
+    }
+  }
+  return hash;
+}
+
 std::string snapshot_of(const parser::Source &source, const ResolvedCommands &commands, const ResolvedNames &names) {
   return ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise()).take();
 }
@@ -113,7 +130,8 @@ parser::SourceOptions source_options(const Options &options) {
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
                                        const Configuration *running) {
   parser::DiskFiles files;
-  auto parsed = parser::load({.source = source_options(options), .net_namespace = options.net_namespace}, files);
+  const auto reading = source_options(options);
+  auto parsed = parser::load({.source = reading, .net_namespace = options.net_namespace}, files);
   LoadedConfiguration loaded;
   loaded.exit_status = exit_status_of(parsed.diagnostics);
   loaded.lines.push_back(first_line(options, loaded.exit_status));
@@ -137,7 +155,17 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
                                                                        {},
                                                                        std::move(snapshot),
                                                                        mistakes_of(parsed.diagnostics)});
+  loaded.configuration->digest = digest_of(parsed.source);
+  loaded.configuration->random_seed = reading.built_ins.random_seed;
   return loaded;
+}
+
+bool files_differ(const Options &options, const Configuration &running) {
+  auto reading = source_options(options);
+  reading.built_ins.random_seed = running.random_seed;
+  parser::DiskFiles files;
+  parser::Diagnostics ignored;
+  return digest_of(parser::read_source(reading, files, ignored)) != running.digest;
 }
 
 KnownSessions known_sessions(const Configuration &configuration, const Options &options) {

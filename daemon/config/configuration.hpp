@@ -35,6 +35,9 @@ struct Configuration {
   std::vector<std::string> mistakes;
   /// It has run here: what is missing now was there once, and may come back.
   bool proven = false;
+  /// A hash of its statements, and the seed that ${_RANDOM} had; only in the parent.
+  std::uint32_t digest = 0;
+  std::uint32_t random_seed = 0;
 };
 
 struct ConfigurationLine {
@@ -62,6 +65,9 @@ parser::SourceOptions source_options(const Options &options);
 /// For a reload, `running` is the configuration that it would replace.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
                                        const Configuration *running = nullptr);
+
+/// Reads the files and returns whether their statements differ from those of `running`. It may wait for a disk.
+bool files_differ(const Options &options, const Configuration &running);
 
 /// What those who track sessions begin with. Without BFD (option -B) all count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);

@@ -58,6 +58,10 @@ std::string title(const daemon::StatusPage &page) {
 
 }  // namespace
 
+int unknown_name(int status, std::string_view name) {
+  return give_up(status, fmt::format("no such instance, sync group or address: {}", name));
+}
+
 int show(const Invocation &invocation) {
   if (!invocation.hosts.empty()) return show_hosts(invocation);
   if (invocation.format == Format::json_dump) {
@@ -65,20 +69,15 @@ int show(const Invocation &invocation) {
     if (dump) print(*dump);
     return dump ? exit_yes : exit_no_answer;
   }
-  const auto page = fetch_page(invocation);
+  auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
-  if (invocation.format == Format::json) {
-    print(record::to_json(*page));
-    return exit_yes;
-  }
   auto style = invocation.style;
   style.only = invocation.arguments;
-  const auto table = instance_table(*page, style);
-  if (!style.csv) print(title(*page));
-  print(table);
-  if (!table.empty() || style.only.empty()) return exit_yes;
-  complain("no instance and no address is called so\n");
-  return exit_no;
+  if (invocation.format == Format::text && !style.csv) print(title(*page));
+  std::erase_if(page->instances, [&](const vrrp::InstanceStatus &one) { return !is_wanted(one, style.only); });
+  print(invocation.format == Format::json ? record::to_json(*page) : instance_table(*page, style));
+  if (!page->instances.empty() || style.only.empty()) return exit_yes;
+  return unknown_name(exit_no, style.only.front());
 }
 
 int health(const Invocation &invocation) {
@@ -107,10 +106,7 @@ int master(const Invocation &invocation) {
     print(daemon::headline(*page) + "\n");
     return exit_no_answer;
   }
-  if (!state) {
-    complain(fmt::format("no instance and no address is called {}\n", name));
-    return exit_usage;
-  }
+  if (!state) return unknown_name(exit_usage, name);
   const MasterOutput output{name, *state, state == vrrp::State::master};
   print(invocation.format == Format::text ? record::to_text(*state) + "\n" : record::to_json(output));
   return output.master ? exit_yes : exit_no;

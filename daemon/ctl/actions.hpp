@@ -5,6 +5,9 @@
 
 namespace sempervivum::ctl {
 
+/// Reports an argument that names nothing, and returns `status`.
+int unknown_name(int status, std::string_view name);
+
 int show(const Invocation &invocation);
 int health(const Invocation &invocation);
 /// The same for several machines together.

@@ -16,6 +16,7 @@
 #include <limits>
 #include <thread>
 
+#include "base/escape.hpp"
 #include "daemon/status/json.hpp"
 #include "daemon/status/record.hpp"
 
@@ -43,6 +44,17 @@ pid_t daemon_of(stream_protocol::socket &socket) {
   socklen_t size = sizeof facts;
   getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &facts, &size);
   return facts.pid;
+}
+
+/// JSON and metrics pass unchanged, because their own escaping has removed all that a terminal would act on.
+void write_lines(std::FILE *stream, std::string_view text) {
+  for (auto end = text.find('\n'); !text.empty(); end = text.find('\n')) {
+    const auto line = base::for_terminal(text.substr(0, end));
+    std::fwrite(line.data(), 1, line.size(), stream);
+    if (end == std::string_view::npos) return;
+    std::fputc('\n', stream);
+    text.remove_prefix(end + 1);
+  }
 }
 
 pid_t number_in(std::string_view text) {
@@ -110,9 +122,9 @@ Reply ask_patiently(const Question &question, base::Duration sign_of_life) {
   return probe.kind == Reply::Kind::answered && probe.body != too_busy().body ? ask(question) : probe;
 }
 
-void print(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+void print(std::string_view text) { write_lines(stdout, text); }
 void print_json(const boost::json::value &value) { print(record::to_json(value)); }
-void complain(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stderr); }
+void complain(std::string_view text) { write_lines(stderr, text); }
 
 int give_up(int status, std::string_view why) {
   complain(fmt::format("keepalivedctl: {}{}", why, why.ends_with('\n') ? "" : "\n"));

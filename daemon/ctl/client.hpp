@@ -53,7 +53,7 @@ Reply ask(const Question &question);
 /// `silent` only if it did so, and then never told the result; a daemon that hangs makes it `hung`.
 Reply ask_patiently(const Question &question, base::Duration sign_of_life = std::chrono::seconds{3});
 
-/// On standard output, JSON in one line.
+/// All output passes through these functions, which escape control characters. JSON is printed on one line.
 void print(std::string_view text);
 void print_json(const boost::json::value &value);
 /// On standard error.

@@ -8,6 +8,8 @@
 #include <set>
 #include <utility>
 
+#include "daemon/status/routes.hpp"
+
 namespace sempervivum::ctl {
 
 // The output of `-H --json`.
@@ -31,8 +33,10 @@ struct ClusterAddress {
   daemon::HealthLevel health;
   std::string why;
   std::vector<ClusterRole> nodes{};
+  /// The VRIDs as numbers. There are several if the nodes disagree.
+  std::vector<base::Vrid> vrids{};
 };
-BOOST_DESCRIBE_STRUCT(ClusterAddress, (), (address, vrid, health, why, nodes))
+BOOST_DESCRIBE_STRUCT(ClusterAddress, (), (address, vrid, health, why, nodes, vrids))
 
 struct ClusterPage {
   int version = 1;
@@ -45,13 +49,18 @@ namespace {
 
 using daemon::HealthLevel;
 
+bool hangs(const daemon::StatusPage &page) {
+  return std::ranges::any_of(page.processes, [](const auto &process) { return process.silent_for.has_value(); });
+}
+
 /// What a node has to do with an address.
 struct View {
   const NodeAnswer *node = nullptr;
   /// Null: it has not this address, or has not answered.
   const vrrp::InstanceStatus *instance = nullptr;
 
-  bool answers() const { return node->page.has_value(); }
+  /// A node whose processes hang has a page without instances.
+  bool answers() const { return node->page && !hangs(*node->page); }
   bool is_master() const { return instance != nullptr && instance->is_master(); }
   std::string vrid() const { return std::to_string(instance->vrid.value()); }
 };
@@ -88,10 +97,11 @@ std::vector<Address> collect(const std::vector<NodeAnswer> &nodes) {
 }
 
 /// Why `one` does not give way to `other`. Empty if that is not known, as for a page made of keepalived's dump.
-std::string deafness(const View &one, const View &other) {
+std::string deafness(const View &one, const View &other, double split_for) {
   if (!one.instance->source || !other.instance->source) return {};
   for (const auto &router : one.instance->heard) {
     if (router.address != *other.instance->source) continue;
+    if (router.at && one.node->page->time - *router.at > split_for) break;
     if (!router.rejected) return {};
     return fmt::format("{} drops {}'s adverts: {}", one.node->host, other.node->host, *router.rejected);
   }
@@ -127,7 +137,8 @@ std::string judge_masters(const Views &views, const Views &masters) {
   if (vrids_of(views).size() > 1) return text + ", " + different_vrids(views);
   for (const auto &one : masters)
     for (const auto &other : masters)
-      if (const auto why = &one == &other ? "" : deafness(one, other); !why.empty()) text += ", " + why;
+      if (const auto why = &one == &other ? "" : deafness(one, other, seconds_together(masters)); !why.empty())
+        text += ", " + why;
   return text;
 }
 
@@ -151,6 +162,21 @@ std::vector<std::string> names_of(const Views &views, bool answering) {
   return names;
 }
 
+/// Returns why the next failure might not be survived, from each node's own verdict on its instance.
+std::vector<std::string> weaknesses(const Views &views) {
+  std::vector<std::string> found;
+  const auto is_backup = [](const View &view) { return view.instance->state == vrrp::State::backup; };
+  if (views.size() > 1 && std::ranges::none_of(views, is_backup)) found.emplace_back("no backup can take over");
+  for (const auto &view : views) {
+    // A page that was made of keepalived's dump has only the state.
+    const bool is_complete = view.node->page->daemon.pid || view.instance->state == vrrp::State::fault;
+    const auto health = daemon::judge_instance(*view.node->page, *view.instance);
+    if (is_complete && !health.problems.empty())
+      found.push_back(fmt::format("{}: {}", view.node->host, health.problems.front().text));
+  }
+  return found;
+}
+
 void judge(const Views &views, SharedAddress &address) {
   Views masters;
   std::ranges::copy_if(views, std::back_inserter(masters), &View::is_master);
@@ -162,26 +188,32 @@ void judge(const Views &views, SharedAddress &address) {
   };
   if (masters.size() > 1) return say(HealthLevel::critical, judge_masters(views, masters));
   if (masters.empty() && silent.empty()) return say(HealthLevel::critical, judge_absence(views));
-  if (masters.empty())
+  // If a backup still receives adverts, the silent node is a working master.
+  const bool has_adverts =
+      std::ranges::any_of(views, [](const View &view) { return view.instance != nullptr && view.instance->master; });
+  if (masters.empty() && !has_adverts)
     return say(HealthLevel::critical,
                fmt::format("{}, {} does not answer", judge_absence(views), fmt::join(silent, ", ")));
   if (vrids_of(views).size() > 1) return say(HealthLevel::warning, different_vrids(views));
   if (!lacking.empty()) return say(HealthLevel::warning, fmt::format("not configured on {}", fmt::join(lacking, ", ")));
   if (!silent.empty()) return say(HealthLevel::warning, fmt::format("{} does not answer", fmt::join(silent, ", ")));
+  if (const auto found = weaknesses(views); !found.empty())
+    say(HealthLevel::warning, fmt::format("{}", fmt::join(found, "; ")));
 }
 
 SharedAddress shared(const Address &address) {
   SharedAddress found{address.text, fmt::format("{}", fmt::join(vrids_of(address.views), "/")), {}, {}, {}};
   for (const auto &view : address.views) {
     auto &role = found.roles.emplace_back();
-    if (view.instance != nullptr) role = SharedAddress::Role{view.instance->state, view.instance->priority.effective};
+    if (view.instance != nullptr)
+      role = SharedAddress::Role{view.instance->state, view.instance->priority.effective, view.instance->vrid};
   }
   judge(address.views, found);
   return found;
 }
 
 std::string role_words(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
-  if (!node.page) return "?";
+  if (!node.page || (!role && hangs(*node.page))) return "?";
   return role ? fmt::format("{} {}", to_words(role->state), role->priority.value()) : "-";
 }
 
@@ -246,8 +278,12 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
   if (style.csv) return csv(rows);
   auto text = addresses.empty() ? std::string{} : layout(rows);
   if (left_out > 0) text += fmt::format("{} more are OK (-a lists them)\n", left_out);
-  for (const auto &node : nodes)
-    if (!node.page) text += fmt::format("{} does not answer: {}\n", node.host, node.why);
+  for (const auto &node : nodes) {
+    if (!node.page)
+      text += fmt::format("{} does not answer: {}\n", node.host, node.why);
+    else if (!node.page->problems.empty())
+      text += fmt::format("{}: {}\n", node.host, daemon::headline(*node.page));
+  }
   return text;
 }
 
@@ -260,6 +296,8 @@ std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector
       const auto &role = address.roles[at];
       const auto &host = nodes[at].host;
       page.addresses.back().nodes.push_back(role ? ClusterRole{host, role->state, role->priority} : ClusterRole{host});
+      auto &vrids = page.addresses.back().vrids;
+      if (role && std::ranges::find(vrids, role->vrid) == vrids.end()) vrids.push_back(role->vrid);
     }
   }
   return record::to_json(page);

@@ -31,6 +31,7 @@ struct SharedAddress {
   struct Role {
     vrrp::State state;
     base::Priority priority;
+    base::Vrid vrid;
   };
   /// Node by node; nothing where it has no such address, or has not answered.
   std::vector<std::optional<Role>> roles;

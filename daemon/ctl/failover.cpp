@@ -10,6 +10,7 @@
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/stopped_maintenance.hpp"
 #include "daemon/status/json.hpp"
+#include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -61,10 +62,21 @@ Reply order(const std::string &socket, const char *target, const json::object &b
       {.socket = socket, .target = target, .method = "POST", .limit = longest_move, .body = json::serialize(body)});
 }
 
+/// Returns the name of the instance that has this VIP. Any other word is returned unchanged.
+std::string instance_name(const Invocation &invocation, const std::string &word) {
+  if (!vrrp::Cidr::parse(word)) return word;
+  const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  if (std::ranges::count(page.instances, word, &vrrp::InstanceStatus::name) > 0) return word;
+  for (const auto &instance : page.instances)
+    if (daemon::has_address(instance, word)) return instance.name;
+  return word;
+}
+
 json::object body_of(const Invocation &invocation, const std::vector<std::string> &names) {
   json::object body{{"force", invocation.force}};
   auto &list = body["names"].emplace_array();
-  for (const auto &name : names) list.emplace_back(name);
+  for (const auto &name : names) list.emplace_back(instance_name(invocation, name));
   return body;
 }
 

@@ -102,8 +102,7 @@ int show_hosts(const Invocation &invocation) {
   print(invocation.format == Format::text ? cluster_table(nodes, addresses, style) : cluster_json(nodes, addresses));
   if (!anybody(nodes)) return exit_no_answer;
   if (!addresses.empty() || style.only.empty()) return exit_yes;
-  complain("no instance and no address is called so\n");
-  return exit_no;
+  return unknown_name(exit_no, style.only.front());
 }
 
 int health_of_hosts(const Invocation &invocation) {
@@ -111,13 +110,15 @@ int health_of_hosts(const Invocation &invocation) {
   const auto addresses = join(nodes);
   const auto problems = problems_of(nodes, addresses);
   if (!anybody(nodes)) {
-    print(fmt::format("UNKNOWN, {}\n", problems.front().text));
+    print(invocation.format == Format::text ? fmt::format("UNKNOWN, {}\n", problems.front().text)
+                                            : cluster_json(nodes, addresses));
     return exit_no_answer;
   }
   if (invocation.format != Format::text) {
     print(cluster_json(nodes, addresses));
   } else if (problems.empty()) {
-    print(fmt::format("OK, {} addresses have one master each\n", addresses.size()));
+    print(fmt::format("OK, {} {}\n", addresses.size(),
+                      addresses.size() == 1 ? "address has one master" : "addresses have one master each"));
   } else {
     print(fmt::format("{}, ", daemon::to_words(problems.front().level)));
     for (const auto &problem : problems) print(problem.text + "\n");

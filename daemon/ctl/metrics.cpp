@@ -27,7 +27,7 @@ daemon::HttpAnswer answer_of_nobody(const std::string &target) {
 }
 
 daemon::HttpAnswer pass_on(const std::string &socket, const daemon::HttpRequest &request) {
-  if (request.method != "GET") return {405, "only GET is answered\n"};
+  if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
   const auto *route = daemon::find_route(request.target);
   if (route == nullptr || !route->abroad) return {404, "there is no such page\n"};
   auto reply = ask({.socket = socket, .target = request.target});
@@ -72,7 +72,7 @@ int serve(const Invocation &invocation) {
   if (error) return give_up(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
   const daemon::HttpServer server{io,
                                   base::UniqueFd{acceptor.release()},
-                                  {.time = std::chrono::seconds{5}},
+                                  {.connections = 128, .time = std::chrono::seconds{5}},
                                   [&invocation](const daemon::HttpRequest &request, const auto &respond) {
                                     // The daemon may start after us, so it is looked for each time.
                                     respond(pass_on(status_socket(invocation.socket), request));

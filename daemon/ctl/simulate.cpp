@@ -2,8 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <vector>
@@ -25,10 +23,10 @@ using simulation::Outlook;
 
 /// Prints the errors of a file, because the forecast is of what the daemon would run in spite of them.
 void print_errors(const parser::Loaded &node) {
-  if (!node.runnable()) return fmt::print(stderr, "{}", parser::render(node.diagnostics, node.source));
+  if (!node.runnable()) return complain(parser::render(node.diagnostics, node.source));
   for (const auto &finding : node.diagnostics.findings())
     if (finding.kind().severity == parser::Severity::error && !finding.implied)
-      fmt::print(stderr, "{}\n", parser::render_line(finding, node.source));
+      complain(fmt::format("{}\n", parser::render_line(finding, node.source)));
 }
 
 std::vector<Outlook> look_ahead(const std::vector<std::string> &files, const std::vector<parser::Loaded> &loaded) {
@@ -49,7 +47,7 @@ bool choose(std::vector<Outlook> &outlooks, const std::string &event) {
     });
   }
   std::erase_if(outlooks, [](const Outlook &outlook) { return outlook.forecasts.empty(); });
-  if (outlooks.empty()) fmt::print(stderr, "keepalivedctl: there is no event '{}'; there are\n{}", event, known);
+  if (outlooks.empty()) complain(fmt::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
   return !outlooks.empty();
 }
 
@@ -58,13 +56,13 @@ bool draw(const std::vector<Outlook> &outlooks, const std::string &path) {
   file << simulated_picture(outlooks);
   file.close();
   if (file.good()) return true;
-  fmt::print(stderr, "keepalivedctl: {} cannot be written\n", path);
+  complain(fmt::format("keepalivedctl: {} cannot be written\n", path));
   return false;
 }
 
 void print_courses(const std::vector<Outlook> &outlooks) {
   for (const auto &outlook : outlooks)
-    for (const auto &forecast : outlook.forecasts) fmt::print("{}", simulated_course(outlook, forecast));
+    for (const auto &forecast : outlook.forecasts) print(simulated_course(outlook, forecast));
 }
 
 }  // namespace
@@ -84,9 +82,9 @@ int simulate(const Invocation &invocation) {
   if (!invocation.event.empty() && !choose(outlooks, invocation.event)) return exit_usage;
   if (!invocation.picture.empty()) return draw(outlooks, invocation.picture) ? exit_yes : exit_no;
   if (invocation.format != Format::text)
-    fmt::print("{}\n", boost::json::serialize(simulated_json(outlooks)));
+    print_json(simulated_json(outlooks));
   else if (invocation.event.empty())
-    fmt::print("{}", simulated_table(outlooks));
+    print(simulated_table(outlooks));
   else
     print_courses(outlooks);
   return exit_yes;

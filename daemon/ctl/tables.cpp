@@ -7,6 +7,7 @@
 #include <array>
 #include <map>
 
+#include "base/escape.hpp"
 #include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
@@ -19,7 +20,8 @@ std::vector<std::size_t> widths(const std::vector<Row> &rows) {
   std::vector<std::size_t> widest;
   for (const auto &row : rows) {
     widest.resize(std::max(widest.size(), row.cells.size()));
-    for (std::size_t at = 0; at < row.cells.size(); ++at) widest[at] = std::max(widest[at], row.cells[at].size());
+    for (std::size_t at = 0; at < row.cells.size(); ++at)
+      widest[at] = std::max(widest[at], base::columns(base::for_terminal(row.cells[at])));
   }
   return widest;
 }
@@ -104,6 +106,8 @@ std::vector<std::string> notes(const InstanceStatus &instance, double now) {
     lines.push_back("maintenance ends in " + duration_in_words(*instance.maintenance->until - now));
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) lines.push_back(failing(tracker, now));
+  for (const auto &name : instance.dropped_trackers)
+    lines.push_back(name + " is configured but not tracked; the log says why");
   lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
   for (const auto &router : instance.heard)
     if (router.rejected)
@@ -123,6 +127,9 @@ Row row_of(const InstanceStatus &instance, double now, const TableStyle &style) 
            instance.source ? instance.source->to_string() : "-", heard(instance, now)},
           raw ? std::vector<std::string>{} : notes(instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
+  if (raw || style.only.empty()) return row;
+  for (const auto &tracker : instance.tracked)
+    if (tracker.ok != false) row.notes.push_back(tracker.name + (tracker.ok ? " is OK" : " has no result yet"));
   return row;
 }
 
@@ -169,8 +176,10 @@ std::string layout(const std::vector<Row> &rows) {
   std::string text;
   for (const auto &row : rows) {
     std::string line;
-    for (std::size_t at = 0; at < row.cells.size(); ++at)
-      line += fmt::format("{:<{}}{}", row.cells[at], widest[at], gap);
+    for (std::size_t at = 0; at < row.cells.size(); ++at) {
+      const auto cell = base::for_terminal(row.cells[at]);
+      line += fmt::format("{}{:{}}{}", cell, "", widest[at] - base::columns(cell), gap);
+    }
     line.erase(line.find_last_not_of(' ') + 1);
     text += line + "\n";
     for (const auto &note : row.notes) text += fmt::format("{}{}\n", note_indent, note);
@@ -205,7 +214,7 @@ std::string since(std::optional<double> at, double now, bool raw) {
 
 bool is_wanted(const InstanceStatus &instance, const std::vector<std::string> &only) {
   const auto is_it = [&](const std::string &name) {
-    return instance.name == name || daemon::has_address(instance, name);
+    return instance.name == name || instance.group == name || daemon::has_address(instance, name);
   };
   return only.empty() || std::ranges::any_of(only, is_it);
 }

@@ -34,8 +34,8 @@ struct Worker::Queue {
   }
 };
 
-Worker::Worker(std::optional<std::chrono::milliseconds> patience)
-    : patience_{patience}, queue_{std::make_shared<Queue>()} {}
+Worker::Worker(std::optional<std::chrono::milliseconds> patience, std::size_t capacity)
+    : patience_{patience}, capacity_{capacity}, queue_{std::make_shared<Queue>()} {}
 
 Worker::~Worker() {
   {
@@ -59,7 +59,7 @@ void Worker::put(Job job) {
     const std::lock_guard lock{queue_->mutex};
     auto &jobs = queue_->jobs;
     if (!job.subject.empty()) std::erase_if(jobs, [&job](const Job &other) { return other.subject == job.subject; });
-    if (jobs.size() == most_waiting) jobs.pop_front();
+    if (jobs.size() == capacity_) jobs.pop_front();
     jobs.push_back(std::move(job));
   }
   queue_->changed.notify_all();

@@ -33,7 +33,8 @@ class Worker {
 
   /// Destruction waits until all jobs are done; with a `patience` no longer than that, and then
   /// `work` must own what it works on.
-  explicit Worker(std::optional<std::chrono::milliseconds> patience = std::nullopt);
+  explicit Worker(std::optional<std::chrono::milliseconds> patience = std::nullopt,
+                  std::size_t capacity = most_waiting);
   ~Worker();
 
   /// Starts the thread unless it runs. Until it does, jobs wait.
@@ -46,6 +47,7 @@ class Worker {
   struct Queue;
 
   std::optional<std::chrono::milliseconds> patience_;
+  std::size_t capacity_;
   std::shared_ptr<Queue> queue_;
   SideThread thread_;
 };

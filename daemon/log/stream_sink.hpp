@@ -56,7 +56,9 @@ class AsyncSink final : public base::LogSink {
 
  private:
   std::unique_ptr<StreamSink> target_;
-  event::Worker worker_;
+  /// 10,000 instances that change state together log several lines each.
+  static constexpr std::size_t max_queued_lines = 100000;
+  event::Worker worker_{std::nullopt, max_queued_lines};
   bool has_thread_;
 };
 

@@ -29,7 +29,7 @@ namespace sempervivum::daemon {
 
 class SyslogSink final : public base::LogSink {
  public:
-  static constexpr std::size_t most_waiting = 2000;
+  static constexpr std::size_t most_waiting = 100000;
 
   /// `ident` is what stands before the pid ("Keepalived_vrrp"), `facility` the
   /// bits of LOG_DAEMON and its like.

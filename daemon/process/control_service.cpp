@@ -96,7 +96,7 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   const auto *route = std::ranges::find(order_routes, request.target, &OrderRoute::path);
   const bool reloads = request.target == reload_path;
   if (!reloads && route == order_routes.end()) return respond({404, "there is no such order\n"});
-  if (request.method != "POST") return respond({405, "an order is a POST\n"});
+  if (request.method != "POST") return respond(method_not_allowed("POST"));
   log_.info(messages::ordered, reloads ? "Reload" : route->name, request.user, login_of(request.process),
             request.process);
   if (!reloads)

@@ -25,13 +25,13 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
                          const Configurations &configurations, Children &children, Preview preview,
                          std::function<void(ReloadRule)> request_reload)
     : io_{io},
-      options_{options},
       sockets_{std::move(sockets)},
       configurations_{configurations},
       children_{children},
       preview_{std::move(preview)},
       orders_{io},
       order_store_{io, log, sockets_.control.path},
+      files_{io, options, [this] { send_own_status(); }},
       report_writer_{io, configurations, events_},
       status_service_{io, log, [this](const std::string &what) { request_status(what); }},
       control_service_{io, log,
@@ -98,7 +98,7 @@ void OperatorApi::request_status(const std::string &what) {
   if (now - status_requested_at_ < min_request_interval && what.empty()) return;
   if (what.empty()) {
     status_requested_at_ = now;
-    if (auto own = memory_file("report", own_status())) status_service_.pass_on("parent", std::move(*own));
+    files_.update(configurations_.running());
   }
   for (auto &child : children_) {
     if (!child.running() || !child.started) continue;
@@ -118,18 +118,18 @@ void OperatorApi::on_status(Child &child, const std::string &what, base::UniqueF
   status_service_.pass_on(what.empty() ? child.facts().pid_file : what, std::move(report));
 }
 
-std::string OperatorApi::own_status() const {
+void OperatorApi::send_own_status() {
   ParentReport report{.daemon = {std::string{own_version()}, getpid(), base::rounded(reloads_.started)},
-                      .file = options_.config_file,
                       .reload = {.ok = reloads_.ok,
                                  .at = base::rounded(reloads_.at),
                                  .succeeded_at = base::rounded(reloads_.succeeded_at),
+                                 .file_is_newer = files_.differs(),
                                  .skipped_errors = reloads_.skipped_errors}};
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
   }
-  return record::to_json(report);
+  if (auto file = memory_file("report", record::to_json(report))) status_service_.pass_on("parent", std::move(*file));
 }
 
 void OperatorApi::execute(ChildKind kind, ControlOrder order, AnswerTo answer) {
@@ -155,7 +155,10 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
   reloads_.ok = result.taken;
   reloads_.skipped_errors = skipped_errors;
   reloads_.at = base::seconds_since_1970();
-  if (result.taken) reloads_.succeeded_at = reloads_.read_at;
+  if (result.taken) {
+    reloads_.succeeded_at = reloads_.read_at;
+    files_.reset();
+  }
   // The problems quote the configuration, which other users must not see.
   add_event(EventKind::reload, {}, result.taken ? "reloaded" : "refused: the log says why");
   status_service_.pass_on(outdated_name, {});

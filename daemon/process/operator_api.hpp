@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/config/file_comparison.hpp"
 #include "daemon/host/side_process.hpp"
 #include "daemon/process/children.hpp"
 #include "daemon/process/control_service.hpp"
@@ -64,7 +65,7 @@ class OperatorApi {
 
   void request_status(const std::string &what);
   void on_status(Child &child, const std::string &what, base::UniqueFd report);
-  std::string own_status() const;
+  void send_own_status();
   void execute(ChildKind kind, ControlOrder order, AnswerTo answer);
   void preview(const HttpRequest &request, HttpServer::Respond respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
@@ -72,7 +73,6 @@ class OperatorApi {
   void send_new_events();
 
   boost::asio::io_context &io_;
-  const Options &options_;
   OperatorSockets sockets_;
   const Configurations &configurations_;
   Children &children_;
@@ -89,6 +89,7 @@ class OperatorApi {
   EventHistory events_;
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;
+  FileComparison files_;
   ReportWriter report_writer_;
   StatusService status_service_;
   ControlService control_service_;

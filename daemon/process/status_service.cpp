@@ -8,6 +8,8 @@
 
 #include <array>
 #include <boost/asio/post.hpp>
+#include <cerrno>
+#include <tuple>
 #include <utility>
 
 #include "daemon/process/privileges.hpp"
@@ -21,18 +23,20 @@ constexpr uid_t nobody = 65534;
 /// Between a process that ended at once and the next.
 constexpr std::chrono::seconds restart_pause{1};
 
-bool give_up_everything() {
-  if (geteuid() == 0 &&
-      (setgroups(0, nullptr) != 0 || setresgid(nobody, nobody, nobody) != 0 || setresuid(nobody, nobody, nobody) != 0))
-    return false;
+/// Root without CAP_SETUID, as in a container, cannot change its user. It then stays root, without capabilities.
+void give_up_everything() {
+  if (geteuid() == 0) {
+    std::ignore = setgroups(0, nullptr);
+    std::ignore = setresgid(nobody, nobody, nobody);
+    if (setresuid(nobody, nobody, nobody) != 0 && errno != EPERM && errno != EINVAL) _exit(1);
+  }
   keep_privileges(0);
   forbid_new_privileges();
-  return true;
 }
 
 /// The other process's life, up to its program's beginning. Nothing of the parent's is destroyed in it.
 [[noreturn]] void become_server(base::Fd listener, base::Fd line, pid_t parent) {
-  if (!give_up_everything()) _exit(1);
+  give_up_everything();
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
   fcntl(listener.number(), F_SETFD, 0);

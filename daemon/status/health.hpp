@@ -1,6 +1,7 @@
-/// Whether a node is well, judged from its status page (page.hpp). Pure.
+/// Evaluates the health of a node from its status page. `health`, `show`, `-H`, the metrics and the alerts all report
+/// this verdict. Pure.
 ///
-/// A backup that could take over is healthy; being master is no virtue.
+/// Health does not depend on being master: a backup that could take over is healthy.
 #pragma once
 
 #include <string_view>
@@ -26,5 +27,8 @@ struct Health {
 
 /// `now` in seconds since 1970.
 Health judge_health(const StatusPage &page, double now);
+
+/// Returns the part of the verdict that concerns one instance of the page.
+Health judge_instance(const StatusPage &page, const vrrp::InstanceStatus &instance);
 
 }  // namespace sempervivum::daemon

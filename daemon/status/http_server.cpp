@@ -19,6 +19,7 @@ namespace http = boost::beast::http;
 using Socket = boost::asio::generic::stream_protocol::socket;
 
 constexpr std::size_t largest_request = 4096;
+constexpr std::chrono::milliseconds idle_limit{250};
 
 struct Peer {
   uid_t user = 0;
@@ -29,7 +30,10 @@ struct Peer {
 Peer peer_of(base::Fd connection) {
   ucred facts{};
   socklen_t size = sizeof facts;
-  if (getsockopt(connection.number(), SOL_SOCKET, SO_PEERCRED, &facts, &size) != 0 || facts.pid == 0) return {};
+  // A TCP socket reports the uid -1. A client in another pid namespace has a uid and the pid 0.
+  if (getsockopt(connection.number(), SOL_SOCKET, SO_PEERCRED, &facts, &size) != 0 ||
+      facts.uid == static_cast<uid_t>(-1))
+    return {};
   return {facts.uid, facts.pid, true};
 }
 
@@ -67,6 +71,10 @@ bool is_about_http(const boost::system::error_code &error) {
 
 }  // namespace
 
+HttpAnswer method_not_allowed(const std::string &allowed) {
+  return {.status = 405, .body = "the method must be " + allowed + "\n", .allow = allowed};
+}
+
 class HttpServer::Session : public std::enable_shared_from_this<Session> {
  public:
   Session(HttpServer &server, base::UniqueFd connection, const Peer &peer)
@@ -95,16 +103,23 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
                      });
   }
 
+  void close_if_idle() {
+    if (!has_request_ && base::Clock::now() - accepted_at_ >= idle_limit) close();
+  }
+
  private:
   void take(const boost::system::error_code &error, const Handler &handler) {
+    has_request_ = true;
     if (error) return is_about_http(error) ? respond(refusal(error)) : close();
     // A command may have waited in the socket while this process was stopped, and its client has given up.
     if (has_hung_up(socket_.native_handle())) return close();
     const auto &message = parser_.get();
-    const HttpRequest request{std::string{message.method_string()}, std::string{message.target()}, peer_.user,
-                              peer_.process, message.body()};
+    const HttpRequest request{is_head() ? "GET" : std::string{message.method_string()}, std::string{message.target()},
+                              peer_.user, peer_.process, message.body()};
     handler(request, [self = shared_from_this()](HttpAnswer answer) { self->respond(std::move(answer)); });
   }
+
+  bool is_head() const { return parser_.get().method() == http::verb::head; }
 
   void respond(HttpAnswer answer) {
     if (!socket_.is_open()) return;
@@ -114,7 +129,12 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
     response_.set(http::field::content_type, answer.type);
     response_.set(http::field::cache_control, "no-store");
     response_.body() = std::move(answer.body);
+    if (!answer.allow.empty()) response_.set(http::field::allow, answer.allow);
     if (!answer.go_on) response_.prepare_payload();
+    if (is_head()) {
+      response_.body().clear();
+      answer.go_on = nullptr;
+    }
     http::async_write(socket_, response_,
                       [self = shared_from_this(), go_on = std::move(answer.go_on)](
                           const boost::system::error_code &error, std::size_t) {
@@ -135,6 +155,8 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
   }
 
   Peer peer_;
+  base::Instant accepted_at_ = base::Clock::now();
+  bool has_request_ = false;
   Socket socket_;
   boost::asio::steady_timer limit_;
   std::function<void()> ended_;
@@ -149,7 +171,9 @@ HttpServer::HttpServer(boost::asio::io_context &io, base::UniqueFd listener, Htt
 }
 
 void HttpServer::wait() {
-  if (connections_ >= limits_.connections || std::exchange(waiting_, true)) return;
+  if (connections_ >= limits_.connections)
+    return lifeline_.call_after(idle_timer_, idle_limit, [this] { close_idle(); });
+  if (std::exchange(waiting_, true)) return;
   listener_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
                        lifeline_.guard([this](const boost::system::error_code &error) {
                          waiting_ = false;
@@ -168,10 +192,21 @@ void HttpServer::accept_all() {
 
 void HttpServer::begin(base::UniqueFd connection) {
   const auto peer = peer_of(connection.borrow());
-  if (peer.known && users_[peer.user] >= limits_.per_user) return turn_away(connection.borrow());
+  if (peer.known && users_[peer.user] >= limits_.per_user) {
+    close_idle();
+    return turn_away(connection.borrow());
+  }
   ++users_[peer.user];
   ++connections_;
-  std::make_shared<Session>(*this, std::move(connection), peer)->begin(limits_.time, handler_);
+  const auto session = std::make_shared<Session>(*this, std::move(connection), peer);
+  std::erase_if(sessions_, [](const auto &one) { return one.expired(); });
+  sessions_.push_back(session);
+  session->begin(limits_.time, handler_);
+}
+
+void HttpServer::close_idle() {
+  for (const auto &one : sessions_)
+    if (const auto session = one.lock()) session->close_if_idle();
 }
 
 void HttpServer::note_end(uid_t user) {

@@ -2,7 +2,8 @@
 /// over (Boost.Beast reads and writes it).
 ///
 /// Whoever is above a limit is told so and let go; where all connections are taken, the next
-/// ones wait in the kernel. A client that neither asks nor reads costs its connection for
+/// ones wait in the kernel. At either limit, clients that have sent no request for a quarter of a second are
+/// disconnected. Otherwise a client that neither asks nor reads costs its connection for
 /// `time` at most.
 ///
 /// Thread: that of the io_context.
@@ -12,10 +13,13 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "base/clock.hpp"
 #include "base/fd.hpp"
@@ -24,7 +28,7 @@
 namespace sempervivum::daemon {
 
 struct HttpRequest {
-  /// "GET"
+  /// "GET". A HEAD request arrives as GET, and the server leaves out the body of the answer.
   std::string method;
   /// With its query, as it came.
   std::string target;
@@ -40,7 +44,11 @@ struct HttpAnswer {
   std::string type = "text/plain; charset=utf-8";
   /// If it is set, the answer has no end yet: gets the connection, which does not block.
   std::function<void(base::UniqueFd connection)> go_on{};
+  /// The value of the Allow header, if there is one.
+  std::string allow{};
 };
+
+HttpAnswer method_not_allowed(const std::string &allowed);
 
 struct HttpLimits {
   std::size_t connections = 16;
@@ -67,6 +75,7 @@ class HttpServer {
   void wait();
   void accept_all();
   void begin(base::UniqueFd connection);
+  void close_idle();
   void note_end(uid_t user);
 
   boost::asio::io_context &io_;
@@ -75,6 +84,8 @@ class HttpServer {
   Handler handler_;
   std::size_t connections_ = 0;
   std::map<uid_t, std::size_t> users_;
+  std::vector<std::weak_ptr<Session>> sessions_;
+  boost::asio::steady_timer idle_timer_{io_};
   /// Not while all connections are taken.
   bool waiting_ = false;
   base::Lifeline lifeline_;

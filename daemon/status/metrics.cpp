@@ -5,10 +5,13 @@
 #include <array>
 #include <cstdint>
 #include <initializer_list>
+#include <map>
 #include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
+
+#include "base/escape.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -19,86 +22,109 @@ using Label = std::pair<std::string_view, std::string_view>;
 /// The value of a sample; a sample without one is left out.
 using Sample = std::optional<double>;
 
-struct Statistic {
+struct MetricName {
   std::string_view name;
+  std::string_view help;
+};
+
+struct Statistic {
+  MetricName name;
   std::uint64_t Statistics::*value;
 };
 
 constexpr std::array statistics{
-    Statistic{"advertisements_received_total", &Statistics::advert_rcvd},
-    Statistic{"advertisements_sent_total", &Statistics::advert_sent},
-    Statistic{"become_master_total", &Statistics::become_master},
-    Statistic{"release_master_total", &Statistics::release_master},
-    Statistic{"priority_zero_received_total", &Statistics::pri_zero_rcvd},
-    Statistic{"priority_zero_sent_total", &Statistics::pri_zero_sent},
-    Statistic{"packet_length_errors_total", &Statistics::packet_len_err},
-    Statistic{"advertisements_interval_errors_total", &Statistics::advert_interval_err},
-    Statistic{"ip_ttl_errors_total", &Statistics::ip_ttl_err},
-    Statistic{"invalid_type_received_total", &Statistics::invalid_type_rcvd},
-    Statistic{"address_list_errors_total", &Statistics::addr_list_err},
-    Statistic{"authentication_invalid_total", &Statistics::invalid_authtype},
-    Statistic{"authentication_mismatch_total", &Statistics::authtype_mismatch},
-    Statistic{"authentication_failure_total", &Statistics::auth_failure},
+    Statistic{{"advertisements_received_total", "Adverts received."}, &Statistics::advert_rcvd},
+    Statistic{{"advertisements_sent_total", "Adverts sent."}, &Statistics::advert_sent},
+    Statistic{{"become_master_total", "Transitions to MASTER."}, &Statistics::become_master},
+    Statistic{{"release_master_total", "Transitions from MASTER."}, &Statistics::release_master},
+    Statistic{{"priority_zero_received_total", "Adverts received with priority 0."}, &Statistics::pri_zero_rcvd},
+    Statistic{{"priority_zero_sent_total", "Adverts sent with priority 0."}, &Statistics::pri_zero_sent},
+    Statistic{{"packet_length_errors_total", "Adverts rejected for their length."}, &Statistics::packet_len_err},
+    Statistic{{"advertisements_interval_errors_total", "Adverts rejected for their interval."},
+              &Statistics::advert_interval_err},
+    Statistic{{"ip_ttl_errors_total", "Adverts rejected for their TTL."}, &Statistics::ip_ttl_err},
+    Statistic{{"invalid_type_received_total", "Packets of an unknown VRRP type."}, &Statistics::invalid_type_rcvd},
+    Statistic{{"address_list_errors_total", "Adverts with other VIPs than configured."}, &Statistics::addr_list_err},
+    Statistic{{"authentication_invalid_total", "Adverts with an unknown type of authentication."},
+              &Statistics::invalid_authtype},
+    Statistic{{"authentication_mismatch_total", "Adverts with another type of authentication than configured."},
+              &Statistics::authtype_mismatch},
+    Statistic{{"authentication_failure_total", "Adverts that failed authentication."}, &Statistics::auth_failure},
 };
 
 struct Metric {
-  std::string_view name;
+  MetricName name;
   std::string_view type;
   Sample (*value)(const InstanceStatus &instance);
 };
 
 constexpr std::array instance_metrics{
-    Metric{"gratuitous_arp_delay_total", "counter", [](const InstanceStatus &one) -> Sample { return one.garp_delay; }},
-    Metric{"vrrp_master", "gauge", [](const InstanceStatus &one) -> Sample { return one.is_master(); }},
-    Metric{"vrrp_priority", "gauge",
+    Metric{{"gratuitous_arp_delay_total", "The value of garp_master_delay in seconds."},
+           "counter",
+           [](const InstanceStatus &one) -> Sample { return one.garp_delay; }},
+    Metric{{"vrrp_master", "1 if the instance is master."},
+           "gauge",
+           [](const InstanceStatus &one) -> Sample { return one.is_master(); }},
+    Metric{{"vrrp_priority", "The effective priority."},
+           "gauge",
            [](const InstanceStatus &one) -> Sample { return one.priority.effective.value(); }},
-    Metric{"vrrp_last_transition_timestamp_seconds", "gauge",
+    Metric{{"vrrp_last_transition_timestamp_seconds", "The time of the last change of state."},
+           "gauge",
            [](const InstanceStatus &one) -> Sample { return one.since; }},
-    Metric{"vrrp_maintenance", "gauge",
+    Metric{{"vrrp_maintenance", "1 if the instance is in maintenance."},
+           "gauge",
            [](const InstanceStatus &one) -> Sample { return one.maintenance.has_value(); }},
-    Metric{"near_failovers_total", "counter",
+    Metric{{"vrrp_held", "1 if preemption is disabled after a manual failover."},
+           "gauge",
+           [](const InstanceStatus &one) -> Sample { return one.held.has_value(); }},
+    Metric{{"near_failovers_total", "Adverts that arrived only just before a takeover."},
+           "counter",
            [](const InstanceStatus &one) -> Sample { return one.counters.near_failovers; }},
-    Metric{"second_masters_total", "counter",
+    Metric{{"second_masters_total", "Times that another master was heard."},
+           "counter",
            [](const InstanceStatus &one) -> Sample { return one.counters.second_masters; }},
-    Metric{"worst_lag_seconds", "gauge", [](const InstanceStatus &one) -> Sample { return one.counters.worst_lag; }},
+    Metric{{"worst_lag_seconds", "The longest delay of a timer."},
+           "gauge",
+           [](const InstanceStatus &one) -> Sample { return one.counters.worst_lag; }},
 };
 
 struct ServerMetric {
-  std::string_view name;
+  MetricName name;
   std::string_view type;
   Omittable<std::uint64_t> ServerReport::*value;
 };
 
 constexpr std::array server_metrics{
-    ServerMetric{"lvs_server_active_connections", "gauge", &ServerReport::active},
-    ServerMetric{"lvs_server_connections_total", "counter", &ServerReport::connections},
-    ServerMetric{"lvs_server_received_packets_total", "counter", &ServerReport::received_packets},
-    ServerMetric{"lvs_server_sent_packets_total", "counter", &ServerReport::sent_packets},
-    ServerMetric{"lvs_server_received_bytes_total", "counter", &ServerReport::received_bytes},
-    ServerMetric{"lvs_server_sent_bytes_total", "counter", &ServerReport::sent_bytes},
+    ServerMetric{
+        {"lvs_server_active_connections", "Active connections of the real server."}, "gauge", &ServerReport::active},
+    ServerMetric{{"lvs_server_connections_total", "Connections scheduled to the real server."},
+                 "counter",
+                 &ServerReport::connections},
+    ServerMetric{{"lvs_server_received_packets_total", "Packets forwarded to the real server."},
+                 "counter",
+                 &ServerReport::received_packets},
+    ServerMetric{{"lvs_server_sent_packets_total", "Packets returned by the real server."},
+                 "counter",
+                 &ServerReport::sent_packets},
+    ServerMetric{{"lvs_server_received_bytes_total", "Bytes forwarded to the real server."},
+                 "counter",
+                 &ServerReport::received_bytes},
+    ServerMetric{
+        {"lvs_server_sent_bytes_total", "Bytes returned by the real server."}, "counter", &ServerReport::sent_bytes},
 };
-
-std::string escaped(std::string_view value) {
-  std::string text;
-  for (const char one : value) {
-    if (one == '\\' || one == '"') text += '\\';
-    text += one == '\n' ? std::string{"\\n"} : std::string{one};
-  }
-  return text;
-}
 
 class Text {
  public:
   /// All samples of a name stand together, behind its type.
-  void begin(std::string_view name, std::string_view type) {
-    name_ = fmt::format("keepalived_{}", name);
-    text_ += fmt::format("# TYPE {} {}\n", name_, type);
+  void begin(const MetricName &metric, std::string_view type) {
+    name_ = fmt::format("keepalived_{}", metric.name);
+    text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, metric.help, type);
   }
   void add(Sample value, std::initializer_list<Label> labels = {}) {
     if (!value) return;
     std::string all;
     for (const auto &[key, label] : labels)
-      all += fmt::format("{}{}=\"{}\"", all.empty() ? "" : ",", key, escaped(label));
+      all += fmt::format("{}{}=\"{}\"", all.empty() ? "" : ",", key, base::for_label(label));
     text_ += fmt::format("{}{} {}\n", name_, all.empty() ? "" : "{" + all + "}", *value);
   }
   std::string take() { return std::move(text_); }
@@ -115,7 +141,7 @@ void add_sample(Text &text, const InstanceStatus &instance, Sample value) {
 }
 
 /// A row for each address; without any, one that names none.
-void write_states(Text &text, const StatusPage &page, std::string_view metric, bool excluded) {
+void write_states(Text &text, const StatusPage &page, const MetricName &metric, bool excluded) {
   text.begin(metric, "gauge");
   for (const auto &instance : page.instances) {
     // vrrp::State has keepalived's numbers.
@@ -142,7 +168,7 @@ void write_instances(Text &text, const StatusPage &page) {
 }
 
 void write_rejected(Text &text, const StatusPage &page) {
-  text.begin("adverts_rejected_total", "counter");
+  text.begin({"adverts_rejected_total", "Rejected adverts by reason."}, "counter");
   for (const auto &one : page.instances)
     for (const auto &[reason, count] : one.counters.rejected)
       text.add(
@@ -151,7 +177,7 @@ void write_rejected(Text &text, const StatusPage &page) {
 }
 
 /// Each script once, whoever tracks it.
-void write_scripts(Text &text, const StatusPage &page, std::string_view metric,
+void write_scripts(Text &text, const StatusPage &page, const MetricName &metric,
                    bool (*value)(const vrrp::TrackerStatus &script)) {
   text.begin(metric, "gauge");
   std::set<std::string_view> written;
@@ -163,45 +189,64 @@ void write_scripts(Text &text, const StatusPage &page, std::string_view metric,
 
 void write_servers(Text &text, const StatusPage &page) {
   if (page.services.empty()) return;
-  const auto write = [&](std::string_view metric, std::string_view type, auto value) {
+  const auto write = [&](const MetricName &metric, std::string_view type, auto value) {
     text.begin(metric, type);
     for (const auto &service : page.services)
       for (const auto &server : service.servers)
         text.add(value(server), {{"service", service.service}, {"server", server.server}});
   };
-  write("lvs_server_up", "gauge", [](const ServerReport &server) { return server.state != ServerState::down; });
-  write("lvs_server_weight", "gauge", [](const ServerReport &server) { return server.weight; });
+  write({"lvs_server_up", "1 unless the checks of the real server fail."}, "gauge",
+        [](const ServerReport &server) { return server.state != ServerState::down; });
+  write({"lvs_server_weight", "The weight in force."}, "gauge",
+        [](const ServerReport &server) { return server.weight; });
   for (const auto &metric : server_metrics)
     write(metric.name, metric.type,
           [&](const ServerReport &server) -> std::optional<std::uint64_t> { return server.*metric.value; });
+}
+
+void write_health(Text &text, const StatusPage &page) {
+  text.begin({"health", "The exit status of keepalivedctl health: 0 OK, 1 WARNING, 2 CRITICAL."}, "gauge");
+  text.add(static_cast<int>(page.health));
+  std::map<std::pair<ProblemKind, HealthLevel>, unsigned> counts;
+  for (const auto &problem : page.problems) ++counts[{problem.kind, problem.level}];
+  text.begin({"health_problems", "The problems that keepalivedctl health lists, by kind."}, "gauge");
+  for (const auto &[problem, count] : counts)
+    text.add(count, {{"kind", record::to_text(problem.first)}, {"level", record::to_text(problem.second)}});
+}
+
+void write_up(Text &text, bool is_up) {
+  text.begin({"up", "1 if all processes of keepalived answer."}, "gauge");
+  text.add(is_up);
 }
 
 }  // namespace
 
 std::string metrics_text(const StatusPage &page) {
   Text text;
-  text.begin("up", "gauge");
-  text.add(page.live);
-  write_states(text, page, "vrrp_state", false);
-  write_states(text, page, "vrrp_excluded_state", true);
+  write_up(text, page.live);
+  write_states(text, page, {"vrrp_state", "The state for each VIP: 0 INIT, 1 BACKUP, 2 MASTER, 3 FAULT."}, false);
+  write_states(text, page,
+               {"vrrp_excluded_state", "The state for each excluded VIP: 0 INIT, 1 BACKUP, 2 MASTER, 3 FAULT."}, true);
   write_instances(text, page);
   write_rejected(text, page);
-  write_scripts(text, page, "script_status", [](const auto &script) { return script.ok.value_or(false); });
-  write_scripts(text, page, "script_state", [](const auto &script) { return script.running; });
+  write_scripts(text, page, {"script_status", "1 if the tracked script succeeds."},
+                [](const auto &script) { return script.ok.value_or(false); });
+  write_scripts(text, page, {"script_state", "1 while the tracked script runs."},
+                [](const auto &script) { return script.running; });
   write_servers(text, page);
-  text.begin("config_last_reload_successful", "gauge");
+  write_health(text, page);
+  text.begin({"config_last_reload_successful", "0 if the last reload was refused."}, "gauge");
   text.add(page.reload.ok.value_or(false));
-  text.begin("config_last_reload_success_timestamp_seconds", "gauge");
+  text.begin({"config_last_reload_success_timestamp_seconds", "When the running configuration was read."}, "gauge");
   text.add(page.reload.succeeded_at);
-  text.begin("build_info", "gauge");
+  text.begin({"build_info", "The version, as a label."}, "gauge");
   text.add(1, {{"version", page.daemon.version.value_or("")}});
   return text.take();
 }
 
 std::string metrics_of_nobody() {
   Text text;
-  text.begin("up", "gauge");
-  text.add(0);
+  write_up(text, false);
   return text.take();
 }
 

@@ -20,12 +20,18 @@ using record::Omittable;
 enum class HealthLevel : std::uint8_t { ok, warning, critical, unknown };
 BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
 
+/// The names are JSON values and metric labels.
+BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refused, lines_skipped, file_changed,
+                        maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
+                        split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override)
+
 struct Problem {
   HealthLevel level = HealthLevel::warning;
   /// "chk_haproxy fails"
   std::string text{};
+  ProblemKind kind = ProblemKind::other;
 };
-BOOST_DESCRIBE_STRUCT(Problem, (), (level, text))
+BOOST_DESCRIBE_STRUCT(Problem, (), (level, text, kind))
 
 /// A server that is up and has weight 0 is in `drain`.
 enum class ServerState : std::uint8_t { up, down, drain, off };
@@ -87,6 +93,7 @@ struct ReloadReport {
   std::optional<bool> ok{};
   std::optional<double> at{};
   std::optional<double> succeeded_at{};
+  /// The configuration files no longer have the text that runs.
   bool file_is_newer = false;
   std::optional<std::uint64_t> skipped_errors{};
 };
@@ -102,12 +109,10 @@ BOOST_DESCRIBE_STRUCT(DaemonReport, (), (version, pid, started))
 /// The parent's part of the page. The VRRP process sends its instances, and the checker process its services.
 struct ParentReport {
   DaemonReport daemon{};
-  /// The path of the configuration file.
-  std::string file{};
   ReloadReport reload{};
   std::vector<ProcessReport> processes{};
 };
-BOOST_DESCRIBE_STRUCT(ParentReport, (), (daemon, file, reload, processes))
+BOOST_DESCRIBE_STRUCT(ParentReport, (), (daemon, reload, processes))
 
 struct StatusPage {
   int version = 1;

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 
+#include "base/escape.hpp"
 #include "daemon/status/health.hpp"
 #include "daemon/status/metrics.hpp"
 
@@ -13,7 +15,9 @@ namespace {
 
 constexpr unsigned unavailable = 503;
 
-HttpAnswer probe(const StatusPage &page, bool well) { return {well ? 200U : unavailable, headline(page) + "\n"}; }
+HttpAnswer probe(const StatusPage &page, bool well) {
+  return {well ? 200U : unavailable, base::for_terminal(headline(page)) + "\n"};
+}
 
 HttpAnswer whole_page(const StatusPage &page, std::string_view) {
   return {200, record::to_json(page), "application/json"};
@@ -22,7 +26,7 @@ HttpAnswer whole_page(const StatusPage &page, std::string_view) {
 HttpAnswer master(const StatusPage &page, std::string_view name) {
   const auto state = state_of(page, name);
   if (!page.live) return {unavailable, headline(page) + "\n"};
-  if (!state) return {404, fmt::format("no instance and no address is called {}\n", name)};
+  if (!state) return {404, fmt::format("no such instance, sync group or address: {}\n", base::for_terminal(name))};
   return {state == vrrp::State::master ? 200U : unavailable, fmt::format("{}\n", to_words(*state))};
 }
 
@@ -40,6 +44,20 @@ constexpr std::array table{
 
 std::string_view without_query(std::string_view target) { return target.substr(0, target.find('?')); }
 
+/// A percent sign without two hexadecimal digits after it stands for itself.
+std::string percent_decoded(std::string_view text) {
+  std::string decoded;
+  while (!text.empty()) {
+    const auto digits = text.substr(1, 2);
+    unsigned char byte = 0;
+    const bool is_escape = text.front() == '%' && digits.size() == 2 &&
+                           std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2;
+    decoded += is_escape ? static_cast<char>(byte) : text.front();
+    text.remove_prefix(is_escape ? 3 : 1);
+  }
+  return decoded;
+}
+
 }  // namespace
 
 std::span<const Route> routes() { return table; }
@@ -56,7 +74,7 @@ const Route *find_route(std::string_view target) {
 HttpAnswer answer(const StatusPage &page, std::string_view target) {
   const auto *route = find_route(target);
   if (route == nullptr) return {404, "there is no such page\n"};
-  return route->answer(page, without_query(target).substr(route->path.size()));
+  return route->answer(page, percent_decoded(without_query(target).substr(route->path.size())));
 }
 
 std::string headline(const StatusPage &page) {
@@ -72,16 +90,18 @@ std::string headline(const StatusPage &page) {
 }
 
 bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted) {
-  return std::ranges::any_of(instance.addresses, [&](const vrrp::AddressStatus &vip) {
-    return vip.address.to_string() == wanted || vip.address.ip.to_string() == wanted;
-  });
+  const auto address = vrrp::Cidr::parse(wanted);
+  const bool has_prefix = wanted.find('/') != std::string_view::npos;
+  return address && std::ranges::any_of(instance.addresses, [&](const vrrp::AddressStatus &vip) {
+           return vip.address.ip == address->ip && (!has_prefix || vip.address.prefix == address->prefix);
+         });
 }
 
 std::optional<vrrp::State> state_of(const StatusPage &page, std::string_view name) {
   for (const auto &instance : page.instances)
     if (instance.name == name) return instance.state;
   for (const auto &instance : page.instances)
-    if (has_address(instance, name)) return instance.state;
+    if (instance.group == name || has_address(instance, name)) return instance.state;
   return std::nullopt;
 }
 

@@ -33,7 +33,7 @@ std::string headline(const StatusPage &page);
 /// `wanted` with its prefix or without.
 bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted);
 
-/// The state of an instance, or of the one that has the address `name`, with
+/// The state of an instance or sync group, or of the one that has the address `name`, with
 /// its prefix or without. Empty if there is none.
 std::optional<vrrp::State> state_of(const StatusPage &page, std::string_view name);
 

@@ -27,7 +27,6 @@ StatusPage status_page(const Reports &reports, const PageSite &site) {
                   .processes = parent.processes,
                   .daemon = parent.daemon,
                   .time = site.time};
-  page.reload.file_is_newer = parent.reload.succeeded_at && site.file_changed > *parent.reload.succeeded_at;
   if (!liveness_of(reports, "vrrp").silent) page.instances = reports.instances;
   if (!liveness_of(reports, "checkers").silent) page.services = reports.services;
   for (auto &process : page.processes) {

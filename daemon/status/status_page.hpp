@@ -14,8 +14,6 @@ struct PageSite {
   base::Instant now{};
   /// The same moment in seconds since 1970.
   double time = 0;
-  /// When the configuration file was changed last; 0: not known.
-  double file_changed = 0;
 };
 
 /// Of a process that is silent nothing is shown but that it is.

@@ -2,7 +2,6 @@
 
 #include <signal.h>
 #include <sys/prctl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
@@ -37,13 +36,6 @@ void ignore_dump_signals() {
   for (const int number : {SIGHUP, SIGUSR1, SIGUSR2, SIGRTMIN + 2, SIGRTMAX - 1, SIGPIPE}) signal(number, SIG_IGN);
 }
 
-/// 0 where we may not look.
-double change_of(const std::string &path) {
-  struct stat facts {};
-  if (path.empty() || stat(path.c_str(), &facts) != 0) return 0;
-  return static_cast<double>(facts.st_mtim.tv_sec) + static_cast<double>(facts.st_mtim.tv_nsec) / 1e9;
-}
-
 class StatusServer {
  public:
   StatusServer(base::UniqueFd listener, base::UniqueFd parent)
@@ -63,14 +55,15 @@ class StatusServer {
   void rest_later() {
     rest_.expires_after(longest_rest);
     rest_.async_wait([this](const boost::system::error_code &cancelled) {
-      const bool wanted = server_.connections() > 0 || events_.has_followers();
-      if (!cancelled) wanted ? rest_later() : io_.stop();
+      if (cancelled) return;
+      if (server_.connections() > 0 || events_.has_followers()) return rest_later();
+      io_.stop();
     });
   }
 
   void take(const HttpRequest &request, HttpServer::Respond respond) {
     rest_later();
-    if (request.method != "GET") return respond({405, "this socket only answers GET\n"});
+    if (request.method != "GET") return respond(method_not_allowed("GET, HEAD"));
     if (request.target == std::string{"/"} + json_dump_name) return dump(std::move(respond));
     if (request.target.substr(0, request.target.find('?')) == events_path)
       return events_.answer(request, std::move(respond));
@@ -83,8 +76,7 @@ class StatusServer {
   }
 
   static HttpAnswer tell(const Reports &reports, const std::string &target) {
-    const PageSite site{base::short_host_name(), base::Clock::now(), base::seconds_since_1970(),
-                        change_of(reports.parent.file)};
+    const PageSite site{base::short_host_name(), base::Clock::now(), base::seconds_since_1970()};
     return answer(status_page(reports, site), target);
   }
 

@@ -167,6 +167,8 @@ struct InstanceStatus {
   Statistics statistics{};
   std::int64_t garp_delay = 0;
   std::optional<OverrideStatus> maintenance{};
+  /// The trackers that are configured and have no effect.
+  std::vector<std::string> dropped_trackers{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -177,6 +179,6 @@ struct InstanceStatus {
 BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
-                       second_master_at, near_failover_at, statistics, garp_delay, maintenance))
+                       second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers))
 
 }  // namespace sempervivum::vrrp

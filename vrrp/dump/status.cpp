@@ -117,6 +117,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
   for (const auto &track : tracks(plan, view.picture, results))
     status.tracked.push_back(tracker_status(track, view.scripts));
+  status.dropped_trackers = plan.dropped_trackers;
   status.refused = instance.refusals();
   status.waits = !instance.health().ready;
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));

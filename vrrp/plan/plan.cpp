@@ -234,6 +234,7 @@ class Planner {
   void plan_tracks(const parser::VrrpInstance &instance, InstancePlan &plan) {
     auto planned = planned_tracks(config_, membership_, instance);
     std::ranges::move(planned.remarks, std::back_inserter(remarks_));
+    plan.dropped_trackers = std::move(planned.dropped);
     for (const auto &rule : planned.rules) plan_track(rule, plan);
   }
 
@@ -245,7 +246,7 @@ class Planner {
   }
 
   void plan_track(const TrackRule &rule, InstancePlan &plan) {
-    if (!is_known(rule)) return;
+    if (!is_known(rule)) return plan.dropped_trackers.push_back(rule.name);
     if (rule.kind == TrackKind::script) tracked_.insert(rule.name);
     (plan.*tracked_lists[static_cast<std::size_t>(rule.kind)]).push_back({rule.name, rule.weight, rule.reverse});
   }

@@ -125,6 +125,8 @@ struct InstancePlan {
   std::vector<TrackedScript> files;
   std::vector<TrackedScript> processes;
   std::vector<TrackedScript> bfds;
+  /// The trackers that the configuration names and that have no effect, such as a script that must not run.
+  std::vector<std::string> dropped_trackers;
   /// fast_takeover: the end of a BFD session with the master is the master's.
   bool fast_takeover = false;
   NotifyPlan notify;

@@ -165,8 +165,11 @@ PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership
                          .owner = is_owner(instance),
                          .group_has_owner = group != nullptr && membership.has_owner(*group)};
   auto effective = effective_tracks(own, shared, scope);
-  PlannedTracks planned{.rules = std::move(effective.rules), .remarks = {}};
-  for (const auto &remark : effective.remarks) planned.remarks.push_back(in_words(instance, remark));
+  PlannedTracks planned{.rules = std::move(effective.rules), .remarks = {}, .dropped = {}};
+  for (const auto &remark : effective.remarks) {
+    planned.remarks.push_back(in_words(instance, remark));
+    if (remark.ignored) planned.dropped.push_back(remark.rule.name);
+  }
   return planned;
 }
 

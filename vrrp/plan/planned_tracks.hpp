@@ -91,6 +91,8 @@ struct PlannedTracks {
   std::vector<TrackRule> rules;
   /// What was changed or left out, in keepalived's words.
   std::vector<std::string> remarks;
+  /// The names of the trackers that were left out.
+  std::vector<std::string> dropped;
 };
 
 /// A line's own weight outweighs its object's. The own interface is left out

@@ -13,7 +13,7 @@ using daemon::status_page;
 namespace {
 
 const base::Instant moment{100s};
-const daemon::PageSite site{.node = "lb1", .now = moment, .time = 5000, .file_changed = 10};
+const daemon::PageSite site{.node = "lb1", .now = moment, .time = 5000};
 
 Reports reports(const daemon::Liveness &vrrp) {
   return {.parent = {.reload = {.ok = true, .succeeded_at = 200}, .processes = {{"vrrp", 813}}},
@@ -42,18 +42,6 @@ TEST_CASE("a parent that is silent is told of as well") {
   const auto page = status_page({.processes = {{"parent", {.silent = true}}}}, site);
   CHECK(page.live == false);
   CHECK(page.health == HealthLevel::critical);
-}
-
-TEST_CASE("a file that was changed after it was read is newer than what runs") {
-  const auto newer = [](double changed) {
-    auto when = site;
-    when.file_changed = changed;
-    const auto page = status_page(reports({moment}), when);
-    return page.reload.file_is_newer;
-  };
-  CHECK(newer(199) == false);
-  CHECK(newer(201) == true);
-  CHECK(newer(0) == false);
 }
 
 }  // namespace status_page_test
