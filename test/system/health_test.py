@@ -12,6 +12,7 @@ from frames import advert3, frame
 from lab import config
 from lab.daemon import CONFIG
 from lab.operator_view import Operator
+from lab.verdict import check_verdict
 
 OK, WARNING, CRITICAL = range(3)
 YES, NO = 0, 1
@@ -21,7 +22,10 @@ class Patient:
     """A node whose health is looked at."""
 
     def __init__(self, node, binary, folder):
-        self.node, self._operator = node, Operator(binary, folder)
+        self.node, self._operator, self._folder = node, Operator(binary, folder), folder
+
+    def reports_everywhere(self, kind):
+        check_verdict(self._operator, self.node, kind, self._folder)
 
     def state(self):
         """Exit status of `health`, `health live` and `health ready`, and what the first of them says."""
@@ -60,6 +64,7 @@ def test_what_goes_wrong_and_what_is_remembered_of_it(patient, node, mallory):
     mallory.send(frame(advert3(priority=50, adv=100)))
     patient.expect(CRITICAL, NO, "VI_1 hears another master", 3)
     patient.expect(WARNING, YES, "VI_1 had a second master within the hour")
+    patient.reports_everywhere("near_failover")
     node.namespace.write(CONFIG, "vrrp_instance VI_1 {\n priority much\n}\n")
     patient.expect(WARNING, YES, "the configuration file is newer than what runs")
     node.daemon.reload()
@@ -81,6 +86,7 @@ def test_a_backup_that_hears_nobody_is_given_half_a_minute(patient, node):
     node.start(config.pair(config.V3, 1, 100).replace("advert_int 0.1", "advert_int 20")).wait_state("BACKUP")
     patient.expect(OK, NO)
     patient.expect(WARNING, NO, "VI_1 has heard no master for 3", 35)
+    patient.reports_everywhere("waiting")
 
 
 def test_servers_that_are_down(lab, binaries, tmp_path):
@@ -92,7 +98,9 @@ def test_servers_that_are_down(lab, binaries, tmp_path):
         patient.expect(OK, YES)
         listeners[0].shutdown(socket.SHUT_RDWR)
         patient.expect(WARNING, YES, "1 of 2 servers of [192.0.2.1]:tcp:80 is down")
+        patient.reports_everywhere("server_down")
         listeners[1].shutdown(socket.SHUT_RDWR)
         patient.expect(CRITICAL, NO, "[192.0.2.1]:tcp:80 has lost its quorum")
+        patient.reports_everywhere("quorum_lost")
     finally:
         director.kernel.close()

@@ -82,7 +82,7 @@ def test_dashboards_and_alerts(lab, site):
 
     # lb2 no longer hears lb1.
     other.run("nft", FILTER.format(rule="add rule ip t c ip protocol 112 drop"))
-    wait_firing("KeepalivedTwoMasters", "KeepalivedSecondMaster")
+    wait_firing("KeepalivedTwoMasters", "KeepalivedSecondMaster", "KeepalivedUnhealthy")
     other.run("nft", "delete table ip t")
     wait_firing("KeepalivedSecondMaster")
     for node in (one, other):
