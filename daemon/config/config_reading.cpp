@@ -24,7 +24,8 @@ ConfigReading::Result deserialise_reading(std::string_view bytes) {
   LoadedConfiguration loaded;
   std::string snapshot;
   std::vector<std::string> mistakes;
-  if (!ByteReader{bytes}.read(loaded.exit_status, loaded.loss, loaded.lines, snapshot, mistakes)) return loaded;
+  ByteReader in{bytes};
+  if (!in.read(loaded.exit_status, loaded.loss, loaded.lines, snapshot, mistakes)) return loaded;
   auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return base::unexpected(std::move(configuration.error()));
   loaded.configuration = std::move(*configuration);

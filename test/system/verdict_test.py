@@ -7,8 +7,8 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.namespace import children
 from lab.operator_view import Operator
-from lab.processes import children
 from lab.verdict import check_alert, check_verdict
 
 CTL, TROUBLE, INCLUDED = "/run/lab/bin/keepalivedctl", "/run/lab/trouble", "/run/lab/instance.conf"
