@@ -215,6 +215,7 @@ void resolve(const Config &config, const KnownNames &known, VrrpInstance &instan
   resolve_state(instance);
   resolve_strict(instance);
   resolve_authentication(instance);
+  if (is_owner(instance)) instance.nopreempt = false;
   const bool preempts = instance.state == InitialState::backup && !instance.nopreempt;
   if (!preempts) instance.preempt_delay = {};
   if (instance.state == InitialState::master) instance.nopreempt = false;

@@ -72,7 +72,7 @@ VMACS = config.whole(
     instance(0, "use_vmac", "no_accept", block("virtual_ipaddress_excluded", "10.9.0.90/24 dev eth0")),
     instance(1, "use_vmac own", "vmac_xmit_base", "dont_track_primary", "skip_check_adv_addr"),
     instance(2, "use_vmac", addresses=("fe80::102/64", "fd00:9::102/64")),
-    instance(3, "strict_mode", state="MASTER", priority=255),
+    instance(3, "strict_mode", state="MASTER", priority=255), instance(5, "nopreempt", "track_src_ip", priority=255),
     instance(4, "use_vmac named 02:00:00:00:00:38", block("unicast_peer", "10.9.0.77"), "old_unicast_checksum never"))
 
 GLOBALS = config.whole(instance(0), block("garp_group", "garp_interval 0.01", block("interfaces", "lo")), globals_=(
@@ -90,7 +90,7 @@ BFD = config.whole(config.bfd_session("10.9.0.2", "source_ip 10.9.0.1", "max_hop
 CASES = {
     "everything": DumpCase(EVERYTHING, held(0, 2, 3, 4)),
     "routes and rules": DumpCase(ROUTING, held(0)),
-    "VMACs": DumpCase(VMACS, (*held(0, 1, 3, 4), "fd00:9::102")),
+    "VMACs": DumpCase(VMACS, (*held(0, 1, 3, 4, 5), "fd00:9::102")),
     "global definitions": DumpCase(GLOBALS, held(0)),
     "BFD": DumpCase(BFD, held(0)),
     "backup and fault": DumpCase(

@@ -106,7 +106,7 @@ class InstancePage {
   void write_flags() {
     const bool unicast_option = plan_.unicast() || settings_.check_unicast_src || settings_.unicast_src_ip ||
                                 settings_.unicast_fault_no_peer || settings_.unicast_ttl;
-    const bool any = unicast_option || plan_.source || plan_.track_source || !plan_.track_primary || link_ != nullptr ||
+    const bool any = unicast_option || plan_.source || !plan_.track_primary || link_ != nullptr ||
                      plan_.skip_check_addresses || plan_.promote_secondaries || router_.config().nopreempt ||
                      settings_.use_vmac_addr || settings_.linkbeat_use_polling ||
                      (extra_interfaces() && extra_interfaces()->all);
