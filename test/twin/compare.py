@@ -2,6 +2,7 @@
 
 import csv
 import dataclasses
+import difflib
 import ipaddress
 import pathlib
 import re
@@ -18,6 +19,9 @@ TEST = "-t ends with"
 POSSESSIONS = ("virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "virtual_rules")
 # In the table, for `line`: what belongs to instances that are not in the same state, and nothing else.
 STATE = "STATE"
+# keepalived's dump marks a route so if it has missed the kernel's message about it: after a reload, if the kernel
+# refused it, or if another instance has it too.
+UNRECOGNISED = " [installed ifindex 0]"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -61,7 +65,7 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
     called: dict[str, set[str]] = {}
     excused: set[str] = set()
     for step, (here, there, host) in enumerate(zip(ours, theirs, bare)):
-        run = "\n".join([case.configuration, here.configuration, *map(str, case.events[:step + 1])])
+        run = "\n".join([*case.options, case.configuration, here.configuration, *map(str, case.events[:step + 1])])
         moved = belongings(here, there)
         is_known = lambda whose, text: explained(whose, text, run, moved, known)
         say = lambda whose, text: found.append(
@@ -73,10 +77,14 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
                 say(RULE, text)
         if comparable and there.runs and not here.runs and not is_known(THEIRS, "runs"):
             say(THEIRS, "runs")
+        if comparable and there.runs and here.refusal and not there.refusal and not is_known(OURS, here.refusal):
+            say(OURS, here.refusal)
         comparable = comparable and here.runs == there.runs and here.configuration == there.configuration
         comparable = comparable and not any("in settings" not in text for text in broken(there, host))
         # What has its reason keeps it as long as it is there.
         now = different(here, there, called)
+        # A dump repeats every other difference.
+        now += [] if any(TEST not in text for _, text in now) else different_dumps(here, there)
         excused = {whose + text for whose, text in now if whose + text in excused or is_known(whose, text)}
         for whose, text in now:
             if (comparable or TEST in text) and whose + text not in excused:
@@ -94,6 +102,26 @@ def different(here: Checkpoint, there: Checkpoint, called: dict[str, set[str]]) 
             for whose, one, other in ((OURS, here, there), (THEIRS, there, here))
             for line in sorted(set(one.lines[what]) - set(other.lines[what]))
             if (what != "settings" or line.split()[0] in common) and (what != "scripts" or head(line) not in late)]
+
+
+def dump_lines(path: str, text: str) -> list[str]:
+    """Each with its file and the object that it is about."""
+    found, subject = [], ""
+    for line in text.replace(UNRECOGNISED, "").replace(',"', ',\n"').split("\n"):
+        if re.match(r' (VRRP [\w ]+|Name) = |VRRP Instance: |-+<|.*"iname"', line):
+            subject = line.strip()
+        found.append(f"{pathlib.Path(path).name}: {subject}: {line}")
+    return found
+
+
+def different_dumps(here: Checkpoint, there: Checkpoint) -> list[tuple[str, str]]:
+    found = []
+    for path in sorted(here.dumps.keys() & there.dumps.keys()):
+        ours, theirs = dump_lines(path, here.dumps[path]), dump_lines(path, there.dumps[path])
+        for change, begin, end, their_begin, their_end in difflib.SequenceMatcher(None, ours, theirs, False).get_opcodes():
+            if change != "equal":
+                found += [*((OURS, line) for line in ours[begin:end]), *((THEIRS, line) for line in theirs[their_begin:their_end])]
+    return found
 
 
 def belongings(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:

@@ -115,7 +115,7 @@ def instance(line: Line, version: int) -> Instance:
         tuple((bare(item), device(item, link or interface)) for item in items + line.items("virtual_ipaddress_excluded")),
         link, line.get("unicast_src_ip"), tuple(words.split()[0] for words in line.items("unicast_peer")),
         next((inner.get("auth_pass") for inner in line.all("authentication")), ""),
-        line.has("mcast_src_ip"), any(map(line.has, ("track_script", "track_file", "track_process"))),
+        line.has("mcast_src_ip"), any(map(line.has, ("track_script", "track_file", "track_process", "track_bfd"))),
         int(line.get("down_timer_adverts", "3")))
 
 

@@ -77,7 +77,7 @@ def stop(host: Host) -> None:
 
 @kind(4)
 def restart(host: Host) -> None:
-    host.stop()
+    host.stop(has_successor=True)
     host.start()
 
 
@@ -303,6 +303,18 @@ def tracked_file_removed(host: Host) -> None:
 def tracked_folder_made_anew(host: Host) -> None:
     host.move("tracked", "gone")
     host.write("tracked/file", "0\n")
+
+
+@kind(0)
+def bfd_neighbour_falls_silent(host: Host) -> None:
+    if host.neighbour:
+        host.neighbour.silent = True
+
+
+@kind(0)
+def bfd_neighbour_returns(host: Host) -> None:
+    if host.neighbour:
+        host.neighbour.silent = False
 
 
 # Another router.

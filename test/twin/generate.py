@@ -28,11 +28,13 @@ OWN = {address for name in INTERFACES for address in own_addresses(name)}
 
 @dataclasses.dataclass(frozen=True)
 class Case:
-    """A configuration, and what happens from then on; the first event need not be the start."""
+    """A configuration, and what happens from then on; the first event need not be the start.
+    `options` are for our daemon's command line."""
 
     seed: int
     configuration: str
     events: tuple[Event, ...]
+    options: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)

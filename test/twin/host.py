@@ -18,12 +18,14 @@ import time
 from collections.abc import Callable, Iterable
 
 import rtnetlink
+from bfd_neighbour import BfdNeighbour
 from capsule import at_the_wire, set_sysctl
 from configuration import Instance, instances, parse
 from ipvs import Table
 from real_servers import RealServers
 from rival import GROUP4, GROUP6, Rival, open_port
 
+from lab import dumps
 from lab.packets import Advert, decode
 
 PLACE = "/run/t"
@@ -40,6 +42,10 @@ CUT_OFF, CUT_OFF_OF_TWO_MASTERS = 12.0, 3.0
 CHECKED = 1.6
 # About others, or about what stays the same.
 REMARK = re.compile("MASTER_RX_LOWER_PRI|SECOND_MASTER|MASTER_PRIORITY|BACKUP_PRIORITY")
+# A BFD session that is not up sends once a second, and one that is up ends after 0.8 s of silence.
+SESSION = 1.3
+# keepalived's file is without them.
+OWN_KEYWORDS = re.compile(r"^ *fast_takeover\n", re.M)
 ROUTE = "route replace 172.20.0.0/16 via 10.9.0.2 dev eth0"
 
 
@@ -54,7 +60,7 @@ class Checkpoint:
     masters among other routers, both by (VRID, family); `lonely` are those that cannot hear us, or
     we them. `states` are those that the daemon tells of its instances; `called` are the scripts since the
     event, in any order, for keepalived runs them all at once. `again` is how its life went otherwise when
-    it was lived again."""
+    it was lived again. `refusal` is the log line of a reload that was refused, and `dumps` are by path."""
 
     event: str
     lines: dict[str, list[str]]
@@ -65,12 +71,17 @@ class Checkpoint:
     runs: bool
     states: dict[str, str]
     called: list[str]
+    refusal: str = ""
     again: str = ""
+    dumps: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 class Host:
-    def __init__(self, binary: str | None, patience: float) -> None:
+    def __init__(self, binary: str | None, patience: float, own_options: tuple[str, ...] = ()) -> None:
         self.binary, self.patience = binary, patience
+        self._is_ours = binary is not None and (pathlib.Path(binary).parent / "ctl/keepalivedctl").exists()
+        self._options = [*OPTIONS, *(own_options if self._is_ours else ())]
+        self.neighbour: BfdNeighbour | None = None
         # What the daemon runs by; `file` is what it would read now.
         self.configuration = self.file = ""
         self.instances: list[Instance] = []
@@ -164,9 +175,14 @@ class Host:
 
     def configure(self, text: str) -> None:
         self.file = text
-        self.write("keepalived.conf", text)
-        if balances(text) and not self.table:
-            self.table, self.servers = Table(PLACE), RealServers(self._read_with, self._forget)
+        self.write("keepalived.conf", text if self._is_ours else OWN_KEYWORDS.sub("", text))
+        if (balances(text) or "lvs_sync_daemon" in text) and not self.table:
+            self.table = Table(PLACE)
+        if balances(text) and not self.servers:
+            self.servers = RealServers(self._read_with, self._forget)
+        if "bfd_instance" in text and not self.neighbour:
+            self.neighbour = BfdNeighbour()
+            self._read_with(self.neighbour.listener.fileno(), self._hear_bfd)
         if self.pid is None:
             self._adopt(text)
 
@@ -181,11 +197,24 @@ class Host:
         self._adopt(self.file)
         self.signal(signal.SIGHUP)
 
-    def _note_refusal(self) -> None:
-        """A daemon may keep what runs when the file has mistakes."""
-        if self._before_reload and "Reload refused" in read(LOG)[self._before_reload[1]:]:
-            self._adopt(self._before_reload[0])
-        self._before_reload = None
+    def _note_refusal(self) -> str:
+        """A daemon may keep what runs when the file has mistakes. Returns its line about that."""
+        before, self._before_reload = self._before_reload, None
+        refusal = before and re.search("Reload refused.*", read(LOG)[before[1]:])
+        if not before or not refusal:
+            return ""
+        self._adopt(before[0])
+        return refusal[0]
+
+    def dumps(self) -> dict[str, str]:
+        """Asks for the dumps, and returns them with what has to vary masked."""
+        paths = [dumps.PARENT, dumps.DATA, dumps.STATS, dumps.JSON]
+        for path in paths:
+            pathlib.Path(path).unlink(missing_ok=True)
+        for number in dumps.SIGNALS:
+            self.signal(number)
+        self.until(lambda: all(dumps.is_whole(path, read(path)) for path in paths), 3 * self.patience)
+        return {path: dumps.masked(read(path)) for path in paths}
 
     def test(self) -> None:
         """The exit status of -t is a word of its own in the next picture."""
@@ -200,7 +229,7 @@ class Host:
         self._adopt(self.file)
         output = [(os.POSIX_SPAWN_OPEN, 1, LOG, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644), (os.POSIX_SPAWN_DUP2, 1, 2)]
         environment = {"PATH": os.environ["PATH"], **(self.table.environment if self.table else {})}
-        options = [self.binary, *OPTIONS, *([] if self.table else ["-P"])]
+        options = [self.binary, *self._options, *([] if self.servers else ["-P"])]
         self.pid = os.posix_spawn(self.binary, options, environment, file_actions=output)
         self.until_told(3)
 
@@ -218,9 +247,11 @@ class Host:
         except (OSError, ValueError):
             self.ended.append("no process to signal")
 
-    def stop(self) -> None:
+    def stop(self, has_successor: bool = False) -> None:
+        """With --handover the VRRP process waits for a successor for a while."""
+        child = read(CHILD_PID).strip() if self.pid is not None and not has_successor else ""
         self.signal(signal.SIGTERM)
-        self.until(lambda: self.pid is None, CUT_OFF)
+        self.until(lambda: self.pid is None and not (child and pathlib.Path("/proc", child).exists()), CUT_OFF)
         if self.pid is not None:
             self.ended.append("does not end")
             self.crash()
@@ -254,12 +285,14 @@ class Host:
         """A little longer than anybody waits for a silent master."""
         held_back = 1.0 if "vrrp_startup_delay" in self.configuration else 0.0
         silence = max((one.down_interval for one in self.instances), default=0.1) + held_back + 0.15
-        return max(silence, CHECKED) if self.table else silence
+        return max(silence, CHECKED if self.servers else 0, SESSION if self.neighbour else 0)
 
     def _step(self, end: float) -> None:
         now = time.monotonic()
         for rival in self.rivals:
             self._let_speak(rival, now)
+        if self.neighbour:
+            self.neighbour.speak(now)
         next_time = min([end, now + 0.1, *(rival.deadline for rival in self.rivals)])
         for descriptor, _ in self._poll.poll(max(0.001, next_time - now)):
             if descriptor in self._readers:
@@ -305,6 +338,10 @@ class Host:
         except OSError:  # overrun: something has changed, and that is all we ask
             self._touched = time.monotonic()
 
+    def _hear_bfd(self) -> None:
+        if self.neighbour and self.neighbour.hear():
+            self._touched = time.monotonic()
+
     def _hear_lines(self, path: str, pipe: int) -> None:
         self.told[path] += os.read(pipe, 1 << 16).decode(errors="replace").splitlines()
         self._touched = time.monotonic()
@@ -338,7 +375,7 @@ class Host:
                 if advert.priority and now - stamp < 2.5 * advert.interval * self.patience}
 
     def checkpoint(self, event: str) -> Checkpoint:
-        self._note_refusal()
+        refusal = self._note_refusal()
         speaking = self.speaking()
         lines = rtnetlink.picture(self._netlink)
         lines["table"] = self.table.lines() if self.table else []
@@ -352,7 +389,7 @@ class Host:
         return Checkpoint(event, lines, {key: advert.source for key, (advert, _) in speaking.items()},
                           who(one for one in self.rivals if one.master),
                           who(one for one in self.rivals if not (one.hears and one.is_heard)), self.configuration,
-                          self.pid is not None, states(lines["told"]), called)
+                          self.pid is not None, states(lines["told"]), called, refusal)
 
     def add_rival(self, number: int, priority: int, hears: bool, is_heard: bool) -> None:
         """Another router for the instance of that number; one at a time for each."""

@@ -1,5 +1,6 @@
 """The kernel's table of virtual servers, or what stands in for it, as lines of text."""
 
+import errno
 import functools
 import os
 import pathlib
@@ -8,13 +9,16 @@ import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-from ipvs_stand_in import FLAGS, SCHEDULER, SOURCE, IpvsStandIn, number  # noqa: E402
+from ipvs_stand_in import FLAGS, SCHEDULER, SOURCE, IpvsStandIn, attributes, number, packed  # noqa: E402
 
 LIBRARY = "ipvs_stand_in.so"
 TIMEOUT, NETMASK, ENGINE = 8, 9, 11
 METHODS = {0: "NAT", 1: "local", 2: "tunnel", 3: "route", 4: "bypass"}
 METHOD, WEIGHT, UPPER, LOWER, TUNNEL, TUNNEL_PORT = 3, 4, 5, 6, 13, 14
 HASHED = 2
+NEW_DAEMON, DEL_DAEMON, GET_DAEMON, DAEMON = 9, 10, 11, 3
+ROLE, INTERFACE, SYNC_ID = 1, 2, 3
+ROLES = {1: "master", 2: "backup"}
 
 
 @functools.cache
@@ -26,10 +30,31 @@ def library() -> bytes:
         return target.read_bytes()
 
 
+class WithSyncDaemons(IpvsStandIn):
+    """Also keeps the kernel's two threads for connection synchronisation, by their roles."""
+
+    def __init__(self, folder: str) -> None:
+        self.sync_daemons: dict[int, dict[int, bytes]] = {}
+        super().__init__(folder)
+
+    def _carry_out(self, command: int, data: dict[int, bytes]) -> list[tuple[int, dict[int, bytes]]]:
+        if command == GET_DAEMON:
+            return [(NEW_DAEMON, {DAEMON: packed(daemon)}) for daemon in self.sync_daemons.values()]
+        if command not in (NEW_DAEMON, DEL_DAEMON):
+            return super()._carry_out(command, data)
+        daemon = attributes(data[DAEMON])
+        role = number(daemon[ROLE])
+        if (role in self.sync_daemons) == (command == NEW_DAEMON):
+            raise OSError(errno.EEXIST if command == NEW_DAEMON else errno.ESRCH, "daemon")
+        if self.sync_daemons.pop(role, None) is None:
+            self.sync_daemons[role] = daemon
+        return []
+
+
 class Table:
     def __init__(self, folder: str) -> None:
         pathlib.Path(folder, LIBRARY).write_bytes(library())
-        self._kernel = IpvsStandIn(folder)
+        self._kernel = WithSyncDaemons(folder)
         self.environment: dict[str, str] = self._kernel.environment
 
     def lines(self) -> list[str]:
@@ -42,6 +67,9 @@ class Table:
             words.append(service.get(ENGINE, b"").rstrip(b"\0").decode())
             found.append(" ".join(filter(None, words)))
             found += [f"{key} → {name} {server_words(server)}" for name, server in servers.items()]
+        for role, daemon in dict(self._kernel.sync_daemons).items():
+            interface = daemon[INTERFACE].rstrip(b"\0").decode()
+            found.append(f"sync daemon {ROLES[role]} on {interface} id {number(daemon[SYNC_ID])}")
         return sorted(found)
 
     def change(self, *arguments: str) -> None:

@@ -8,24 +8,30 @@ from capsule import Capsule
 from compare import Explanation, Finding, judge
 from events import Event
 from generate import Case
-from host import LOG, Checkpoint, Host, read
+from host import LOG, Checkpoint, Host, balances, read
 from relived import difference
 
 END = Event("stop")
+# Dumps are compared until the first event that is not one of these. keepalived's dump keeps traces of what else
+# has happened, such as interfaces that are gone.
+UNEVENTFUL = ("start", "stop", "restart", "reload", "checks", "tracked file says", "bfd")
 
 
 def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoint], str]:
     """The picture after each event, and the log. Without a daemon nobody has to be waited for."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    host = Host(binary, patience)
+    host = Host(binary, patience, case.options)
     host.configure(case.configuration)
     host.test()
     found = []
+    compares_dumps = binary is not None and not balances(case.configuration)
     for event in (*case.events, END):
         again = difference(binary) if binary and event is END and host.pid is not None else ""
         event.happen(host)
         host.rest(event.quiet(host) if binary and host.pid is not None else 0.02)
-        found.append(dataclasses.replace(host.checkpoint(str(event)), again=again))
+        checkpoint = host.checkpoint(str(event))
+        compares_dumps = compares_dumps and event.kind.startswith(UNEVENTFUL)
+        found.append(dataclasses.replace(checkpoint, again=again, dumps=host.dumps() if compares_dumps and checkpoint.runs else {}))
     return found, read(LOG)
 
 

@@ -12,7 +12,7 @@ MOST, WIDTH, ALIKE = 12, 180, 4
 
 def describe(case: Case, found: list[Finding]) -> str:
     text = case.configuration
-    lines = [f"seed {case.seed}", "", indented(text)]
+    lines = [" ".join((f"seed {case.seed}", *case.options)), "", indented(text)]
     for step, event in enumerate(case.events):
         lines.append(f"  {step}. {event}")
         if event.kind == "reload":

@@ -5,8 +5,9 @@ import functools
 from collections.abc import Callable, Iterator
 
 from compare import Finding
-from configuration import Line, parse, render
+from configuration import Line, parse
 from events import Event
+from extras import in_every_file
 from generate import Case
 
 Cut = Callable[[Case], Case]
@@ -66,14 +67,4 @@ def drop_inside(root: Line, head: str, gone: str) -> None:
 
 
 def with_texts(change: Callable[[Line], None]) -> Cut:
-    """The same change in the first file and in that of each reload."""
-    def changed(text: str) -> str:
-        root = parse(text)
-        change(root)
-        return render(root)
-
-    def cut(case: Case) -> Case:
-        events = tuple(dataclasses.replace(event, arguments=(changed(str(event.arguments[0])), *event.arguments[1:]))
-                       if event.kind == "reload" else event for event in case.events)
-        return dataclasses.replace(case, configuration=changed(case.configuration), events=events)
-    return cut
+    return lambda case: in_every_file(case, change)
