@@ -61,7 +61,8 @@ ROUTES = (
     "10.77.6.0/24 via 10.9.0.8 or 10.9.0.9", "fd00:77::/64 via fd00:9::9 dev eth0 pref medium expires 600")
 RULES = (
     "from 10.9.0.100 table 100 priority 500", "not to 10.1.0.0/16 iif eth0 fwmark 5/7 goto 900 priority 501 no_track",
-    "priority 502 uidrange 1-2 prohibit", "to 10.3.0.0/16 ipproto 6 sport 4-5 dport 6-7 table 9", "from 10.2.0.0/16 nop", "realms 3 table 4")
+    "priority 502 uidrange 1-2 prohibit", "to 10.3.0.0/16 ipproto 6 sport 4-5 dport 6-7 table 9", "from 10.2.0.0/16 nop",
+    "realms 3 table 4")
 ROUTING = config.whole(
     instance(0, block("virtual_routes", *ROUTES), block("virtual_rules", *RULES)), block("track_group T", block("group", "VI_0")),
     block("static_ipaddress", "10.9.1.1/24 dev eth0 track_group T", "10.9.2.1/24 dev eth0"),
