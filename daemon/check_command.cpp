@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -57,17 +58,31 @@ bool is_there(const std::string &path) { return access(path.c_str(), F_OK) == 0;
 /// `-t/etc/keepalived/keepalived.conf` would append to it.
 bool is_configuration(const std::string &path) { return path.ends_with(".conf") && is_there(path); }
 
-std::string findings_text(const parser::Diagnostics &findings, const parser::Source &source, const Options &options) {
-  if (options.style == Style::json) return parser::render_json(findings, source);
-  if (options.style == Style::sarif) return parser::render_sarif(findings, source, SEMPERVIVUM_VERSION);
-  return parser::render(findings, source, {.colours = options.colours.value_or(wants_colours())});
+/// A document for each configuration, unless the style merges them.
+std::string findings_text(std::span<const parser::SourceFindings> all, const Options &options) {
+  if (options.style == Style::sarif_merged) return parser::render_sarif(all, SEMPERVIVUM_VERSION);
+  std::string text;
+  for (const auto &[findings, source] : all)
+    if (options.style == Style::json)
+      text += parser::render_json(findings, source);
+    else if (options.style == Style::sarif)
+      text += parser::render_sarif(findings, source, SEMPERVIVUM_VERSION);
+    else
+      text += parser::render(findings, source, {.colours = options.colours.value_or(wants_colours())});
+  return text;
 }
 
-/// Whether what was found and is written now is no reason to fail.
-bool report(const parser::Diagnostics &findings, const parser::Source &source, const Options &options) {
-  base::write_whole(base::Fd{STDOUT_FILENO}, findings_text(findings, source, options));
-  const bool doubtful = options.check_strict && findings.count(parser::Severity::warning) > 0;
-  return findings.count(parser::Severity::error) == 0 && !doubtful;
+/// Prints the findings of each file, then those of their comparison. Returns the exit status.
+int report(std::span<const parser::Loaded> files, const parser::Comparison *comparison, const Options &options) {
+  std::vector<parser::SourceFindings> all;
+  for (const auto &file : files) all.push_back({file.diagnostics, file.source});
+  if (comparison != nullptr) all.push_back({comparison->diagnostics, comparison->source});
+  base::write_whole(base::Fd{STDOUT_FILENO}, findings_text(all, options));
+  const auto fails = [&](const parser::SourceFindings &one) {
+    return one.diagnostics.count(parser::Severity::error) > 0 ||
+           (options.check_strict && one.diagnostics.count(parser::Severity::warning) > 0);
+  };
+  return std::ranges::any_of(all, fails) ? exit_fatal : exit_ok;
 }
 
 /// For a file of a cluster's node.
@@ -80,7 +95,7 @@ Options for_file(const Options &options, const std::string &argument) {
 }
 
 /// Each file by itself and then all with each other; nothing, and not a word, if they are no cluster's.
-std::optional<bool> check_cluster(const std::vector<std::string> &files, const Options &options) {
+std::optional<int> check_cluster(const std::vector<std::string> &files, const Options &options) {
   std::vector<parser::Loaded> loaded;
   for (const auto &file : files) loaded.push_back(load(for_file(options, file), false, nullptr));
   const auto names = parser::node_names(files);
@@ -91,9 +106,7 @@ std::optional<bool> check_cluster(const std::vector<std::string> &files, const O
   const auto comparison = parser::compare_nodes(nodes);
   if (!comparison) return std::nullopt;
   parser::tell_once(loaded);
-  bool good = true;
-  for (const auto &one : loaded) good = report(one.diagnostics, one.source, options) && good;
-  return report(comparison->diagnostics, comparison->source, options) && good;
+  return report(loaded, &*comparison, options);
 }
 
 }  // namespace
@@ -101,14 +114,10 @@ std::optional<bool> check_cluster(const std::vector<std::string> &files, const O
 int run_check(const Options &options) {
   auto files = options.files_to_check;
   if (files.empty()) files.push_back(options.config_file);
-  auto good = files.size() > 1 ? check_cluster(files, options) : std::nullopt;
-  if (good) return *good ? exit_ok : exit_fatal;
-  good = true;
-  for (const auto &file : files) {
-    const auto loaded = load(for_file(options, file), false);
-    good = report(loaded.diagnostics, loaded.source, options) && *good;
-  }
-  return *good ? exit_ok : exit_fatal;
+  if (const auto status = files.size() > 1 ? check_cluster(files, options) : std::nullopt) return *status;
+  std::vector<parser::Loaded> loaded;
+  for (const auto &file : files) loaded.push_back(load(for_file(options, file), false));
+  return report(loaded, nullptr, options);
 }
 
 std::string findings_of(const Options &options) {

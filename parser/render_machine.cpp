@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
+#include <utility>
+#include <vector>
 
 #include "parser/json.hpp"
 #include "parser/render.hpp"
@@ -99,19 +102,25 @@ std::string uri(std::string_view name) {
   return out;
 }
 
+/// A single brace begins or ends a placeholder in a message (SARIF 2.1.0, 3.11.5).
+std::string with_doubled_braces(std::string_view text) {
+  std::string doubled;
+  for (const char c : text) doubled.append(c == '{' || c == '}' ? 2 : 1, c);
+  return doubled;
+}
+
 class Sarif {
  public:
-  explicit Sarif(const Source &source) : source_{source} {}
-
-  std::string render(const Diagnostics &diagnostics, std::string_view program_version) {
+  std::string render(std::span<const SourceFindings> all, std::string_view program_version) {
     json_.begin_object();
     json_.member("$schema", "https://json.schemastore.org/sarif-2.1.0.json").member("version", "2.1.0");
     json_.key("runs").begin_array().begin_object();
     driver(program_version);
     json_.member("columnKind", "unicodeCodePoints");
     json_.key("results").begin_array();
-    for (const auto &finding : diagnostics.findings())
-      if (!finding.implied) result(finding);
+    for (const auto &[diagnostics, source] : all)
+      for (const auto &finding : diagnostics.findings())
+        if (!finding.implied) result(finding, source);
     json_.end_array().end_object().end_array().end_object();
     return json_.take();
   }
@@ -133,51 +142,72 @@ class Sarif {
   }
 
   void text(std::string_view key, std::string_view value) {
-    json_.key(key).begin_object().member("text", value).end_object();
+    json_.key(key).begin_object().member("text", with_doubled_braces(value)).end_object();
   }
 
-  void location(const Position &position, std::uint32_t length, std::string_view message) {
-    const auto line = source_.file_line(position);
+  struct Location {
+    std::string uri;
+    std::uint32_t line = 0;
+    /// In characters.
+    std::int64_t column = 0;
+    std::int64_t length = 0;
+    std::string message;
+
+    bool operator==(const Location &) const = default;
+  };
+
+  static Location locate(const Source &source, const Position &position, std::uint32_t length, std::string message) {
+    const auto line = source.file_line(position);
     const auto before = line.substr(0, std::min<std::size_t>(position.column - 1, line.size()));
-    const auto column = static_cast<std::int64_t>(characters(before)) + 1;
+    return {.uri = uri(source.files()[position.file].name),
+            .line = position.line,
+            .column = static_cast<std::int64_t>(characters(before)) + 1,
+            .length = static_cast<std::int64_t>(characters(line.substr(before.size(), length))),
+            .message = std::move(message)};
+  }
+
+  void location(const Location &place) {
     json_.begin_object().key("physicalLocation").begin_object();
-    json_.key("artifactLocation").begin_object().member("uri", uri(source_.files()[position.file].name)).end_object();
-    json_.key("region").begin_object().member("startLine", position.line).member("startColumn", column);
-    const auto shown = static_cast<std::int64_t>(characters(line.substr(before.size(), length)));
-    if (shown > 0) json_.member("endColumn", column + shown);
+    json_.key("artifactLocation").begin_object().member("uri", place.uri).end_object();
+    json_.key("region").begin_object().member("startLine", place.line).member("startColumn", place.column);
+    if (place.length > 0) json_.member("endColumn", place.column + place.length);
     json_.end_object().end_object();
-    if (!message.empty()) text("message", message);
+    if (!place.message.empty()) text("message", place.message);
     json_.end_object();
   }
 
-  void result(const Finding &finding) {
+  void result(const Finding &finding, const Source &source) {
     json_.begin_object().member("ruleId", finding.kind().name).member("level", to_words(finding.kind().severity));
     text("message", finding.help.empty() ? finding.message : finding.message + "; " + finding.help);
-    const auto trace = source_.trace(finding.span);
+    const auto trace = source.trace(finding.span);
     if (!trace.empty()) {
       json_.key("locations").begin_array();
-      location(trace.front().position, finding.span.length, {});
+      location(locate(source, trace.front().position, finding.span.length, {}));
       json_.end_array();
     }
-    related(finding, trace);
+    related(finding, trace, source);
     json_.end_object();
   }
 
-  void related(const Finding &finding, const std::vector<TraceStep> &trace) {
+  /// The schema forbids equal items, which a repetition makes.
+  void related(const Finding &finding, const std::vector<TraceStep> &trace, const Source &source) {
     if (finding.related.empty() && trace.size() < 2) return;
+    std::vector<Location> written;
+    const auto once = [&](const Location &place) {
+      if (std::ranges::find(written, place) == written.end()) location(written.emplace_back(place));
+    };
     json_.key("relatedLocations").begin_array();
     for (const auto &other : finding.related) {
-      const auto place = source_.trace(other.span);
-      if (!place.empty()) location(place.front().position, other.span.length, other.message);
+      const auto place = source.trace(other.span);
+      if (!place.empty()) once(locate(source, place.front().position, other.span.length, other.message));
     }
     for (std::size_t i = 1; i < trace.size(); ++i) {
       const bool expanded = trace[i].kind == TraceStep::Kind::expanded_from;
-      location(trace[i].position, 0, expanded ? "expanded from " + trace[i].name : std::string{"included from here"});
+      once(locate(source, trace[i].position, 0, expanded ? "expanded from " + trace[i].name : "included from here"));
     }
     json_.end_array();
   }
 
-  const Source &source_;
   JsonWriter json_;
 };
 
@@ -188,7 +218,11 @@ std::string render_json(const Diagnostics &diagnostics, const Source &source) {
 }
 
 std::string render_sarif(const Diagnostics &diagnostics, const Source &source, std::string_view program_version) {
-  return Sarif{source}.render(diagnostics, program_version);
+  return render_sarif(std::array{SourceFindings{diagnostics, source}}, program_version);
+}
+
+std::string render_sarif(std::span<const SourceFindings> all, std::string_view program_version) {
+  return Sarif{}.render(all, program_version);
 }
 
 }  // namespace sempervivum::parser

@@ -12,7 +12,9 @@
 /// within a version.
 #pragma once
 
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "parser/diagnostics.hpp"
 #include "parser/source.hpp"
@@ -26,5 +28,14 @@ std::string render_json(const Diagnostics &diagnostics, const Source &source);
 /// SARIF 2.1.0 (OASIS standard), one run; `program_version` is ours. Columns count
 /// characters, a name with a leading slash becomes a file URI.
 std::string render_sarif(const Diagnostics &diagnostics, const Source &source, std::string_view program_version);
+
+/// Findings, and the source that their spans refer to.
+struct SourceFindings {
+  const Diagnostics &diagnostics;
+  const Source &source;
+};
+
+/// One document with one run for the findings of several configurations.
+std::string render_sarif(std::span<const SourceFindings> all, std::string_view program_version);
 
 }  // namespace sempervivum::parser

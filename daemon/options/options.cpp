@@ -90,6 +90,8 @@ void apply_check(Parsed &parsed, Value value) {
     parsed.options.style = Style::json;
   else if (value == "sarif")
     parsed.options.style = Style::sarif;
+  else if (value == "sarif-merged")
+    parsed.options.style = Style::sarif_merged;
   else if (!value.empty())
     parsed.errors.push_back(fmt::format("Unknown style --check={}", value));
 }
@@ -179,7 +181,7 @@ constexpr std::array table{
               keep<&Options::config_id>},
     OptionRow{0, "signum", required, "WORD",
               "print the number of the signal for STOP, RELOAD, DATA, STATS, STATS_CLEAR or JSON", apply_signum},
-    OptionRow{0, "check", optional, "strict|json|sarif",
+    OptionRow{0, "check", optional, "strict|json|sarif|sarif-merged",
               "check the configuration, or each FILE given and the FILEs of a cluster's nodes with each other, explain "
               "what is wrong, and exit",
               apply_check},

@@ -2,7 +2,7 @@
 ///
 /// One constexpr table (option_table()) declares every option; parsing, the help
 /// text and the documentation are made from it. Differences from keepalived:
-/// `--check[=strict|json|sarif]` validates the configuration (in keepalived it is the long
+/// `--check[=strict|json|sarif|sarif-merged]` validates the configuration (in keepalived it is the long
 /// form of -C), and the letter -C is spelt `--checkers-only`.
 ///
 /// Parsing is a pure function of argv. A wrong option does not end it: all of
@@ -35,7 +35,7 @@ enum class Action : unsigned char {
 };
 
 /// How --check and --dump-config write.
-enum class Style : unsigned char { text, json, sarif };
+enum class Style : unsigned char { text, json, sarif, sarif_merged };
 
 struct Options {
   Action action = Action::run;
