@@ -300,7 +300,7 @@ def long_steps():
     yield pytest_step("a hundred handovers, every line of a forecast", "system", "-m", "long", f"--daemon={RELEASE}/daemon/keepalived")
     for machine in IN_MACHINES:
         yield vm_step(*machine)
-    for bench in ("failover", "start", "reload", "config", "vips", "scale", "checkers", "bfd"):
+    for bench in ("failover", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd"):
         yield step(f"bench {bench}", [ROOT / "test/bench" / bench])
 
 
