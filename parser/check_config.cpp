@@ -1,6 +1,8 @@
 // All checks, and where on the host they look.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "parser/checks.hpp"
 
 namespace sempervivum::parser {
@@ -18,6 +20,10 @@ void check_on_host(const Config &config, const Places &places, const HostFacts &
   }
   check_paths(config, places, host, diagnostics);
   check_host(config, places, host, diagnostics);
+}
+
+bool is_empty(const Source &source) {
+  return !source.files().empty() && std::ranges::all_of(source.lines(), &Source::Line::hidden);
 }
 
 bool asks_for_nothing(const Config &config) {
@@ -52,6 +58,9 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
     diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));
   else if (host)
     check_on_host(config, places, *host, network, diagnostics);
+  if (diagnostics.count(Severity::error) == 0 && is_empty(source))
+    diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
+                    "a reload with this file removes all addresses and services");
   if (diagnostics.count(Severity::error) == 0 && asks_for_nothing(config))
     diagnostics.add(FindingId::nothing_configured, {},
                     "nothing is configured: no instance, no service, no static address");

@@ -237,8 +237,8 @@ void check_files_and_processes(const Config &config, Diagnostics &diagnostics) {
                       fmt::format("vrrp_track_process {} has no `process` and is left out", process.name));
 }
 
-void check_session(const BfdInstance &session, std::span<const BfdInstance> before, Diagnostics &diagnostics) {
-  if (const auto fault = fault_of(session, before))
+void check_session(const BfdInstance &session, const std::optional<std::string> &fault, Diagnostics &diagnostics) {
+  if (fault)
     diagnostics.add(FindingId::incomplete_bfd, session.span,
                     fmt::format("bfd_instance {} {}; it is left out", session.name, *fault));
   if (!session.neighbor_ip) return;
@@ -286,11 +286,16 @@ void check_groups(const Config &config, Diagnostics &diagnostics) {
 
 void check_sessions(const Config &config, Diagnostics &diagnostics) {
   const std::span all{config.bfd_instances};
-  for (std::size_t at = 0; at < all.size(); ++at) check_session(all[at], all.first(at), diagnostics);
+  const auto faults = faults_of(all);
+  std::map<std::string_view, const BfdInstance *> sessions;
+  for (std::size_t at = 0; at < all.size(); ++at) {
+    check_session(all[at], faults[at], diagnostics);
+    sessions.emplace(all[at].name, &all[at]);
+  }
   for (const auto &instance : config.instances)
     for (const auto &track : instance.track_bfd) {
-      const auto session = std::ranges::find(all, track.name, &BfdInstance::name);
-      if (session != all.end()) check_watched_peer(instance, *session, track, diagnostics);
+      const auto session = sessions.find(track.name);
+      if (session != sessions.end()) check_watched_peer(instance, *session->second, track, diagnostics);
     }
 }
 

@@ -51,7 +51,10 @@ class WeightCheck {
     if (weight.value == 0) return;
     const bool raises = (weight.value > 0) != weight.reverse;
     if (!fixed().empty())
-      add(when_fixed, track, fixed());
+      diagnostics_.add(when_fixed, track.span,
+                       fmt::format("({}) {} is ignored altogether, because it has a weight: {}", instance_.name,
+                                   track.name, fixed()),
+                       "set `weight 0`: a failure is a fault then");
     else if (raises && instance_.priority == largest_priority)
       add(id, track, "priority 254 is not raised any further");
     else if (!raises && instance_.priority == smallest_priority)

@@ -7,8 +7,9 @@
 ///     if (comparison) fmt::print("{}", render(comparison->diagnostics, comparison->source));
 ///
 /// Instances belong together when they share virtual addresses, or are alike in all but these (network,
-/// virtual_router_id, name, interface and password); the best match comes first. Nodes with such instances, or
-/// with the same virtual server, are a cluster. Several clusters may be given at once.
+/// virtual_router_id, name, interface and password); the best match comes first. An instance without addresses
+/// needs two of virtual_router_id, name and interface in common. Nodes with such instances, or with the same
+/// virtual server, are a cluster. Several clusters may be given at once.
 ///
 /// What is wrong in one file already is no reason for a finding here.
 #pragma once

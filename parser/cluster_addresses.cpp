@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "parser/cluster_nodes.hpp"
 
@@ -162,6 +164,8 @@ class MissingInstances {
 
   void run() {
     for (const auto &router : cluster_.routers)
+      if (router.size() == 1) unpaired_[router.front().instance->name].push_back(&router);
+    for (const auto &router : cluster_.routers)
       if (router.size() == 1 && others_are_valid(router.front())) look(router.front());
   }
 
@@ -174,12 +178,11 @@ class MissingInstances {
 
   /// Two of one name that have nothing else in common are one mistake.
   void look(const Member &member) {
-    const auto has_its_name = [&](const VirtualRouter &router) {
-      return router.size() == 1 && router.front().node != member.node &&
-             router.front().instance->name == member.instance->name;
-    };
-    const auto like_named = std::ranges::find_if(cluster_.routers, has_its_name);
-    const bool found = like_named != cluster_.routers.end();
+    const auto &same_name = unpaired_[member.instance->name];
+    const auto elsewhere =
+        std::ranges::find_if(same_name, [&](const auto *router) { return router->front().node != member.node; });
+    const bool found = elsewhere != same_name.end();
+    const auto *like_named = found ? *elsewhere : nullptr;
     if (is_elsewhere(member) || (found && like_named->front().node < member.node)) return;
     auto &finding = diagnostics_.add(FindingId::instance_missing, member.node->at(member.instance->span),
                                      fmt::format("({}) only {} has this instance: nobody takes over {}",
@@ -218,6 +221,8 @@ class MissingInstances {
 
   const Cluster &cluster_;
   Diagnostics &diagnostics_;
+  /// The virtual routers that only one node has, by name.
+  std::map<std::string_view, std::vector<const VirtualRouter *>> unpaired_;
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 
 #include "parser/atoms.hpp"
 #include "parser/cluster_nodes.hpp"
+#include "parser/defaults.hpp"
 
 namespace sempervivum::parser {
 
@@ -66,7 +67,7 @@ std::optional<base::IpAddress> asked_host(const Command &command) {
 }
 
 const Command *command_of(const Member &member, const Tracked &tracked) {
-  const auto *script = find_script(member.node->config(), tracked.name());
+  const auto *script = member.node->script_called(tracked.name());
   return tracked.kind == Tracked::Kind::script && script && script->script ? &*script->script : nullptr;
 }
 
@@ -97,9 +98,12 @@ class FailoverCheck {
     for (const auto &master : participants_) {
       if (moves(master, master.priorities.highest())) continue;  // another one is master
       for (const auto &tracked : master.priorities.tracked()) {
-        const bool in_vain = tracked.loss() > 0 && !matters(master, tracked);
+        const bool in_vain = tracked.dropped || (tracked.loss() > 0 && !matters(master, tracked));
         if (!in_vain || told.contains(tracked.name())) continue;
-        add(master, tracked);
+        if (tracked.dropped)
+          add_dropped(master.member, tracked, best_beside(master));
+        else
+          add(master, tracked);
         return tracked.name();
       }
     }
@@ -155,6 +159,18 @@ class FailoverCheck {
         .related.push_back(left < best
                                ? Related{next.member.at("nopreempt"), fmt::format("{}'s nopreempt", next.name())}
                                : Related{next.member.at("priority"), account(next)});
+  }
+
+  void add_dropped(const Member &master, const Tracked &tracked, const Participant &next) {
+    const bool owner = is_owner(*master.instance);
+    diagnostics_
+        .add(FindingId::check_without_failover, master.node->at_weight(tracked),
+             fmt::format("when {} on {}, {} stays there: {} is ignored, because it has a weight and {} {}",
+                         tracked.failure(), master.name(), address_of(*master.instance), tracked.name(),
+                         master.instance->name, owner ? "has priority 255" : "is in a vrrp_sync_group"),
+             fmt::format("set `weight 0`: a failure is a fault then, and {} takes over; or {}", next.name(),
+                         owner ? "use a priority below 255" : "add `sync_group_tracking_weight` to the group"))
+        .related.push_back({next.member.at("priority"), account(next)});
   }
 
   /// What its priority is made of.

@@ -55,8 +55,10 @@ class GroupComparison {
 
   void look(const Node &node, const Node &other) {
     const auto theirs = groups_of(other, node);
+    std::set<RouterSet> their_sets;
+    for (const auto &place : theirs) their_sets.insert(place.routers);
     for (const auto &[group, routers] : groups_of(node, other)) {
-      if (std::ranges::find(theirs, routers, &GroupPlace::routers) != theirs.end()) continue;
+      if (their_sets.contains(routers)) continue;
       const auto is_told = [&](std::size_t router) { return told_.contains(router); };
       if (std::ranges::any_of(routers, is_told)) continue;
       told_.insert(routers.begin(), routers.end());

@@ -1,5 +1,6 @@
 #include "parser/cluster_nodes.hpp"
 
+#include <array>
 #include <iterator>
 #include <tuple>
 #include <utility>
@@ -14,6 +15,12 @@ Node::Node(const NodeFile &file, std::uint32_t first_line)
     : name_{file.name}, loaded_{*file.loaded}, first_line_{first_line}, objects_{file.loaded->config} {
   for (const auto &instance : config().instances)
     for (const auto *address : all_addresses(instance)) holders_.emplace(address->prefix.address, &instance);
+  for (const auto &script : config().scripts) scripts_.emplace(script.name, &script);
+}
+
+const Script *Node::script_called(std::string_view name) const {
+  const auto found = scripts_.find(name);
+  return found == scripts_.end() ? nullptr : found->second;
 }
 
 const VrrpInstance *Node::holder_of(const base::IpAddress &address) const {
@@ -36,6 +43,9 @@ SourceSpan Node::at(std::string_view block, std::string_view keyword, SourceSpan
 }
 
 SourceSpan Node::at_weight(const Tracked &tracked) const {
+  if (const auto *script = script_called(tracked.name());
+      script && tracked.kind == Tracked::Kind::script && !tracked.line->weight)
+    return at(script->span, "weight");
   return at(place_of_weight(tracked, config(), Places{loaded_.source}));
 }
 
@@ -98,6 +108,12 @@ Trait copy_trait(const VrrpInstance &instance) {
   return {network_of(instance), instance.virtual_router_id->value(), instance.name, interface};
 }
 
+/// What is left to compare of an instance without addresses.
+std::array<Trait, 3> traits_without_address(const VrrpInstance &instance) {
+  const auto [network, id, name, interface] = copy_trait(instance);
+  return {Trait{{}, id, name, {}}, Trait{{}, id, {}, interface}, Trait{{}, 0, name, interface}};
+}
+
 struct Candidate {
   std::size_t node = 0;
   const VrrpInstance *instance = nullptr;
@@ -117,23 +133,29 @@ class Pairing {
   /// The instances of each virtual router, by their node.
   std::vector<std::map<std::size_t, const VrrpInstance *>> routers() {
     weigh();
-    std::vector<std::map<std::size_t, const VrrpInstance *>> groups;
+    // Each group has a candidate for some of the nodes; `home` is the group of each candidate.
+    std::vector<std::map<std::size_t, std::size_t>> groups;
     std::vector<std::size_t> home;
     for (const auto &candidate : candidates_) {
       home.push_back(groups.size());
-      groups.emplace_back().emplace(candidate.node, candidate.instance);
+      groups.emplace_back().emplace(candidate.node, home.back());
     }
     for (const auto &[left, right] : best_first()) {
       auto &own = groups[home[left]];
       auto &other = groups[home[right]];
       const auto meets = [&](const auto &member) { return own.contains(member.first); };
       if (home[left] == home[right] || std::ranges::any_of(other, meets)) continue;
+      const auto kept = home[left];
+      for (const auto &[node, candidate] : other) home[candidate] = kept;
       own.merge(other);
-      const auto gone = home[right];
-      std::ranges::replace(home, gone, home[left]);
     }
-    std::erase_if(groups, [](const auto &group) { return group.empty(); });
-    return groups;
+    std::vector<std::map<std::size_t, const VrrpInstance *>> routers;
+    for (const auto &group : groups) {
+      if (group.empty()) continue;
+      auto &router = routers.emplace_back();
+      for (const auto &[node, candidate] : group) router.emplace(node, candidates_[candidate].instance);
+    }
+    return routers;
   }
 
  private:
@@ -152,9 +174,27 @@ class Pairing {
     count(copies, [](const VrrpInstance &left, const VrrpInstance &right) {
       return left.authentication == right.authentication ? shared_name : 0;
     });
+    weigh_those_without_addresses();
     for (auto &[pair, likeness] : likeness_)
       if (candidates_[pair.first].instance->virtual_router_id == candidates_[pair.second].instance->virtual_router_id)
         likeness += shared_router_id;
+  }
+
+  /// Such an instance is in no known network, so its virtual_router_id or its name has to do.
+  void weigh_those_without_addresses() {
+    Sharing sharing;
+    for (std::size_t at = 0; at < candidates_.size(); ++at)
+      for (const auto &trait : traits_without_address(*candidates_[at].instance))
+        sharing[trait].emplace(candidates_[at].node, at);
+    for (std::size_t at = 0; at < candidates_.size(); ++at) {
+      const auto &[own_node, instance] = candidates_[at];
+      if (!all_addresses(*instance).empty()) continue;
+      for (const auto &trait : traits_without_address(*instance))
+        for (const auto &[node, other] : sharing[trait])
+          if (node != own_node)
+            likeness_[{std::min(at, other), std::max(at, other)}] =
+                instance->name == candidates_[other].instance->name ? shared_name : 0;
+    }
   }
 
   template <class Likeness>

@@ -27,9 +27,11 @@ class Node {
   const Config &config() const { return loaded_.config; }
   const TrackedObjects &objects() const { return objects_; }
   /// Whether its file has no error: only then what is missing in it is really missing.
-  bool is_valid() const { return loaded_.valid(); }
+  bool is_valid() const { return is_valid_; }
   /// The first instance with this virtual address; null without one.
   const VrrpInstance *holder_of(const base::IpAddress &address) const;
+  /// Null if there is no such vrrp_script.
+  const Script *script_called(std::string_view name) const;
 
   /// A place of its own source in that of the comparison.
   SourceSpan at(SourceSpan own) const;
@@ -48,9 +50,11 @@ class Node {
  private:
   std::string name_;
   const Loaded &loaded_;
+  bool is_valid_ = loaded_.valid();
   std::uint32_t first_line_;
   TrackedObjects objects_;
   std::map<base::IpAddress, const VrrpInstance *> holders_;
+  std::map<std::string_view, const Script *> scripts_;
 };
 
 /// A virtual router's instance on one node.

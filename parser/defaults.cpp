@@ -47,11 +47,41 @@ void resolve(GlobalDefs &global) {
   global.vrrp_mcast_group6 = global_group(global, base::Family::ipv6);
 }
 
+/// The BFD sessions that were accepted so far.
+class RunningSessions {
+ public:
+  std::optional<std::string> conflict_with(const BfdInstance &session) const {
+    if (!session.neighbor_ip) return "has no neighbor_ip";
+    if (session.source_ip && session.source_ip->family() != session.neighbor_ip->family())
+      return "has addresses of different families";
+    if (names_.contains(session.name)) return "is there already";
+    const auto [first, last] = by_neighbour_.equal_range(*session.neighbor_ip);
+    for (auto at = first; at != last; ++at) {
+      const auto &other = *at->second;
+      const bool same_end =
+          other.multihop == session.multihop && other.neighbor_interface == session.neighbor_interface;
+      const bool same_source = !other.source_ip || !session.source_ip || other.source_ip == session.source_ip;
+      if (same_end && same_source) return "has the neighbor_ip of " + other.name;
+    }
+    return std::nullopt;
+  }
+
+  void add(const BfdInstance &session) {
+    names_.insert(session.name);
+    by_neighbour_.emplace(*session.neighbor_ip, &session);
+  }
+
+ private:
+  std::set<std::string_view> names_;
+  std::multimap<base::IpAddress, const BfdInstance *> by_neighbour_;
+};
+
 /// Of two that go to one neighbour from the same address, or from any, the second is left out.
 void resolve(std::vector<BfdInstance> &sessions) {
   std::vector<BfdInstance> kept;
-  for (auto &session : sessions)
-    if (!fault_of(session, kept)) kept.push_back(std::move(session));
+  const auto faults = faults_of(sessions);
+  for (std::size_t at = 0; at < sessions.size(); ++at)
+    if (!faults[at]) kept.push_back(std::move(sessions[at]));
   sessions = std::move(kept);
 }
 
@@ -252,18 +282,12 @@ base::Duration rounded_interval(base::Duration interval, VrrpVersion version) {
   return std::clamp<base::Duration>(steps * step, step, most);
 }
 
-std::optional<std::string> fault_of(const BfdInstance &session, std::span<const BfdInstance> before) {
-  if (!session.neighbor_ip) return "has no neighbor_ip";
-  if (session.source_ip && session.source_ip->family() != session.neighbor_ip->family())
-    return "has addresses of different families";
-  for (const auto &other : before) {
-    const bool same_end = other.neighbor_ip == session.neighbor_ip && other.multihop == session.multihop &&
-                          other.neighbor_interface == session.neighbor_interface;
-    const bool same_source = !other.source_ip || !session.source_ip || other.source_ip == session.source_ip;
-    if (other.name == session.name) return "is there already";
-    if (same_end && same_source) return "has the neighbor_ip of " + other.name;
-  }
-  return std::nullopt;
+std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> sessions) {
+  std::vector<std::optional<std::string>> faults;
+  RunningSessions running;
+  for (const auto &session : sessions)
+    if (!faults.emplace_back(running.conflict_with(session))) running.add(session);
+  return faults;
 }
 
 std::string_view fault_of(const ForwardingMethod &method) {

@@ -23,8 +23,8 @@ base::Duration rounded_interval(base::Duration interval, VrrpVersion version);
 /// Whether an instance is in strict mode.
 bool is_strict(const Config &config, const VrrpInstance &instance);
 
-/// Why a bfd_instance cannot run beside those before it; nothing if it can.
-std::optional<std::string> fault_of(const BfdInstance &session, std::span<const BfdInstance> before);
+/// For each bfd_instance, why it cannot run beside those before it; nothing if it can.
+std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> sessions);
 
 /// Why the tunnel options of a forwarding method are ignored; empty if they are right.
 std::string_view fault_of(const ForwardingMethod &method);

@@ -69,6 +69,7 @@ enum class FindingId : std::uint8_t {
   quoted_include,
   unfilled_placeholder,
   nothing_configured,
+  empty_file,
   long_line,
   // blocks
   unknown_keyword,

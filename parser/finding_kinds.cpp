@@ -43,6 +43,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {unfilled_placeholder, "unfilled-placeholder", error, C::brace, false,
      "A template's placeholder in whose place nothing was put."},
     {nothing_configured, "nothing-configured", note, C::none, false, "A configuration that asks for nothing at all."},
+    {empty_file, "empty-file", warning, C::none, false,
+     "A configuration without any statement; a reload with it removes all addresses and services."},
     {long_line, "long-line", warning, C::none, false, "A line longer than keepalived reads."},
     {unknown_keyword, "unknown-keyword", error, C::unknown_keyword, false, "No such keyword exists here."},
     {missing_open_brace, "missing-open-brace", error, C::brace, false, "A block without its opening brace."},
@@ -209,8 +211,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {iptables_not_supported, "iptables-not-supported", warning, C::general, false,
      "iptables and ipsets, in whose place nftables is used."},
     {check_without_failover, "check-without-failover", error, C::none, false,
-     "Of several nodes: when a check fails on the master, its priority stays above that of the others, or they have "
-     "nopreempt; the address stays with the dead service."},
+     "Of several nodes: when a check fails on the master, its priority stays above that of the others, they have "
+     "nopreempt, or the check is ignored for its weight; the address stays with the dead service."},
     {vrid_differs, "vrid-differs", error, C::none, false,
      "Of several nodes: one virtual address with two virtual router IDs; both nodes are master."},
     {version_differs, "version-differs", error, C::none, false,

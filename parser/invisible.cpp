@@ -17,6 +17,11 @@ struct Invisible {
 };
 
 constexpr auto invisibles = std::to_array<Invisible>({
+    {0x0001, 0x0008, false, "a control character"},
+    {0x000e, 0x001a, false, "a control character"},
+    {0x001b, 0x001b, false, "the escape character that begins a terminal's colour code"},
+    {0x001c, 0x001f, false, "a control character"},
+    {0x007f, 0x007f, false, "a control character"},
     {0x00a0, 0x00a0, true, "a no-break space"},
     {0x00ad, 0x00ad, false, "a soft hyphen"},
     {0x1680, 0x1680, true, "a space of its own kind"},
@@ -32,7 +37,7 @@ constexpr auto invisibles = std::to_array<Invisible>({
     {0xfeff, 0xfeff, false, "a byte order mark"},
 });
 
-/// A character of two or three bytes, which all of them have.
+/// A character of at most three bytes: none of them has more.
 struct Character {
   char32_t code = 0;
   std::size_t size = 1;
@@ -54,14 +59,14 @@ const Invisible *find_invisible(char32_t code) {
   return found != invisibles.end() && code >= found->first ? &*found : nullptr;
 }
 
-constexpr bool is_beyond_ascii(char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; }
+constexpr bool is_printable_ascii(char c) { return c >= ' ' && c <= '~'; }
 
 /// Hands each such character to `on_invisible`, and the text between them to `on_text`.
 template <class OnText, class OnInvisible>
 void scan(std::string_view text, OnText on_text, OnInvisible on_invisible) {
   std::size_t begin = 0;
   for (std::size_t at = 0; at < text.size();) {
-    if (!is_beyond_ascii(text[at])) {
+    if (is_printable_ascii(text[at])) {
       ++at;
       continue;
     }
@@ -81,7 +86,7 @@ void scan(std::string_view text, OnText on_text, OnInvisible on_invisible) {
 
 std::optional<char32_t> first_invisible(std::string_view text) {
   std::optional<char32_t> first;
-  if (std::ranges::none_of(text, is_beyond_ascii)) return first;
+  if (std::ranges::all_of(text, is_printable_ascii)) return first;
   scan(
       text, [](std::string_view) {}, [&](char32_t code, const Invisible &) { first = first.value_or(code); });
   return first;

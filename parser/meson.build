@@ -3,7 +3,7 @@
 parser_lib = static_library('parser',
   # 1: source
   'file_reader.cpp', 'fragment.cpp', 'include.cpp', 'parameters.cpp', 'repetition.cpp',
-  'snapshot.cpp', 'source.cpp', 'source_reader.cpp',
+  'braces.cpp', 'snapshot.cpp', 'source.cpp', 'source_reader.cpp',
   # 2: grammar
   'atoms.cpp', 'tree.cpp', 'words.cpp',
   # 3: schema

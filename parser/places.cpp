@@ -1,6 +1,7 @@
 #include "parser/places.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "parser/fragment.hpp"
 #include "parser/tree.hpp"
@@ -13,6 +14,12 @@ SourceSpan value_in(std::uint32_t line, std::string_view statement, std::string_
   const auto value = without_outer_blanks(statement.substr(std::min(keyword.size(), statement.size())));
   const auto shown = value.empty() ? statement : value;
   return {line, static_cast<std::uint32_t>(shown.data() - statement.data()), static_cast<std::uint32_t>(shown.size())};
+}
+
+/// No block has one of its own kind in it. If one begins, the brace that would have ended the first is missing.
+bool begins_same_block(std::span<const Source::Line> lines, std::size_t block, std::size_t at) {
+  return at + 1 < lines.size() && lines[at + 1].text == "{" &&
+         first_word(lines[at].text) == first_word(lines[block].text);
 }
 
 }  // namespace
@@ -50,7 +57,7 @@ std::string_view Places::keyword_at(SourceSpan block, std::uint32_t line) const 
     if (source_.lines()[at].hidden) continue;
     if (text == "{")
       ++depth;
-    else if (depth == 0 || (text == "}" && --depth == 0))
+    else if (depth == 0 || (text == "}" && --depth == 0) || begins_same_block(source_.lines(), block.line, at))
       return {};
     else if (depth == 1 && text != "}")
       keyword = first_word(text);
@@ -67,7 +74,7 @@ SourceSpan Places::find(SourceSpan block, std::string_view keyword) const {
     if (lines[at].hidden) continue;
     if (text == "{")
       ++depth;
-    else if (depth == 0 || (text == "}" && --depth == 0))
+    else if (depth == 0 || (text == "}" && --depth == 0) || begins_same_block(lines, block.line, at))
       break;
     else if (depth == 1 && text != "}" && first_word(text) == keyword)
       found = value_in(static_cast<std::uint32_t>(at), text, keyword);

@@ -48,14 +48,17 @@ std::vector<TraceStep> Source::trace(const SourceSpan &span) const {
   }
   for (auto at = files_[position.file].included_at; at.file != SourceFile::no_file; at = files_[at.file].included_at)
     steps.push_back({TraceStep::Kind::included_from, at, {}});
+  steps.resize(std::min(steps.size(), max_trace_steps));
   return steps;
 }
 
 std::string_view Source::behind(const SourceSpan &span) const {
   const auto *piece = piece_at(span);
   if (!piece || piece->expansion != Piece::no_expansion) return {};
-  const auto line = file_line(piece->position);
-  const auto end = std::size_t{piece->position.column - 1} + span.offset - piece->offset + span.length;
+  const auto &position = piece->position;
+  // The line's end is not looked for: thousands of statements may stand on one line.
+  const auto line = text_from_line(position);
+  const auto end = std::size_t{position.column - 1} + span.offset - piece->offset + span.length;
   const bool same = end <= line.size() && line.substr(end - span.length, span.length) == text(span);
   return same ? line.substr(end) : std::string_view{};
 }
@@ -69,7 +72,7 @@ Position Source::outermost(const SourceSpan &span) const {
   return position;
 }
 
-std::string_view Source::file_line(const Position &position) const {
+std::string_view Source::text_from_line(const Position &position) const {
   if (position.file >= files_.size() || position.line == 0) return {};
   const auto &file = files_[position.file];
   const auto mark = std::min<std::size_t>((position.line - 1) / SourceFile::mark_distance, file.marks.size());
@@ -79,6 +82,11 @@ std::string_view Source::file_line(const Position &position) const {
     if (end == std::string_view::npos) return {};
     text.remove_prefix(end + 1);
   }
+  return text;
+}
+
+std::string_view Source::file_line(const Position &position) const {
+  auto text = text_from_line(position);
   text = text.substr(0, text.find('\n'));
   if (text.ends_with('\r')) text.remove_suffix(1);
   return text;

@@ -72,6 +72,9 @@ struct TraceStep {
 
 class Source {
  public:
+  /// A trace has at most so many steps, which bounds the size of a finding.
+  static constexpr std::size_t max_trace_steps = 10;
+
   struct Line {
     std::string_view text;
     std::uint32_t first_piece = 0;
@@ -97,9 +100,9 @@ class Source {
   }
 
   std::string_view text(const SourceSpan &span) const;
-  /// Where the first byte of `span` stands, and how it got here. Empty for an unset span.
+  /// Where the first byte of `span` stands, and the nearest steps of how it got here. Empty for an unset span.
   std::vector<TraceStep> trace(const SourceSpan &span) const;
-  /// What the physical line has right behind `span`, or nothing when that is not known.
+  /// What the file has behind `span`, or nothing when that is not known.
   std::string_view behind(const SourceSpan &span) const;
   /// Line number and file that the reader of the main text would name: the outermost use.
   Position outermost(const SourceSpan &span) const;
@@ -127,6 +130,8 @@ class Source {
 
  private:
   const Piece *piece_at(const SourceSpan &span) const;
+  /// The file from the beginning of that line to its own end.
+  std::string_view text_from_line(const Position &position) const;
 
   std::deque<std::string> texts_;
   std::size_t kept_bytes_ = 0;

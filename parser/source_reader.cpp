@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "parser/braces.hpp"
 #include "parser/file_reader.hpp"
 #include "parser/include.hpp"
 #include "parser/repetition.hpp"
@@ -21,42 +22,6 @@ constexpr std::size_t most_reserved_lines = 1'000'000;
 std::string directory_of(const std::string &path, const std::string &otherwise) {
   const auto slash = path.rfind('/');
   return slash == std::string::npos ? otherwise : path.substr(0, slash == 0 ? 1 : slash);
-}
-
-constexpr bool is_brace_or_quote(char c) { return c == '{' || c == '}' || c == '"'; }
-
-/// The size of a template's `{{ NAME }}`, `{% STATEMENT %}` or `{$NAME}` at the beginning of the text; 0 if there is
-/// none.
-std::size_t placeholder_size(std::string_view text) {
-  if (text.size() < 2) return 0;  // a brace that ends its line, as nearly all do
-  text = text.substr(0, Parameters::max_use);
-  for (const auto &[begin, end] : {std::pair{"{{", "}}"}, std::pair{"{%", "%}"}, std::pair{"{$", "}"}}) {
-    const auto at = text.starts_with(begin) ? text.find(end, 2) : text.npos;
-    if (at != text.npos) return at + std::string_view{end}.size();
-  }
-  return 0;
-}
-
-/// The size of `{NAME}` at `at` if a `$` stands before it; else 0.
-std::size_t parameter_size(std::string_view text, std::size_t at) {
-  if (at == 0 || text.compare(at - 1, 2, "${") != 0) return 0;
-  const auto close = text.substr(at, Parameters::max_use).find('}');
-  return close == std::string_view::npos ? 0 : close + 1;
-}
-
-/// The first brace outside double quotes, `${NAME}` and placeholders.
-std::size_t find_brace(std::string_view text) {
-  bool quoted = false;
-  for (auto at = find_where(is_brace_or_quote, text); at != std::string_view::npos;
-       at = find_where(is_brace_or_quote, text, at + 1)) {
-    quoted ^= text[at] == '"';
-    if (quoted || text[at] == '"') continue;
-    auto size = parameter_size(text, at);
-    if (size == 0) size = placeholder_size(text.substr(at));
-    if (size == 0) return at;
-    at += size - 1;
-  }
-  return std::string_view::npos;
 }
 
 /// Whether it may be a condition, a definition, a repetition or an include.

@@ -18,6 +18,12 @@ void ignore_weight(Tracked &tracked) {
   tracked.weight = {};
 }
 
+/// A file keeps counting, as a fault, unless its line gives a weight. An interface keeps its weight in a group.
+bool is_dropped_for_its_weight(const Tracked &tracked, const VrrpInstance &instance) {
+  if (tracked.kind == Tracked::Kind::file) return tracked.line->weight.has_value();
+  return tracked.kind != Tracked::Kind::interface || is_owner(instance);
+}
+
 }  // namespace
 
 DefaultWeights::DefaultWeights(const Config &config) {
@@ -66,13 +72,18 @@ std::vector<Tracked> TrackedObjects::of(const VrrpInstance &instance) const {
     const bool own = tracked.kind == Tracked::Kind::interface && tracked.name() == instance.interface;
     if (own) return;
     if (fixed) ignore_weight(tracked);
+    tracked.dropped = tracked.ignored && is_dropped_for_its_weight(tracked, instance);
     all.push_back(tracked);
   });
   if (!group) return all;
   for_each_track(*group, defaults_, [&](Tracked tracked) {
     if (is_owner(instance)) ignore_weight(tracked);
     const auto same = [&](const Tracked &own) { return own.kind == tracked.kind && own.name() == tracked.name(); };
-    if (std::ranges::none_of(all, same)) all.push_back(tracked);
+    const auto own = std::ranges::find_if(all, same);
+    if (own == all.end())
+      all.push_back(tracked);
+    else if (own->dropped)
+      *own = tracked;
   });
   return all;
 }

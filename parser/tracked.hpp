@@ -42,6 +42,8 @@ struct Tracked {
   Weight weight;
   /// Whether it only counts as 0, for what is written has no effect.
   bool ignored = false;
+  /// Whether the daemon does not track it at all, because it has a weight where none may count.
+  bool dropped = false;
 
   std::string_view name() const { return line->name; }
   /// What its failure takes from the priority, 0 or more. Not known of a file, whose number counts.

@@ -125,6 +125,27 @@ def test_findings_are_json_and_sarif(ours, tmp_path):
         {"startLine": 1, "startColumn": 4, "endColumn": 10}]
 
 
+def test_merged_sarif_is_one_document_for_a_cluster(ours, tmp_path):
+    text = "vrrp_instance A {{\n interface eth0\n virtual_router_id {}\n virtual_ipaddress {{\n  10.0.0.1/24\n }}\n}}\n"
+    files = [tmp_path / "lb1.conf", tmp_path / "lb2.conf"]
+    files[0].write_text(text.format(51) + "a {\n~SEQ(i,3) b {\n")
+    files[1].write_text(text.format(52) + "nonsense\n")
+    done = ours("--check=sarif-merged", *files)
+    [run] = json.loads(done.stdout)["runs"]
+    results = {result["ruleId"]: result for result in run["results"]}
+    assert done.returncode == 1 and {"missing-close-brace", "unknown-keyword", "vrid-differs"} <= set(results)
+    unclosed = results["missing-close-brace"]
+    assert unclosed["message"]["text"].endswith("add the missing `}}`") and len(unclosed["relatedLocations"]) == 1
+    assert ours("--check=sarif", *files).stdout.count('"$schema"') == 3
+
+
+def test_an_empty_file_is_a_warning(ours, tmp_path):
+    (tmp_path / "empty.conf").write_text("")
+    done = ours("--check", tmp_path / "empty.conf")
+    assert done.returncode == 0 and "warning: " in done.stdout and "[empty-file]" in done.stdout
+    assert ours("-t", "-f", tmp_path / "empty.conf").returncode == 0
+
+
 def shown_on_a_terminal(command, **environment):
     """What a command writes when its output is a terminal."""
     master, slave = pty.openpty()

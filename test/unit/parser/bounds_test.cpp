@@ -158,6 +158,19 @@ TEST_CASE("what is quoted is short and has no control bytes") {
   CHECK(render_line(loaded.diagnostics.findings().front(), loaded.source).find('\x1b') == std::string::npos);
 }
 
+TEST_CASE("an escape character that was pasted from a terminal is named") {
+  const auto text = parse::rendered(parse::text(parse::instance("\x1b[32mnopreempt\x1b[0m")));
+  CHECK(text.find("unknown keyword `<U+001B>[32mnopreempt<U+001B>[0m`") != std::string::npos);
+  CHECK(text.find("U+001B, the escape character") != std::string::npos);
+}
+
+TEST_CASE("a finding names only the nearest of many includes") {
+  std::map<std::string, std::string> texts{{"main.conf", "include 1\n"}, {"50", "nonsense\n"}};
+  for (int file = 1; file < 50; ++file) texts[std::to_string(file)] = "include " + std::to_string(file + 1) + "\n";
+  const auto text = parse::rendered(parse::files(texts));
+  CHECK(text.ends_with("included from 41:1:1\n1 error\n"));
+}
+
 TEST_CASE("a line far down a file is shown as it is") {
   for (const auto lines : {0U, 1U, 62U, 63U, 64U, 65U, 127U, 128U, 1000U}) {
     const auto loaded = parse::text(repeated("! nothing\n", lines) + "nonsense\n! and more\n");

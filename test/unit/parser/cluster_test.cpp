@@ -37,6 +37,11 @@ std::string with_check(int priority, std::string_view weight, std::string_view c
   return changed(changed(node(priority), " weight -20", weight), "/x", command);
 }
 
+std::string grouped(int priority, const std::string &more) {
+  return node(priority) + changed(second, "VI_2 {", "VI_2 {\n priority " + std::to_string(priority)) +
+         "vrrp_sync_group G {\n group {\n  VI_1\n  VI_2\n }\n" + more + "\n}\n";
+}
+
 std::string service(std::string_view more, std::string_view real) {
   return "virtual_server 10.0.0.100 80 {\n lb_algo rr\n lb_kind NAT\n protocol TCP\n " + std::string{more} +
          "\n real_server " + std::string{real} + " 80 {\n  TCP_CHECK {\n  }\n }\n}\n";
@@ -65,6 +70,28 @@ const std::vector<Case> cases{
      {with_check(100, " weight 2"), with_check(98, " weight 2")},
      {"check-without-failover"},
      "100 is as much as lb2 has"},
+    {"an address owner ignores a check with a weight",
+     {node(255), node(100)},
+     {"check-without-failover"},
+     "10.0.0.100 stays there: chk is ignored, because it has a weight and VI_1 has priority 255"},
+    {"an address owner obeys a check without a weight", {with_check(255, ""), with_check(100, "")}, {}},
+    {"a member of a sync group ignores a check with a weight",
+     {grouped(110, ""), grouped(100, "")},
+     {"check-without-failover"},
+     "chk is ignored, because it has a weight and VI_1 is in a vrrp_sync_group"},
+    {"a sync group may allow weights",
+     {grouped(110, "sync_group_tracking_weight"), grouped(100, "sync_group_tracking_weight")},
+     {}},
+    {"a sync group may track the check itself",
+     {grouped(110, "track_script {\n chk\n}"), grouped(100, "track_script {\n chk\n}")},
+     {}},
+    {"an instance without an address is compared",
+     {node(100), changed(node(90), " virtual_ipaddress {\n  10.0.0.100/24\n }\n", "")},
+     {"addresses-differ"},
+     "10.0.0.100 is only on lb1: nobody has it while lb2 is master"},
+    {"an instance without an address is known by its name and interface",
+     {changed(changed(node(100), " virtual_ipaddress {\n  10.0.0.100/24\n }\n", ""), "id 51", "id 52"), node(90)},
+     {"vrid-differs", "addresses-differ"}},
     {"one more is enough", {with_check(101, " weight 2"), with_check(100, " weight 2")}, {}},
     {"a fault always moves", {with_check(200, ""), with_check(100, "")}, {}},
     {"nopreempt leaves the address with a living master",
@@ -181,7 +208,7 @@ const std::vector<Case> cases{
     {"a group of one node only",
      {node(100) + second + "vrrp_sync_group G {\n group {\n  VI_1\n  VI_2\n }\n}\n",
       node(90) + changed(second, "VI_2 {", "VI_2 {\n priority 90")},
-     {"group-differs"}},
+     {"check-without-failover", "group-differs"}},
     {"nothing is looked at",
      {changed(node(100), " track_script {\n  chk\n }\n", ""), changed(node(90), " track_script {\n  chk\n }\n", "")},
      {"nothing-tracked"}},

@@ -99,6 +99,7 @@ const std::multimap<std::string_view, std::string> examples{
     {"unfilled-placeholder", parse::instance("priority {{ priority }}")},
     {"unfilled-placeholder", parse::instance("virtual_ipaddress {\n {$VIP}/24\n}")},
     {"unfilled-placeholder", parse::instance("virtual_ipaddress {\n @VIP@\n}")},
+    {"empty-file", "# all of it is a comment\n"},
     {"nothing-configured", "# all of it is a comment\n"},
     {"long-line", "#" + std::string(1100, 'x') + "\n"},
     {"unknown-keyword", "nonsense\n"},

@@ -115,7 +115,7 @@ TEST_CASE("files are included relative to the including one, sorted, and only wh
                       {"d/1.conf", "one\ninclude x"},
                       {"d/x", "inner"}}) == Lines{"a", "one", "inner", "two", "z"});
   const auto none = parse::files({{"main.conf", "include nothing\n"}});
-  CHECK(parse::findings(none) == Lines{"include-no-match"});
+  CHECK(parse::findings(none) == Lines{"include-no-match", "empty-file"});
   CHECK(none.runnable());
   const auto must = parse::files({{"main.conf", "includem nothing\n"}});
   CHECK(parse::findings(must) == Lines{"include-unreadable"});
@@ -137,7 +137,7 @@ TEST_CASE("nothing expands without end") {
 }
 
 TEST_CASE("a line ends at a NUL byte, a long one does not end early") {
-  CHECK(parse::findings(parse::text(std::string{"#\0b\n", 4})) == Lines{"nul-byte"});
+  CHECK(parse::findings(parse::text(std::string{"#\0b\n", 4})) == Lines{"nul-byte", "empty-file"});
   const auto loaded = parse::text("global_defs {\nrouter_id " + std::string(2000, 'x') + "\n}\n");
   CHECK(parse::findings(loaded) == Lines{"long-line"});
   CHECK(loaded.config.global.router_id->size() == 2000);
