@@ -19,6 +19,7 @@ using S = LvsSyncDaemon;
 
 /// Whether it looks like an IPv4 address but is none, such as 192.0.2.300.
 bool is_mistyped_address(const std::string &host) {
+  if (host.find(':') != std::string::npos) return false;
   const auto last_label = host.rfind('.') + 1;
   in_addr unused{};
   return std::ranges::count(host, '.') == 3 && host.find_first_not_of("0123456789.") > last_label &&

@@ -64,6 +64,11 @@ TEST_CASE("a wrong word costs what it costs with keepalived, and no more") {
   }
 }
 
+TEST_CASE("a port behind the mail server's address is not taken for a mistyped address") {
+  const auto loaded = parse::text("global_defs {\nsmtp_server 127.0.0.1:25\n}\n");
+  CHECK(parse::rendered(loaded).find("`smtp_server 127.0.0.1 25`") != std::string::npos);
+}
+
 TEST_CASE("a complaint that costs nothing does not refuse a reload") {
   const SameMeaning cases[] = {
       {parse::instance("use_vmac a 02:00:00"), parse::instance("use_vmac a")},
