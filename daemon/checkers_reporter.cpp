@@ -88,7 +88,8 @@ void CheckersReporter::report(const parser::Config &config, checkers::Status sta
   }
   writer_ = std::make_unique<event::SideThread>();
   const auto begun = writer_->begin([status = std::make_shared<const checkers::Status>(std::move(status)),
-                                     figures = figures_, to] { to(services_json(*status, figures.get())); });
+                                     figures = figures_, to] { to(services_json(*status, figures.get())); },
+                                    "status");
   if (begun) return;
   writer_.reset();
   to({});

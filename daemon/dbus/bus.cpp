@@ -24,7 +24,7 @@ Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const
   channel_->request = in_loop<BusRequest>(io, lifeline_, handlers.request);
   channel_->announce = in_loop<std::string>(io, lifeline_, handlers.announce);
   channel_->complain = in_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
-  const auto begun = thread_.begin([channel = channel_] { serve_bus(*channel); });
+  const auto begun = thread_.begin([channel = channel_] { serve_bus(*channel); }, "dbus");
   channel_->served = begun.has_value();
   if (!begun) log.error("DBus is not available: cannot {}", begun.error().message());
 }

@@ -31,7 +31,7 @@ class SideThread {
   ~SideThread();
 
   /// Once. Fails where there can be no other thread.
-  base::SystemResult<void> begin(std::function<void()> work);
+  base::SystemResult<void> begin(std::function<void()> work, const char *name = "helper");
   bool begun() const { return thread_.joinable(); }
 
   /// Whether the work has ended, and the thread with it, at the latest after

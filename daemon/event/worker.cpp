@@ -49,9 +49,9 @@ Worker::~Worker() {
     thread_.join();
 }
 
-base::SystemResult<void> Worker::begin() {
+base::SystemResult<void> Worker::begin(const char *thread_name) {
   if (thread_.begun()) return {};
-  return thread_.begin([queue = queue_] { queue->run(); });
+  return thread_.begin([queue = queue_] { queue->run(); }, thread_name);
 }
 
 void Worker::put(Job job) {

@@ -38,7 +38,7 @@ class Worker {
   ~Worker();
 
   /// Starts the thread unless it runs. Until it does, jobs wait.
-  base::SystemResult<void> begin();
+  base::SystemResult<void> begin(const char *thread_name = "worker");
   void put(Job job);
   /// Whether all jobs are done, at the latest after `limit`.
   bool drain(std::chrono::milliseconds limit);

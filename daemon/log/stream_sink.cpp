@@ -34,7 +34,7 @@ void StreamSink::note(int error) noexcept {
 }
 
 AsyncSink::AsyncSink(std::unique_ptr<StreamSink> target)
-    : target_{std::move(target)}, has_thread_{worker_.begin().has_value()} {}
+    : target_{std::move(target)}, has_thread_{worker_.begin("log").has_value()} {}
 
 // The stamp is made here, so that a line tells when it was said and not when
 // the disk had time for it.

@@ -1,13 +1,12 @@
-/// What the parent knows about its children: kinds, deaths, restarts. Pure.
+/// The kinds of child process, with their names and settings.
 #pragma once
 
 #include <array>
-#include <chrono>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/clock.hpp"
 #include "daemon/options/options.hpp"
 #include "parser/model_global.hpp"
 
@@ -41,44 +40,7 @@ inline constexpr std::array child_table{
     ChildTraits{ChildKind::bfd, "BFD", "Keepalived_bfd", "keepalived_bfd", "bfd", &Options::bfd_pid_file,
                 &parser::GlobalDefs::bfd_process_name, &parser::GlobalDefs::bfd_tuning},
 };
-const ChildTraits &traits(ChildKind kind);
 
-/// How long to wait before each restart of a child: 0, 1, 2, 4 ... 60 s.
-class RespawnDelay {
- public:
-  std::chrono::seconds next();
-
- private:
-  std::chrono::seconds delay_{0};
-};
-
-/// What the end of a child means.
-struct ChildDeath {
-  /// The line that tells it; empty for a normal exit.
-  std::string text;
-  /// The status to leave with when a restart cannot help; else 0.
-  int permanent = 0;
-};
-
-/// Reads a status as waitpid() gives it.
-ChildDeath judge_death(int pid, int wait_status);
-
-/// Whether a child still answers. Pure.
-///
-/// At every beat of the watchdog the parent asks each child; one that has owed an
-/// answer for the whole watchdog time hangs and is to be killed, and then started
-/// anew as any that dies.
-class Heartbeat {
- public:
-  enum class Need : unsigned char { nothing, question, end };
-
-  /// One beat: what is to be done with the child.
-  Need beat(base::Instant now, base::Duration patience);
-  /// The child has answered, or is a new one.
-  void answered() { asked_.reset(); }
-
- private:
-  std::optional<base::Instant> asked_;
-};
+inline const ChildTraits &traits(ChildKind kind) { return child_table[static_cast<std::size_t>(kind)]; }
 
 }  // namespace sempervivum::daemon

@@ -26,6 +26,7 @@
 #include "daemon/options/child.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/process/child_role.hpp"
+#include "daemon/process/child_supervision.hpp"
 
 namespace sempervivum::daemon {
 

@@ -73,7 +73,7 @@ void ScriptStarter::start(const base::Command &command, std::chrono::seconds lif
 
 base::SystemResult<void> ScriptStarter::begin_work() {
   if (thread_.begun()) return {};
-  return thread_.begin([channel = channel_] { channel->work(); });
+  return thread_.begin([channel = channel_] { channel->work(); }, "scripts");
 }
 
 void ScriptStarter::listen() {

@@ -23,7 +23,7 @@ SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings se
   })](base::Severity severity, const std::string &line) {
     boost::asio::post(io, [say, severity, line]() mutable { say(severity, line); });
   };
-  const auto begun = thread_.begin([channel = channel_] { serve_snmp(*channel); });
+  const auto begun = thread_.begin([channel = channel_] { serve_snmp(*channel); }, "snmp");
   channel_->served = begun.has_value();
   if (!begun) log.error("SNMP is not available: cannot {}", begun.error().message());
 }

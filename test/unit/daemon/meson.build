@@ -13,7 +13,7 @@ unit_tests += {'daemon': {
     'host/side_process_test.cpp',
     'notify/notify_fifo_test.cpp',
     'notify/smtp_dialog_test.cpp',
-    'options/child_test.cpp',
+    'process/child_supervision_test.cpp',
     'options/options_test.cpp',
     'process/events_test.cpp',
     'process/handover_snapshot_test.cpp',

@@ -1,4 +1,4 @@
-#include "daemon/options/child.hpp"
+#include "daemon/process/child_supervision.hpp"
 
 #include <signal.h>
 
@@ -6,9 +6,10 @@
 #include <vector>
 
 #include "catch.hpp"
+#include "daemon/options/child.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
-namespace child_test {
+namespace child_supervision_test {
 
 using namespace sempervivum;
 using namespace daemon;
@@ -101,4 +102,4 @@ TEST_CASE("one that does not answer has the whole time for it") {
   CHECK(heartbeat.beat(begin + 30s, 30s) == Heartbeat::Need::end);
 }
 
-}  // namespace child_test
+}  // namespace child_supervision_test

@@ -1,4 +1,4 @@
-#include "daemon/options/child.hpp"
+#include "daemon/process/child_supervision.hpp"
 
 #include <fmt/format.h>
 #include <string.h>
@@ -25,8 +25,6 @@ std::string_view permanent_name(int status) {
 }
 
 }  // namespace
-
-const ChildTraits &traits(ChildKind kind) { return child_table[static_cast<std::size_t>(kind)]; }
 
 std::chrono::seconds RespawnDelay::next() {
   const auto delay = delay_;
