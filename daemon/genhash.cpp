@@ -4,10 +4,10 @@
 
 #include <array>
 #include <boost/asio/co_spawn.hpp>
-#include <charconv>
 #include <cstdio>
 #include <filesystem>
 
+#include "base/text.hpp"
 #include "checkers/probes/http_fetch.hpp"
 #include "checkers/probes/tls.hpp"
 
@@ -40,10 +40,8 @@ constexpr std::array rows{
 
 template <class Number>
 std::optional<Number> number(std::string_view text, Number least) {
-  Number value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || value < least) return std::nullopt;
-  return value;
+  const auto value = base::parse_number<Number>(text);
+  return value >= least ? value : std::nullopt;
 }
 
 std::optional<parser::HttpProtocol> protocol(std::string_view word) {

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <system_error>
 
 #include "base/escape.hpp"
+#include "base/expected.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::daemon {
@@ -33,8 +33,7 @@ void Logging::write(base::Severity severity, std::string_view line) noexcept {
 void Logging::tell_failure() {
   const int error = file_->take_failure();
   if (error == 0) return;
-  const auto line =
-      fmt::format("Lines to log file {} are being lost: {}", file_path_, std::generic_category().message(error));
+  const auto line = fmt::format("Lines to log file {} are being lost: {}", file_path_, base::errno_text(error));
   for (std::size_t at = 0; at + 1 < targets_.size(); ++at) targets_[at]->write(base::Severity::error, line);
 }
 
@@ -61,7 +60,7 @@ void Logging::add_file(const std::string &path, Delivery delivery) {
   base::UniqueFd file{
       open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY, 0644)};
   if (!file) {
-    log().error("Cannot open log file {}: {}", path, std::generic_category().message(errno));
+    log().error("Cannot open log file {}: {}", path, base::errno_text(errno));
     return;
   }
   auto stream = std::make_unique<StreamSink>(std::move(file));

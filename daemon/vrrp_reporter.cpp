@@ -48,7 +48,7 @@ VrrpReporter::Step VrrpReporter::dumping(const ReportTo &to) {
 /// Where there can be no other thread ours has to: who says nothing is taken for one that hangs.
 void VrrpReporter::write(const std::function<void()> &work) {
   writer_ = std::make_unique<event::SideThread>();
-  if (writer_->begin(work)) return;
+  if (writer_->begin(work, "status")) return;
   writer_.reset();
   work();
 }

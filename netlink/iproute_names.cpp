@@ -3,12 +3,13 @@
 #include <linux/rtnetlink.h>
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <ranges>
 #include <system_error>
+
+#include "base/text.hpp"
+#include "base/whole_file.hpp"
 
 namespace sempervivum::netlink {
 namespace {
@@ -68,15 +69,7 @@ std::optional<std::uint32_t> parse(std::string_view text, int base) {
     text.remove_prefix(2);
     base = 16;
   }
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
-std::string content(const fs::path &path) {
-  std::ifstream file{path};
-  return {std::istreambuf_iterator<char>{file}, {}};
+  return base::parse_number<std::uint32_t>(text, base);
 }
 
 /// Those of a folder that end in ".conf", by name.
@@ -96,8 +89,8 @@ IprouteNames IprouteNames::read(const std::vector<std::string> &directories) {
   for (const auto &directory : directories | std::views::reverse)
     for (const auto &file : files) {
       const auto path = fs::path{directory} / file.name;
-      names.learn(file.kind, content(path));
-      for (const auto &fragment : fragments(path.string() + ".d")) names.learn(file.kind, content(fragment));
+      names.learn(file.kind, base::read_file(path));
+      for (const auto &fragment : fragments(path.string() + ".d")) names.learn(file.kind, base::read_file(fragment));
     }
   return names;
 }

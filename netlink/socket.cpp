@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/expected.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/message.hpp"
 
@@ -37,7 +38,7 @@ struct Job {
 }  // namespace
 
 std::string RequestError::message() const {
-  auto words = std::generic_category().message(code);
+  auto words = base::errno_text(code);
   return text.empty() ? words : words + ": " + text;
 }
 

@@ -11,8 +11,8 @@
 #include <cerrno>
 #include <memory>
 #include <optional>
-#include <system_error>
 
+#include "base/expected.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::parser {
@@ -73,7 +73,7 @@ std::string FileFailure::message(std::string_view path) const {
       return fmt::format("Configuration file '{}' is larger than {} MiB - skipping", path, DiskFiles::limit >> 20U);
     case Cause::unreadable: break;
   }
-  return fmt::format("Configuration file '{}' cannot be read: {}", path, std::generic_category().message(error));
+  return fmt::format("Configuration file '{}' cannot be read: {}", path, base::errno_text(error));
 }
 
 std::string FileFailure::advice(std::string_view path) const {

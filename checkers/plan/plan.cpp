@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <charconv>
 #include <set>
 #include <utility>
 
+#include "base/text.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/plan_check.hpp"
 
@@ -64,8 +64,7 @@ std::uint8_t granularity(const std::string &text, base::Family family) {
       bits += static_cast<unsigned>(std::popcount(std::to_integer<unsigned>(octet)));
     return static_cast<std::uint8_t>(bits);
   }
-  unsigned length = base::full_prefix(family);
-  std::from_chars(text.data(), text.data() + text.size(), length);
+  const auto length = base::leading_number<unsigned>(text, base::full_prefix(family));
   return static_cast<std::uint8_t>(std::min<unsigned>(length, base::full_prefix(family)));
 }
 

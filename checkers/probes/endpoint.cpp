@@ -13,6 +13,8 @@
 #include <cstring>
 #include <system_error>
 
+#include "base/expected.hpp"
+
 namespace sempervivum::checkers {
 namespace {
 
@@ -48,7 +50,7 @@ int pending_error(int fd) {
   return getsockopt(fd, SOL_SOCKET, SO_ERROR, &code, &size) != 0 ? errno : code;
 }
 
-Outcome outcome_of(int code) { return code == 0 ? good() : bad(std::generic_category().message(code)); }
+Outcome outcome_of(int code) { return code == 0 ? good() : bad(base::errno_text(code)); }
 
 }  // namespace
 

@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/text.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -38,16 +39,7 @@ unsigned status_of(std::string_view line) {
   line = trimmed(line);
   const auto word = line.substr(0, line.find_first_of(blanks));
   if (word.size() != status_digits || !std::ranges::all_of(word, is_digit)) return 0;
-  unsigned status = 0;
-  std::from_chars(word.data(), word.data() + word.size(), status);
-  return status;
-}
-
-std::optional<std::uint64_t> whole_number(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
-  return error == std::errc{} && rest == end ? std::optional{number} : std::nullopt;
+  return base::leading_number<unsigned>(word);
 }
 
 /// Answers that have no body, whatever their header says.
@@ -82,7 +74,7 @@ HttpHeader read_header(std::string_view header) {
     const auto name = colon == std::string_view::npos ? std::string_view{} : line.substr(0, colon);
     if (is_named(name, "transfer-encoding")) doubtful = true;
     if (!is_named(name, "content-length")) continue;
-    const auto length = whole_number(trimmed(line.substr(colon + 1)));
+    const auto length = base::parse_number<std::uint64_t>(trimmed(line.substr(colon + 1)));
     if (!length || (found.length && found.length != length)) doubtful = true;
     found.length = length;
   }

@@ -4,7 +4,8 @@
 
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <system_error>
+
+#include "base/expected.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -31,8 +32,7 @@ Outcome judge_misc(const base::RunResult &result, bool dynamic) {
     case base::RunResult::Kind::exited: break;
     case base::RunResult::Kind::signalled: return bad(fmt::format("due to signal {}", result.code));
     case base::RunResult::Kind::timed_out: return bad("timed out");
-    case base::RunResult::Kind::not_started:
-      return bad("could not be started: " + std::generic_category().message(result.code));
+    case base::RunResult::Kind::not_started: return bad("could not be started: " + base::errno_text(result.code));
   }
   if (result.code == 0) return dynamic ? weighed({}) : good();
   if (dynamic && result.code >= first_weight_status) return weighed({result.code - first_weight_status, true});

@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "checkers/probes/endpoint.hpp"
 
 namespace sempervivum::checkers {
@@ -17,8 +17,6 @@ namespace {
 
 constexpr std::size_t answer_room = std::size_t{4} * 1024;
 constexpr unsigned reads_in_a_turn = 16;
-
-std::string words(int code) { return std::generic_category().message(code); }
 
 }  // namespace
 
@@ -52,8 +50,8 @@ std::optional<Outcome> PlainFetch::ask(base::Instant now) {
   if (request_.empty()) request_ = http_request(page_, plan_.protocol);
   const auto sent = ::send(socket_.number(), request_.data(), request_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   if (sent < 0 && errno == EAGAIN) return await(step_, now);
-  if (sent < 0 && step_ == Step::connect) return bad(words(errno));
-  if (sent < 0) return bad("Cannot send get request: " + words(errno));
+  if (sent < 0 && step_ == Step::connect) return bad(base::errno_text(errno));
+  if (sent < 0) return bad("Cannot send get request: " + base::errno_text(errno));
   request_.erase(0, static_cast<std::size_t>(sent));
   if (!request_.empty()) return await(Step::ask, now);
   request_.shrink_to_fit();
@@ -75,7 +73,7 @@ std::optional<Outcome> PlainFetch::hear(base::Instant now) {
   for (unsigned reads = 0; reads < reads_in_a_turn && !complete_; ++reads) {
     const auto size = ::recv(socket_.number(), bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (size < 0 && errno == EAGAIN) break;
-    if (size < 0) return bad("Read error: " + words(errno));
+    if (size < 0) return bad("Read error: " + base::errno_text(errno));
     complete_ = size == 0 || reply_.feed({bytes.data(), static_cast<std::size_t>(size)}) != HttpReply::State::more;
   }
   if (complete_) return std::nullopt;

@@ -19,13 +19,16 @@ auto unexpected(E &&error) {
   return tl::make_unexpected(std::forward<E>(error));
 }
 
+/// Returns the description of an errno value.
+inline std::string errno_text(int code) { return std::generic_category().message(code); }
+
 /// A failed system call: errno and what was being tried ("bind to eth0").
 struct SystemError {
   int code = 0;
   std::string action;
 
   /// "bind to eth0: No such device"
-  std::string message() const { return action + ": " + std::generic_category().message(code); }
+  std::string message() const { return action + ": " + errno_text(code); }
 };
 
 template <class T>

@@ -6,6 +6,8 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <fstream>
+#include <iterator>
 
 namespace sempervivum::base {
 
@@ -28,6 +30,11 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text) 
   SystemError error{errno, "write " + path};
   unlink(beside.c_str());
   return unexpected(std::move(error));
+}
+
+std::string read_file(const std::string &path) {
+  std::ifstream file{path};
+  return {std::istreambuf_iterator<char>{file}, {}};
 }
 
 }  // namespace sempervivum::base

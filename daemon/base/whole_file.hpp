@@ -16,4 +16,7 @@ bool write_whole(Fd file, std::string_view text);
 /// after a failure, has the old file.
 SystemResult<void> replace_file(const std::string &path, std::string_view text);
 
+/// Returns the content of a file, or an empty string if it cannot be opened.
+std::string read_file(const std::string &path);
+
 }  // namespace sempervivum::base

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cerrno>
 #include <random>
-#include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "bfd/messages.hpp"
 
 namespace sempervivum::bfd {
@@ -268,7 +268,7 @@ void Engine::apply(Running &one, const SendPacket &effect) {
   const auto before = std::exchange(one.trouble, trouble);
   if (trouble == before) return;
   if (trouble == 0) return log_.info("({}) packets leave again", one.plan.name);
-  log_.warning(messages::not_sent, one.plan.name, std::generic_category().message(trouble));
+  log_.warning(messages::not_sent, one.plan.name, base::errno_text(trouble));
 }
 
 void Engine::apply(Running &one, const StateChanged &effect) {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/host_name.hpp"
+#include "base/text.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/host/byte_stream.hpp"
 #include "daemon/host/system_view.hpp"
@@ -51,11 +52,7 @@ ConfigurationLine first_line(const Options &options, int exit_status) {
 }
 
 void add_lines(std::vector<ConfigurationLine> &lines, std::string_view text) {
-  while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    lines.push_back({base::Severity::warning, std::string{text.substr(0, end)}});
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
+  while (!text.empty()) lines.push_back({base::Severity::warning, std::string{base::take_field(text, '\n')}});
 }
 
 /// Its lines, and before those of each file its name as a comment.

@@ -10,13 +10,13 @@
 #include <boost/beast/http.hpp>
 #include <boost/json/serialize.hpp>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <limits>
 #include <thread>
 
 #include "base/escape.hpp"
+#include "base/text.hpp"
 #include "daemon/status/json.hpp"
 #include "daemon/status/record.hpp"
 
@@ -55,12 +55,6 @@ void write_lines(std::FILE *stream, std::string_view text) {
     std::fputc('\n', stream);
     text.remove_prefix(end + 1);
   }
-}
-
-pid_t number_in(std::string_view text) {
-  pid_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
 }
 
 /// 404 is also what a daemon says that knows no such order at all.
@@ -148,7 +142,7 @@ std::string absence(const Reply &reply, const std::string &socket) {
 
 std::optional<pid_t> service_pid() {
   const char *given = std::getenv("MAINPID");
-  return given == nullptr ? std::nullopt : std::optional{number_in(given)};
+  return given == nullptr ? std::nullopt : std::optional{base::leading_number<pid_t>(given)};
 }
 
 int unheard(const Reply &reply, const std::string &socket) {

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/text.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/command_names.hpp"
 
@@ -80,11 +81,8 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
 }
 
 std::string choose_count(Invocation &invocation, std::string_view value) {
-  std::size_t count = 0;
-  const auto *end = value.data() + value.size();
-  const auto [rest, wrong] = std::from_chars(value.data(), end, count);
-  if (wrong != std::errc{} || rest != end) return fmt::format("--lines needs a number, not '{}'", value);
-  invocation.count = count;
+  invocation.count = base::parse_number<std::size_t>(value);
+  if (!invocation.count) return fmt::format("--lines needs a number, not '{}'", value);
   return {};
 }
 

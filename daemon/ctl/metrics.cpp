@@ -5,9 +5,9 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <charconv>
 #include <cstdio>
 
+#include "base/text.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/status/http_server.hpp"
@@ -40,9 +40,8 @@ std::optional<tcp::endpoint> endpoint(std::string_view text) {
   const auto colon = text.rfind(':');
   auto host = colon == std::string_view::npos ? std::string_view{} : text.substr(0, colon);
   const auto digits = colon == std::string_view::npos ? text : text.substr(colon + 1);
-  std::uint16_t port = 0;
-  const auto [end, wrong] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (wrong != std::errc{} || end != digits.data() + digits.size() || port == 0) return std::nullopt;
+  const auto port = base::parse_number<std::uint16_t>(digits).value_or(0);
+  if (port == 0) return std::nullopt;
   if (host.empty()) return tcp::endpoint{tcp::v6(), port};
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   boost::system::error_code error;

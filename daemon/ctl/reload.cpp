@@ -8,6 +8,7 @@
 #include <optional>
 #include <system_error>
 
+#include "base/expected.hpp"
 #include "base/process_identity.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
@@ -27,8 +28,7 @@ constexpr std::chrono::seconds service_patience{30};
 int signal_instead(pid_t process) {
   if (!base::is_keepalived(process)) return give_up(exit_no_answer, not_running);
   if (kill(process, SIGHUP) != 0)
-    return give_up(exit_no,
-                   fmt::format("cannot signal process {}: {}", process, std::generic_category().message(errno)));
+    return give_up(exit_no, fmt::format("cannot signal process {}: {}", process, base::errno_text(errno)));
   print(fmt::format("keepalived ({}) has been told to reload by SIGHUP; its log has the result\n", process));
   return exit_yes;
 }

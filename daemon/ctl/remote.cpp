@@ -14,6 +14,7 @@
 #include <memory>
 #include <system_error>
 
+#include "base/expected.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::ctl {
@@ -46,7 +47,7 @@ class Call {
     const auto failed = start(command, output.writer.number(), error.writer.number());
     if (failed != 0) {
       run.status = unreachable;
-      run.error = "cannot run ssh: " + std::generic_category().message(failed);
+      run.error = "cannot run ssh: " + base::errno_text(failed);
       return;
     }
     listen(output_, output_buffer_, std::move(output.reader));

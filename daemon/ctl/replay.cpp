@@ -8,8 +8,8 @@
 #include <cstdio>
 #include <fstream>
 #include <optional>
-#include <system_error>
 
+#include "base/expected.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/event_lines.hpp"
 #include "daemon/ctl/report.hpp"
@@ -115,7 +115,7 @@ int replay(const Invocation &invocation, const std::string &file) {
   std::ifstream stream{file, std::ios::binary};
   const auto report = read_report(stream);
   if (!stream.is_open() || stream.bad())
-    return give_up(exit_usage, fmt::format("cannot read {}: {}", file, std::generic_category().message(errno)));
+    return give_up(exit_usage, fmt::format("cannot read {}: {}", file, base::errno_text(errno)));
   if (!report) return give_up(exit_usage, fmt::format("{}: {}", file, report.error()));
   if (report->damaged > 0) give_up(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
   if (report->lives.empty()) return give_up(exit_usage, fmt::format("{}: nothing is recorded of any router", file));

@@ -7,6 +7,7 @@
 #include <string>
 #include <system_error>
 
+#include "base/expected.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/command_names.hpp"
@@ -36,7 +37,7 @@ int trial(const Invocation &invocation) {
   const std::array<char *, 6> argv{name.data(),     form.data(),     words[0].data(),
                                    words[1].data(), words[2].data(), nullptr};
   execv(program.c_str(), argv.data());
-  return give_up(exit_no_answer, fmt::format("cannot start {}: {}", program, std::generic_category().message(errno)));
+  return give_up(exit_no_answer, fmt::format("cannot start {}: {}", program, base::errno_text(errno)));
 }
 
 }  // namespace sempervivum::ctl

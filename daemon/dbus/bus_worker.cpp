@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <limits>
-#include <system_error>
 #include <utility>
 
 #include "base/clock.hpp"
+#include "base/expected.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -27,7 +27,7 @@ constexpr std::array requests{
     Request{"ReloadConfig", BusRequest::reload},
 };
 
-std::string reason(int result) { return std::generic_category().message(-result); }
+std::string reason(int result) { return base::errno_text(-result); }
 
 }  // namespace
 

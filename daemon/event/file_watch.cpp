@@ -13,6 +13,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::event {
@@ -50,8 +51,6 @@ bool is_link(const std::string &path) {
   return lstat(path.c_str(), &facts) == 0 && (S_ISLNK(facts.st_mode) || facts.st_nlink > 1);
 }
 
-std::string words(int error) { return std::generic_category().message(error); }
-
 }  // namespace
 
 std::string beginning_of(const std::string &path) {
@@ -75,11 +74,12 @@ base::SystemResult<void> FileWatch::open() {
 
 base::Expected<void, FileWatch::Refusal> FileWatch::follow(const std::string &path) {
   if (files_.contains(path)) return {};
-  if (const auto opened = open(); !opened) return base::unexpected(Refusal{false, words(opened.error().code)});
+  if (const auto opened = open(); !opened)
+    return base::unexpected(Refusal{false, base::errno_text(opened.error().code)});
   auto [folder, leaf] = split(path);
   if (is_deaf(folder)) return base::unexpected(Refusal{false, "its file system does not tell of changes"});
   const int number = watch_folder(folder);
-  if (number < 0) return base::unexpected(Refusal{errno == ENOENT, words(errno)});
+  if (number < 0) return base::unexpected(Refusal{errno == ENOENT, base::errno_text(errno)});
   files_.emplace(path, Place{.folder = number, .leaf = std::move(leaf)});
   return {};
 }
@@ -130,12 +130,10 @@ std::string FileWatch::climb(const std::string &path, Place &place) {
 }
 
 void FileWatch::wait() {
-  inotify_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                      lifeline_.guard([this](const boost::system::error_code &error) {
-                        if (error) return;
-                        wait();
-                        read_events();
-                      }));
+  lifeline_.when_readable(inotify_, [this] {
+    wait();
+    read_events();
+  });
 }
 
 // Whoever is told may follow others from then on: all is told at the end.
@@ -149,7 +147,7 @@ void FileWatch::read_events() {
     if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.native_handle(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
     for (auto &[path, place] : files_)
-      if (concerns(event, leaf, path, place)) news[path] = place.folder < 0 ? words(errno) : "";
+      if (concerns(event, leaf, path, place)) news[path] = place.folder < 0 ? base::errno_text(errno) : "";
     at += sizeof event + event.len;
   }
   for (const auto &[path, lost] : news) changed_(path, lost);

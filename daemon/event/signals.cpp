@@ -44,10 +44,7 @@ SignalWatcher::SignalWatcher(boost::asio::io_context &io, std::span<const int> n
 }
 
 void SignalWatcher::wait() {
-  descriptor_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                         lifeline_.guard([this](const boost::system::error_code &error) {
-                           if (!error) read_one();
-                         }));
+  lifeline_.when_readable(descriptor_, [this] { read_one(); });
 }
 
 // One signal a wake-up: the callback may destroy this object, and what is left in

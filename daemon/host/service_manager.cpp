@@ -8,13 +8,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 
 #include "base/passed_fd.hpp"
+#include "base/text.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -36,8 +36,7 @@ std::string taken(const char *name) {
 
 base::Duration watchdog_time(const std::string &microseconds, const std::string &pid) {
   if (!pid.empty() && pid != std::to_string(getpid())) return base::Duration::zero();
-  std::uint64_t count = 0;
-  std::from_chars(microseconds.data(), microseconds.data() + microseconds.size(), count);
+  const auto count = base::leading_number<std::uint64_t>(microseconds);
   return std::chrono::microseconds{std::min<std::uint64_t>(count, longest_watchdog.count())};
 }
 

@@ -7,20 +7,14 @@
 
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <climits>
 #include <cstdlib>
 #include <string_view>
 
+#include "base/text.hpp"
+
 namespace sempervivum::daemon {
 namespace {
-
-std::optional<unsigned> id_number(std::string_view text) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 std::vector<std::string> split(std::string_view list) {
   std::vector<std::string> parts;
@@ -61,7 +55,7 @@ std::optional<std::string> ThisSystem::link_target(const std::string &path) cons
 
 std::optional<UserFacts> ThisSystem::user(const std::string &name) const {
   if (const auto *entry = getpwnam(name.c_str())) return UserFacts{entry->pw_uid, entry->pw_gid};
-  const auto id = id_number(name);
+  const auto id = base::parse_number<unsigned>(name);
   if (!id) return std::nullopt;
   const auto *entry = getpwuid(*id);
   return UserFacts{*id, entry != nullptr ? entry->pw_gid : static_cast<gid_t>(*id)};
@@ -69,7 +63,7 @@ std::optional<UserFacts> ThisSystem::user(const std::string &name) const {
 
 std::optional<gid_t> ThisSystem::group(const std::string &name) const {
   if (const auto *entry = getgrnam(name.c_str())) return entry->gr_gid;
-  return id_number(name);
+  return base::parse_number<unsigned>(name);
 }
 
 std::vector<std::string> ThisSystem::search_path() const {

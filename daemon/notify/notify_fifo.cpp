@@ -9,6 +9,8 @@
 #include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
+
 namespace sempervivum::daemon {
 namespace {
 
@@ -67,8 +69,7 @@ void FifoReader::await_end(base::Instant kill_at) {
 void FifoReader::begin(base::SystemResult<base::Spawned> spawned) {
   starting_ = false;
   if (!spawned)
-    log_.error("Cannot start notify FIFO script {}: {}", command_.path,
-               std::generic_category().message(spawned.error().code));
+    log_.error("Cannot start notify FIFO script {}: {}", command_.path, base::errno_text(spawned.error().code));
   pid_ = spawned ? spawned->pid : 0;
   if (is_restarting()) return end_script();
   if (!spawned || !spawned->pidfd) return;

@@ -2,19 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <utility>
+
+#include "base/text.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 constexpr std::string_view line_end = "\r\n";
-
-int code_of(std::string_view line) {
-  int code = 0;
-  std::from_chars(line.data(), line.data() + line.size(), code);
-  return code;
-}
 
 /// A dot at the beginning of a line would end the message.
 std::string with_dots_doubled(std::string_view message) {
@@ -72,7 +67,7 @@ std::string SmtpDialog::hear(std::string_view line) {
   if (line.ends_with('\r')) line.remove_suffix(1);
   const bool goes_on = line.size() > 3 && line[3] == '-';
   if (outcome_ != Outcome::open || goes_on) return {};
-  return advance(code_of(line), line);
+  return advance(base::leading_number<int>(line), line);
 }
 
 std::string SmtpDialog::advance(int code, std::string_view line) {

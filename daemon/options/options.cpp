@@ -6,7 +6,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "base/text.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -37,17 +38,8 @@ void use_file(Parsed &parsed, Value value) {
 
 /// A number as C writes it: 0x, 0 and decimal.
 std::optional<unsigned> parse_number(Value text) {
-  int base = 10;
-  if (text.starts_with("0x") || text.starts_with("0X")) {
-    base = 16;
-    text.remove_prefix(2);
-  } else if (text.size() > 1 && text.front() == '0') {
-    base = 8;
-  }
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  if (text.starts_with("0x") || text.starts_with("0X")) return base::parse_number<unsigned>(text.substr(2), 16);
+  return base::parse_number<unsigned>(text, text.starts_with('0') ? 8 : 10);
 }
 
 void apply_umask(Parsed &parsed, Value value) {

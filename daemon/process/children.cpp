@@ -7,9 +7,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
 #include "vrrp/plan/stop_hold.hpp"
 
@@ -59,7 +59,7 @@ void Children::spawn(Child &child) {
   if (pid == 0) return enter_child(child, std::move(ends->second), parent);
   io_.notify_fork(boost::asio::execution_context::fork_parent);
   if (pid > 0) return attach(child, std::move(ends->first), pid);
-  log_.error(messages::child_not_started, child.facts().name, std::generic_category().message(error));
+  log_.error(messages::child_not_started, child.facts().name, base::errno_text(error));
   respawn(child, 0);
 }
 

@@ -2,9 +2,9 @@
 
 #include <unistd.h>
 
-#include <charconv>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/status/json.hpp"
@@ -171,8 +171,7 @@ void OperatorApi::add_event(EventKind kind, const std::string &name, const std::
 }
 
 void OperatorApi::request_events(std::string_view after) {
-  awaited_after_ = EventHistory::Id{0};
-  std::from_chars(after.data(), after.data() + after.size(), *awaited_after_);
+  awaited_after_ = base::leading_number<EventHistory::Id>(after);
   // A status process that has just started needs an answer even if there are no events.
   if (after.empty() && events_.last() == 0) status_service_.pass_on(events_name, {});
   send_new_events();

@@ -4,9 +4,9 @@
 #include <signal.h>
 
 #include <cerrno>
-#include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {
@@ -113,8 +113,8 @@ void Reload::send_candidate(Child &child) {
   const int error = file ? errno : file.error().code;
   // The child has died, and SIGCHLD is pending.
   if (error == EPIPE || error == ECONNRESET) return;
-  log_.error(messages::reload_failed, fmt::format("the {} child process cannot be told: {}", child.facts().name,
-                                                  std::generic_category().message(error)));
+  log_.error(messages::reload_failed,
+             fmt::format("the {} child process cannot be told: {}", child.facts().name, base::errno_text(error)));
   course_.answer(child.kind, false);
 }
 

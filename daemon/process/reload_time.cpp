@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <ctime>
+
+#include "base/text.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -21,7 +22,7 @@ struct Three {
 bool take_number(std::string_view &text, int &number, std::size_t longest) {
   const auto digits = std::min(text.find_first_not_of("0123456789"), text.size());
   if (digits == 0 || digits > longest) return false;
-  std::from_chars(text.data(), text.data() + digits, number);
+  number = base::leading_number<int>(text);
   text.remove_prefix(digits);
   return true;
 }

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {
@@ -184,7 +184,7 @@ std::optional<std::string> ScriptSecurity::find(const std::string &name, const U
   if (name.find('/') == std::string::npos) return find_in_path(name, user, result);
   auto path = reachable(name, user);
   if (path) return std::move(*path);
-  const auto why = std::generic_category().message(path.error());
+  const auto why = base::errno_text(path.error());
   fail(result, ScriptProblem::not_found, why, fmt::format(messages::script_inaccessible, name, why));
   return std::nullopt;
 }

@@ -1,21 +1,15 @@
 #include "daemon/snmp/snmp_value.hpp"
 
-#include <charconv>
 #include <chrono>
 
+#include "base/text.hpp"
 #include "vrrp/dump/dump_words.hpp"
 
 namespace sempervivum::daemon {
 
 Oid oid(std::string_view dotted) {
   Oid numbers;
-  const char *at = dotted.data();
-  const char *const end = at + dotted.size();
-  while (at < end) {
-    std::uint32_t number = 0;
-    at = std::from_chars(at, end, number).ptr + 1;
-    numbers.push_back(number);
-  }
+  while (!dotted.empty()) numbers.push_back(base::leading_number<std::uint32_t>(base::take_field(dotted, '.')));
   return numbers;
 }
 

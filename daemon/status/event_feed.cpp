@@ -3,9 +3,9 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/text.hpp"
 #include "daemon/status/event.hpp"
 #include "daemon/status/report_names.hpp"
 
@@ -15,12 +15,8 @@ namespace {
 constexpr const char *lines_type = "application/x-ndjson";
 
 std::uint64_t number_behind(std::string_view text, std::string_view mark) {
-  std::uint64_t number = 0;
   const auto at = text.find(mark);
-  if (at == std::string_view::npos) return number;
-  text.remove_prefix(at + mark.size());
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return at == std::string_view::npos ? 0 : base::leading_number<std::uint64_t>(text.substr(at + mark.size()));
 }
 
 bool follows(std::string_view target) {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "base/escape.hpp"
+#include "base/text.hpp"
 #include "daemon/status/health.hpp"
 #include "daemon/status/metrics.hpp"
 
@@ -48,12 +48,10 @@ std::string_view without_query(std::string_view target) { return target.substr(0
 std::string percent_decoded(std::string_view text) {
   std::string decoded;
   while (!text.empty()) {
-    const auto digits = text.substr(1, 2);
-    unsigned char byte = 0;
-    const bool is_escape = text.front() == '%' && digits.size() == 2 &&
-                           std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text.front();
-    text.remove_prefix(is_escape ? 3 : 1);
+    const bool may_be_escape = text.front() == '%' && text.size() >= 3;
+    const auto byte = may_be_escape ? base::parse_number<unsigned char>(text.substr(1, 2), 16) : std::nullopt;
+    decoded += byte ? static_cast<char>(*byte) : text.front();
+    text.remove_prefix(byte ? 3 : 1);
   }
   return decoded;
 }

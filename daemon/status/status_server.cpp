@@ -6,11 +6,11 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <charconv>
 #include <string>
 #include <string_view>
 
 #include "base/host_name.hpp"
+#include "base/text.hpp"
 #include "daemon/status/collector.hpp"
 #include "daemon/status/event_feed.hpp"
 #include "daemon/status/http_server.hpp"
@@ -25,11 +25,7 @@ namespace {
 constexpr std::chrono::seconds longest_rest{60};
 constexpr std::string_view events_path = "/v1/events";
 
-base::UniqueFd descriptor(std::string_view number) {
-  int value = -1;
-  std::from_chars(number.data(), number.data() + number.size(), value);
-  return base::UniqueFd{value};
-}
+base::UniqueFd descriptor(std::string_view number) { return base::UniqueFd{base::leading_number(number, -1)}; }
 
 /// What ends or dumps a daemon by its name is not for us.
 void ignore_dump_signals() {

@@ -4,7 +4,6 @@
 /// Times are seconds since 1970, and durations are seconds. vrrp/dump/status.cpp fills the structs.
 #pragma once
 
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -17,6 +16,7 @@
 #include "base/describe.hpp"
 #include "base/interface_name.hpp"
 #include "base/strong.hpp"
+#include "base/text.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/effect.hpp"
 
@@ -42,11 +42,9 @@ struct Cidr {
     const auto slash = text.find('/');
     const auto address = base::IpAddress::parse(text.substr(0, slash));
     if (!address) return std::nullopt;
-    Cidr cidr{*address, base::full_prefix(address->family())};
-    if (slash == std::string_view::npos) return cidr;
-    const auto *end = text.data() + text.size();
-    const auto read = std::from_chars(text.data() + slash + 1, end, cidr.prefix);
-    return read.ec == std::errc{} && read.ptr == end ? std::optional{cidr} : std::nullopt;
+    if (slash == std::string_view::npos) return Cidr{*address, base::full_prefix(address->family())};
+    const auto length = base::parse_number<std::uint8_t>(text.substr(slash + 1));
+    return length ? std::optional{Cidr{*address, *length}} : std::nullopt;
   }
 };
 

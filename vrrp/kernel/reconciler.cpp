@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <iterator>
-#include <system_error>
 #include <utility>
 
+#include "base/expected.hpp"
 #include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
@@ -89,7 +89,7 @@ bool Claim::is_refused(const std::string &what, int code) const {
 std::vector<std::string> Claim::refusals() const {
   std::vector<std::string> all;
   if (!absent_) return all;
-  for (const auto &[what, code] : absent_->refused) all.push_back(what + ": " + std::generic_category().message(code));
+  for (const auto &[what, code] : absent_->refused) all.push_back(what + ": " + base::errno_text(code));
   const auto wait = [&](const auto &planned) { all.push_back(describe(planned) + ": no such interface yet"); };
   std::ranges::for_each(absent_->unplaced.addresses, wait);
   std::ranges::for_each(absent_->unplaced.routes, wait);
@@ -263,7 +263,7 @@ void Reconciler::note_success(Claim &claim, const Claim::Asked &asked, const std
 
 void Reconciler::log_failure(const std::string &owner, const ResourceBatch::Subject &subject,
                              const netlink::RequestError &error) const {
-  const auto words = std::generic_category().message(error.code);
+  const auto words = base::errno_text(error.code);
   const auto reason = error.text.empty() ? std::string{} : ": " + error.text;
   log_.error(messages::netlink_error, words, error.code, subject.message, owner, subject.adding ? "set" : "remove",
              subject.text, reason);

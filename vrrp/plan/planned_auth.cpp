@@ -4,10 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <span>
 #include <string_view>
 #include <utility>
+
+#include "base/text.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -46,10 +47,9 @@ KeyBytes bytes_of(std::string_view text) {
 OrProblem<KeyBytes> from_hex(std::string_view digits) {
   KeyBytes bytes;
   for (; digits.size() >= 2; digits.remove_prefix(2)) {
-    unsigned value = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + 2, value, 16);
-    if (error != std::errc{} || end != digits.data() + 2) break;
-    bytes.push_back(static_cast<std::byte>(value));
+    const auto value = base::parse_number<std::uint8_t>(digits.substr(0, 2), 16);
+    if (!value) break;
+    bytes.push_back(std::byte{*value});
   }
   if (!digits.empty()) return base::unexpected(std::string{"not pairs of hexadecimal digits"});
   return bytes;

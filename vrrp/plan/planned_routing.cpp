@@ -6,11 +6,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <optional>
 #include <utility>
+
+#include "base/text.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -126,10 +127,9 @@ std::optional<std::vector<std::uint32_t>> numbers_between(std::string_view text,
   std::vector<std::uint32_t> numbers;
   for (;;) {
     const auto word = text.substr(0, text.find(separator));
-    std::uint32_t number = 0;
-    const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number, base);
-    if (error != std::errc{} || end != word.data() + word.size() || number > limit) return std::nullopt;
-    numbers.push_back(number);
+    const auto number = base::parse_number<std::uint32_t>(word, base);
+    if (!number || *number > limit) return std::nullopt;
+    numbers.push_back(*number);
     if (word.size() == text.size()) return numbers;
     text.remove_prefix(word.size() + 1);
   }
@@ -256,10 +256,7 @@ constexpr std::array rule_actions{
 /// A number or a name of /etc/protocols.
 std::uint8_t protocol_number(const std::optional<std::string> &text, RouteWords &words) {
   if (!text) return 0;
-  std::uint8_t number = 0;
-  const auto *end = text->data() + text->size();
-  const auto parsed = std::from_chars(text->data(), end, number);
-  if (parsed.ec == std::errc{} && parsed.ptr == end) return number;
+  if (const auto number = base::parse_number<std::uint8_t>(*text)) return *number;
   const auto *entry = getprotobyname(text->c_str());
   if (entry == nullptr) words.refuse("there is no IP protocol " + *text);
   return entry == nullptr ? std::uint8_t{0} : static_cast<std::uint8_t>(entry->p_proto);

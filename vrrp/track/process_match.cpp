@@ -6,11 +6,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <string_view>
 
 #include "base/fd.hpp"
+#include "base/text.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -85,10 +85,7 @@ std::vector<pid_t> list_processes() {
   while (directory) {
     const auto *entry = readdir(directory.get());
     if (entry == nullptr) break;
-    const std::string_view name{entry->d_name};
-    pid_t process = 0;
-    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), process);
-    if (error == std::errc{} && end == name.data() + name.size()) processes.push_back(process);
+    if (const auto process = base::parse_number<pid_t>(entry->d_name)) processes.push_back(*process);
   }
   return processes;
 }
