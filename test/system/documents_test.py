@@ -1,0 +1,50 @@
+"""The examples in the documents work: their commands are accepted, and those that need no daemon print what is shown."""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+
+import pytest
+
+from lab.laboratory import project_root
+from lab.operator_view import Operator
+
+ROOT = project_root()
+DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "contrib/docs").glob("*.md"))]
+# A prompt with a command, and the indented lines that follow it.
+EXAMPLE = re.compile(r"^    [$#] (keepalived.*)\n((?:    (?![$#] ).*\n)*)", re.MULTILINE)
+
+
+def examples():
+    for document in DOCUMENTS:
+        for command, printed in EXAMPLE.findall(document.read_text()):
+            yield shlex.split(re.split(r" [|&>#]", command)[0]), re.sub(r"^    ", "", printed, flags=re.MULTILINE)
+
+
+@pytest.fixture
+def run(binaries, tmp_path):
+    """Runs a command in a directory with the two sample files. keepalivedctl gets a socket at which nothing listens."""
+    for file in (ROOT / "contrib/docs/simulate").glob("*.conf"):
+        shutil.copy(file, tmp_path)
+    (tmp_path / "ssh").symlink_to("/bin/false")
+    programs = {"keepalived": [binaries["ours"]], "keepalivedctl": [Operator(binaries["ours"], tmp_path).program, "-s", tmp_path / "x.sock"]}
+    return lambda words: subprocess.run([*programs[words[0]], *words[1:]], cwd=tmp_path, capture_output=True, text=True, timeout=60,
+                                        check=False, env={**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"})
+
+
+def test_the_examples_with_the_sample_files_print_what_is_shown(run):
+    shown = [(words, printed) for words, printed in examples() if words[-2:] == ["lb1.conf", "lb2.conf"]]
+    assert len(shown) >= 3
+    for words, printed in shown:
+        done = run(words)
+        assert done.returncode in (0, 1) and printed in done.stdout, (words, done.stdout)
+
+
+def test_keepalivedctl_accepts_the_options_and_arguments_of_every_example(run):
+    commands = [words for words, _ in examples() if words[0] == "keepalivedctl"]
+    assert len(commands) >= 10
+    for words in commands:
+        # The option only makes the command invalid, which is reported after all earlier mistakes and before any action.
+        assert "there is no option --stop-here" in run([*words, "--stop-here"]).stderr, words
