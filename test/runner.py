@@ -6,6 +6,7 @@ other test as one. What this machine cannot run is counted as skipped, with its 
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -272,10 +273,13 @@ def fuzz_steps():
 def all_steps():
     yield from thorough_steps("--first-cases")
     yield tidy_step()
-    yield portability_step("syntax on Debian 13", "syntax")
-    yield rpm_step()
     yield twin_step(TWIN)
-    yield vm_step(*IN_BRIEF)
+    # The emulated machine leaves much CPU time unused, and these steps do not depend on timing.
+    with concurrent.futures.ThreadPoolExecutor(1, initializer=os.sched_setscheduler,
+                                               initargs=(0, os.SCHED_IDLE, os.sched_param(0))) as background:
+        others = [background.submit(portability_step, "syntax on Debian 13", "syntax"), background.submit(rpm_step)]
+        yield vm_step(*IN_BRIEF)
+        yield from (one.result() for one in others)
 
 
 def long_steps():

@@ -1,4 +1,4 @@
-"""The examples in the documents work: their commands are accepted, and those that need no daemon print what is shown."""
+"""The examples in the documents work: their options are accepted, and those that need no daemon print what is shown."""
 
 import os
 import re
@@ -42,9 +42,9 @@ def test_the_examples_with_the_sample_files_print_what_is_shown(run):
         assert done.returncode in (0, 1) and printed in done.stdout, (words, done.stdout)
 
 
-def test_keepalivedctl_accepts_the_options_and_arguments_of_every_example(run):
+def test_keepalivedctl_accepts_the_options_of_every_example(run):
     commands = [words for words, _ in examples() if words[0] == "keepalivedctl"]
     assert len(commands) >= 10
     for words in commands:
-        # The option only makes the command invalid, which is reported after all earlier mistakes and before any action.
+        # Options are read in order, so this one is reported only if all others are right. It prevents any action.
         assert "there is no option --stop-here" in run([*words, "--stop-here"]).stderr, words
