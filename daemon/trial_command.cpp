@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <string_view>
 
+#include "base/escape.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/server_choice.hpp"
@@ -190,12 +191,13 @@ bool Trials::said_something() const {
 std::string trial_text(const Trials &trials) {
   std::string text;
   for (const auto &[plan, trial] : trials.all) {
-    text += fmt::format("{} {}\n", checkers::probe_name(plan->probe).log, std::visit(ProbeDescription{}, plan->probe));
+    text += fmt::format("{} {}\n", checkers::probe_name(plan->probe).log,
+                        base::for_terminal(std::visit(ProbeDescription{}, plan->probe)));
     for (const auto &line : trial.dialogue)
       for (const auto &one : said(plan->probe, line)) text += fmt::format("  {} {}\n", line.ours ? '>' : '<', one);
-    text += verdict(*plan, trial) + "\n";
+    text += base::for_terminal(verdict(*plan, trial)) + "\n";
   }
-  const auto name = fmt::format("{} of {}", trials.server, trials.service);
+  const auto name = base::for_terminal(fmt::format("{} of {}", trials.server, trials.service));
   if (trials.all.empty()) return fmt::format("{} has no check: it is always up\n", name);
   if (!trials.said_something()) return text + fmt::format("{}: nothing could be tried\n", name);
   return text + fmt::format("{}: {}\n", name, trials.up() ? "up" : "down");

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/escape.hpp"
 #include "parser/invisible.hpp"
 #include "parser/secret_mask.hpp"
 
@@ -130,10 +131,7 @@ std::string printable(std::string_view text) {
   auto shown = with_named_invisibles(text);
   for (auto &c : shown)
     if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = ' ';
-  // Terminals also obey the C1 controls, U+0080 to U+009F.
-  for (auto at = shown.find('\xc2'); at != std::string::npos; at = shown.find('\xc2', at + 1))
-    if ((static_cast<unsigned char>(shown[at + 1]) & 0xe0U) == 0x80U) shown.replace(at, 2, " ");
-  return shown;
+  return base::for_terminal(shown);
 }
 
 std::string render(const Diagnostics &diagnostics, const Source &source, const RenderOptions &options) {

@@ -63,7 +63,7 @@ class Namespace:
         """Puts a file in place as a whole."""
         fresh = self.path(inside + ".fresh")
         fresh.parent.mkdir(parents=True, exist_ok=True)
-        fresh.write_text(text)
+        fresh.write_text(text, errors="surrogateescape")
         fresh.chmod(mode)
         fresh.rename(self.path(inside))
 

@@ -21,7 +21,7 @@ def check_alert(metrics, alert, folder):
             metric, _, labels = name.partition("{")
             first = "0" if metric.endswith("_total") else value
             series.append({"series": f'{metric}{{instance="node",{labels or "}"}', "values": f"{first} {value}+0x10"})
-    wanted = f'ALERTS{{alertstate="firing", alertname="{alert}"}}' if alert else 'absent(ALERTS{instance="node"})'
+    wanted = f'ALERTS{{alertstate="firing", alertname="{alert}"}}' if alert else 'absent(ALERTS{alertstate="firing", instance="node"})'
     case = {"expr": f"vector(1) and on () {wanted}", "eval_time": "10m", "exp_samples": [{"labels": "{}", "value": 1}]}
     file = folder / "alert.yml"
     file.write_text(json.dumps({"rule_files": [str(project_root() / "contrib/prometheus/alerts.yml")],

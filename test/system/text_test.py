@@ -10,7 +10,7 @@ import pytest
 from balancer import Balancer, service
 
 from lab import config
-from lab.daemon import CONFIG
+from lab.daemon import OPTIONS
 from lab.operator_view import SOCKET, Operator
 
 PIECES = (b"\xfc", b"\xe5\x8c", b"\xed\xa0\x80", b"\x9b", b"\xc2\x9b", b"\x1b[2J", b"\x07", b"\x08", b"\x7f", b"\xe2\x80\xae",
@@ -43,10 +43,7 @@ def test_every_output_is_valid_for_its_destination(lab, binaries, tmp_path, seed
         balancer.serve("127.0.1.1", b"HTTP/1.0 500 %s\r\nX: %s\r\n\r\n%s" % (drawn(chance), drawn(chance), drawn(chance)))
         file = tmp_path / "lb1.conf"
         file.write_bytes(text)
-        balancer.start(f"include {CONFIG}.bytes\n" + config.instance(name="first", vrid=9), ("--dont-fork", "--log-console", "--all"))
-        node.daemon.wait_said("Startup complete")
-        node.namespace.path(CONFIG + ".bytes").write_bytes(text)
-        node.reload()
+        balancer.start(text.decode(errors="surrogateescape"), OPTIONS)
         node.daemon.wait_said(r"z\) Entering MASTER STATE")
         node.daemon.wait_said("Removing service")
         ask = (program, "-s", node.namespace.path(SOCKET))

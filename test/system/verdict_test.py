@@ -63,7 +63,7 @@ def vip_missing(master, backup):
 
 def group_fault(master, backup):
     backup.run("ip", "link", "add", "eth1", "type", "veth", "peer", "far")
-    other = config.instance(name="VI_2", vrid=52).replace("eth0", "eth1")
+    other = config.instance(config.block("virtual_ipaddress", "10.9.1.100/24"), name="VI_2", vrid=52).replace("eth0", "eth1")
     reload_with(backup, instance(100) + other + config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2")))
 
 
@@ -94,7 +94,7 @@ def operator(binaries, tmp_path):
 
 @pytest.fixture
 def pair(lab, binaries, operator):
-    nodes = [lab.node(name, binaries["ours"], binds={CTL: operator.program}) for name in ("lb1", "lb2")]
+    nodes = [lab.node(name, binaries["ours"], binds={CTL: operator.program}, layers=("/var/lib",)) for name in ("lb1", "lb2")]
     for node, priority, state in zip(nodes, (200, 100), ("MASTER", "BACKUP")):
         node.namespace.write(INCLUDED, instance(priority))
         node.start(main_file()).wait_state(state)
