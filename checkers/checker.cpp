@@ -77,10 +77,10 @@ void Checker::finish(const Outcome &outcome, base::Instant now) {
         outcome.kind == Outcome::Kind::good ? CheckResult::success : CheckResult::failure, plan_->verdict);
     report.changed = decision.changed;
     report.up = verdict_.up();
-    if (report.up)
-      failure_.reset();
+    if (report.up && !outcome.script)
+      last_.reset();
     else
-      failure_.made() = outcome.why;
+      last_.made() = outcome;
     next = decision.next_check;
   }
   arm(next_due(next, now));

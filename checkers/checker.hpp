@@ -68,7 +68,11 @@ class Checker final : private Asker, private event::Deadline {
   const Verdict &verdict() const { return verdict_; }
   CheckId id() const { return {server_, check_}; }
   /// Why the server is down by this check, as it was told last; empty: it is not.
-  std::string_view failure() const { return failure_ ? std::string_view{*failure_} : std::string_view{}; }
+  std::string_view failure() const {
+    return last_ && !verdict_.up() ? std::string_view{last_->why} : std::string_view{};
+  }
+  /// The last outcome of a script, or of a check that is down.
+  const base::Rare<Outcome> &last_outcome() const { return last_; }
 
  private:
   base::Instant next_due(base::Duration delay, base::Instant now) const;
@@ -87,7 +91,7 @@ class Checker final : private Asker, private event::Deadline {
   std::uint32_t check_ = 0;
   Verdict verdict_;
   bool running_ = false;
-  base::Rare<std::string> failure_;
+  base::Rare<Outcome> last_;
   /// It could not be tried the last time.
   bool hindered_ = false;
 };

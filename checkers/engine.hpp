@@ -86,6 +86,7 @@ class Engine {
   HandoverState hand_over();
 
   Status status() const;
+  Details details() const;
   /// Of a server, by the places of the plan, until the next reload.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 

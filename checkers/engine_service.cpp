@@ -25,6 +25,24 @@ ServiceStatus Engine::Service::status() const {
   return status;
 }
 
+Details Engine::details() const {
+  Details details{plan_};
+  for (const auto &service : services_) {
+    auto &servers = details.services.emplace_back(service->virtual_server.details()).servers;
+    for (const auto &check : service->checks) {
+      auto &shown = servers[check->id().server].checks[check->id().check];
+      const auto *bfd = std::get_if<BfdProbe>(&check->plan().probe);
+      shown.enabled = !service->suspended;
+      shown.has_run = check->verdict().checked() || service->virtual_server.assumption(check->id()).proven;
+      if (!is_probed(check->plan().probe)) shown.has_run = bfd == nullptr || sessions_.contains(bfd->name);
+      shown.failures = check->verdict().failures();
+      shown.last = check->last_outcome();
+    }
+  }
+  for (const auto &file : plan_->files) details.files.emplace(file.name, files_.number(file.name).value_or(0));
+  return details;
+}
+
 Status Engine::status() const {
   Status status{.plan = plan_, .services = {}};
   for (const auto &service : services_) {

@@ -109,6 +109,28 @@ ServiceStatus VirtualServer::status() const {
   return status;
 }
 
+ServiceDetails VirtualServer::details() const {
+  netlink::IpvsPicture table;
+  fill(table);
+  ServiceDetails details{quorum_, reloaded_, table.begin()->second.destinations.size()};
+  for (std::size_t index = 0; index < servers_.size(); ++index) {
+    const auto &server = servers_[index];
+    ServerDetails shown{.alive = server.alive,
+                        .in_table = weight_in(table, plan_->servers[index].destination).has_value(),
+                        .reloaded = origin(index) != npos,
+                        .previous_weight = server.weight_before_reload,
+                        .weight = weight(index),
+                        .raw_weight = server.weight};
+    for (const auto &check : checks_of(index)) {
+      shown.checks.push_back({check.up, added_weight(check.contribution, server.weight)});
+      shown.raw_weight += shown.checks.back().added_weight;
+    }
+    if (server.state != AdminState::ready) shown.raw_weight = 0;
+    details.servers.push_back(std::move(shown));
+  }
+  return details;
+}
+
 std::int32_t VirtualServer::weight(std::size_t server) const {
   const auto configured = servers_[server].weight;
   std::int64_t added = 0;

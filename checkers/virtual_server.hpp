@@ -23,6 +23,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/details.hpp"
 #include "checkers/effect.hpp"
 #include "checkers/handover_state.hpp"
 #include "checkers/plan/plan.hpp"
@@ -97,6 +98,8 @@ class VirtualServer {
   std::int32_t weight(std::size_t server) const;
   std::int64_t live_weight() const;
   ServiceStatus status() const;
+  /// Without what only the checks know.
+  ServiceDetails details() const;
 
   static constexpr std::size_t npos = static_cast<std::size_t>(-1);
   /// Which server of the virtual server before this one was; npos: none, it is new.
@@ -117,6 +120,7 @@ class VirtualServer {
     std::uint32_t first_check = 0;
     std::uint32_t origin = no_origin;
     std::int32_t weight = 1;
+    std::int32_t weight_before_reload = 0;
     bool alive = false;
     AdminState state = AdminState::ready;
     /// A check failed while the server was drained.
@@ -176,6 +180,7 @@ class VirtualServer {
   std::size_t servers_up_ = 0;
   std::vector<Draining> draining_;
   bool quorum_ = true;
+  bool reloaded_ = false;
 };
 
 }  // namespace sempervivum::checkers

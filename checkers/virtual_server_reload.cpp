@@ -62,6 +62,7 @@ void VirtualServer::adopt(std::size_t server, const netlink::IpvsPicture &table)
 void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std::size_t old) {
   const auto &plan = plan_->servers[server];
   const auto origins = predecessors(before.plan_->servers[old], plan);
+  servers_[server].weight_before_reload = before.weight(old);
   servers_[server].failed_in_drain = before.servers_[old].failed_in_drain;
   for (std::size_t check = 0; check < origins.size(); ++check) {
     const CheckId id{server, check};
@@ -103,6 +104,7 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
   for (std::size_t index = 0; index < servers_.size(); ++index)
     if (origin(index) != npos && alive(index) != before.alive(origin(index))) tell_change(index, effects);
   quorum_ = before.quorum_;
+  reloaded_ = true;
   update_quorum(effects);
 }
 

@@ -1,6 +1,7 @@
 #include "daemon/checkers_process.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <boost/asio/post.hpp>
 #include <cerrno>
@@ -10,6 +11,8 @@
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
+#include "daemon/dump/checkers_dump.hpp"
+#include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "daemon/log/messages.hpp"
@@ -138,6 +141,16 @@ void CheckersProcess::trim_heap_later() {
       if (!error) trim_heap();
     });
   });
+}
+
+void CheckersProcess::dump(DumpKind kind) {
+  if (kind != DumpKind::data) return;
+  log_.info(messages::printing_checkers, getpid());
+  const auto &config = configuration_->config;
+  const auto details = engine_->details();
+  dumps_.write(
+      dump_path(kind, "_check", options_, config),
+      global_dump(*configuration_, options_, false) + topology_dump(config, details) + checks_dump(config, details));
 }
 
 void CheckersProcess::report(const std::string &, const ReportTo &to) {

@@ -40,6 +40,7 @@ class CheckersProcess final : public Engine {
   void stop(std::function<void()> done) override;
   void prepare_hand_over(std::function<void()> done) override;
   std::string hand_over() override;
+  void dump(DumpKind kind) override;
   void report(const std::string &what, const ReportTo &to) override;
   void obey(const ControlOrder &order, const AnswerTo &answer) override;
 
@@ -62,6 +63,7 @@ class CheckersProcess final : public Engine {
   CheckersObserver observer_;
   CheckersReporter reporter_;
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
+  DumpWriter dumps_{io_, log_};
   ServerOrdersFile orders_file_;
   /// The child process keeps it as long as it is the one that runs.
   const Configuration *configuration_ = nullptr;

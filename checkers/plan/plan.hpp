@@ -158,6 +158,8 @@ struct CheckPlan {
   /// The first check comes at random within this time.
   base::Duration warmup{0};
   bool log_all_failures = false;
+  /// Where the check's block is in the configuration.
+  parser::SourceSpan span{};
 
   bool operator==(const CheckPlan &) const = default;
 };

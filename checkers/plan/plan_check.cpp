@@ -12,8 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr base::Duration default_loop = 60s;
-constexpr base::Duration default_timeout = 5s;
 constexpr std::string_view default_helo = "smtpchecker.keepalived.org";
 constexpr std::uint16_t dns_port = 53;
 constexpr std::uint16_t longest_reply = 255;
@@ -28,6 +26,12 @@ constexpr KindDefaults common_defaults{};
 constexpr KindDefaults http_defaults{1, base::Duration{3s}};
 constexpr KindDefaults dns_defaults{3, std::nullopt};
 constexpr KindDefaults misc_defaults{0, base::Duration{1s}};
+
+KindDefaults defaults_of(const Probe &probe) {
+  if (std::holds_alternative<HttpProbe>(probe)) return http_defaults;
+  if (std::holds_alternative<DnsProbe>(probe)) return dns_defaults;
+  return std::holds_alternative<MiscProbe>(probe) ? misc_defaults : common_defaults;
+}
 
 template <class T>
 std::optional<T> first_of(const std::optional<T> &a, const std::optional<T> &b, const std::optional<T> &c) {
@@ -47,8 +51,8 @@ class Planner {
   std::vector<CheckPlan> run() {
     for (const auto &check : server_.misc_check) misc(check);
     for (const auto &check : server_.smtp_check) smtp(check);
-    for (const auto &check : server_.tcp_check) add(check.connection, TcpProbe{target(check.connection)});
-    for (const auto &check : server_.ping_check) add(check.connection, PingProbe{target(check.connection)});
+    for (const auto &check : server_.tcp_check) add(check, TcpProbe{target(check.connection)});
+    for (const auto &check : server_.ping_check) add(check, PingProbe{target(check.connection)});
     for (const auto &check : server_.udp_check) udp(check);
     for (const auto &check : server_.http_get) http(check, false);
     for (const auto &check : server_.ssl_get) http(check, true);
@@ -72,7 +76,7 @@ class Planner {
 
   VerdictConfig verdict(const Timing &own, const std::optional<bool> &own_alpha, const KindDefaults &defaults) const {
     VerdictConfig config;
-    config.delay_loop = inherited(own, &Timing::delay_loop).value_or(default_loop);
+    config.delay_loop = inherited(own, &Timing::delay_loop).value_or(default_delay_loop);
     config.retry = inherited(own, &Timing::retry).value_or(defaults.retry);
     config.delay_before_retry =
         inherited(own, &Timing::delay_before_retry).value_or(defaults.delay_before_retry.value_or(config.delay_loop));
@@ -87,14 +91,20 @@ class Planner {
     Source source{connection.bindto, connection.bind_port.value_or(0), connection.bind_if.value_or(""),
                   connection.fwmark.value_or(0)};
     if (source != Source{}) target.source = std::move(source);
-    target.timeout = inherited(connection.timing, &Timing::connect_timeout).value_or(default_timeout);
+    target.timeout = inherited(connection.timing, &Timing::connect_timeout).value_or(default_connect_timeout);
     return target;
   }
 
-  void add(const parser::Connection &connection, Probe probe, const KindDefaults &defaults = common_defaults) {
+  template <class Check>
+  void add(const Check &check, Probe probe) {
+    add(check.connection, check.span, std::move(probe));
+  }
+
+  void add(const parser::Connection &connection, const parser::SourceSpan &span, Probe probe) {
     CheckPlan plan;
     plan.probe = std::move(probe);
-    plan.verdict = verdict(connection.timing, connection.alpha, defaults);
+    plan.verdict = verdict(connection.timing, connection.alpha, defaults_of(plan.probe));
+    plan.span = span;
     plan.warmup = inherited(connection.timing, &Timing::warmup).value_or(plan.verdict.delay_loop);
     plan.log_all_failures = connection.log_all_failures.value_or(context_.config.global.checker_log_all_failures);
     plans_.push_back(std::move(plan));
@@ -107,16 +117,16 @@ class Planner {
     MiscProbe probe;
     probe.timeout = check.misc_timeout.value_or(base::Duration{0});
     if (probe.timeout == base::Duration{0})
-      probe.timeout = inherited(check.connection.timing, &Timing::delay_loop).value_or(default_loop);
+      probe.timeout = inherited(check.connection.timing, &Timing::delay_loop).value_or(default_delay_loop);
     probe.command = std::move(*command);
     probe.dynamic = check.misc_dynamic;
-    add(check.connection, std::move(probe), misc_defaults);
+    add(check, std::move(probe));
   }
 
   void smtp(const parser::SmtpCheck &check) {
     const auto name = check.helo_name.value_or(std::string{default_helo});
-    if (check.hosts.empty()) return add(check.connection, SmtpProbe{target(check.connection), name});
-    for (const auto &host : check.hosts) add(host, SmtpProbe{target(host), name});
+    if (check.hosts.empty()) return add(check, SmtpProbe{target(check.connection), name});
+    for (const auto &host : check.hosts) add(host, check.span, SmtpProbe{target(host), name});
   }
 
   void udp(const parser::UdpCheck &check) {
@@ -127,13 +137,13 @@ class Planner {
     if (check.reply) probe.reply = *check.reply;
     probe.shortest = check.min_reply_length.value_or(0);
     probe.longest = check.max_reply_length.value_or(longest_reply);
-    add(check.connection, std::move(probe));
+    add(check, std::move(probe));
   }
 
   void dns(const parser::DnsCheck &check) {
     DnsProbe probe{target(check.connection), check.type, check.name};
     if (probe.target.port == 0) probe.target.port = dns_port;
-    add(check.connection, std::move(probe), dns_defaults);
+    add(check, std::move(probe));
   }
 
   void http(const parser::HttpCheck &check, bool tls) {
@@ -144,7 +154,7 @@ class Planner {
     probe.protocol = check.http_protocol;
     for (const auto &url : check.url)
       if (url.path) probe.pages.push_back(page(check, url, probe.target));
-    if (!probe.pages.empty()) add(check.connection, std::move(probe), http_defaults);
+    if (!probe.pages.empty()) add(check, std::move(probe));
   }
 
   /// The nearest virtualhost, or what the check connects to.
@@ -181,7 +191,8 @@ class Planner {
     const auto &files = context_.config.track_files;
     const auto found = std::ranges::find(files, *check.track_file, &parser::TrackFile::name);
     if (found == files.end() || !found->file) return;
-    add({}, FileProbe{found->name, *found->file, check.weight.value_or(found->weight.value_or(parser::Weight{1}))});
+    add({}, check.span,
+        FileProbe{found->name, *found->file, check.weight.value_or(found->weight.value_or(parser::Weight{1}))});
     plans_.back().verdict.alpha = false;
   }
 
@@ -189,7 +200,7 @@ class Planner {
     if (!check.name) return;
     parser::Connection connection;
     connection.alpha = check.alpha;
-    add(connection, BfdProbe{*check.name});
+    add(connection, check.span, BfdProbe{*check.name});
   }
 
   const CheckContext &context_;
@@ -198,6 +209,8 @@ class Planner {
 };
 
 }  // namespace
+
+std::optional<base::Duration> default_retry_delay(const Probe &probe) { return defaults_of(probe).delay_before_retry; }
 
 std::vector<CheckPlan> plan_checks(const CheckContext &context) { return Planner{context}.run(); }
 

@@ -1,6 +1,7 @@
 /// One real server's checks, out of the model: part of make_plan(). Pure.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +10,9 @@
 #include "checkers/plan/plan.hpp"
 
 namespace sempervivum::checkers {
+
+inline constexpr base::Duration default_delay_loop = std::chrono::seconds{60};
+inline constexpr base::Duration default_connect_timeout = std::chrono::seconds{5};
 
 /// What a real server's checks inherit.
 struct CheckContext {
@@ -19,6 +23,9 @@ struct CheckContext {
   std::uint16_t port = 0;
   const ResolveCommand &resolve;
 };
+
+/// The delay_before_retry of this kind of check where none is configured; nothing: delay_loop.
+std::optional<base::Duration> default_retry_delay(const Probe &probe);
 
 std::vector<CheckPlan> plan_checks(const CheckContext &context);
 

@@ -23,6 +23,7 @@ Probing probe(const HttpProbe &plan, ProbeTools tools, base::Instant end) {
     HttpReply reply{page, false, tools.witness};
     const auto failed = co_await fetch_page(plan, page, reply, tools, end);
     auto outcome = judge_page(page, reply, failed);
+    outcome.page = static_cast<std::size_t>(&page - plan.pages.data());
     if (outcome.kind != Outcome::Kind::good) co_return outcome;
   }
   co_return good();

@@ -92,6 +92,12 @@ base::Expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
   return Regex{code};
 }
 
+std::vector<std::string_view> regex_option_words() {
+  std::vector<std::string_view> words;
+  for (const auto &option : options) words.emplace_back(option.word);
+  return words;
+}
+
 std::size_t Regex::look_back() const {
   std::uint32_t characters = 0;
   pcre2_pattern_info(code_.get(), PCRE2_INFO_MAXLOOKBEHIND, &characters);

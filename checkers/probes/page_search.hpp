@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/expected.hpp"
 #include "checkers/plan/plan.hpp"
@@ -90,5 +91,8 @@ class PageSearch {
   /// Known before the page's end.
   std::optional<Outcome> decided_;
 };
+
+/// Every word that regex_options takes.
+std::vector<std::string_view> regex_option_words();
 
 }  // namespace sempervivum::checkers

@@ -12,6 +12,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -20,6 +21,7 @@
 #include <variant>
 
 #include "base/clock.hpp"
+#include "base/rare.hpp"
 #include "base/script.hpp"
 #include "checkers/plan/plan.hpp"
 
@@ -36,6 +38,15 @@ struct Contribution {
   bool operator==(const Contribution &) const = default;
 };
 
+struct ScriptRun {
+  /// Seconds since 1970.
+  double began = 0;
+  /// 0 if the script did not exit by itself.
+  int exit_status = 0;
+
+  bool operator==(const ScriptRun &) const = default;
+};
+
 struct Outcome {
   enum class Kind : std::uint8_t {
     good,
@@ -49,6 +60,10 @@ struct Outcome {
   std::string why;
   /// If the check has a say in the weight.
   std::optional<Contribution> contribution;
+  /// Of a MISC_CHECK.
+  base::Rare<ScriptRun> script{};
+  /// Which page of an HTTP check is bad.
+  std::size_t page = 0;
 
   bool operator==(const Outcome &) const = default;
 };

@@ -56,6 +56,7 @@ inline constexpr Text snmp_needs_restart = "SNMP: what is served, and where, can
 // Dumps.
 inline constexpr Text printing_bfd = "Printing BFD data for process({}) on signal";                         // [k]
 inline constexpr Text bfd_event = "Received BFD event: instance {} is in state {} (delivered in {} usec)";  // [k] -D
+inline constexpr Text printing_checkers = "Printing checker data for process({}) on signal";                // [k]
 inline constexpr Text printing_data = "Printing VRRP data for process({}) on signal";                       // [k]
 inline constexpr Text printing_statistics = "Printing VRRP stats for process({}) on signal";                // [k]
 inline constexpr Text printing_json = "Printing VRRP as json for process({}) on signal";                    // [k]

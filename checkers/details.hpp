@@ -1,0 +1,56 @@
+/// What keepalived_check.data shows of services at work, by the places of the plan.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "checkers/plan/plan.hpp"
+#include "checkers/probes/probe.hpp"
+
+namespace sempervivum::checkers {
+
+struct CheckDetails {
+  bool up = true;
+  /// What the check adds to the configured weight.
+  std::int64_t added_weight = 0;
+  /// False under ha_suspend.
+  bool enabled = true;
+  bool has_run = false;
+  /// Failures in a row that have not led to a verdict yet.
+  unsigned failures = 0;
+  /// Only of a script, and of a check that is down.
+  base::Rare<Outcome> last{};
+};
+
+struct ServerDetails {
+  bool alive = true;
+  bool in_table = true;
+  /// The server was there before the last reload, and had `previous_weight`.
+  bool reloaded = false;
+  std::int32_t previous_weight = 0;
+  std::int32_t weight = 1;
+  /// Before it is limited to what IPVS takes.
+  std::int64_t raw_weight = 1;
+  std::vector<CheckDetails> checks{};
+};
+
+struct ServiceDetails {
+  bool quorum = true;
+  bool reloaded = false;
+  /// How many servers the table has, the sorry server included.
+  std::size_t destinations = 0;
+  std::vector<ServerDetails> servers{};
+};
+
+struct Details {
+  std::shared_ptr<const Plan> plan;
+  std::vector<ServiceDetails> services{};
+  /// The number in each tracked file, by its name.
+  std::map<std::string, int> files{};
+};
+
+}  // namespace sempervivum::checkers

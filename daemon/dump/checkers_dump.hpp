@@ -1,0 +1,16 @@
+/// keepalived_check.data behind its global definitions, byte for byte as keepalived 2.2.7 writes it. Pure.
+#pragma once
+
+#include <string>
+
+#include "checkers/details.hpp"
+#include "parser/model.hpp"
+
+namespace sempervivum::daemon {
+
+/// The SSL settings, the groups, and the virtual and real servers. `details` is of the plan of `config`.
+std::string topology_dump(const parser::Config &config, const checkers::Details &details);
+/// The checks, and the files and BFD sessions that they track.
+std::string checks_dump(const parser::Config &config, const checkers::Details &details);
+
+}  // namespace sempervivum::daemon
