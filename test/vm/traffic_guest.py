@@ -447,7 +447,7 @@ def two_directors(show, wires, space, folder):
     with running(show, client, directors):
         for director in directors:
             director.wait_servers(*SERVERS)
-        wait(lambda: directors[0].said("Sending gratuitous ARP") and "ipvs-m" in sync_threads().values(), "master")
+        wait(lambda: directors[0].said("setting VIPs") and "ipvs-m" in sync_threads().values(), "master")
         client.start()
         handovers(show, client, directors)
 
