@@ -55,10 +55,8 @@ base::Instant Checker::next_due(base::Duration delay, base::Instant now) const {
   return was_brief ? when() + delay : slot_of(now + delay, delay);
 }
 
-void Checker::pass(base::Instant now) {
-  auto begun = begin_probe(plan_, tools_, now, *this);
-  if (const auto *outcome = std::get_if<Outcome>(&begun)) return finish(*outcome, now);
-  underway_ = std::move(std::get<std::unique_ptr<Underway>>(begun));
+void Checker::pass(base::Instant) {
+  underway_ = std::make_unique<RunningProbe>(plan_, tools_, static_cast<Asker &>(*this));
 }
 
 void Checker::hear(Outcome outcome, base::Instant now) {

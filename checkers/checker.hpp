@@ -86,7 +86,7 @@ class Checker final : private Asker, private event::Deadline {
   const ProbeTools &tools_;
   std::shared_ptr<const CheckPlan> plan_;
   CheckListener *listener_;
-  std::unique_ptr<Underway> underway_;
+  std::unique_ptr<RunningProbe> underway_;
   std::uint32_t server_ = 0;
   std::uint32_t check_ = 0;
   Verdict verdict_;

@@ -56,8 +56,7 @@ class Listener final : public Asker {
 Outcome run(const CheckPlan &plan, const ProbeTools &tools) {
   Listener listener{tools.loop};
   const std::shared_ptr<const CheckPlan> borrowed{std::shared_ptr<void>{}, &plan};
-  auto begun = begin_probe(borrowed, tools, base::Clock::now(), listener);
-  if (auto *outcome = std::get_if<Outcome>(&begun)) return std::move(*outcome);
+  const RunningProbe running{borrowed, tools, listener};
   tools.loop.run();
   return listener.heard.value_or(untried("no answer"));
 }

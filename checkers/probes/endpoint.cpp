@@ -14,6 +14,7 @@
 #include <system_error>
 
 #include "base/expected.hpp"
+#include "base/fd.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -96,6 +97,15 @@ base::SystemResult<void> prepare(asio::ip::udp::socket &socket, const Target &ta
   return bind_socket(socket.native_handle(), target);
 }
 
+namespace {
+
+/// A connection that has been asked for.
+struct Attempt {
+  base::UniqueFd fd;
+  /// Set if it has ended already.
+  std::optional<Outcome> ended;
+};
+
 Attempt request_connection(const Target &target, FirstWord first) {
   Attempt attempt;
   attempt.fd = base::UniqueFd{
@@ -115,6 +125,7 @@ Attempt request_connection(const Target &target, FirstWord first) {
   return attempt;
 }
 
+/// Near servers answer before connect(2) returns, and then nothing has to be waited for.
 std::optional<Outcome> glance(base::Fd socket) {
   pollfd state{socket.number(), POLLOUT, 0};
   if (poll(&state, 1, 0) <= 0) return std::nullopt;
@@ -122,9 +133,11 @@ std::optional<Outcome> glance(base::Fd socket) {
   return clean ? good() : outcome_of(pending_error(socket.number()));
 }
 
-asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, const Target &target,
-                                                Watchdog &watchdog) {
-  auto attempt = request_connection(target);
+}  // namespace
+
+asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, const Target &target, Watchdog &watchdog,
+                                                FirstWord first) {
+  auto attempt = request_connection(target, first);
   if (!attempt.ended) attempt.ended = glance(attempt.fd.borrow());
   if (attempt.ended && attempt.ended->kind != Outcome::Kind::good) co_return *attempt.ended;
   const bool short_one = target.address.family() == base::Family::ipv4;
@@ -140,6 +153,13 @@ asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, c
   auto outcome = outcome_of(pending_error(fd.number()));
   if (outcome.kind == Outcome::Kind::good) co_return std::nullopt;
   co_return outcome;
+}
+
+Probing probe(const TcpProbe &plan, ProbeTools tools, base::Instant end) {
+  asio::ip::tcp::socket socket{tools.loop};
+  Watchdog watchdog{socket, end};
+  const auto failed = co_await connect(socket, plan.target, watchdog);
+  co_return failed.value_or(good());
 }
 
 }  // namespace sempervivum::checkers

@@ -4,10 +4,11 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/udp.hpp>
+#include <cstdint>
 #include <optional>
+#include <string>
 
 #include "base/expected.hpp"
-#include "base/fd.hpp"
 #include "checkers/probes/deadline.hpp"
 #include "checkers/probes/probe.hpp"
 
@@ -25,23 +26,12 @@ base::SystemResult<void> prepare(boost::asio::ip::udp::socket &socket, const Tar
 /// Mark and interface alone, for sockets of other kinds.
 base::SystemResult<void> mark_socket(int fd, const Target &target);
 
-/// A connection that has been asked for.
-struct Attempt {
-  base::UniqueFd fd;
-  /// Set: this is how it ended already. Near servers answer before connect(2)
-  /// returns, and then nothing has to be waited for.
-  std::optional<Outcome> ended;
-};
 /// Who speaks first on it. Where we do, the last packet of the handshake is spared:
 /// our first bytes acknowledge too.
 enum class FirstWord : std::uint8_t { anybodys, ours };
-/// Asks for it; `ended` is set if connect(2) says so.
-Attempt request_connection(const Target &target, FirstWord first = FirstWord::anybodys);
-/// How one under way fares now, if that is known.
-std::optional<Outcome> glance(base::Fd socket);
 
-/// Waits until the attempt has ended: `socket` is connected unless there is an outcome.
+/// Connects within the timeout: `socket` is connected unless there is an outcome.
 boost::asio::awaitable<std::optional<Outcome>> connect(boost::asio::ip::tcp::socket &socket, const Target &target,
-                                                       Watchdog &watchdog);
+                                                       Watchdog &watchdog, FirstWord first = FirstWord::anybodys);
 
 }  // namespace sempervivum::checkers

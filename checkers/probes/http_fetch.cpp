@@ -1,20 +1,18 @@
 #include "checkers/probes/http_fetch.hpp"
 
+#include <fmt/format.h>
 #include <openssl/ssl.h>
 
 #include <array>
-#include <boost/asio/async_result.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl/error.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
-#include <memory>
 #include <string>
 
 #include "checkers/probes/endpoint.hpp"
-#include "checkers/probes/plain_fetch.hpp"
 #include "checkers/probes/tls.hpp"
 
 namespace sempervivum::checkers {
@@ -24,11 +22,12 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 using Failed = std::optional<Outcome>;
-using Stream = asio::ssl::stream<tcp::socket &>;
+using TlsStream = asio::ssl::stream<tcp::socket &>;
 
 constexpr std::size_t room = std::size_t{4} * 1024;
 
-/// How a page is fetched through TLS.
+/// One page on its way, over a connected socket or through TLS.
+template <class Stream>
 struct Fetch {
   const HttpProbe &plan;
   const HttpPage &page;
@@ -39,7 +38,7 @@ struct Fetch {
   void begin_step() const { watchdog.allow(plan.target.timeout); }
 };
 
-asio::awaitable<Failed> shake_hands(Fetch fetch) {
+asio::awaitable<Failed> shake_hands(Fetch<TlsStream> fetch) {
   if (!fetch.page.sni.empty())
     SSL_ctrl(fetch.stream.native_handle(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
              const_cast<char *>(fetch.page.sni.c_str()));
@@ -52,7 +51,8 @@ asio::awaitable<Failed> shake_hands(Fetch fetch) {
   co_return std::nullopt;
 }
 
-asio::awaitable<Failed> ask(Fetch fetch) {
+template <class Stream>
+asio::awaitable<Failed> ask(Fetch<Stream> fetch) {
   const auto request = http_request(fetch.page, fetch.plan.protocol);
   error_code error;
   fetch.begin_step();
@@ -62,14 +62,17 @@ asio::awaitable<Failed> ask(Fetch fetch) {
   co_return std::nullopt;
 }
 
-/// Whether the error is but the end of what the server had to say. Many end without a
+/// Whether the error is but the end of what the server had to say. Many TLS servers end without a
 /// farewell, or with a reset: what came before counts, unless they are held to the rules.
-bool is_end(const error_code &error, const Fetch &fetch) {
+template <class Stream>
+bool is_end(const error_code &error, const Fetch<Stream> &fetch) {
   if (error == asio::error::eof) return true;
-  return !fetch.page.tls_compliant && (error == asio::ssl::error::stream_truncated || fetch.reply.has_header());
+  if (!fetch.plan.tls || fetch.page.tls_compliant) return false;
+  return error == asio::ssl::error::stream_truncated || fetch.reply.has_header();
 }
 
-asio::awaitable<Failed> hear(Fetch fetch) {
+template <class Stream>
+asio::awaitable<Failed> hear(Fetch<Stream> fetch) {
   std::array<char, room> bytes;
   auto state = HttpReply::State::more;
   while (state == HttpReply::State::more) {
@@ -86,42 +89,31 @@ asio::awaitable<Failed> hear(Fetch fetch) {
   co_return std::nullopt;
 }
 
-asio::awaitable<Failed> fetch_secretly(const HttpProbe &plan, const HttpPage &page, HttpReply &reply, ProbeTools tools,
-                                       base::Instant end) {
-  tcp::socket socket{tools.loop};
-  Watchdog watchdog{socket, end};
-  if (auto failed = co_await connect(socket, plan.target, watchdog)) co_return failed;
-  Stream stream{socket, tools.tls.get()};
-  const Fetch fetch{plan, page, reply, stream, watchdog};
+asio::awaitable<Failed> fetch_tls(Fetch<tcp::socket> plain, TlsContext &tls) {
+  TlsStream stream{plain.stream, tls.get()};
+  const Fetch<TlsStream> fetch{plain.plan, plain.page, plain.reply, stream, plain.watchdog};
   if (auto failed = co_await shake_hands(fetch)) co_return failed;
   if (auto failed = co_await ask(fetch)) co_return failed;
   co_return co_await hear(fetch);
 }
 
-/// A coroutine's way to a PlainFetch.
-asio::awaitable<Failed> fetch_plainly(const HttpProbe &plan, const HttpPage &page, HttpReply &reply, ProbeTools tools,
-                                      base::Instant end) {
-  std::function<void(Failed)> resume;
-  PlainFetch fetch{tools.loop, plan, page,
-                   reply,      end,  [&](Failed failed, base::Instant) { resume(std::move(failed)); }};
-  if (auto failed = fetch.begin(base::Clock::now())) co_return failed;
-  co_return co_await asio::async_initiate<const asio::use_awaitable_t<> &, void(Failed)>(
-      [&resume](auto handler) {
-        auto held = std::make_shared<decltype(handler)>(std::move(handler));
-        resume = [held](Failed failed) {
-          // It ends all this, itself included.
-          auto last = std::move(*held);
-          std::move(last)(std::move(failed));
-        };
-      },
-      asio::use_awaitable);
-}
-
 }  // namespace
+
+std::string http_request(const HttpPage &page, parser::HttpProtocol protocol) {
+  return fmt::format("GET {} HTTP/1.{}\r\nUser-Agent: KeepAliveClient\r\n{}Host: {}\r\n\r\n", page.path,
+                     protocol == parser::HttpProtocol::http_1_1 ? 1 : 0,
+                     protocol == parser::HttpProtocol::http_1_0 ? "" : "Connection: close\r\n", page.host);
+}
 
 asio::awaitable<Failed> fetch_page(const HttpProbe &plan, const HttpPage &page, HttpReply &reply, ProbeTools tools,
                                    base::Instant end) {
-  return plan.tls ? fetch_secretly(plan, page, reply, tools, end) : fetch_plainly(plan, page, reply, tools, end);
+  tcp::socket socket{tools.loop};
+  Watchdog watchdog{socket, end};
+  if (auto failed = co_await connect(socket, plan.target, watchdog, FirstWord::ours)) co_return failed;
+  const Fetch<tcp::socket> fetch{plan, page, reply, socket, watchdog};
+  if (plan.tls) co_return co_await fetch_tls(fetch, tools.tls);
+  if (auto failed = co_await ask(fetch)) co_return failed;
+  co_return co_await hear(fetch);
 }
 
 }  // namespace sempervivum::checkers

@@ -4,11 +4,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <exception>
 #include <utility>
-
-#include "base/lifeline.hpp"
-#include "checkers/probes/endpoint.hpp"
-#include "checkers/probes/http_probe.hpp"
-#include "checkers/probes/tcp_probe.hpp"
+#include <variant>
 
 namespace sempervivum::checkers {
 namespace {
@@ -57,6 +53,7 @@ Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
 Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
   const auto end = base::Clock::now() + limit_of(*plan);
   const auto &probed = plan->probe;
+  if (const auto *tcp = std::get_if<TcpProbe>(&probed)) co_return co_await probe(*tcp, tools, end);
   if (const auto *ping = std::get_if<PingProbe>(&probed)) co_return co_await probe(*ping, tools, end);
   if (const auto *udp = std::get_if<UdpProbe>(&probed)) co_return co_await probe(*udp, tools, end);
   if (const auto *smtp = std::get_if<SmtpProbe>(&probed)) co_return co_await probe(*smtp, tools, end);
@@ -66,38 +63,13 @@ Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
   co_return good();
 }
 
-/// A coroutine; it goes on to its own end when nobody hears it any more.
-class Spawned final : public Underway {
- public:
-  Spawned(Probing probing, ProbeTools tools, Asker &asker) {
-    boost::asio::co_spawn(tools.loop, std::move(probing),
-                          lifeline_.guard([&asker](const std::exception_ptr &thrown, Outcome outcome) {
-                            asker.hear(outcome_of(thrown, std::move(outcome)), base::Clock::now());
-                          }));
-  }
-
- private:
-  base::Lifeline lifeline_;
-};
-
-Begun begin_connecting(const Target &target, ProbeTools tools, base::Instant now, Asker &asker) {
-  auto attempt = std::make_unique<TcpAttempt>(tools.loop, asker);
-  if (auto outcome = attempt->begin(target, now)) return std::move(*outcome);
-  return attempt;
-}
-
-Begun begin_page(const std::shared_ptr<const CheckPlan> &plan, ProbeTools tools, base::Instant now, Asker &asker) {
-  auto page = std::make_unique<PageProbe>(plan, tools, now, asker);
-  if (auto outcome = page->begin(now)) return std::move(*outcome);
-  return page;
-}
-
 }  // namespace
 
-Begun begin_probe(const std::shared_ptr<const CheckPlan> &plan, ProbeTools tools, base::Instant now, Asker &asker) {
-  if (const auto *tcp = std::get_if<TcpProbe>(&plan->probe)) return begin_connecting(tcp->target, tools, now, asker);
-  if (is_one_plain_page(plan->probe) && tools.witness == nullptr) return begin_page(plan, tools, now, asker);
-  return std::make_unique<Spawned>(run(plan, tools), tools, asker);
+RunningProbe::RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, Asker &asker) {
+  boost::asio::co_spawn(tools.loop, run(std::move(plan), tools),
+                        lifeline_.guard([&asker](const std::exception_ptr &thrown, Outcome outcome) {
+                          asker.hear(outcome_of(thrown, std::move(outcome)), base::Clock::now());
+                        }));
 }
 
 }  // namespace sempervivum::checkers

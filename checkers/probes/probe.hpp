@@ -1,8 +1,6 @@
 /// One check, once: connect, exchange, outcome.
 ///
-/// Every kind of check is a coroutine in a file of its own, but for those of which
-/// there are thousands: TCP_CHECK (tcp_probe.hpp) and HTTP_GET of one page
-/// (http_probe.hpp); begin_probe() runs them all.
+/// Every kind of check is a coroutine, and RunningProbe runs them all.
 /// Each step that waits (connect, each read, each write) may take target.timeout;
 /// the whole may take `limit`. Whatever the other side does, an outcome follows
 /// within that, and memory is bounded. A probe holds all it needs.
@@ -18,9 +16,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include "base/clock.hpp"
+#include "base/lifeline.hpp"
 #include "base/rare.hpp"
 #include "base/script.hpp"
 #include "checkers/plan/plan.hpp"
@@ -93,6 +91,7 @@ struct ProbeTools {
 using Probing = boost::asio::awaitable<Outcome>;
 
 // What each needs lives in the plan, which the caller keeps until the end.
+Probing probe(const TcpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const SmtpProbe &plan, ProbeTools tools, base::Instant end);
@@ -116,19 +115,14 @@ class Asker {
   ~Asker() = default;
 };
 
-/// A probe that is under way. Destroyed before its end it is not heard any more.
-class Underway {
+/// Runs the check of a server once and gives `asker` the outcome. If it is destroyed before, the coroutine
+/// goes on to its own end and nobody is called.
+class RunningProbe {
  public:
-  Underway() = default;
-  Underway(const Underway &) = delete;
-  Underway &operator=(const Underway &) = delete;
-  virtual ~Underway() = default;
+  RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, Asker &asker);
+
+ private:
+  base::Lifeline lifeline_;
 };
-
-/// The outcome, where nothing had to be waited for, or what will tell of it.
-using Begun = std::variant<Outcome, std::unique_ptr<Underway>>;
-
-/// Runs the check of a server once; what is under way will tell `asker`.
-Begun begin_probe(const std::shared_ptr<const CheckPlan> &plan, ProbeTools tools, base::Instant now, Asker &asker);
 
 }  // namespace sempervivum::checkers

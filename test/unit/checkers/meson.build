@@ -8,7 +8,6 @@ unit_tests += {'checkers': {
     'probes/http_header_test.cpp',
     'probes/http_reply_test.cpp',
     'probes/page_search_test.cpp',
-    'probes/socket_poller_test.cpp',
     'real_server_weight_test.cpp',
     'reconcile_test.cpp',
     'reload_preview_test.cpp',

@@ -142,12 +142,12 @@ TEST_CASE("a connection that takes its time is waited for, but not for ever, nor
   FullPort closed{lab.loop};
   FullPort full{lab.loop};
   std::array<Listener, 3> listeners;
-  std::array<Begun, 3> begun{lab.begin(TcpProbe{target(opened.port())}, listeners[0]),
-                             lab.begin(TcpProbe{target(closed.port())}, listeners[1]),
-                             lab.begin(TcpProbe{target(opened.port())}, listeners[2])};
-  for (const auto &one : begun) REQUIRE(std::holds_alternative<std::unique_ptr<Underway>>(one));
+  std::array begun{lab.begin(TcpProbe{target(opened.port())}, listeners[0]),
+                   lab.begin(TcpProbe{target(closed.port())}, listeners[1]),
+                   lab.begin(TcpProbe{target(opened.port())}, listeners[2])};
   CHECK(lab.run(TcpProbe{target(full.port(), soon)}) == bad("connection timeout"));
-  begun[2] = good();
+  for (const auto &listener : listeners) REQUIRE_FALSE(listener.heard);
+  begun[2].reset();
   opened.acceptor.accept();
   closed.acceptor.close();
   REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return listeners[0].heard && listeners[1].heard; }));

@@ -86,17 +86,16 @@ struct Laboratory {
 
   ProbeTools tools{loop, scripts, tls};
 
-  Begun begin(Probe probe, Asker &asker) {
+  std::unique_ptr<RunningProbe> begin(Probe probe, Asker &asker) {
     auto plan = std::make_shared<CheckPlan>();
     plan->probe = std::move(probe);
     plan->verdict.delay_loop = std::chrono::milliseconds{900};
-    return begin_probe(plan, tools, base::Clock::now(), asker);
+    return std::make_unique<RunningProbe>(plan, tools, asker);
   }
 
   Outcome run(Probe probe) {
     Listener listener;
-    auto begun = begin(std::move(probe), listener);
-    if (auto *outcome = std::get_if<Outcome>(&begun)) return std::move(*outcome);
+    const auto running = begin(std::move(probe), listener);
     REQUIRE(sempervivum::test::run_until(loop, [&] { return listener.heard.has_value(); }));
     return *listener.heard;
   }

@@ -3,7 +3,7 @@
 #include <random>
 
 #include "catch.hpp"
-#include "checkers/probes/plain_fetch.hpp"
+#include "checkers/probes/http_fetch.hpp"
 
 namespace http_reply_test {
 
