@@ -93,7 +93,8 @@ def test_a_file_without_a_number_counts_as_0(balancer, path, weight, status):
 
 def test_a_servers_control_characters_do_not_reach_the_terminal(balancer):
     balancer.serve("127.0.1.1", "HTTP/1.0 200 OK\r\n\r\nred\x9b31m\n".encode())
-    assert "  < red 31m\n" in attempt(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
+    said = attempt(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
+    assert "  < red" in said and "31m\n" in said and "\x9b" not in said
 
 
 def test_a_server_without_a_check_is_always_up(balancer):
