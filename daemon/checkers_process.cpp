@@ -66,6 +66,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentLine parent
   orders_file_ = ServerOrdersFile{server_orders_path(options_, configuration.config.process)};
   engine_->recall(orders_file_.read());
   engine_->start(checkers_plan(configuration), inherited);
+  log_configuration();
   keep_orders();
   trim_heap_later();
   return exit_ok;
@@ -127,6 +128,7 @@ void CheckersProcess::note(const checkers::CheckPlace &place, const checkers::Pr
 base::Expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
   meet(configuration);
   engine_->reload(checkers_plan(configuration));
+  log_configuration();
   keep_orders();
   trim_heap_later();
   return {};
@@ -146,11 +148,17 @@ void CheckersProcess::trim_heap_later() {
 void CheckersProcess::dump(DumpKind kind) {
   if (kind != DumpKind::data) return;
   log_.info(messages::printing_checkers, getpid());
+  dumps_.write(dump_path(kind, "_check", options_, configuration_->config), dump_text());
+}
+
+std::string CheckersProcess::dump_text() const {
   const auto &config = configuration_->config;
   const auto details = engine_->details();
-  dumps_.write(
-      dump_path(kind, "_check", options_, config),
-      global_dump(*configuration_, options_, false) + topology_dump(config, details) + checks_dump(config, details));
+  return global_dump(*configuration_, options_, false) + topology_dump(config, details) + checks_dump(config, details);
+}
+
+void CheckersProcess::log_configuration() const {
+  if (options_.dump_conf) log_dump(log_, dump_text());
 }
 
 void CheckersProcess::report(const std::string &, const ReportTo &to) {

@@ -50,6 +50,8 @@ class CheckersProcess final : public Engine {
   void meet(const Configuration &configuration);
   void note(const checkers::TellManagers &change);
   void note(const checkers::CheckPlace &place, const checkers::ProbeReport &report);
+  std::string dump_text() const;
+  void log_configuration() const;
   void trim_heap_later();
   void keep_orders();
 

@@ -7,6 +7,7 @@ import signal
 import stat
 
 import pytest
+from balancer import CHECKERS, Balancer, service, tcp
 from dump_cases import ADDRESS, CASES, EVERYTHING
 from lab import config, dumps, incumbent
 from lab.daemon import OPTIONS
@@ -93,6 +94,16 @@ def test_dump_conf_logs_again_at_a_reload(node):
     node.daemon.wait_said("^   Priority = 100$")
     node.reload(config.pair(config.V3, 1, 120))
     node.daemon.wait_said("^   Priority = 120$")
+
+
+def test_dump_conf_logs_the_virtual_servers(lab, binaries, tmp_path):
+    balancer = Balancer(lab, binaries["ours"], tmp_path)
+    try:
+        daemon = balancer.start(service("192.0.2.1 80", tcp(), "127.0.1.1:8001"), (*CHECKERS, "-d"))
+        daemon.wait_said("^------< LVS Topology >------$")
+        daemon.wait_said("Keepalive method = TCP_CHECK")
+    finally:
+        balancer.kernel.close()
 
 
 def test_the_reasons_of_a_fault_follow_keepalived_s_part_of_the_dump(node):
