@@ -57,6 +57,11 @@ netlink::IprouteNames route_names(const parser::Config &config) {
   return netlink::IprouteNames::read(iproute_directories(config.global.files));
 }
 
+vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
+  for (auto &instance : plan.instances) instance.await_link = options.await_link;
+  return plan;
+}
+
 }  // namespace
 
 VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
@@ -112,7 +117,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
   observer_.configure(configuration);
   set_up_sync(configuration);
   know_sessions(configuration);
-  engine_->start(plan(configuration));
+  engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;
 }
@@ -154,7 +159,7 @@ base::Expected<void, std::string> VrrpProcess::reload(const Configuration &confi
   hold_ = hold_under(configuration.config);
   observer_.configure(configuration);
   know_sessions(configuration);
-  engine_->reload(plan(configuration));
+  engine_->reload(with_options(plan(configuration), options_));
   set_up_sync(configuration);
   trim_heap_later();
   return {};

@@ -88,6 +88,8 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       host_setup_{io, socket_, monitor_, reconciler_, timers_, log, options.settings_memory},
       announcer_{std::move(parts.announcer)},
       pacer_{timers_, announcer_, monitor_.picture()},
+      prober_{{io, timers_, monitor_.picture(), own_, announcer_, log},
+              [this](const auto &instance, const auto &text) { report_link_wait(instance, text); }},
       notify_scripts_{runner, timers_, log},
       notifier_{notify_scripts_, options.messenger, options.observer},
       state_counter_{io, options.report, [this](std::string_view name, State state) { note_state(name, state); }},
@@ -158,6 +160,8 @@ void Engine::start_instances(Plan plan) {
   if (handover_state) recall(*handover_state);
   for (const auto &instance : instances_) instance->get_ready(health(*instance), now);
   if (handover_state) take_over(*handover_state, now);
+  for (const auto &instance : instances_)
+    if (!instance->router().started()) prober_.begin(*instance, held_back_until_);
   orders_.recall_reserves();
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
@@ -288,6 +292,25 @@ void Engine::note_change(const netlink::Change &change) {
   log_change(log_, change, monitor_.picture(), options_.log_addresses || (log_.detailed() && is_own));
   if (const auto *link = changed_link(change)) trackers_.note(*link, base::Clock::now());
   host_setup_.note(change);
+  note_carrier(change);
+}
+
+void Engine::note_carrier(const netlink::Change &change) {
+  const auto now = base::Clock::now();
+  const auto *changed = std::get_if<netlink::LinkChanged>(&change);
+  const auto *link = changed_link(change);
+  if (link == nullptr ||
+      (changed != nullptr && changed->before.is_up() == link->is_up() && changed->before.name == link->name))
+    return;
+  prober_.end(link->name, now);
+  for (const auto &instance : instances_)
+    if (instance->plan().awaits_link() && instance->plan().base_interface == link->name)
+      prober_.begin(*instance, std::max(now, held_back_until_));
+}
+
+void Engine::report_link_wait(const std::string &instance, const std::string &text) {
+  log_.info("({}) {}", instance, text);
+  options_.observer.note({Remark::Kind::decision, instance, text});
 }
 
 void Engine::look_at_news() {

@@ -38,6 +38,7 @@
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/announcement_listener.hpp"
+#include "vrrp/announce/link_prober.hpp"
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/dump_view.hpp"
 #include "vrrp/group.hpp"
@@ -146,6 +147,8 @@ class Engine {
   bool watch(const TrackerPlan &plan, bool at_start);
   void note_place(const netlink::Change &change);
   void note_change(const netlink::Change &change);
+  void note_carrier(const netlink::Change &change);
+  void report_link_wait(const std::string &instance, const std::string &text);
   void look_at_news();
   void look_again();
   void refresh(Instance &instance, base::Instant now);
@@ -190,6 +193,7 @@ class Engine {
   HostSetup host_setup_;
   Announcer announcer_;
   Pacer pacer_;
+  LinkProber prober_;
   event::NotifyScripts notify_scripts_;
   Notifier notifier_;
   InputRecord inputs_;

@@ -1,5 +1,6 @@
 // A reload: the difference between the plan that runs and a new one, step by step.
 
+#include <algorithm>
 #include <utility>
 
 #include "vrrp/engine.hpp"
@@ -49,6 +50,7 @@ void Engine::stop_removed(const Instances &before, const PlanDiff &difference, b
   for (const auto at : difference.removed) {
     groups_.take_out(*before[at]);
     before[at]->stop(Event::deleted, now);
+    prober_.forget(*before[at]);
     orders_.forget(before[at]->plan().name);
   }
   deferred_effects_.finish();
@@ -76,6 +78,7 @@ void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant n
     auto &instance = *(instances_[at] = make_instance(std::move(plan.instances[at])));
     take_place(instance);
     instance.get_ready(health(instance), now);
+    prober_.begin(instance, std::max(now, held_back_until_));
   }
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto at : difference.added)

@@ -6,6 +6,7 @@
 
 #include "netlink/sysctl.hpp"
 #include "vrrp/announce/announcements.hpp"
+#include "vrrp/driver/link_waiter.hpp"
 #include "vrrp/notify/instance_log.hpp"
 
 namespace sempervivum::vrrp {
@@ -119,6 +120,7 @@ void Instance::announce_once() {
 // Other masters.
 
 void Instance::note_refused(RejectReason reason, const Arrival &arrival) {
+  if (reason != RejectReason::own_packet) note_advert(arrival.at);
   if (router().state() == State::master && may_be_a_master(reason))
     note_second_master(arrival.source, describe(reason).words, arrival.at);
 }
@@ -133,6 +135,16 @@ void Instance::note_second_master(const base::IpAddress &sender, std::string_vie
   services_.observer.note(
       {Remark::Kind::second_master, plan().name, fmt::format("{} is master as well ({})", rival, how)});
   carry_out(Notify{Event::second_master});
+}
+
+/// Names the option for a master that meets another one soon after its start or the end of a fault.
+void Instance::suggest_await_link() {
+  if (!plan().router.nopreempt || plan().await_link != AwaitLink::off) return;
+  if (std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::longest_wait < base::Clock::now()) return;
+  services_.log.info(
+      "({}) became master beside another one in spite of nopreempt: if the switch port of {} forwards "
+      "late, the option --await-link prevents that",
+      plan().name, plan().base_interface.view());
 }
 
 void Instance::repeat_state() {
@@ -251,6 +263,9 @@ void Instance::perform(const Explain &decision, base::Priority) {
   count(decision);
   remember(decision);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
+  if (decision.why == Why::started || decision.why == Why::recovered) joined_at_ = base::Clock::now();
+  if (decision.why == Why::following) joined_at_ = base::Instant::min();
+  if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
   // Where announcements do not get through, the master that was preempted sends one more advert.
   const bool has_just_preempted = mastered_by_ == Why::preempted && base::seconds_since_1970() - last_transition_ < 1;
   if (stays_master && decision.sender && !has_just_preempted)

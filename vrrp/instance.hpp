@@ -144,6 +144,7 @@ class Instance final : public InstanceDriver,
   void note_decision(const Explain &decision, base::Instant at) override;
   void note_faults(const FaultSet &faults);
   void note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now);
+  void suggest_await_link();
   void count(const Explain &decision);
   void hold();
   void announce_extra();
@@ -171,6 +172,8 @@ class Instance final : public InstanceDriver,
   base::Rare<Incidents> incidents_;
   std::unique_ptr<ExtraAnnouncements> extra_;
   double last_transition_ = 0;
+  /// When it started or left FAULT, unless it has heard a master since.
+  base::Instant joined_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
   /// The last decision as backup was to await a master that has resigned.

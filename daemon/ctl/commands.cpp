@@ -36,7 +36,7 @@ constexpr std::array command_table{
     Command{"maintenance", "on|off [NAME...]", 1, any,
             "take this node out of service, across restarts and reboots; requires root", maintenance, "jFTC"},
     Command{"simulate", "FILE...", 0, any,
-            "forecast each failure of the cluster that has these files, or replay a report", simulate, "jreg"},
+            "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregL"},
 };
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));
@@ -80,6 +80,13 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
   return {};
 }
 
+std::string choose_await_link(Invocation &invocation, std::string_view value) {
+  const auto mode = vrrp::parse_await_link(value);
+  if (!mode) return fmt::format("--await-link is nopreempt or always, not '{}'", value);
+  invocation.await_link = *mode;
+  return {};
+}
+
 std::string choose_count(Invocation &invocation, std::string_view value) {
   invocation.count = base::parse_number<std::size_t>(value);
   if (!invocation.count) return fmt::format("--lines needs a number, not '{}'", value);
@@ -119,6 +126,8 @@ constexpr std::array option_table{
            keep<&Invocation::event>, "words: 'lb1 dies'"},
     Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", keep<&Invocation::picture>,
            "the name of a file"},
+    Option{'L', "await-link", optional_if_long, "nopreempt|always", "simulate: the daemons run with this option",
+           choose_await_link},
     Option{'w', "wait", optional_if_long, "TIME", "server: wait until it has no connections, or for at most TIME",
            choose_wait},
     Option{'N', "dry-run", none, "", "reload: show what would change, and change nothing", set<&Invocation::dry_run>},

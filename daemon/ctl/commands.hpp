@@ -11,6 +11,7 @@
 #include "base/clock.hpp"
 #include "base/command_line.hpp"
 #include "daemon/ctl/tables.hpp"
+#include "vrrp/protocol/await_link.hpp"
 
 namespace sempervivum::ctl {
 
@@ -43,6 +44,7 @@ struct Invocation {
   std::string event;
   /// --svg; empty: none.
   std::string picture;
+  vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// --wait
   std::optional<base::Duration> wait = {};
   /// --dry-run

@@ -29,11 +29,16 @@ void print_errors(const parser::Loaded &node) {
       complain(fmt::format("{}\n", parser::render_line(finding, node.source)));
 }
 
-std::vector<Outlook> look_ahead(const std::vector<std::string> &files, const std::vector<parser::Loaded> &loaded) {
+std::vector<Outlook> look_ahead(const Invocation &invocation, const std::vector<parser::Loaded> &loaded) {
+  const auto &files = invocation.arguments;
   const auto names = parser::node_names(files);
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < files.size(); ++at) nodes.push_back({names[at], &loaded[at]});
-  return simulation::outlooks(simulation::cluster_plans(nodes));
+  auto plans = simulation::cluster_plans(nodes);
+  for (auto &plan : plans)
+    for (auto &node : plan.nodes)
+      for (auto &instance : node.plan.instances) instance.await_link = invocation.await_link;
+  return simulation::outlooks(plans);
 }
 
 /// Leaves only this event; false if there is none of that name.
@@ -77,7 +82,7 @@ int simulate(const Invocation &invocation) {
   for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
   std::ranges::for_each(loaded, print_errors);
   if (!std::ranges::all_of(loaded, &parser::Loaded::runnable)) return exit_no;
-  auto outlooks = look_ahead(invocation.arguments, loaded);
+  auto outlooks = look_ahead(invocation, loaded);
   if (outlooks.empty()) return give_up(exit_no, "these files share no virtual router");
   if (!invocation.event.empty() && !choose(outlooks, invocation.event)) return exit_usage;
   if (!invocation.picture.empty()) return draw(outlooks, invocation.picture) ? exit_yes : exit_no;

@@ -99,6 +99,9 @@ std::string failing(const vrrp::TrackerStatus &tracker, double now) {
 /// What is wrong with it, a line each.
 std::vector<std::string> notes(const InstanceStatus &instance, double now) {
   auto lines = instance.faults;
+  if (instance.awaits_link())
+    lines.push_back(
+        fmt::format("waits for {} to pass packets, {}", instance.interface.view(), age(instance.since, now)));
   if (const auto &held = instance.held)
     lines.push_back(fmt::format("held as a reserve for {} by {}: preempts nobody until it has been master",
                                 age(held->since, now), held->by));

@@ -102,6 +102,12 @@ void apply_hold(Parsed &parsed, Value value) {
     parsed.errors.push_back(fmt::format("--hold-addresses is always or auto, not '{}'", value));
 }
 
+void apply_await_link(Parsed &parsed, Value value) {
+  const auto mode = vrrp::parse_await_link(value);
+  if (!mode) return parsed.errors.push_back(fmt::format("--await-link is nopreempt or always, not '{}'", value));
+  parsed.options.await_link = *mode;
+}
+
 void apply_color(Parsed &parsed, Value value) {
   if (value.empty() || value == "always")
     parsed.options.colours = true;
@@ -192,6 +198,10 @@ constexpr std::array table{
               "when stopped, answer for addresses until another router has them: always, or (auto) unless scripts or "
               "FIFOs are told of the stop",
               apply_hold},
+    OptionRow{0, "await-link", optional, "nopreempt|always",
+              "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
+              "instances with nopreempt or preempt_delay, or all",
+              apply_await_link},
     OptionRow{0, "no-new-privileges", none, "", "let scripts gain no privileges (sudo, set-user-ID files)",
               set<&Options::no_new_privileges, true>},
     OptionRow{0, "status", required, "all|root|GROUP|off", "who may ask the daemon how it is with keepalivedctl (all)",

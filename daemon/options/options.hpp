@@ -20,6 +20,7 @@
 
 #include "base/command_line.hpp"
 #include "daemon/options/install_paths.hpp"
+#include "vrrp/protocol/await_link.hpp"
 
 namespace sempervivum::daemon {
 
@@ -66,6 +67,7 @@ struct Options {
   /// --hold-addresses=always: they stay until another router has them, even if scripts or
   /// FIFOs are told of the stop.
   bool always_hold_addresses = false;
+  vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// -I: services and servers stay in the kernel at stop.
   bool release_ipvs = true;
   /// -a: addresses that come or go are logged.

@@ -199,6 +199,7 @@ void describe_router(Fields &fields, T &router) {
   fields("priority", router.priority);
   fields("place", router.place);
   fields("held_back_until", router.held_back_until);
+  fields("link_blocked_at", router.link_blocked_at);
   fields("started", router.started);
   fields("ready", router.ready);
   fields("faulted", router.faulted);
@@ -236,7 +237,8 @@ json::object to_object(const std::string &name, const RecordedInput &recorded, b
   fields("at", input.at);
   if (adverts > 0) fields("adverts_before", adverts), fields("last_advert", last_advert);
   const auto what = input.what;
-  if (what == What::start || what == What::fault || what == What::gate || what == What::recall_reserve)
+  if (what == What::start || what == What::fault || what == What::gate || what == What::recall_reserve ||
+      what == What::link_passes)
     fields("yes", input.yes);
   if (what == What::make_room) fields("room", input.room);
   if (what == What::start) fields("faulted", input.faulted);

@@ -17,10 +17,6 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-bool has_hardware_address(const netlink::Link &link) {
-  return !link.has(netlink::LinkFlag::no_arp) && !link.address.bytes().empty() && !link.broadcast.bytes().empty();
-}
-
 /// The router flag of a neighbour advertisement follows the interface's
 /// forwarding setting (RFC 4861 section 4.4).
 bool forwards_ipv6(const std::string &interface) {
@@ -70,6 +66,10 @@ class Builder {
 };
 
 }  // namespace
+
+bool has_hardware_address(const netlink::Link &link) {
+  return !link.has(netlink::LinkFlag::no_arp) && !link.address.bytes().empty() && !link.broadcast.bytes().empty();
+}
 
 Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture) {
   Builder builder{picture, plan.addresses.size() + plan.excluded.size()};

@@ -17,6 +17,9 @@
 
 namespace sempervivum::vrrp {
 
+/// Returns whether the link uses ARP and neighbour discovery.
+bool has_hardware_address(const netlink::Link &link);
+
 /// Every advertised and excluded address whose interface exists and has a
 /// hardware address, in the plan's order.
 Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture);

@@ -62,6 +62,7 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::advert: return core_.hear(member, input.advert, now, effects_);
     case What::timer: return core_.expire(member, input.timer, now, effects_);
     case What::master_lost: return core_.lose_master(now, effects_);
+    case What::link_passes: return core_.set_link_passes(member, input.yes, now, effects_);
     case What::yield: return core_.yield(member, now, effects_);
     case What::stop: return core_.stop(input.event, now, effects_);
     case What::retire: return core_.retire(input.event, now, effects_);

@@ -63,7 +63,17 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
 }
 
 void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
+  note_advert(now);
   apply({.what = What::advert, .at = now, .advert = advert});
+}
+
+void InstanceDriver::note_advert(Instant now) {
+  last_advert_ = now;
+  set_link_passes(true, now);
+}
+
+void InstanceDriver::set_link_passes(bool passes, Instant now) {
+  if (passes == router_.awaits_link()) apply({.what = What::link_passes, .yes = passes, .at = now});
 }
 
 void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::timer, .timer = timer, .at = now}); }

@@ -50,6 +50,10 @@ class InstanceDriver {
   void reconfigure(InstancePlan plan, base::Instant now);
 
   void hear(const HeardAdvert &advert, base::Instant now);
+  /// Takes an advert of the VRID, even one that is rejected, as proof that the link passes packets.
+  void note_advert(base::Instant now);
+  base::Instant last_advert() const { return last_advert_; }
+  void set_link_passes(bool passes, base::Instant now);
   void expire(Timer timer, base::Instant now);
   void set_health(const Health &health, base::Instant now);
   /// Steps down although nothing is wrong with the node.
@@ -89,6 +93,7 @@ class InstanceDriver {
   InstancePlan plan_;
   Router router_;
   Health health_;
+  base::Instant last_advert_ = base::Instant::min();
   Effects &scratch_;
   GroupDriver *group_ = nullptr;
   /// In the list of the sync group.

@@ -156,7 +156,7 @@ struct InstanceStatus {
   std::vector<HeardStatus> heard{};
   /// The kernel's errors for what the instance tries to configure or send.
   std::vector<std::string> refused{};
-  /// A tracker has no result yet.
+  /// A tracker has no result yet, or the link does not pass packets yet.
   bool waits = false;
   /// The instance is master and receives the adverts of another master.
   bool second_master = false;
@@ -173,6 +173,7 @@ struct InstanceStatus {
   std::optional<RejectReason> last_rejected{};
 
   bool is_master() const { return state == State::master; }
+  bool awaits_link() const { return waits && state == State::backup && !takes_over_in; }
 };
 BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,

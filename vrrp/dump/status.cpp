@@ -96,7 +96,8 @@ void add_peer_status(InstanceStatus &status, const Instance &instance) {
   const auto now = base::Clock::now();
   for (const auto &peer : instance.plan().peers) status.peers.push_back(peer.address);
   for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard));
-  if (const auto due = router.deadline(Timer::master_down); due && status.state == State::backup)
+  if (const auto due = router.deadline(Timer::master_down);
+      due && status.state == State::backup && !router.awaits_link())
     status.takes_over_in = base::rounded(std::max(base::in_seconds(*due - now), 0.0));
   const auto second_master = instance.second_master_at();
   status.second_master = status.is_master() && second_master && now - *second_master < router.master_down_interval();
@@ -119,7 +120,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
     status.tracked.push_back(tracker_status(track, view.scripts));
   status.dropped_trackers = plan.dropped_trackers;
   status.refused = instance.refusals();
-  status.waits = !instance.health().ready;
+  status.waits = !instance.health().ready || instance.router().awaits_link();
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
   status.held = override_status(view.orders.hold_of(plan.name));
   status.maintenance = override_status(view.orders.maintenance_of(plan.name));

@@ -16,7 +16,7 @@ class Instance;
 
 /// What is worth knowing besides decisions, in words.
 struct Remark {
-  enum class Kind : std::uint8_t { fault, check, second_master };
+  enum class Kind : std::uint8_t { fault, check, second_master, decision };
   Kind kind = Kind::fault;
   /// The instance, or the script, file, process or session that is tracked.
   std::string name;

@@ -296,6 +296,11 @@ InstanceKey InstancePlan::key() const {
           .virtual_link = !base_interface.empty() && interface != base_interface};
 }
 
+bool InstancePlan::awaits_link() const {
+  if (await_link == AwaitLink::off || router.priority == base::owner_priority || base_interface.empty()) return false;
+  return await_link == AwaitLink::always || router.nopreempt || router.preempt_delay.count() > 0;
+}
+
 bool InstancePlan::tracks(TrackKind kind, std::string_view object) const {
   const auto &all = this->*tracked_lists[static_cast<std::size_t>(kind)];
   return std::ranges::find(all, object, &TrackedScript::name) != all.end();

@@ -27,6 +27,7 @@
 #include "vrrp/plan/tracker_plan.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/protocol/advert.hpp"
+#include "vrrp/protocol/await_link.hpp"
 #include "vrrp/protocol/router.hpp"
 
 namespace sempervivum::vrrp {
@@ -129,9 +130,13 @@ struct InstancePlan {
   std::vector<std::string> dropped_trackers;
   /// fast_takeover: the end of a BFD session with the master is the master's.
   bool fast_takeover = false;
+  /// The option --await-link, whether or not it applies to this instance.
+  AwaitLink await_link = AwaitLink::off;
   NotifyPlan notify;
 
   InstanceKey key() const;
+  /// Returns whether --await-link applies to the instance.
+  bool awaits_link() const;
   bool unicast() const { return !peers.empty(); }
   bool tracks(TrackKind kind, std::string_view object) const;
   /// Advertised and excluded addresses, routes and rules.

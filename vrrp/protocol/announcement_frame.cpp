@@ -25,6 +25,16 @@ base::IpAddress all_nodes() {
   return base::IpAddress{base::Family::ipv6, octets};
 }
 
+/// A solicitation goes to the solicited-node group of its target (RFC 4291 section 2.7.1).
+base::IpAddress destination_group(const Announcement &announcement) {
+  if (!announcement.probed) return all_nodes();
+  std::array<std::byte, 16> octets{std::byte{0xff}, std::byte{0x02}};
+  octets[11] = std::byte{1};
+  octets[12] = std::byte{0xff};
+  std::ranges::copy(announcement.probed->bytes().last(3), octets.end() - 3);
+  return base::IpAddress{base::Family::ipv6, octets};
+}
+
 // RFC 826; with sender and target address alike it is an announcement (RFC 5227).
 std::size_t build_arp(const Announcement &announcement, std::span<std::byte> frame) {
   const auto hardware = announcement.hardware.bytes();
@@ -36,15 +46,17 @@ std::size_t build_arp(const Announcement &announcement, std::span<std::byte> fra
   writer.put16(1);  // request
   writer.put(hardware);
   writer.put(announcement.address.bytes());
-  writer.put_padded(announcement.broadcast.bytes(), hardware.size());
-  writer.put(announcement.address.bytes());
+  writer.put_padded(announcement.probed ? std::span<const std::byte>{} : announcement.broadcast.bytes(),
+                    hardware.size());
+  writer.put((announcement.probed ? *announcement.probed : announcement.address).bytes());
   return writer.used();
 }
 
 /// With its header, in units of eight bytes (RFC 4861 section 4.6.1).
 std::size_t option_units(std::size_t hardware_size) { return (2 + hardware_size + 7) / 8; }
 
-void put_ipv6_header(ByteWriter &writer, const base::IpAddress &source, std::size_t payload) {
+void put_ipv6_header(ByteWriter &writer, const base::IpAddress &source, const base::IpAddress &group,
+                     std::size_t payload) {
   writer.put8(6 << 4);
   writer.put8(0);
   writer.put16(0);
@@ -52,25 +64,28 @@ void put_ipv6_header(ByteWriter &writer, const base::IpAddress &source, std::siz
   writer.put8(IPPROTO_ICMPV6);
   writer.put8(hop_limit);
   writer.put(source.bytes());
-  writer.put(all_nodes().bytes());
+  writer.put(group.bytes());
 }
 
-std::size_t build_neighbour_advertisement(const Announcement &announcement, std::span<std::byte> frame) {
+std::size_t build_neighbour_message(const Announcement &announcement, std::span<std::byte> frame) {
   const auto units = option_units(announcement.hardware.bytes().size());
   const auto payload = sizeof(nd_neighbor_advert) + units * 8;
   ByteWriter writer{frame};
-  put_ipv6_header(writer, announcement.address, payload);
-  writer.put8(ND_NEIGHBOR_ADVERT);
+  const auto &probed = announcement.probed;
+  const auto group = destination_group(announcement);
+  put_ipv6_header(writer, announcement.address, group, payload);
+  writer.put8(probed ? ND_NEIGHBOR_SOLICIT : ND_NEIGHBOR_ADVERT);
   writer.put8(0);
   writer.put16(0);  // checksum, below
-  writer.put8(announcement.router ? router_flag | override_flag : override_flag);
+  const unsigned flags = announcement.router ? router_flag | override_flag : override_flag;
+  writer.put8(probed ? 0U : flags);
   writer.put_padded({}, 3);
-  writer.put(announcement.address.bytes());
-  writer.put8(ND_OPT_TARGET_LINKADDR);
+  writer.put((probed ? *probed : announcement.address).bytes());
+  writer.put8(probed ? ND_OPT_SOURCE_LINKADDR : ND_OPT_TARGET_LINKADDR);
   writer.put8(static_cast<unsigned>(units));
   writer.put_padded(announcement.hardware.bytes(), units * 8 - 2);
   const auto message = frame.subspan(ipv6_header_size, payload);
-  const auto sum = sum_pseudo_header(announcement.address, all_nodes(), IPPROTO_ICMPV6, payload) + sum_words(message);
+  const auto sum = sum_pseudo_header(announcement.address, group, IPPROTO_ICMPV6, payload) + sum_words(message);
   ByteWriter{message.subspan(2)}.put16(finish_checksum(sum));
   return writer.used();
 }
@@ -99,14 +114,14 @@ base::HardwareAddress map_to_infiniband(const base::IpAddress &group, std::span<
 
 std::size_t build_announcement(const Announcement &announcement, AnnouncementFrame &frame) {
   return announcement.address.family() == base::Family::ipv4 ? build_arp(announcement, frame)
-                                                             : build_neighbour_advertisement(announcement, frame);
+                                                             : build_neighbour_message(announcement, frame);
 }
 
 base::HardwareAddress announcement_destination(const Announcement &announcement) {
   const auto broadcast = announcement.broadcast.bytes();
   if (announcement.address.family() == base::Family::ipv4) return announcement.broadcast;
-  if (broadcast.size() == ethernet_size) return map_to_ethernet(all_nodes());
-  if (broadcast.size() == infiniband_size) return map_to_infiniband(all_nodes(), broadcast);
+  if (broadcast.size() == ethernet_size) return map_to_ethernet(destination_group(announcement));
+  if (broadcast.size() == infiniband_size) return map_to_infiniband(destination_group(announcement), broadcast);
   return announcement.broadcast;
 }
 

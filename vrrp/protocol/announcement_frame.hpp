@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "base/address.hpp"
 #include "base/strong.hpp"
@@ -27,6 +28,8 @@ struct Announcement {
   base::HardwareAddress broadcast;
   /// IPv6: whether the interface forwards (the router flag).
   bool router = false;
+  /// If set, the frame is an ARP request or a neighbour solicitation for this neighbour, sent from `address`.
+  std::optional<base::IpAddress> probed{};
 
   bool operator==(const Announcement &) const = default;
 };

@@ -113,6 +113,10 @@ class Router {
   /// time, unless an advert comes before that.
   void lose_master(base::Instant now, Effects &effects);
 
+  /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
+  void set_link_passes(bool passes, base::Instant now, Effects &effects);
+  bool awaits_link() const { return link_blocked_at_ != never; }
+
   /// A new effective priority (1..254; an owner's 255 never changes).
   void set_priority(base::Priority effective, base::Instant now, Effects &effects);
   /// `why`: faulted, or group_faulted where another member is.
@@ -393,6 +397,7 @@ class Router {
   /// Until when no peer can have taken over from us as master.
   base::Instant patience_ends_{};
   base::Instant held_back_until_{};
+  base::Instant link_blocked_at_ = never;
   /// While announcements are due in a moment: when the next ones are, if ever.
   std::optional<base::Instant> next_burst_;
   base::Rare<OwnerConflict> owner_conflict_;

@@ -1,4 +1,6 @@
 // What a backup makes of adverts, of their absence, and of a master that leaves.
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "vrrp/protocol/router.hpp"
@@ -75,8 +77,22 @@ bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
 
 void Router::allow_preemption(Step &) { may_preempt_ = true; }
 
+// The master down timer starts anew at each change. A link that passes at once does not delay the election.
+void Router::set_link_passes(bool passes, Instant now, Effects &effects) {
+  if (passes != awaits_link()) return;
+  report({.what = RouterInput::What::link_passes, .yes = passes, .at = now});
+  const auto blocked_at = std::exchange(link_blocked_at_, passes ? never : now);
+  const auto grace = std::min<Duration>(std::chrono::milliseconds{250}, master_down_interval() / 2);
+  if (state_ != State::backup || (passes && now - blocked_at <= grace)) return;
+  routine_.reset();
+  resigned_ = false;
+  wants_master_ = false;
+  Step step{.now = now, .effects = effects};
+  arm(Timer::master_down, now + master_down_interval(), step);
+}
+
 void Router::master_is_down(Step &step) {
-  if (awaits_other_) return arm(Timer::master_down, step.now + master_down_interval(), step);
+  if (awaits_other_ || awaits_link()) return arm(Timer::master_down, step.now + master_down_interval(), step);
   const bool late = step.now - step.due >= master_interval_;
   if (late && !std::exchange(listened_, true)) {
     arm(Timer::master_down, step.now + skew_time(), step);

@@ -28,6 +28,7 @@ constexpr std::array<std::string_view, router_input_count> input_words{
     "make room",
     "end reserve",
     "preempt",
+    "link passes",
     "recall reserve",
 };
 
@@ -57,6 +58,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::make_room: return router.make_room(input.room, now, effects);
     case What::end_reserve: return router.end_reserve(now, effects);
     case What::preempt: return router.preempt(now, effects);
+    case What::link_passes: return router.set_link_passes(input.yes, now, effects);
     case What::recall_reserve: return router.recall_reserve(input.yes);
     case What::reload: break;
   }

@@ -40,11 +40,12 @@ struct RouterInput {
     make_room,
     end_reserve,
     preempt,
+    link_passes,
     recall_reserve,
   };
   What what = What::start;
   /// start: whether it is ready; fault: whether there is one; gate: whether it is open;
-  /// recall_reserve: whether it awaits another master.
+  /// recall_reserve: whether it awaits another master; link_passes: whether it does.
   bool yes = false;
   /// start: whether it is in fault.
   bool faulted = false;
@@ -99,6 +100,7 @@ struct RouterSnapshot {
   base::Priority priority{};
   std::uint16_t place = 0;
   base::Instant held_back_until{};
+  std::optional<base::Instant> link_blocked_at{};
   bool started = false;
   bool ready = false;
   bool faulted = false;

@@ -40,6 +40,7 @@ RouterSnapshot Router::snapshot() const {
           .priority = effective_priority_,
           .place = place_,
           .held_back_until = held_back_until_,
+          .link_blocked_at = awaits_link() ? std::optional{link_blocked_at_} : std::nullopt,
           .started = started_,
           .ready = ready_,
           .faulted = faulted_,
@@ -60,6 +61,7 @@ Router::Router(const RouterSnapshot &snapshot) : Router{snapshot.config, snapsho
   effective_priority_ = snapshot.priority;
   place_ = snapshot.place;
   held_back_until_ = snapshot.held_back_until;
+  link_blocked_at_ = snapshot.link_blocked_at.value_or(never);
   started_ = snapshot.started;
   ready_ = snapshot.ready;
   faulted_ = snapshot.faulted;

@@ -89,6 +89,10 @@ void SyncGroup::lose_master(Instant now, GroupEffects &effects) {
     pass(member, effects, [&](Router &router, Effects &own) { router.lose_master(now, own); });
 }
 
+void SyncGroup::set_link_passes(std::size_t member, bool passes, Instant now, GroupEffects &effects) {
+  pass(member, effects, [&](Router &router, Effects &own) { router.set_link_passes(passes, now, own); });
+}
+
 void SyncGroup::set_priority(std::size_t member, base::Priority effective, Instant now, GroupEffects &effects) {
   pass(member, effects, [&](Router &router, Effects &own) { router.set_priority(effective, now, own); });
 }

@@ -71,7 +71,9 @@ void Cluster::strike(const Mishap &mishap) {
     case Kind::session_ends: return node.set_session(object, base::BfdEvent::expired, now_);
     case Kind::session_returns: return node.set_session(object, base::BfdEvent::up, now_);
     case Kind::cut_off:
-    case Kind::joined: cut_off_[mishap.node] = mishap.kind == Kind::cut_off;
+    case Kind::joined:
+      cut_off_[mishap.node] = mishap.kind == Kind::cut_off;
+      return node.set_gateway(mishap.kind == Kind::joined);
   }
 }
 

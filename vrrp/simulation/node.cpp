@@ -78,14 +78,17 @@ void Node::begin_checks(Instant now) {
 /// The arguments are the states of instances and sync groups after a handover, and empty otherwise.
 void Node::begin(const std::vector<vrrp::RouterMemory> &inherited, const std::vector<State> &groups) {
   orders_.emplace(order_site());
+  waiter_.emplace(waiter_site());
+  held_back_until_ = now_ + plan_->startup_delay;
   orders_->recall(stored_orders_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
     auto &one = instances_.emplace_back(*this, at);
     one.router().set_own_address(sources_[at]);
     one.router().set_observer(observer_);
-    one.router().hold_back(now_ + plan_->startup_delay);
+    one.router().hold_back(held_back_until_);
     one.get_ready(judge(at), now_);
     if (!inherited.empty() && inherited[at].state != State::init) one.resume(inherited[at], now_);
+    if (!one.router().started()) await_link(one);
   }
   orders_->recall_reserves(now_);
   for (const auto &plan : plan_->groups) {
@@ -121,6 +124,7 @@ void Node::kill() {
   stopping_ = false;
   frozen_ = false;
   orders_.reset();
+  waiter_.reset();
   groups_.clear();
   instances_.clear();
   checks_.clear();
@@ -180,6 +184,11 @@ void Node::wake(Instant now) {
 void Node::set_link(const std::string &interface, bool up, Instant now) {
   set_member(dead_links_, interface, !up);
   if (!running_) return;
+  handle(now, [&] {
+    waiter_->end(interface, now);
+    for (auto &one : instances_)
+      if (one.plan().base_interface == interface) await_link(one);
+  });
   const auto &delays = plan_->trackers.delays;
   const auto delay = std::ranges::find(delays, interface, &vrrp::LinkDelay::interface);
   const auto wait = delay == delays.end() ? base::Duration{0} : up ? delay->up : delay->down;
@@ -273,6 +282,7 @@ void Node::refresh() {
 Instant Node::next() {
   if (!running_ || frozen_) return Instant::max();
   auto earliest = std::min(timers_.next().value_or(Instant::max()), orders_->deadline().value_or(Instant::max()));
+  earliest = std::min(earliest, waiter_->deadline().value_or(earliest));
   for (const auto &check : checks_) earliest = std::min(earliest, check.next);
   for (const auto *debounced : {&links_, &processes_})
     for (const auto &[name, one] : *debounced) earliest = std::min(earliest, one.deadline().value_or(earliest));
@@ -281,6 +291,7 @@ Instant Node::next() {
 
 void Node::run(Instant now) {
   if (!running_ || frozen_) return;
+  if (waiter_->deadline().value_or(Instant::max()) <= now) return handle(now, [&] { probe_links(now); });
   if (const auto key = timers_.pop_due(now)) {
     const auto timer = static_cast<Timer>(*key % vrrp::timer_count);
     return handle(now, [&] { instances_[*key / vrrp::timer_count].expire(timer, now); });

@@ -25,11 +25,13 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/bfd_event.hpp"
 #include "event/deadline_queue.hpp"
 #include "vrrp/driver/group_driver.hpp"
+#include "vrrp/driver/link_waiter.hpp"
 #include "vrrp/driver/order_executor.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/debounce.hpp"
@@ -79,6 +81,8 @@ class Node {
   void freeze() { frozen_ = running_; }
   void wake(base::Instant now);
   void set_link(const std::string &interface, bool up, base::Instant now);
+  /// Sets whether the gateway answers the probes of --await-link. It does at first.
+  void set_gateway(bool answers) { gateway_answers_ = answers; }
   /// What a check finds from now on; it is run next at `next`, and then in its interval.
   void set_script(const std::string &script, bool succeeds, base::Instant next);
   void set_file(const std::string &file, int number, base::Instant now);
@@ -147,6 +151,9 @@ class Node {
   void begin(const std::vector<vrrp::RouterMemory> &inherited, const std::vector<vrrp::State> &groups);
   void begin_checks(base::Instant now);
   vrrp::OrderExecutor::Site order_site();
+  vrrp::LinkWaiter::Site waiter_site();
+  void await_link(vrrp::InstanceDriver &instance);
+  void probe_links(base::Instant now);
   vrrp::Health judge(std::size_t instance) const;
   void refresh();
   void run_check(std::size_t script, base::Instant now);
@@ -166,6 +173,7 @@ class Node {
   std::set<vrrp::Fault> faults_;
   vrrp::StandingOrders stored_orders_;
   std::vector<bool> has_addresses_;
+  bool gateway_answers_ = true;
 
   // The daemon.
   bool running_ = false;
@@ -176,6 +184,10 @@ class Node {
   std::deque<RunningInstance> instances_;
   std::deque<vrrp::GroupDriver> groups_;
   std::optional<vrrp::OrderExecutor> orders_;
+  std::optional<vrrp::LinkWaiter> waiter_;
+  /// The interface and the target of each probe that is on its way.
+  std::vector<std::pair<std::string, base::IpAddress>> probes_;
+  base::Instant held_back_until_{};
   /// As the plan's scripts.
   std::vector<Check> checks_;
   Debounced links_;

@@ -75,6 +75,7 @@ class Author {
     add({{Kind::stops, master_}});
     if (may_give_way()) add({{Kind::gives_way, master_}});
     add({{Kind::starts, master_}}, {{Kind::dies, master_}});
+    add_late_port();
     for (const auto &link : links_of(plan_.nodes[master_].plan)) add({{Kind::link_fails, master_, link}});
     for (const auto &failure : tracked_failures(master_)) add_failure(failure);
     add_stall();
@@ -127,6 +128,16 @@ class Author {
     for (const auto &node : plan_.nodes)
       for (const auto &instance : node.plan.instances) longest = std::max(longest, down_interval(instance));
     return std::max<std::chrono::seconds>(10s, std::chrono::ceil<std::chrono::seconds>(2 * longest));
+  }
+
+  /// The delay is that of classic spanning tree.
+  void add_late_port() {
+    const auto has_option = [](const vrrp::InstancePlan &one) { return one.await_link != vrrp::AwaitLink::off; };
+    if (!next_ || std::ranges::none_of(plan_.nodes[master_].plan.instances, has_option)) return;
+    auto &line = add({{Kind::starts, master_}, {Kind::cut_off, master_}}, {{Kind::dies, master_}});
+    line.length = 30s;
+    line.name += " behind a port that forwards after 30 s";
+    line.end = {{Kind::joined, master_}};
   }
 
   void add_stall() {

@@ -52,6 +52,19 @@ void check_again(const Recorded &lived, const RecordedLife &life) {
 
 }  // namespace
 
+TEST_CASE("a wait for the link is replayed") {
+  InputRecord record;
+  Recorded one{record, "VI_1"};
+  one.router.start(true, false, beginning, one.effects);
+  one.router.set_link_passes(false, beginning, one.effects);
+  one.router.expire(Timer::master_down, beginning + 3700ms, one.effects);
+  CHECK(Router{one.router.snapshot()}.awaits_link());
+  one.router.set_link_passes(true, beginning + 5s, one.effects);
+  one.router.expire(Timer::master_down, beginning + 8700ms, one.effects);
+  REQUIRE(one.router.state() == State::master);
+  check_again(one, record.lives().at(0));
+}
+
 TEST_CASE("adverts that change nothing are a number and a time") {
   InputRecord record;
   Recorded one{record, "VI_1"};

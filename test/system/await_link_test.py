@@ -1,0 +1,82 @@
+"""--await-link: a node whose switch port has a carrier but does not forward yet stays backup."""
+
+import dataclasses
+
+import pytest
+
+from lab import config
+from lab.daemon import OPTIONS
+from lab.operator_view import Operator
+
+AWAIT = (*OPTIONS, "--await-link")
+# The master down interval is longer than the wait for the first answer under load.
+IPV4, IPV6 = (dataclasses.replace(protocol, interval=0.2) for protocol in config.PROTOCOLS[1:3])
+FAMILIES = pytest.mark.parametrize("protocol", (IPV4, IPV6), ids=("IPv4", "IPv6"))
+
+
+def route_via(node, gateway, protocol):
+    node.run("ip", f"-{protocol.family}", "route", "add", "default", "via", protocol.address(gateway.number), "dev", "eth0")
+
+
+def text(protocol, node, priority, *lines):
+    return config.pair(protocol, node.number, priority, "nopreempt", *lines)
+
+
+@pytest.mark.parametrize("protocol, lines", ((IPV4, ()), (IPV6, ()), (IPV4, ("use_vmac",))), ids=("IPv4", "IPv6", "VMAC"))
+def test_a_node_behind_a_late_port_leaves_the_vip_with_the_master(lab, node, peer, protocol, lines):
+    route_via(node, lab.node("gateway"), protocol)
+    peer.start(text(protocol, peer, 100, *lines))
+    peer.wait_holds(protocol.virtual_address)
+    lab.network.part(node)
+    node.start(text(protocol, node, 200, *lines), options=AWAIT).wait_said("eth0 has a carrier, but nobody is heard")
+    lab.network.join(node)
+    node.daemon.wait_said("follows")
+    assert "MASTER" not in node.daemon.states()
+    peer.daemon.kill()
+    node.wait_holds(protocol.virtual_address)
+
+
+@FAMILIES
+def test_a_lone_node_becomes_master_when_its_gateway_answers(lab, node, binaries, tmp_path, protocol):
+    route_via(node, lab.node("gateway"), protocol)
+    lab.network.part(node)
+    node.start(text(protocol, node, 200), options=AWAIT).wait_said("does not answer: waiting")
+    operator = Operator(binaries["ours"], tmp_path)
+    assert "waits for eth0 to pass packets" in operator.ask(node, "show")[1]
+    assert operator.ask(node, "health", "ready")[0] != 0
+    lab.network.join(node)
+    node.daemon.wait_said(r"eth0 passes packets after \d")
+    node.wait_holds(protocol.virtual_address)
+    assert "does not answer" in operator.ask(node, "events")[1]
+
+
+def test_a_node_waits_again_when_its_carrier_returns(lab, node):
+    route_via(node, lab.node("gateway"), IPV4)
+    node.start(text(IPV4, node, 200), options=AWAIT)
+    node.wait_holds(IPV4.virtual_address)
+    node.cut()
+    node.daemon.wait_state("FAULT")
+    lab.network.part(node)
+    node.mend()
+    node.daemon.wait_said("does not answer: waiting")
+    node.reload(config.whole(config.instance(config.block("virtual_ipaddress", "10.9.0.101/24"), "advert_int 0.1", vrid=52)))
+    node.wait_holds("10.9.0.101")
+    assert not node.holds(IPV4.virtual_address)
+
+
+def test_a_client_ends_the_wait_for_a_dead_gateway(lab, node):
+    client = lab.node("client")
+    node.run("ip", "route", "add", "default", "via", "10.9.0.99")
+    node.start(text(IPV4, node, 200), options=AWAIT).wait_said("10.9.0.99 does not answer")
+    client.run("ping", "-c1", "-W1", IPV4.virtual_address, check=False)
+    node.wait_holds(IPV4.virtual_address)
+
+
+def test_without_the_option_a_master_that_came_too_early_names_it(lab, node, peer):
+    peer.start(text(IPV4, peer, 100))
+    lab.network.part(node)
+    node.start(text(IPV4, node, 50))
+    for one in (node, peer):
+        one.wait_holds(IPV4.virtual_address)
+    lab.network.join(node)
+    node.daemon.wait_said("the option --await-link")

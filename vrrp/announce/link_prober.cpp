@@ -1,0 +1,138 @@
+#include "vrrp/announce/link_prober.hpp"
+
+#include <net/ethernet.h>
+#include <net/if_arp.h>
+#include <netinet/icmp6.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <utility>
+
+#include "vrrp/announce/announcements.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+constexpr std::array<sock_filter, 1> every_arp_packet{{BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet)}};
+
+constexpr std::array<sock_filter, 4> advertisements_only{{
+    BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(icmp6_hdr, icmp6_type)),
+    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_ADVERT, 0, 1),
+    BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet),
+    BPF_STMT(BPF_RET | BPF_K, 0),
+}};
+
+}  // namespace
+
+LinkProber::LinkProber(const Services &services, decltype(LinkWaiter::Site::report) report)
+    : services_{services},
+      waiter_{{.targets = [this](const InstancePlan &plan) { return targets(plan); },
+               .probe = [this](const auto &interface, const auto &target) { probe(interface, target); },
+               .report = std::move(report)}},
+      tick_{services.timers, [this](base::Instant now) { tick(now); }} {}
+
+void LinkProber::begin(InstanceDriver &instance, base::Instant at) {
+  if (!instance.plan().awaits_link()) return;
+  const auto *link = services_.picture.link(instance.plan().base_interface.view());
+  if (link == nullptr || !link->is_up() || !has_hardware_address(*link)) return;
+  waiter_.begin(instance, at);
+  tick_.arm(at);
+}
+
+void LinkProber::tick(base::Instant now) {
+  waiter_.expire(now);
+  next_hops_.clear();
+  if (!probes_.empty())
+    burst_ =
+        services_.announcer.announce(std::make_shared<const std::vector<Announcement>>(std::exchange(probes_, {})), 1);
+  if (const auto next = waiter_.deadline()) return tick_.arm(*next);
+  arp_.reset();
+  advertisements_.reset();
+}
+
+std::vector<base::IpAddress> LinkProber::targets(const InstancePlan &plan) {
+  const auto *link = services_.picture.link(plan.base_interface.view());
+  if (link == nullptr) return {};
+  if (!next_hops_.contains(plan.family)) {
+    auto read = netlink::read_next_hops(plan.family);
+    if (!read) give_up(read.error());
+    next_hops_[plan.family] = read ? std::move(*read) : netlink::NextHops{};
+  }
+  std::vector<base::IpAddress> found;
+  for (const auto &gateway : next_hops_[plan.family][link->index])
+    if (!services_.own.is_planned(gateway)) found.push_back(gateway);
+  if (plan.await_link == AwaitLink::always)
+    for (const auto &peer : plan.peers)
+      if (const auto *own = own_address_near(*link, peer.address); own != nullptr && own->address != peer.address)
+        found.push_back(peer.address);
+  if (!found.empty() && !listen(plan.family)) found.clear();
+  return found;
+}
+
+/// Returns an address of the host in the network of `neighbour`, or null.
+const netlink::Address *LinkProber::own_address_near(const netlink::Link &link,
+                                                     const base::IpAddress &neighbour) const {
+  return services_.picture.first_address(link.index, [&](const netlink::Address &own) {
+    return own.address.family() == neighbour.family() && own.is_usable() && !services_.own.is_virtual(own) &&
+           netlink::network_address(own.address, own.prefix_length) ==
+               netlink::network_address(neighbour, own.prefix_length);
+  });
+}
+
+/// Returns whether the answers to probes in this family can be received.
+bool LinkProber::listen(base::Family family) {
+  const auto keep = [this](std::unique_ptr<PacketSocket> &socket, PacketSocket::Opened opened) {
+    if (!opened) return give_up(opened.error());
+    socket = std::move(*opened);
+  };
+  if (!arp_)
+    keep(arp_, PacketSocket::open(services_.loop, ETHERTYPE_ARP, {}, every_arp_packet,
+                                  [this](auto link, auto packet) { hear_arp(link, packet); }));
+  if (family == base::Family::ipv4) return arp_ != nullptr;
+  if (!advertisements_)
+    keep(advertisements_,
+         PacketSocket::open_icmpv6(services_.loop, advertisements_only,
+                                   [this](auto link, auto packet) { hear_advertisement(link, packet); }));
+  return arp_ && advertisements_;
+}
+
+void LinkProber::give_up(const base::SystemError &error) {
+  if (!std::exchange(failure_logged_, true))
+    services_.log.warning("--await-link cannot probe the links, so instances do not wait: {}", error.message());
+}
+
+void LinkProber::probe(const std::string &interface, const base::IpAddress &target) {
+  const auto *link = services_.picture.link(interface);
+  if (link == nullptr) return;
+  const auto *near = own_address_near(*link, target);
+  const auto source = near != nullptr ? near->address : services_.own.source(link->index, target.family());
+  // An ARP request may come from 0.0.0.0 (RFC 5227), but a solicitation from :: would be taken for an address conflict.
+  if (!source && target.family() == base::Family::ipv6) return;
+  probes_.push_back({.address = source.value_or(base::IpAddress::any(target.family())),
+                     .link = link->index,
+                     .hardware_type = link->hardware_type,
+                     .hardware = link->address,
+                     .broadcast = link->broadcast,
+                     .probed = target});
+}
+
+// The sender's hardware address follows the header, and its IP address follows that. A switch may echo our probes.
+void LinkProber::hear_arp(base::InterfaceIndex index, std::span<const std::byte> packet) {
+  const auto *link = services_.picture.link(index);
+  if (link == nullptr) return;
+  const auto own = link->address.bytes();
+  if (packet.size() < sizeof(arphdr) + own.size() + sizeof(in_addr)) return;
+  const auto sender = packet.subspan(sizeof(arphdr));
+  if (std::ranges::equal(sender.first(own.size()), own)) return;
+  waiter_.hear(link->name, {base::Family::ipv4, sender.subspan(own.size(), sizeof(in_addr))}, base::Clock::now());
+}
+
+void LinkProber::hear_advertisement(base::InterfaceIndex index, std::span<const std::byte> packet) {
+  const auto *link = services_.picture.link(index);
+  if (link == nullptr || packet.size() < sizeof(nd_neighbor_advert)) return;
+  const auto target = packet.subspan(offsetof(nd_neighbor_advert, nd_na_target), sizeof(in6_addr));
+  waiter_.hear(link->name, {base::Family::ipv6, target}, base::Clock::now());
+}
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,130 @@
+#include "vrrp/driver/link_waiter.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace sempervivum::vrrp {
+namespace {
+
+constexpr std::array probed_families{base::Family::ipv4, base::Family::ipv6};
+constexpr std::size_t most_targets = 3;
+constexpr unsigned ticks_per_second = 4;
+constexpr auto probe_tick = std::chrono::milliseconds{1000} / ticks_per_second;
+/// After these ticks without an answer there is one probe per second.
+constexpr unsigned fast_ticks = 5 * ticks_per_second;
+constexpr std::chrono::seconds longest_silence{1};
+
+}  // namespace
+
+void LinkWaiter::begin(InstanceDriver &instance, base::Instant at) {
+  const auto &plan = instance.plan();
+  if (!plan.awaits_link()) return;
+  auto &link = links_[{plan.base_interface.text(), plan.family}];
+  if (std::ranges::find(link.waits, &instance, &Wait::instance) != link.waits.end()) return;
+  link.waits.push_back({.instance = &instance, .began = at});
+  link.next_tick = at;
+}
+
+void LinkWaiter::end(const std::string &interface, base::Instant now) {
+  for (const auto family : probed_families)
+    if (const auto link = links_.extract({interface, family}))
+      for (const auto &wait : link.mapped().waits) wait.instance->set_link_passes(true, now);
+}
+
+void LinkWaiter::forget(const InstanceDriver &instance) {
+  const auto link = links_.find({instance.plan().base_interface.text(), instance.plan().family});
+  if (link == links_.end()) return;
+  std::erase_if(link->second.waits, [&](const Wait &wait) { return wait.instance == &instance; });
+}
+
+// A blocked port of a Linux bridge sends IPv6 packets of its own, so only the targets count in that family.
+void LinkWaiter::hear(const std::string &interface, const base::IpAddress &neighbour, base::Instant now) {
+  for (const auto family : probed_families) {
+    const auto found = links_.find({interface, family});
+    if (found == links_.end()) continue;
+    auto &link = found->second;
+    const bool is_answer = std::ranges::find(link.targets, neighbour) != link.targets.end();
+    if (is_answer) {
+      link.answered_at = now;
+      link.unanswered_ticks = 0;
+    }
+    if ((is_answer || neighbour.family() == base::Family::ipv4) && !std::exchange(link.passes, true)) update(link, now);
+  }
+}
+
+std::optional<base::Instant> LinkWaiter::deadline() const {
+  std::optional<base::Instant> earliest;
+  for (const auto &[key, link] : links_) earliest = std::min(link.next_tick, earliest.value_or(link.next_tick));
+  return earliest;
+}
+
+void LinkWaiter::expire(base::Instant now) {
+  for (auto &[key, link] : links_)
+    if (link.next_tick <= now) tick(key.first, link, now);
+  std::erase_if(links_, [](const auto &entry) { return entry.second.waits.empty(); });
+}
+
+void LinkWaiter::tick(const std::string &interface, Link &link, base::Instant now) {
+  link.next_tick = now + probe_tick;
+  if (link.answered_at && now - *link.answered_at >= longest_silence) {
+    link.answered_at.reset();
+    link.passes = false;
+  }
+  const bool probes = link.unanswered_ticks < fast_ticks || link.unanswered_ticks % ticks_per_second == 0;
+  ++link.unanswered_ticks;
+  // A network manager may add the routes a moment after the carrier has come.
+  if (probes && link.targets.empty()) find_targets(link);
+  update(link, now);
+  if (!probes || link.waits.empty()) return;
+  for (const auto &target : link.targets) site_.probe(interface, target);
+}
+
+void LinkWaiter::find_targets(Link &link) const {
+  auto &targets = link.targets;
+  for (const auto &wait : link.waits)
+    for (const auto &target : site_.targets(wait.instance->plan())) {
+      if (targets.size() == most_targets) return;
+      if (std::ranges::find(targets, target) == targets.end()) targets.push_back(target);
+    }
+}
+
+void LinkWaiter::update(Link &link, base::Instant now) const {
+  std::vector<Wait> remaining;
+  for (auto &wait : link.waits)
+    if (update(wait, link, now)) remaining.push_back(wait);
+  link.waits = std::move(remaining);
+}
+
+/// Returns whether the wait goes on.
+bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
+  auto &instance = *wait.instance;
+  const auto &plan = instance.plan();
+  const auto interface = plan.base_interface.view();
+  const bool passes = link.passes || instance.last_advert() >= wait.began;
+  const bool timed_out = now - wait.began >= longest_wait;
+  const bool is_over = instance.last_advert() >= wait.began || timed_out || !plan.awaits_link() ||
+                       !instance.router().started() || instance.router().state() == State::master;
+  const bool holds = !is_over && !passes && !link.targets.empty();
+  instance.set_link_passes(!holds, now);
+  if (holds) {
+    if (!wait.held_at) wait.held_at = now;
+    if (now - *wait.held_at >= longest_silence && !std::exchange(wait.reported, true))
+      site_.report(plan.name, fmt::format("{} has a carrier, but nobody is heard on it and {} does not answer: "
+                                          "waiting, {} s at most",
+                                          interface, link.targets.front().to_string(), longest_wait.count()));
+    return true;
+  }
+  if (wait.reported && passes)
+    site_.report(plan.name, fmt::format("{} passes packets after {:.1f} s: listening for a master", interface,
+                                        base::in_seconds(now - wait.began)));
+  if (wait.reported && !passes && timed_out)
+    site_.report(plan.name,
+                 fmt::format("nobody was heard on {} for {} s: going on without", interface, longest_wait.count()));
+  wait.held_at.reset();
+  wait.reported = false;
+  return !is_over;
+}
+
+}  // namespace sempervivum::vrrp

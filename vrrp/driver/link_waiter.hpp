@@ -1,0 +1,80 @@
+/// Keeps an instance from becoming master while its link has a carrier but passes no packets (--await-link).
+///
+/// Silence means that there is no master only if other hosts can be heard. So the next hops on the interface are
+/// probed from the start of an instance, and from each return of its carrier. The wait ends when the instance
+/// receives an advert or becomes master, and after 60 s at the latest. An instance with nobody to probe is not held.
+///
+/// A link passes packets from the first ARP packet of another host, or the first answer of a probed neighbour. It
+/// stops passing when the neighbours have answered and are then silent for a second.
+///
+/// Pure: the time is an argument, and the Site sends the probes.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "vrrp/driver/instance_driver.hpp"
+
+namespace sempervivum::vrrp {
+
+class LinkWaiter {
+ public:
+  static constexpr std::chrono::seconds longest_wait{60};
+
+  /// No function may call the LinkWaiter.
+  struct Site {
+    /// Returns the neighbours that can be probed for an instance. It is asked again while there are none.
+    std::function<std::vector<base::IpAddress>(const InstancePlan &plan)> targets;
+    std::function<void(const std::string &interface, const base::IpAddress &target)> probe;
+    /// Receives a line for the log and the events.
+    std::function<void(const std::string &instance, const std::string &text)> report;
+  };
+
+  explicit LinkWaiter(Site site) : site_{std::move(site)} {}
+
+  /// Starts a wait at `at`, if the option applies to the instance. The instance must live until it is forgotten.
+  void begin(InstanceDriver &instance, base::Instant at);
+  /// Ends the waits on an interface that has lost its carrier.
+  void end(const std::string &interface, base::Instant now);
+  void forget(const InstanceDriver &instance);
+  /// Takes the sender of an ARP packet of another host, or the target of a neighbour advertisement.
+  void hear(const std::string &interface, const base::IpAddress &neighbour, base::Instant now);
+
+  /// Returns when expire() is due, or nothing if no instance waits. Only begin() and expire() bring it forward.
+  std::optional<base::Instant> deadline() const;
+  void expire(base::Instant now);
+
+ private:
+  struct Wait {
+    InstanceDriver *instance;
+    base::Instant began;
+    /// Since when the instance is held, and whether that has been reported.
+    std::optional<base::Instant> held_at{};
+    bool reported = false;
+  };
+  struct Link {
+    std::vector<Wait> waits;
+    std::vector<base::IpAddress> targets;
+    bool passes = false;
+    /// The last answer of a target. It is cleared after a second of silence.
+    std::optional<base::Instant> answered_at;
+    unsigned unanswered_ticks = 0;
+    base::Instant next_tick;
+  };
+  using Key = std::pair<std::string, base::Family>;
+
+  void tick(const std::string &interface, Link &link, base::Instant now);
+  void find_targets(Link &link) const;
+  void update(Link &link, base::Instant now) const;
+  bool update(Wait &wait, const Link &link, base::Instant now) const;
+
+  Site site_;
+  std::map<Key, Link> links_;
+};
+
+}  // namespace sempervivum::vrrp
