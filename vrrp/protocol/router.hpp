@@ -20,17 +20,7 @@
 /// RemoveAddresses, timers, Explain, Notify; to a better master: no resignation.
 /// A member of a sync group becomes master only through its gate; see sync_group.hpp.
 ///
-/// A process that was not scheduled may wake to a world that went on without it.
-/// A master that has been silent for so long that a peer may have taken over listens
-/// before it speaks, for a master down interval:
-///   * One that knows of a peer falls back to backup, in silence, before it does
-///     anything else.
-///   * One that knows of none, for it never heard one or the last word was a
-///     resignation, stays master and keeps its addresses meanwhile, or a pause of the
-///     only router would cost them. Whoever it hears makes it a backup as above, and
-///     so does whatever else befalls it; it says nothing before it has listened.
-///   * An owner (priority 255) has nobody to give way to: it goes on, and announces
-///     its addresses again.
+/// A master that was not scheduled for too long listens before it speaks again (router_master.cpp).
 /// A backup that wakes an advert interval or more after its master down timer was due
 /// waits its skew time once more: the adverts that came meanwhile may be unread.
 ///

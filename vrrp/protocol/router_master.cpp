@@ -113,6 +113,18 @@ void Router::fall_back(Step &step) {
 }
 
 // After a stall.
+//
+// A process that was not scheduled may wake to a world that went on without it.
+// A master that has been silent for so long that a peer may have taken over listens
+// before it speaks, for a master down interval:
+//   * One that knows of a peer falls back to backup, in silence, before it does
+//     anything else.
+//   * One that knows of none, for it never heard one or the last word was a
+//     resignation, stays master and keeps its addresses meanwhile, or a pause of the
+//     only router would cost them. Whoever it hears makes it a backup as above, and
+//     so does whatever else befalls it; it says nothing before it has listened.
+//   * An owner (priority 255) has nobody to give way to: it goes on, and announces
+//     its addresses again.
 
 /// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
 /// Returns false if the input is to be dropped, because the master has just begun to listen.
