@@ -66,6 +66,11 @@ void Instance::on_new_health(const Health &before) {
   log_priority(services_.log, plan().name, before.priority, health().priority);
 }
 
+void Instance::on_hold_ending(const HeardAdvert &master) {
+  services_.log.info("({}) the hold after failover ends: the checks of master {} seem to fail (priority {})",
+                     plan().name, master.sender.to_string(), master.priority.value());
+}
+
 void Instance::shed(const InstancePlan &fresh) { claim_.shed(fresh.resources(), plan().name); }
 
 void Instance::on_new_plan() {
@@ -123,6 +128,15 @@ void Instance::note_refused(RejectReason reason, const Arrival &arrival) {
   if (reason != RejectReason::own_packet) note_advert(arrival.at);
   if (router().state() == State::master && may_be_a_master(reason))
     note_second_master(arrival.source, describe(reason).words, arrival.at);
+}
+
+void Instance::note_rival(const Explain &decision) {
+  if (!decision.sender) return;
+  const auto now = base::Clock::now();
+  if (decision.why == Why::preempted) incidents_.made().rivals.note_preempted(*decision.sender, now);
+  const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
+  if (stays_master && !incidents_.made().rivals.has_crossed(*decision.sender, now))
+    note_second_master(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);
 }
 
 void Instance::note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now) {
@@ -228,8 +242,7 @@ std::vector<std::string> Instance::refusals() const {
 void Instance::remember(const Explain &decision) {
   if (decision.why != Why::priority_changed && decision.why != Why::nearly_silent) last_decision_ = decision;
   if (decision.to == State::master && decision.from != State::master)
-    mastered_by_ = awaits_resigned_ ? Why::master_resigned : decision.why;
-  awaits_resigned_ = decision.why == Why::master_resigned;
+    mastered_by_ = decision.why == Why::master_left ? Why::master_resigned : decision.why;
 }
 
 void Instance::count(const Explain &decision) {
@@ -266,11 +279,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
   if (decision.why == Why::started || decision.why == Why::recovered) joined_at_ = base::Clock::now();
   if (decision.why == Why::following) joined_at_ = base::Instant::min();
   if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
-  // Where announcements do not get through, the master that was preempted sends one more advert.
-  const bool has_just_preempted = mastered_by_ == Why::preempted && base::seconds_since_1970() - last_transition_ < 1;
-  if (stays_master && decision.sender && !has_just_preempted)
-    note_second_master(*decision.sender, fmt::format("priority {}", decision.their_priority.value()),
-                       base::Clock::now());
+  note_rival(decision);
   if (decision.why == Why::priority_changed)
     services_.notifier.tell_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   services_.state_counter.move(plan().name, decision.from, decision.to);

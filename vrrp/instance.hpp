@@ -55,7 +55,7 @@ struct Services {
   const std::function<void(base::Duration lag)> &late;
   /// Called when a master has ended.
   const std::function<void()> &ended;
-  /// Called after every decision.
+  /// Called after every decision, and after an advert that differs from the one before.
   const std::function<void()> &decided;
   /// For the effects of one input; all take turns with it.
   Effects &effects;
@@ -136,6 +136,8 @@ class Instance final : public InstanceDriver,
   void on_new_plan() override;
   void on_new_health(const Health &before) override;
   void on_resigning() override;
+  void on_hold_ending(const HeardAdvert &master) override;
+  void on_peer_news() override { services_.decided(); }
   void on_timer(Timer timer, base::Instant now);
   void note_lag(base::Duration lag);
   void hear(const HeardAdvert &advert, base::Instant now) override;
@@ -145,6 +147,7 @@ class Instance final : public InstanceDriver,
   void note_faults(const FaultSet &faults);
   void note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now);
   void suggest_await_link();
+  void note_rival(const Explain &decision);
   void count(const Explain &decision);
   void hold();
   void announce_extra();
@@ -176,8 +179,6 @@ class Instance final : public InstanceDriver,
   base::Instant joined_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
-  /// The last decision as backup was to await a master that has resigned.
-  bool awaits_resigned_ = false;
   /// Whether its virtual MAC may speak to its own kernel.
   bool answers_itself_ = true;
   AdvertPort port_;

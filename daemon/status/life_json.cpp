@@ -190,6 +190,8 @@ void describe_config(Fields &fields, T &config) {
   fields("rival_priority", config.rival_priority);
   fields("announce", config.announce);
   fields("stop_hold", config.stop_hold);
+  fields("unicast_peers", config.unicast_peers);
+  fields("revision", config.revision);
 }
 
 template <class Fields, class T>
@@ -206,6 +208,7 @@ void describe_router(Fields &fields, T &router) {
   fields("gate_open", router.gate_open);
   fields("wants_master", router.wants_master);
   fields("listened", router.listened);
+  fields("master_lost", router.master_lost);
   fields("preempting", router.preempting);
   fields("conflict", router.conflict);
   fields("reserve", router.reserve);

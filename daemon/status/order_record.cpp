@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
@@ -26,18 +27,27 @@ constexpr const char *maintenance_key = "maintenance";
 
 json::array list_of(const StandingOrders::List &orders) {
   json::array list;
-  for (const auto &[instance, by, since, until, awaits_other] : orders)
-    list.push_back(json::object{
-        {"instance", instance}, {"by", by}, {"since", since}, {"until", until}, {"awaits_other", awaits_other}});
+  for (const auto &[instance, by, since, until, awaits_other, master, master_priority] : orders) {
+    json::object one{
+        {"instance", instance}, {"by", by}, {"since", since}, {"until", until}, {"awaits_other", awaits_other}};
+    if (master) {
+      one["master"] = master->to_string();
+      one["master_priority"] = master_priority.value();
+    }
+    list.push_back(std::move(one));
+  }
   return list;
 }
 
 StandingOrder order_of(const json::object &told) {
+  const auto priority = std::clamp(number_of(told, "master_priority").value_or(0), 0.0, 255.0);
   return {.instance = std::string{text_of(told, "instance")},
           .by = std::string{text_of(told, "by")},
           .since = number_of(told, "since").value_or(0),
           .until = number_of(told, "until").value_or(0),
-          .awaits_other = truth_of(told, "awaits_other").value_or(false)};
+          .awaits_other = truth_of(told, "awaits_other").value_or(false),
+          .master = base::IpAddress::parse(text_of(told, "master")),
+          .master_priority = base::Priority{static_cast<std::uint8_t>(priority)}};
 }
 
 std::string page(const char *key, const StandingOrders::List &orders) {

@@ -18,6 +18,7 @@ using What = vrrp::RouterInput::What;
 constexpr std::array<std::string_view, 14> break_names{"nothing",  "tie-break", "deaf",        "meek",    "hasty",
                                                        "mute",     "clinging",  "silent-stop", "brazen",  "timid",
                                                        "nameless", "unaware",   "rash",        "hoarding"};
+
 base::Duration skew(const vrrp::RouterConfig &config, base::Priority priority, base::Duration interval) {
   const base::Duration unit = config.version == vrrp::Version::v2 ? base::Duration{std::chrono::seconds{1}} : interval;
   return unit * (256 - priority.value()) / 256;
@@ -115,9 +116,7 @@ void Node::reload(const vrrp::RouterConfig &config, Instant now) {
   configure(config);
   if (!life_) return;
   disturb(now);
-  const auto used = std::make_shared<const vrrp::RouterConfig>(plan_->instances[0].router);
-  machine_->tell(0, {.what = What::reload, .at = now, .config = used});
-  machine_->look(now);
+  machine_->reload(now);
   settle(now, 1);
 }
 
@@ -261,13 +260,18 @@ void Node::note_claim(const vrrp::HeardAdvert &advert, Instant now) {
   if (preempts && config_.preempt_delay.count() > 0) return claim_.reset();
   if (preempts) return;
   const auto interval = config_.version == vrrp::Version::v3 ? advert.interval : config_.advert_interval;
-  claim_ = Claim{now, interval * config_.down_timer_adverts + skew(config_, router().priority(), interval), interval};
+  claim_ = Claim{now, interval * config_.down_timer_adverts + own_skew(interval), interval};
+}
+
+base::Duration Node::own_skew(base::Duration interval) const {
+  const auto usual = skew(config_, router().priority(), interval);
+  return is_reserve() ? skew(config_, base::Priority{0}, interval) + usual / 32 : usual;
 }
 
 void Node::note_resignation(Instant now) {
   if (!claim_) return;
   const auto interval = claim_->interval;
-  claim_ = Claim{now, skew(config_, router().priority(), interval), interval};
+  claim_ = Claim{now, own_skew(interval), interval};
 }
 
 void Node::hear(vrrp::HeardAdvert advert, Instant now) {

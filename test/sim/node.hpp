@@ -172,6 +172,7 @@ class Node {
   bool is_deaf_and_mute() const;
   void settle_maintenance(base::Instant now);
   void note_claim(const vrrp::HeardAdvert &advert, base::Instant now);
+  base::Duration own_skew(base::Duration interval) const;
   void note_resignation(base::Instant now);
   void hear(vrrp::HeardAdvert advert, base::Instant now);
   void configure(const vrrp::RouterConfig &config);

@@ -87,7 +87,8 @@ bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &netwo
     if (node == left || !network.connected(node, left)) continue;
     if (other.answers() || other.changed_at() >= since) return false;
     if (!other.takes_part()) continue;
-    const auto needs = bounds_->take_over(other.priority(), other.config().version) + 2 * bounds_->delay;
+    const auto needs =
+        bounds_->take_over(other.priority(), other.config().version, other.is_reserve()) + 2 * bounds_->delay;
     expected = expected || needs < nodes[left].config().stop_hold;
   }
   return expected;

@@ -156,7 +156,7 @@ void Author::bound() {
   bounds.interval = std::max(intervals_[0], intervals_[1]);
   const auto skew = instance_.router.version == Version::v2 ? Duration{1s} : bounds.interval;
   constexpr unsigned most_adverts = 5;
-  bounds.down = bounds.interval * most_adverts + skew;
+  bounds.down = bounds.interval * most_adverts + skew + skew / 32;  // of a held backup
   bounds.preempt_delay = bounds.interval * most_adverts;
 }
 

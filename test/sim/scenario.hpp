@@ -83,9 +83,10 @@ struct Bounds {
   /// Two masters that hear each other: until the better one's next advert arrives.
   base::Duration overlap(base::Duration winners_interval) const { return winners_interval + delay; }
   /// From hearing that the master goes until being one.
-  base::Duration take_over(base::Priority priority, vrrp::Version version) const {
-    return (version == vrrp::Version::v2 ? base::Duration{std::chrono::seconds{1}} : interval) *
-           (256 - priority.value()) / 256;
+  base::Duration take_over(base::Priority priority, vrrp::Version version, bool held) const {
+    const auto unit = version == vrrp::Version::v2 ? base::Duration{std::chrono::seconds{1}} : interval;
+    const auto skew = unit * (256 - priority.value()) / 256;
+    return held ? unit + skew / 32 : skew;
   }
   /// No master: until a backup's timer, last restarted by an advert on its way, expires.
   base::Duration vacancy() const { return down + delay; }

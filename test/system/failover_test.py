@@ -248,3 +248,4 @@ def test_a_sync_group_moves_as_a_whole(lab, node, successor):
     for address in addresses:
         successor.wait_holds(address)
         node.wait_lacks(address)
+    node.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to BACKUP state")

@@ -1,8 +1,10 @@
 #include "vrrp/driver/instance_driver.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "vrrp/driver/group_driver.hpp"
 
@@ -16,6 +18,21 @@ RouterInput priority_input(base::Priority priority, Instant now) {
   return {.what = What::priority, .at = now, .advert = {.sender = {}, .priority = priority, .interval = {}}};
 }
 
+RouterConfig router_config(const InstancePlan &plan) {
+  auto config = plan.router;
+  config.unicast_peers = static_cast<std::uint8_t>(std::min<std::size_t>(plan.peers.size(), 255));
+  config.revision = current_revision;
+  return config;
+}
+
+std::vector<int> weights_of(const InstancePlan &plan) {
+  std::vector<int> weights;
+  for (const auto *tracked : {&plan.scripts, &plan.interfaces, &plan.files, &plan.processes, &plan.bfds})
+    for (const auto &one : *tracked)
+      if (one.weight != 0) weights.push_back(std::abs(one.weight));
+  return weights;
+}
+
 }  // namespace
 
 Hold effective_hold(Hold hold, const Plan &plan) {
@@ -23,7 +40,7 @@ Hold effective_hold(Hold hold, const Plan &plan) {
 }
 
 InstanceDriver::InstanceDriver(InstancePlan plan, Effects &scratch)
-    : plan_{std::move(plan)}, router_{plan_.router, base::IpAddress::any(plan_.family)}, scratch_{scratch} {}
+    : plan_{std::move(plan)}, router_{router_config(plan_), base::IpAddress::any(plan_.family)}, scratch_{scratch} {}
 
 // The buffer is taken out of `scratch_` because an effect may cause another input.
 void InstanceDriver::apply(const RouterInput &input) {
@@ -59,16 +76,25 @@ void InstanceDriver::go_alone(Instant now) {
 void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
   plan_ = std::move(plan);
   on_new_plan();
-  apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(plan_.router)});
+  apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
 }
 
 void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
   note_advert(now);
   apply({.what = What::advert, .at = now, .advert = advert});
+  if (advert.priority == base::resign_priority) return;
+  last_advert_at_ = now;
+  const bool differs = std::exchange(last_advert_, advert) != advert;
+  if (differs) peers_.note(advert, weights_of(plan_));
+  if (std::exchange(watches_advert_, false) || differs) on_peer_news();
+}
+
+bool InstanceDriver::seems_to_fail(const HeardAdvert &advert) const {
+  return peers_.seems_to_fail(advert, health_.priority, weights_of(plan_));
 }
 
 void InstanceDriver::note_advert(Instant now) {
-  last_advert_ = now;
+  link_proven_at_ = now;
   set_link_passes(true, now);
 }
 
@@ -107,6 +133,14 @@ void InstanceDriver::make_room(const Room &room, Instant now) {
 void InstanceDriver::call_back(Instant now) {
   apply({.what = What::end_reserve, .at = now});
   if (group_ == nullptr) apply({.what = What::preempt, .at = now});
+}
+
+// This moves a timer at most, so a sync group need not know.
+void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
+  on_hold_ending(master);
+  Effects effects;
+  router_.end_reserve(now, effects);
+  for (const auto &effect : effects) carry_out(effect);
 }
 
 bool InstanceDriver::may_retire(Hold hold) const {

@@ -10,8 +10,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "vrrp/plan/plan.hpp"
+#include "vrrp/protocol/peer_health.hpp"
 #include "vrrp/protocol/router.hpp"
 #include "vrrp/protocol/sync_group.hpp"
 #include "vrrp/protocol/tracking.hpp"
@@ -39,6 +41,11 @@ class InstanceDriver {
   MemberHealth member_health() const { return {.ready = health_.ready, .faulted = !health_.faults.empty()}; }
   /// Null if the instance is in no sync group.
   GroupDriver *group() const { return group_; }
+  /// The last advert that was no resignation, and when it came. Unlike Router::master() it is kept in every state.
+  const std::optional<HeardAdvert> &last_advert() const { return last_advert_; }
+  base::Instant last_advert_at() const { return last_advert_at_; }
+  /// Whether the priority of this advert suggests that its sender's checks fail (protocol/peer_health.hpp).
+  bool seems_to_fail(const HeardAdvert &advert) const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void get_ready(const Health &health, base::Instant now);
@@ -52,7 +59,7 @@ class InstanceDriver {
   void hear(const HeardAdvert &advert, base::Instant now);
   /// Takes an advert of the VRID, even one that is rejected, as proof that the link passes packets.
   void note_advert(base::Instant now);
-  base::Instant last_advert() const { return last_advert_; }
+  base::Instant link_proven_at() const { return link_proven_at_; }
   void set_link_passes(bool passes, base::Instant now);
   void expire(Timer timer, base::Instant now);
   void set_health(const Health &health, base::Instant now);
@@ -65,6 +72,10 @@ class InstanceDriver {
   void make_room(const Room &room, base::Instant now);
   /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
   void call_back(base::Instant now);
+  /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.
+  void end_hold(const HeardAdvert &master, base::Instant now);
+  /// Has on_peer_news() called for the next advert, whatever it says.
+  void watch_next_advert() { watches_advert_ = true; }
 
   /// Whether it is a healthy master that may keep its VIPs through a stop.
   bool may_retire(Hold hold) const;
@@ -86,6 +97,9 @@ class InstanceDriver {
   virtual void on_new_health(const Health & /*before*/) {}
   /// A master is about to resign, and will keep its VIPs for a moment.
   virtual void on_resigning() {}
+  virtual void on_hold_ending(const HeardAdvert & /*master*/) {}
+  /// Called after an advert that differs from the one before: the OrderExecutor has to be polled.
+  virtual void on_peer_news() {}
 
  private:
   friend GroupDriver;
@@ -93,11 +107,15 @@ class InstanceDriver {
   InstancePlan plan_;
   Router router_;
   Health health_;
-  base::Instant last_advert_ = base::Instant::min();
+  base::Instant link_proven_at_ = base::Instant::min();
   Effects &scratch_;
   GroupDriver *group_ = nullptr;
   /// In the list of the sync group.
   std::size_t member_index_ = 0;
+  std::optional<HeardAdvert> last_advert_;
+  base::Instant last_advert_at_{};
+  bool watches_advert_ = false;
+  PeerHealth peers_;
 };
 
 }  // namespace sempervivum::vrrp

@@ -102,9 +102,9 @@ bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
   auto &instance = *wait.instance;
   const auto &plan = instance.plan();
   const auto interface = plan.base_interface.view();
-  const bool passes = link.passes || instance.last_advert() >= wait.began;
+  const bool passes = link.passes || instance.link_proven_at() >= wait.began;
   const bool timed_out = now - wait.began >= longest_wait;
-  const bool is_over = instance.last_advert() >= wait.began || timed_out || !plan.awaits_link() ||
+  const bool is_over = instance.link_proven_at() >= wait.began || timed_out || !plan.awaits_link() ||
                        !instance.router().started() || instance.router().state() == State::master;
   const bool holds = !is_over && !passes && !link.targets.empty();
   instance.set_link_passes(!holds, now);

@@ -52,6 +52,53 @@ std::string words_of_return(const Router &router) {
                      router.master()->priority.value(), router.priority().value());
 }
 
+/// The latest word of the master that a backup follows. Router::master() lags behind while the backup preempts.
+std::optional<HeardAdvert> current_master(const InstanceDriver &instance) {
+  if (instance.router().state() != State::backup || !instance.router().master()) return std::nullopt;
+  return instance.last_advert();
+}
+
+/// Whether the instance follows a master that it has not heard after `since`, and would replace it.
+bool doubts_master(InstanceDriver &instance, Instant since) {
+  return std::ranges::all_of(moving_with(instance), [since](const InstanceDriver *member) {
+    const auto &router = member->router();
+    return router.state() == State::backup && router.master() && !router.awaits_other() &&
+           member->last_advert_at() <= since;
+  });
+}
+
+/// The master, if its checks fail while ours pass and only this hold keeps us from preempting it.
+std::optional<HeardAdvert> failing_master(const StandingOrder &hold, InstanceDriver &instance) {
+  const auto master = current_master(instance);
+  if (!master || master->priority >= instance.router().priority()) return std::nullopt;
+  if (!std::ranges::all_of(moving_with(instance), [](const InstanceDriver *it) { return it->health().sound; }))
+    return std::nullopt;
+  const bool fails =
+      hold.master == master->sender ? master->priority < hold.master_priority : instance.seems_to_fail(*master);
+  return fails ? master : std::nullopt;
+}
+
+/// The hold with what the instance knows now.
+StandingOrder updated(StandingOrder hold, const InstanceDriver &instance) {
+  hold.awaits_other = instance.router().awaits_other();
+  const auto master = current_master(instance);
+  if (!master) return hold;
+  if (hold.master == master->sender) {
+    hold.master_priority = std::max(hold.master_priority, master->priority);
+  } else if (instance.health().sound && !instance.seems_to_fail(*master)) {
+    // A new master is judged by our own priority, which is no measure while our checks fail.
+    hold.master = master->sender;
+    hold.master_priority = master->priority;
+  }
+  return hold;
+}
+
+std::string words_of_rejection(const HeardAdvert &successor, const Router &router) {
+  return fmt::format("the checks of {} seem to fail (priority {}): this node is {}; --force fails over all the same",
+                     successor.sender.to_string(), successor.priority.value(),
+                     router.state() == State::master ? "master again" : "not held");
+}
+
 }  // namespace
 
 void OrderExecutor::recall(StandingOrders orders, Instant now) {
@@ -101,15 +148,27 @@ void OrderExecutor::execute(Order order, Done done, Instant now) {
 }
 
 void OrderExecutor::begin(Pending &pending, InstanceDriver &instance, Instant now) {
-  const auto &[kind, names, forced, by, until] = pending.order;
-  const bool fails = kind == Order::Kind::maintenance;
   const auto &name = instance.plan().name;
-  if (!fails && has_owner(instance))
+  if (pending.order.kind == Order::Kind::failover && has_owner(instance))
     return pending.outcomes.push_back(
         {name, false, "priority 255 owns its addresses and cannot be a reserve; maintenance takes it out"});
-  pending.instances.push_back({name, is_master(instance)});
-  instance.make_room({.forced = forced, .for_fault = fails}, now);
-  if (!fails) standing_.hold({.instance = name, .by = by, .since = site_.time_of_day(now)});
+  switch_over(pending, pending.instances.emplace_back(Waiting{.instance = name}), instance, now);
+}
+
+void OrderExecutor::switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
+  const auto &order = pending.order;
+  const bool for_maintenance = order.kind == Order::Kind::maintenance;
+  if (for_maintenance && !order.forced && doubts_master(instance, pending.begun)) return instance.watch_next_advert();
+  waiting.begun = now;
+  waiting.was_master = is_master(instance);
+  instance.make_room({.forced = order.forced, .for_fault = for_maintenance}, now);
+  if (for_maintenance) return;
+  // A repeated command keeps what the hold knows of the master.
+  const auto *before = standing_.hold_of(waiting.instance);
+  auto hold = before != nullptr ? *before : StandingOrder{.instance = waiting.instance, .by = {}};
+  hold.by = order.by;
+  hold.since = site_.time_of_day(now);
+  standing_.hold(std::move(hold));
 }
 
 /// Without a name only who is held.
@@ -118,17 +177,18 @@ void OrderExecutor::call_back(Pending &pending, InstanceDriver &instance, Instan
   if (pending.order.names.empty() && standing_.hold_of(name) == nullptr) return;
   instance.call_back(now);
   standing_.release(name);
-  pending.instances.push_back({name, false});
+  pending.instances.push_back({.instance = name, .begun = now});
 }
 
 void OrderExecutor::end_maintenance(Pending &pending, Instant now) {
   const bool whole = pending.order.names.empty();
   for (auto *instance : chosen(pending.order)) {
     const auto &name = instance->plan().name;
-    if (!whole && standing_.maintains_node())
+    if (!whole && standing_.maintains_node()) {
       pending.outcomes.push_back({name, false, "the whole node is in maintenance: end that, without a name"});
-    else if (standing_.maintenance_of(name) != nullptr)
-      pending.outcomes.push_back({name, true, "takes part again"});
+      continue;
+    }
+    if (standing_.maintenance_of(name) != nullptr) pending.outcomes.push_back({name, true, "takes part again"});
     if (!whole) standing_.end_maintenance(name);
   }
   if (whole) standing_.end_maintenance({});
@@ -137,8 +197,14 @@ void OrderExecutor::end_maintenance(Pending &pending, Instant now) {
 
 void OrderExecutor::poll(Instant now) {
   std::vector<Pending> over;
-  for (auto &pending : std::exchange(pending_, {}))
-    (advance(pending, now) ? over : pending_).push_back(std::move(pending));
+  for (auto pending = pending_.begin(); pending != pending_.end();) {
+    if (!advance(*pending, now)) {
+      ++pending;
+      continue;
+    }
+    over.push_back(std::move(*pending));
+    pending = pending_.erase(pending);
+  }
   review_holds(now);
   publish(now);
   for (const auto &pending : over) pending.done(pending.outcomes);
@@ -150,59 +216,105 @@ bool OrderExecutor::advance(Pending &pending, Instant now) {
   for (auto &waiting : pending.instances) {
     if (waiting.told) continue;
     auto *instance = instance_named(all, waiting.instance);
-    if (instance != nullptr && is_on_its_way(*instance)) continue;
+    if (instance != nullptr && !waiting.begun) switch_over(pending, waiting, *instance, now);
+    if (instance != nullptr && (!waiting.begun || is_on_its_way(*instance))) continue;
     waiting.told = true;
-    if (instance == nullptr)
-      pending.outcomes.push_back({waiting.instance, false, "a reload has removed it"});
-    else
-      conclude(pending, waiting, *instance, now);
+    pending.outcomes.push_back(instance == nullptr ? Outcome{waiting.instance, false, "a reload has removed it"}
+                                                   : conclude(pending, waiting, *instance, now));
   }
   if (!std::ranges::all_of(pending.instances, &Waiting::told)) return false;
-  const bool all_done = std::ranges::all_of(pending.outcomes, &Outcome::done);
   const auto &order = pending.order;
-  // Whatever a reload brings takes no part either.
-  if (order.kind == Order::Kind::maintenance && order.names.empty() && all_done)
-    standing_.maintain({.instance = {}, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
+  const bool all_done = std::ranges::all_of(pending.outcomes, &Outcome::done);
+  if (order.kind != Order::Kind::maintenance || !order.names.empty() || !all_done) return true;
+  // One entry for the whole node also covers the instances that a reload adds.
+  for (const auto &name : pending.provisional) standing_.end_maintenance(name);
+  standing_.maintain({.instance = {}, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
   return true;
 }
 
-void OrderExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
-  const auto &order = pending.order;
+Outcome OrderExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
+  const auto kind = pending.order.kind;
+  const auto &name = waiting.instance;
   const auto &router = instance.router();
-  const auto after = base::in_seconds(now - pending.begun);
-  const auto tell = [&](bool done, std::string text) {
-    pending.outcomes.push_back({waiting.instance, done, std::move(text)});
-  };
-  if (order.kind == Order::Kind::back) return tell(true, words_of_return(router));
+  const auto after = base::in_seconds(now - *waiting.begun);
+  if (kind == Order::Kind::back) return {name, true, words_of_return(router)};
+  if (kind == Order::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
+  if (waiting.rejected) return {name, false, words_of_rejection(*waiting.rejected, router)};
   if (router.state() == State::master)
-    return tell(false, fmt::format("nobody took over within {:.1f} s: this node is master as before, and has answered "
-                                   "all the time",
-                                   after));
-  if (order.kind == Order::Kind::maintenance)
-    standing_.maintain(
-        {.instance = waiting.instance, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
-  const auto successor = router.master();
-  if (waiting.was_master && successor)
-    return tell(true, fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
-                                  successor->priority.value(), after));
-  if (waiting.was_master && !successor) return tell(true, "nobody has taken over: its addresses are nowhere");
-  if (order.kind == Order::Kind::maintenance) return tell(true, "takes no part from now on");
-  tell(true, whereabouts(router, "already"));
+    return {name, false,
+            fmt::format("nobody took over within {:.1f} s: this node is master as before, and has answered all the "
+                        "time; --force gives the VIPs up all the same",
+                        after)};
+  if (kind == Order::Kind::maintenance) record_maintenance(pending, name, now);
+  if (!waiting.was_master)
+    return {name, true,
+            kind == Order::Kind::maintenance ? "takes no part from now on" : whereabouts(router, "already")};
+  const auto &successor = instance.last_advert();
+  if (!successor || instance.last_advert_at() <= *waiting.begun)
+    return {name, true, "nobody has taken over: its addresses are nowhere"};
+  return {name, true,
+          fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
+                      successor->priority.value(), after)};
 }
 
-/// Who has become master is no reserve any more; who has heard another one may follow it.
-void OrderExecutor::review_holds(Instant) {
+/// Undoes a failover to a peer whose checks fail, for the whole sync group. A forced one accepts the peer as it is.
+void OrderExecutor::check_successor(Pending &pending, InstanceDriver &instance, Instant now) {
+  const auto members = moving_with(instance);
+  std::optional<HeardAdvert> rejected;
+  for (auto *member : members) {
+    const auto *hold = standing_.hold_of(member->plan().name);
+    const auto master = current_master(*member);
+    if (hold == nullptr || !master) continue;
+    if (pending.order.forced) {
+      auto accepting = *hold;
+      accepting.master = master->sender;
+      accepting.master_priority = master->priority;
+      standing_.hold(std::move(accepting));
+    } else if (!rejected) {
+      rejected = failing_master(*hold, *member);
+    }
+  }
+  if (!rejected) return;
+  for (auto &waiting : pending.instances) {
+    auto *member = instance_named(members, waiting.instance);
+    if (member == nullptr) continue;
+    waiting.rejected = rejected;
+    if (waiting.was_master)
+      member->call_back(now);
+    else
+      member->end_hold(*rejected, now);
+  }
+}
+
+void OrderExecutor::record_maintenance(Pending &pending, const std::string &instance, Instant now) {
+  const auto &order = pending.order;
+  if (order.names.empty()) {
+    // The instance's own entry stays as it is.
+    if (std::ranges::count(standing_.maintenance(), instance, &StandingOrder::instance) > 0) return;
+    pending.provisional.push_back(instance);
+  } else {
+    for (auto &other : pending_) std::erase(other.provisional, instance);
+  }
+  standing_.maintain({.instance = instance, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
+}
+
+/// Ends the holds whose master fails, drops those of routers that have become master, and updates the others.
+void OrderExecutor::review_holds(Instant now) {
   const auto all = site_.instances();
   const auto held = standing_.held();
-  for (const auto &order : held) {
-    const auto *instance = instance_named(all, order.instance);
+  for (const auto &hold : held) {
+    auto *instance = instance_named(all, hold.instance);
+    if (instance == nullptr || !instance->router().is_reserve() || is_on_its_way(*instance)) continue;
+    if (const auto master = failing_master(hold, *instance))
+      for (auto *member : moving_with(*instance)) member->end_hold(*master, now);
+  }
+  for (const auto &hold : held) {
+    const auto *instance = instance_named(all, hold.instance);
     if (instance == nullptr) continue;
-    const auto &router = instance->router();
-    if (!router.is_reserve()) standing_.release(order.instance);
-    if (!router.is_reserve() || router.awaits_other() == order.awaits_other) continue;
-    auto now = order;
-    now.awaits_other = router.awaits_other();
-    standing_.hold(std::move(now));
+    if (!instance->router().is_reserve())
+      standing_.release(hold.instance);
+    else if (auto fresh = updated(hold, *instance); fresh != hold)
+      standing_.hold(std::move(fresh));
   }
 }
 
@@ -234,6 +346,10 @@ void OrderExecutor::retain(Instant now) {
 }
 
 void OrderExecutor::call_off(Instant now) {
+  for (auto &pending : pending_)
+    for (auto &waiting : pending.instances)
+      if (!waiting.begun && !std::exchange(waiting.told, true))
+        pending.outcomes.push_back({waiting.instance, false, "the daemon is restarting: repeat the command"});
   for (auto *instance : site_.instances())
     if (instance->router().makes_room()) instance->call_back(now);
   poll(now);

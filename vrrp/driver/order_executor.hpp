@@ -4,6 +4,13 @@
 /// effect (protocol/standing_orders.hpp) only when another router has taken over. It is answered when the outcome
 /// is known for every instance.
 ///
+/// Maintenance on a backup begins when its master has been heard once more. If the master has died, the backup
+/// takes over first, and is then treated as a master.
+///
+/// The hold after a failover never keeps the VIPs from a healthy node when the master's checks fail. It ends when the
+/// master's priority falls, or when a new master seems to fail (protocol/peer_health.hpp). A failover to such a
+/// peer is undone at once, unless it is forced.
+///
 /// Pure: the time is an argument, and the owner calls poll() and expire().
 #pragma once
 
@@ -84,8 +91,12 @@ class OrderExecutor {
  private:
   struct Waiting {
     std::string instance;
+    /// When the instance was told; nothing while a backup waits for the advert of its master.
+    std::optional<base::Instant> begun{};
     bool was_master = false;
     bool told = false;
+    /// The successor to which the failover was undone.
+    std::optional<HeardAdvert> rejected{};
   };
   struct Pending {
     Order order;
@@ -93,14 +104,19 @@ class OrderExecutor {
     base::Instant begun;
     std::vector<Waiting> instances;
     std::vector<Outcome> outcomes;
+    /// The instances that are in maintenance by name only until all others have followed.
+    std::vector<std::string> provisional{};
   };
 
   Instances chosen(const Order &order) const;
   void begin(Pending &pending, InstanceDriver &instance, base::Instant now);
+  void switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
   void call_back(Pending &pending, InstanceDriver &instance, base::Instant now);
   void end_maintenance(Pending &pending, base::Instant now);
   bool advance(Pending &pending, base::Instant now);
-  void conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
+  Outcome conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
+  void check_successor(Pending &pending, InstanceDriver &instance, base::Instant now);
+  void record_maintenance(Pending &pending, const std::string &instance, base::Instant now);
   void review_holds(base::Instant now);
   void publish(base::Instant now);
   void schedule_next_end(base::Instant now);

@@ -22,6 +22,7 @@ void log_heard(const Log &log, const std::string &name, const Explain &decision)
     case Why::rival_resigned: return log.detail(messages::master_resigned, name);
     case Why::preempted:
     case Why::awaiting_group:
+    case Why::master_left:
     case Why::master_silent: return log.detail(messages::master_down, name);
     default: return;
   }

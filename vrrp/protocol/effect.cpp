@@ -45,6 +45,7 @@ constexpr std::array<std::string_view, why_count> why_words{
     "BFD does not reach master {sender} any more: taking over after the skew time",
     "made room: {sender} is master now with priority {their}",
     "made room although nobody has taken over: waits for another master",
+    "master resigned: taking over with priority {own}",
 };
 
 }  // namespace

@@ -103,8 +103,9 @@ enum class Why : std::uint8_t {
   master_lost,     // backup: BFD finds the master gone, only the skew time is waited for
   relieved,        // master -> backup or fault: it has made room for this sender
   unrelieved,      // the same, and nobody has come
+  master_left,     // -> master: the skew time after a resignation has passed
 };
-inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::unrelieved) + 1;
+inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::master_left) + 1;
 
 /// One decision. `sender` and `their_priority` are set where an advert caused it.
 struct Explain {

@@ -50,6 +50,17 @@ class HeardRouters {
 /// whoever sends it: it is to be said once, aloud, and not once for each advert.
 class SecondMaster {
  public:
+  /// How long a preempted master may take to hear our first advert.
+  static constexpr std::chrono::seconds time_to_yield{1};
+
+  void note_preempted(const base::IpAddress &master, base::Instant now) {
+    preempted_ = master;
+    yields_by_ = now + time_to_yield;
+  }
+  /// Whether an advert is one of the master just preempted that has crossed ours. It is no split brain.
+  bool has_crossed(const base::IpAddress &sender, base::Instant now) const {
+    return sender == preempted_ && now < yields_by_;
+  }
   /// Such an advert has come; returns whether it begins an appearance. `pause` is the
   /// master down interval.
   bool appears(base::Instant now, base::Duration pause) {
@@ -60,6 +71,8 @@ class SecondMaster {
 
  private:
   std::optional<base::Instant> last_heard_;
+  base::IpAddress preempted_;
+  base::Instant yields_by_{};
 };
 
 }  // namespace sempervivum::vrrp

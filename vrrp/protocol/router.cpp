@@ -72,7 +72,12 @@ Duration Router::skew_of(Priority priority, Duration interval) const {
   return unit * (256 - priority.value()) / 256;
 }
 
-Duration Router::skew_time() const { return skew_of(effective_priority_, master_interval_); }
+Duration Router::skew_time() const {
+  const auto skew = skew_of(effective_priority_, master_interval_);
+  if (!reserve_ || config_.unicast_peers == 1 || config_.revision == 0) return skew;
+  // Longer than that of priority 1, and shorter than a resigning master waits (stop_hold, succession_time).
+  return skew_of(Priority{0}, master_interval_) + skew / 32;
+}
 
 Duration Router::master_down_interval() const { return master_interval_ * config_.down_timer_adverts + skew_time(); }
 
@@ -226,6 +231,7 @@ void Router::enter_fault(Step &step) {
   const auto from = state_;
   leave_master(step);
   state_ = State::fault;
+  forget_master();
   note(step, step.why, from);
   step.effects.push_back(Notify{Event::fault});
 }
@@ -344,6 +350,11 @@ bool Router::has_learned_interval() const { return config_.version == Version::v
 void Router::learn(const HeardAdvert &advert) {
   master_ = advert;
   if (config_.version == Version::v3) master_interval_ = advert.interval;
+}
+
+/// A router in fault does not follow adverts, so what it knew of the master would become stale.
+void Router::forget_master() {
+  if (config_.revision > 0) master_.reset();
 }
 
 void Router::note(Step &step, Why why, State from) const {

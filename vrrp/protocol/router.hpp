@@ -28,16 +28,9 @@
 /// addresses when ours are announced, and answers for them, with a virtual MAC even from
 /// our own hardware address. So they are announced once more a moment later.
 ///
-/// A backup that hears its master again when only the next advert's loss was missing
-/// says so (nearly_silent): a network or a master that is close to a take-over.
-///
-/// Two owners (priority 255) of one address are a mistake that the protocol cannot
-/// settle. The one with the lower address yields; if it does not, the other one
-/// lowers itself to 254 after two adverts of its own and a bit, and is owner again
-/// when it becomes master or hears anything else.
-///
 /// An operator may want another router to be master (router_reserve.cpp): who makes room for it is
-/// its reserve from then on, and preempts nobody until it has been master again.
+/// its reserve from then on, and preempts nobody until it has been master again. Its skew time is longer than that
+/// of any ordinary backup, unless it has a single unicast peer.
 ///
 /// RemoveAddresses is also the first effect of start() unless the router becomes
 /// master at once: an earlier life may have left them behind.
@@ -174,7 +167,7 @@ class Router {
     const auto at = deadlines_[static_cast<std::size_t>(timer)];
     return at == never ? std::nullopt : std::optional{at};
   }
-  /// The master followed; none while we are master or have heard nobody.
+  /// The master followed; none as master, in fault, and before one has been heard.
   const std::optional<HeardAdvert> &master() const { return master_; }
   base::Duration skew_time() const;
   base::Duration master_down_interval() const;
@@ -315,6 +308,7 @@ class Router {
   void cut_hold_short(Step &step);
   void give_up(Step &step, Why why);
 
+  void set_reserve(bool reserve, Step &step);
   void stop_preempting(Step &step);
   void hand_over(Step &step);
   void room_expired(Step &step);
@@ -341,6 +335,7 @@ class Router {
 
   bool has_learned_interval() const;
   void learn(const HeardAdvert &advert);
+  void forget_master();
   base::Duration lead() const;
   /// From a master's last sign of life, or its waking, to the next.
   base::Duration silence() const { return listens() ? master_down_interval() : config_.advert_interval; }
@@ -376,6 +371,8 @@ class Router {
   bool faulted_ = false;
   /// The master resigned: only the skew time is left to wait.
   bool resigned_ = false;
+  /// With `resigned_`: it was BFD that reported the master gone.
+  bool master_lost_ = false;
   /// preempt_delay has passed since a lower priority master was first heard.
   bool may_preempt_ = false;
   bool gate_open_ = true;

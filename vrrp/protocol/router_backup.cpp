@@ -20,6 +20,7 @@ void Router::await_lost(Step &step) {
 
 void Router::wait_skew_time(Why why, Step &step) {
   resigned_ = true;
+  master_lost_ = why == Why::master_lost;
   awaits_other_ = false;
   wants_master_ = false;
   listened_ = false;
@@ -65,6 +66,8 @@ Duration Router::spare() const {
   return config_.down_timer_adverts < 2 ? Duration::min() : skew_time() + master_interval_ / 2;
 }
 
+/// A backup that hears its master again when only the next advert's loss was missing
+/// says so (nearly_silent): a network or a master that is close to a take-over.
 bool Router::nearly_took_over(const Step &step) const {
   const auto due = deadline(Timer::master_down);
   return due && !resigned_ && *due - step.now < spare();
@@ -112,7 +115,9 @@ void Router::await_group(Step &step) {
 
 void Router::take_over(Step &step) {
   if (preempting_) step.advert = &*preempting_;
-  become_master(step, preempting_ ? Why::preempted : Why::master_silent);
+  const bool planned = resigned_ && !master_lost_ && config_.revision > 0;
+  const auto absence = planned ? Why::master_left : Why::master_silent;
+  become_master(step, preempting_ ? Why::preempted : absence);
   preempting_.reset();
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <optional>
 
 #include "base/address.hpp"
@@ -27,6 +28,11 @@ struct AnnouncePolicy {
 /// Longer than any skew time of version 2, and of version 3 with an interval of up to a second.
 inline constexpr std::chrono::milliseconds usual_stop_hold{1050};
 
+/// Counts the changes of the Router's rules, so that the report of an earlier release replays as it was decided.
+///   1: a held backup waits longer than others, a takeover after a resignation is explained as one, and a
+///      router in fault forgets its master.
+inline constexpr std::uint8_t current_revision = 1;
+
 struct RouterConfig {
   Version version = Version::v2;
   base::Vrid vrid;
@@ -43,6 +49,10 @@ struct RouterConfig {
   AnnouncePolicy announce;
   /// The longest time for which a stopped master keeps its VIPs while it waits for a successor.
   base::Duration stop_hold = usual_stop_hold;
+  /// The number of unicast peers, up to 255; 0 with multicast.
+  std::uint8_t unicast_peers = 0;
+  /// The driver sets current_revision. Reports that do not have the field were written under 0.
+  std::uint8_t revision = 0;
 
   bool operator==(const RouterConfig &) const = default;
 };

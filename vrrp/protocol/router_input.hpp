@@ -107,6 +107,7 @@ struct RouterSnapshot {
   bool gate_open = true;
   bool wants_master = false;
   bool listened = false;
+  bool master_lost = false;
   std::optional<HeardAdvert> preempting{};
   base::Rare<OwnerConflict> conflict{};
   bool reserve = false;

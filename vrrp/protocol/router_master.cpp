@@ -39,6 +39,10 @@ void Router::announce_against_rival(Step &step) {
   if (policy.lower_priority_repeat > 0) announce_in_a_moment(deadline_of(Timer::announce_again), step);
 }
 
+/// Two owners (priority 255) of one address are a mistake that the protocol cannot
+/// settle. The one with the lower address yields; if it does not, the other one
+/// lowers itself to 254 after two adverts of its own and a bit, and is owner again
+/// when it becomes master or hears anything else.
 void Router::settle_tie(Step &step) {
   if (step.advert->sender > own_address_) return lose(step);
   if (!is_owner() || !outlasts_us(step)) return stay_master(step);

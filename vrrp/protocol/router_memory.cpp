@@ -29,6 +29,7 @@ void Router::resume(const RouterMemory &memory, base::Instant now, Effects &effe
   may_preempt_ = memory.may_preempt;
   knows_peer_ = memory.knows_peer || memory.master;
   if (state_ == State::master && memory.listening) phase_ = Phase::listening;
+  if (state_ == State::fault) forget_master();
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     if (memory.deadlines[timer]) arm(static_cast<Timer>(timer), *memory.deadlines[timer], step);
   note(step, Why::inherited, State::init);
@@ -47,6 +48,7 @@ RouterSnapshot Router::snapshot() const {
           .gate_open = gate_open_,
           .wants_master = wants_master_,
           .listened = listened_,
+          .master_lost = master_lost_,
           .preempting = preempting_,
           .conflict = owner_conflict_,
           .reserve = reserve_,
@@ -68,6 +70,7 @@ Router::Router(const RouterSnapshot &snapshot) : Router{snapshot.config, snapsho
   gate_open_ = snapshot.gate_open;
   wants_master_ = snapshot.wants_master;
   listened_ = snapshot.listened;
+  master_lost_ = snapshot.master_lost;
   preempting_ = snapshot.preempting;
   owner_conflict_ = snapshot.conflict;
   reserve_ = snapshot.reserve;

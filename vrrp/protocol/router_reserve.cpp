@@ -25,8 +25,8 @@ void Router::make_room(const Room &room, Instant now, Effects &effects) {
     room_.for_fault = room_.for_fault || room.for_fault;
     return;
   }
-  reserve_ = reserve_ || !room.for_fault;
   Step step{.now = now, .effects = effects, .why = Why::yielded};
+  if (!room.for_fault) set_reserve(true, step);
   if (state_ == State::backup) return stop_preempting(step);
   // One that is silent, or has been for too long, knows nothing of who has the addresses.
   if (!is_steady_master(now)) return take(Input::yield, step);
@@ -38,6 +38,13 @@ void Router::make_room(const Room &room, Instant now, Effects &effects) {
   room_ = room;
   resigned_at_ = now;
   note(step, Why::retiring, state_);
+}
+
+void Router::set_reserve(bool reserve, Step &step) {
+  const auto waited = down_wait();
+  routine_.reset();
+  reserve_ = reserve;
+  shift(Timer::master_down, down_wait() - waited, step);
 }
 
 void Router::stop_preempting(Step &step) {
@@ -72,6 +79,7 @@ void Router::leave_room(Step &step, Why why) {
   awaits_other_ = why == Why::unrelieved && !for_fault;
   if (!for_fault) return become_backup(step, why);
   faulted_ = true;
+  forget_master();
   const auto from = std::exchange(state_, State::fault);
   note(step, why, from);
   step.effects.push_back(Notify{Event::fault});
@@ -96,7 +104,8 @@ void Router::recall_reserve(bool awaits_other) {
 void Router::end_reserve(Instant now, Effects &effects) {
   report({.what = RouterInput::What::end_reserve, .at = now});
   if (makes_room()) return take(Input::join_master, {.now = now, .effects = effects});
-  reserve_ = false;
+  Step step{.now = now, .effects = effects};
+  set_reserve(false, step);
   awaits_other_ = false;
 }
 

@@ -23,16 +23,19 @@ void StandingOrders::hold(StandingOrder order) {
 }
 
 void StandingOrders::maintain(StandingOrder order) {
-  if (order.instance.empty()) maintenance_.clear();
-  if (maintains_node()) return;
   remove(maintenance_, order.instance);
-  maintenance_.push_back(std::move(order));
+  const auto position = order.instance.empty() ? maintenance_.begin() : maintenance_.end();
+  maintenance_.insert(position, std::move(order));
 }
 
 const StandingOrder *StandingOrders::hold_of(std::string_view instance) const { return find(held_, instance); }
 
 const StandingOrder *StandingOrders::maintenance_of(std::string_view instance) const {
-  return maintains_node() ? &maintenance_.front() : find(maintenance_, instance);
+  const auto *own = find(maintenance_, instance);
+  if (!maintains_node()) return own;
+  const auto &node = maintenance_.front();
+  const bool lasts_longer = own != nullptr && node.until > 0 && (own->until == 0 || own->until > node.until);
+  return lasts_longer ? own : &node;
 }
 
 bool StandingOrders::release(std::string_view instance) { return remove(held_, instance); }

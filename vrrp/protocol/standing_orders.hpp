@@ -5,9 +5,13 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/address.hpp"
+#include "base/strong.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -22,6 +26,9 @@ struct StandingOrder {
   double until = 0;
   /// Of a hold: until another router has been master.
   bool awaits_other = false;
+  /// Of a hold: the master that the instance follows, and the highest priority heard from it.
+  std::optional<base::IpAddress> master{};
+  base::Priority master_priority{};
 
   bool operator==(const StandingOrder &) const = default;
 };
@@ -33,11 +40,13 @@ class StandingOrders {
   const List &held() const { return held_; }
   const List &maintenance() const { return maintenance_; }
 
-  /// In place of what was said of the same instance; the whole node's outweighs everything.
+  /// Each replaces what was said of the same instance. The maintenance of the whole node and that of an instance
+  /// are kept side by side, and each has its own end.
   void hold(StandingOrder order);
   void maintain(StandingOrder order);
   /// Null: none.
   const StandingOrder *hold_of(std::string_view instance) const;
+  /// The instance's own or the whole node's, whichever lasts longer.
   const StandingOrder *maintenance_of(std::string_view instance) const;
   bool maintains_node() const { return !maintenance_.empty() && maintenance_.front().instance.empty(); }
 

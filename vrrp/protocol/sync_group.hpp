@@ -88,6 +88,8 @@ class SyncGroup {
   void call_back(base::Instant now, GroupEffects &effects);
 
   State state() const { return state_; }
+  /// Whether any member still waits for its successor.
+  bool makes_room() const;
   std::size_t size() const { return members_.size(); }
 
  private:
@@ -100,7 +102,6 @@ class SyncGroup {
   void bring_together(bool running_are_masters, base::Instant now, GroupEffects &effects);
   void level(base::Instant now, GroupEffects &effects);
   void apply_health(std::size_t cause, base::Instant now, GroupEffects &effects);
-  bool makes_room() const;
   void go_on_making_room(std::size_t mark, base::Instant now, GroupEffects &effects);
   void end_faulty(std::size_t member, base::Instant now, GroupEffects &effects);
   void set_gates(bool open);

@@ -48,6 +48,12 @@ void Cluster::befall(const Mishap &mishap) {
   look_at_sessions();
 }
 
+void Cluster::act(std::size_t node, const std::function<void(Node &, Instant)> &action) {
+  action(nodes_[node], now_);
+  post(node);
+  look_at_sessions();
+}
+
 void Cluster::strike(const Mishap &mishap) {
   auto &node = nodes_[mishap.node];
   const auto &object = mishap.object;

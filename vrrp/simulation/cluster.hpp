@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -82,6 +83,8 @@ class Cluster {
   /// From now on the timers of all other nodes fire a little late, each later than the one before it, so
   /// that `node` wins every race.
   void favour(std::size_t node) { favoured_ = node; }
+  /// Calls action(node, now) for what no Mishap can say, such as a command and its answer.
+  void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
   void run_until(base::Instant end);
   /// Until just after the next advert of this instance; no longer than `limit`.

@@ -168,6 +168,13 @@ void Node::hand_over(Instant now) {
   });
 }
 
+void Node::reload(Instant now) {
+  handle(now, [&] {
+    for (std::size_t at = 0; at < instances_.size(); ++at) instances_[at].reconfigure(plan_->instances[at], now);
+    refresh();
+  });
+}
+
 void Node::execute(vrrp::Order order, vrrp::OrderExecutor::Done done, Instant now) {
   handle(now, [&] { orders_->execute(std::move(order), std::move(done), now); });
 }

@@ -93,8 +93,8 @@ class Node {
   void set_fault(const vrrp::Fault &fault, bool there, base::Instant now);
   /// Whatever else a router can be told.
   void tell(std::size_t instance, const vrrp::RouterInput &input);
-  /// Finds out how all are; to be said when the plan's priorities have changed.
-  void look(base::Instant now);
+  /// The instances of the plan have other settings now.
+  void reload(base::Instant now);
 
   /// When something is due; far away if nothing is.
   base::Instant next();
@@ -155,6 +155,7 @@ class Node {
   void await_link(vrrp::InstanceDriver &instance);
   void probe_links(base::Instant now);
   vrrp::Health judge(std::size_t instance) const;
+  void look(base::Instant now);
   void refresh();
   void run_check(std::size_t script, base::Instant now);
   void carry_out(std::size_t instance, const vrrp::Effect &effect);

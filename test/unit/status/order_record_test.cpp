@@ -18,7 +18,12 @@ namespace {
 
 StandingOrders some_orders() {
   StandingOrders orders;
-  orders.hold({.instance = "VI 1", .by = "root (login \"anna\")", .since = 1797565331.25, .awaits_other = true});
+  orders.hold({.instance = "VI 1",
+               .by = "root (login \"anna\")",
+               .since = 1797565331.25,
+               .awaits_other = true,
+               .master = base::IpAddress::parse("10.0.0.8"),
+               .master_priority = base::Priority{100}});
   orders.maintain({.instance = "", .by = "root", .since = 1797565332, .until = 1797569999});
   return orders;
 }

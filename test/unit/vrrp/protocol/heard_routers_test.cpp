@@ -56,4 +56,15 @@ TEST_CASE("a second master appears once, however often it is heard, until it has
   CHECK(rivals.appears(start + 8s, 3600ms));
 }
 
+TEST_CASE("an advert of the master just preempted is no second master, but a later one is") {
+  const auto preempted = *base::IpAddress::parse("10.0.0.8");
+  const base::Instant now{std::chrono::hours{1}};
+  SecondMaster rivals;
+  CHECK_FALSE(rivals.has_crossed(preempted, now));
+  rivals.note_preempted(preempted, now);
+  CHECK(rivals.has_crossed(preempted, now + std::chrono::milliseconds{1}));
+  CHECK_FALSE(rivals.has_crossed(*base::IpAddress::parse("10.0.0.9"), now));
+  CHECK_FALSE(rivals.has_crossed(preempted, now + SecondMaster::time_to_yield));
+}
+
 }  // namespace heard_routers_test

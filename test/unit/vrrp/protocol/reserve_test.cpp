@@ -31,7 +31,7 @@ const std::vector<Row> router_rows{
      "start; expire master_down; wait 100", "room",
      "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
     {"until it hears who is master now, whose reserve it is", making_room, "hear 10.0.0.8 90",
-     "-addresses; -advert; master_down@7318.75; relieved MASTER>BACKUP; notify backup"},
+     "-addresses; -advert; master_down@7728.42; relieved MASTER>BACKUP; notify backup"},
     {"or in whose shade it has a fault", "start; expire master_down; room faulted; wait 100", "hear 10.0.0.8 90",
      "-addresses; -advert; relieved MASTER>FAULT; notify fault"},
     {"nobody has come: it is master as before, and says so", making_room, "expire advert",
@@ -39,11 +39,11 @@ const std::vector<Row> router_rows{
     {"but who wakes up late listens first", making_room, "expire advert 1500",
      "advert@10718.8; stalled_alone MASTER>MASTER"},
     {"forced, it goes all the same", forced, "expire advert",
-     "-addresses; master_down@9218.75; unrelieved MASTER>BACKUP; notify backup"},
-    {"and comes back for nobody's absence", gone, "expire master_down", "master_down@12828.1"},
+     "-addresses; master_down@9628.42; unrelieved MASTER>BACKUP; notify backup"},
+    {"and comes back for nobody's absence", gone, "expire master_down", "master_down@13647.5"},
     {"but when another router has been master",
      "start; expire master_down; room forced; expire advert; hear 10.0.0.8 90", "expire master_down",
-     "send 100; +addresses; announce 5; advert@10218.8; announce_again@14218.8; master_silent BACKUP>MASTER; notify "
+     "send 100; +addresses; announce 5; advert@10628.4; announce_again@14628.4; master_silent BACKUP>MASTER; notify "
      "master"},
     {"one that resigns as well is no successor", making_room, "hear 10.0.0.8 0", ""},
     {"saying it twice changes nothing", making_room, "room", ""},
@@ -53,21 +53,22 @@ const std::vector<Row> router_rows{
     {"unless that waits for a successor too", making_room, "retire", "-advert; advert@4759.38; retiring MASTER>MASTER"},
     {"called back meanwhile, it stays", making_room, "back",
      "send 100; announce 5; advert@4709.38; announce_again@8709.38; heard_nobody MASTER>MASTER"},
-    {"a reserve follows a master of lower priority", reserve, "hear 10.0.0.8 90", "master_down@7818.75"},
-    {"takes over from one that resigns", reserve, "hear 10.0.0.8 0",
-     "master_down@4818.75; master_resigned BACKUP>BACKUP"},
+    {"a reserve follows a master of lower priority", reserve, "hear 10.0.0.8 90", "master_down@8228.42"},
+    {"takes over from one that resigns, but later than any other backup", reserve, "hear 10.0.0.8 0",
+     "master_down@5228.42; master_resigned BACKUP>BACKUP"},
     {"and preempts as ever once it is called back", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back",
      "hear 10.0.0.8 90", "preempting BACKUP>BACKUP"},
     {"or at once", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back", "preempt",
      "send 100; +addresses; announce 5; -master_down; advert@4709.38; announce_again@3729.38; preempted BACKUP>MASTER; "
      "notify master"},
     {"but not from its better", "start; hear 10.0.0.8 110; back", "preempt", ""},
-    {"who was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "room", "master_down@4109.38"},
+    {"who was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "room",
+     "master_down@4019.04; master_down@4519.04"},
     {"who has been master since is no reserve any more",
      "start; expire master_down; room; wait 100; hear 10.0.0.8 90; expire master_down; hear 10.0.0.8 110",
      "hear 10.0.0.8 90", "preempting BACKUP>BACKUP"},
     {"a fault does not end it", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; fault; clear",
-     "hear 10.0.0.8 90", "master_down@7318.75"},
+     "hear 10.0.0.8 90", "master_down@7728.42; following BACKUP>BACKUP"},
 };
 
 constexpr std::string_view masters_make_room = "start; expire a master_down; expire b master_down; room; wait 100";
@@ -133,6 +134,29 @@ TEST_CASE("a sync group makes room as a whole") {
   bench.run(row.given);
   CHECK(bench.run(row.input) == row.expected);
   CHECK(bench.states() == row.states);
+}
+
+TEST_CASE("a held backup waits as others do if it has one unicast peer, and in the report of an earlier release") {
+  const auto tweak = GENERATE(Tweak{[](RouterConfig &config) { config.unicast_peers = 1; }},
+                              Tweak{[](RouterConfig &config) { config.revision = 0; }});
+  Bench bench{tweak};
+  bench.run(reserve);
+  CHECK(bench.run("hear 10.0.0.8 0") == "master_down@4818.75; master_resigned BACKUP>BACKUP");
+}
+
+TEST_CASE("a takeover is explained by how the master went") {
+  CHECK(Bench{}
+            .run("start; hear 10.0.0.8 110; hear 10.0.0.8 0; expire master_down")
+            .ends_with("master_left BACKUP>MASTER; notify master"));
+  CHECK(Bench{}
+            .run("start; hear 10.0.0.8 110; lose; expire master_down")
+            .ends_with("master_silent BACKUP>MASTER; notify master"));
+}
+
+TEST_CASE("a router in fault forgets its master") {
+  Bench bench;
+  bench.run("start; hear 10.0.0.8 110; fault");
+  CHECK(!bench.router().master());
 }
 
 TEST_CASE("who becomes an owner is nobody's reserve") {

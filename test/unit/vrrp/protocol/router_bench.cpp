@@ -52,7 +52,8 @@ constexpr std::array<std::string_view, why_count> why_names{"started",
                                                             "not_succeeded",
                                                             "master_lost",
                                                             "relieved",
-                                                            "unrelieved"};
+                                                            "unrelieved",
+                                                            "master_left"};
 
 template <class Names, class Enum>
 std::string_view name_of(const Names &names, Enum value) {
@@ -116,6 +117,7 @@ std::string to_text(const Effect &effect) { return std::visit(Text{}, effect); }
 RouterConfig bench_config() {
   RouterConfig config;
   config.vrid = base::Vrid{51};
+  config.revision = current_revision;
   return config;
 }
 

@@ -113,7 +113,7 @@ const std::vector<Row> backup_rows{
      {},
      "start; hear 10.0.0.8 99; hear 10.0.0.8 0",
      "expire master_down",
-     "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_silent BACKUP>MASTER; "
+     "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_left BACKUP>MASTER; "
      "notify master"},
     {"a resigning master is replaced after the skew time",
      {},
@@ -454,7 +454,7 @@ const std::vector<Row> moment_rows{
      {},
      "start; hear 10.0.0.8 102; hear 10.0.0.8 0",
      "expire master_down",
-     "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_silent BACKUP>MASTER; "
+     "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_left BACKUP>MASTER; "
      "notify master"},
     {"and who tells a rival to go",
      {},

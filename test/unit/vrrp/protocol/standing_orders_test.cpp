@@ -21,11 +21,23 @@ TEST_CASE("the node's maintenance is that of every instance, whenever it comes")
   CHECK(orders.maintenance_of("VI_2") == nullptr);
   orders.maintain(order(""));
   orders.maintain(order("VI_1"));
-  CHECK(orders.maintenance().size() == 1);
+  CHECK(orders.maintenance().size() == 2);
   CHECK(orders.maintenance_of("VI_2") == orders.maintenance().data());
   CHECK(orders.end_maintenance(""));
   CHECK(!orders.end_maintenance(""));
   CHECK(orders.maintenance_of("VI_1") == nullptr);
+}
+
+TEST_CASE("the maintenance of an instance and that of the node each keep their end") {
+  StandingOrders orders;
+  orders.maintain(order("VI_1"));
+  orders.maintain(order("", 4000));
+  orders.maintain(order("VI_2", 3000));
+  CHECK(orders.maintenance_of("VI_1")->until == 0);
+  CHECK(orders.maintenance_of("VI_2")->until == 4000);
+  CHECK(orders.expire(4000));
+  CHECK(orders.maintenance_of("VI_1") != nullptr);
+  CHECK(orders.maintenance_of("VI_2") == nullptr);
 }
 
 TEST_CASE("the last word on an instance counts") {

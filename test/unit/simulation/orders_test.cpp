@@ -1,0 +1,169 @@
+// The commands of keepalivedctl, executed by simulated nodes.
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "catch.hpp"
+#include "simulation/files.hpp"
+#include "vrrp/simulation/scenarios.hpp"
+
+namespace orders_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using Failure = simulation::Mishap::Kind;
+using Command = vrrp::Order::Kind;
+using vrrp::State;
+
+namespace {
+
+std::string plain(int priority) { return instance("priority " + std::to_string(priority)); }
+
+std::string checked(int priority, const std::string &weight = "weight -60") {
+  return script(weight) + instance("priority " + std::to_string(priority) + "\n track_script { chk }");
+}
+
+/// A cluster at rest.
+struct Site {
+  explicit Site(const std::vector<std::string> &texts) : plans{Files{texts}.plans()}, cluster{plans.at(0)} {
+    simulation::prepare(cluster, {});
+  }
+
+  /// Runs until the command is answered.
+  vrrp::Outcome execute(std::size_t node, const vrrp::Order &order) {
+    std::optional<vrrp::Outcome> outcome;
+    const auto done = [&](const std::vector<vrrp::Outcome> &outcomes) { outcome = outcomes.at(0); };
+    cluster.act(node, [&](simulation::Node &it, base::Instant now) { it.execute(order, done, now); });
+    for (int turn = 0; turn < 100 && !outcome; ++turn) cluster.run_for(100ms);
+    REQUIRE(outcome);
+    return *outcome;
+  }
+
+  std::optional<std::size_t> master_at_rest() {
+    cluster.run_for(15s);
+    return simulation::master_of(cluster);
+  }
+
+  std::optional<std::size_t> master_after(Failure failure, std::size_t node) {
+    cluster.befall({failure, node, "chk"});
+    return master_at_rest();
+  }
+
+  double time_of_day() const { return base::in_seconds(cluster.now().time_since_epoch()); }
+
+  std::vector<simulation::ClusterPlan> plans;
+  simulation::Cluster cluster;
+};
+
+}  // namespace
+
+TEST_CASE("a hold ends when the check of the new master fails") {
+  Site site{{checked(150), checked(100)}};
+  REQUIRE(site.execute(0, {}).done);
+  CHECK(site.master_at_rest() == 1U);
+  CHECK(site.master_after(Failure::script_fails, 1) == 0U);
+}
+
+TEST_CASE("a hold lasts while the checks of both nodes fail") {
+  Site site{{checked(150), checked(100)}};
+  REQUIRE(site.execute(0, {}).done);
+  site.master_after(Failure::script_fails, 0);
+  CHECK(site.master_after(Failure::script_fails, 1) == 1U);
+  CHECK(site.master_after(Failure::script_recovers, 0) == 0U);
+}
+
+TEST_CASE("a hold on the backup ends too, also if the check fails while the held daemon is stopped") {
+  Site site{{checked(150), checked(100)}};
+  REQUIRE(site.execute(1, {}).done);
+  site.master_after(Failure::stops, 1);
+  CHECK(site.master_after(Failure::script_fails, 0) == 0U);
+  CHECK(site.master_after(Failure::starts, 1) == 1U);
+}
+
+TEST_CASE("failover to a node whose check fails is undone unless it is forced") {
+  const auto failing = GENERATE(std::size_t{0}, std::size_t{1});
+  const auto healthy = 1 - failing;
+  Site site{{checked(150), checked(100)}};
+  REQUIRE(site.master_after(Failure::script_fails, failing) == healthy);
+  const auto refused = site.execute(healthy, {});
+  CHECK_FALSE(refused.done);
+  CHECK(refused.text.find("--force") != std::string::npos);
+  CHECK(site.cluster.node(healthy).state(0) == State::master);
+  CHECK(site.master_at_rest() == healthy);
+  CHECK(site.execute(healthy, {.forced = true}).done);
+  CHECK(site.master_at_rest() == failing);
+}
+
+TEST_CASE("failover works where the weight is too small to matter") {
+  const auto *weight = GENERATE("weight 2", "weight -20", "weight -25", "weight -50");
+  Site site{{checked(150, weight), checked(100, weight)}};
+  CHECK(site.execute(0, {}).done);
+  CHECK(site.master_at_rest() == 1U);
+}
+
+TEST_CASE("a held node takes over only if no ordinary backup does") {
+  Site site{{plain(150), plain(120), plain(2)}};
+  REQUIRE(site.execute(0, {}).done);
+  REQUIRE(site.master_at_rest() == 1U);
+  SECTION("after failover") { CHECK(site.execute(1, {}).done); }
+  SECTION("after maintenance on") { CHECK(site.execute(1, {.kind = Command::maintenance}).done); }
+  SECTION("after a crash") { site.cluster.befall({Failure::dies, 1}); }
+  CHECK(site.master_at_rest() == 2U);
+  CHECK(site.master_after(Failure::dies, 2) == 0U);
+}
+
+TEST_CASE("failover returns the VIP to the held node of a pair") {
+  Site site{{plain(150), plain(100)}};
+  REQUIRE(site.execute(0, {}).done);
+  CHECK(site.execute(1, {}).done);
+  CHECK(site.master_at_rest() == 0U);
+}
+
+TEST_CASE("a named maintenance outlasts a timed one of the whole node, in either order") {
+  Site site{{plain(150), plain(100)}};
+  std::vector<vrrp::Order> orders{{.kind = Command::maintenance, .names = {"VI_1"}},
+                                  {.kind = Command::maintenance, .until = site.time_of_day() + 5}};
+  if (GENERATE(false, true)) std::swap(orders[0], orders[1]);
+  for (const auto &order : orders) REQUIRE(site.execute(0, order).done);
+  CHECK(site.master_at_rest() == 1U);
+  CHECK(site.execute(0, {.kind = Command::end_maintenance, .names = {"VI_1"}}).done);
+  CHECK(site.master_at_rest() == 0U);
+}
+
+TEST_CASE("maintenance is refused on a backup whose master has just died") {
+  Site site{{plain(150), plain(100)}};
+  site.cluster.befall({Failure::dies, 0});
+  site.cluster.run_for(1s);
+  const auto outcome = site.execute(1, {.kind = Command::maintenance});
+  CHECK_FALSE(outcome.done);
+  CHECK(outcome.text.find("--force") != std::string::npos);
+  CHECK(site.master_at_rest() == 1U);
+}
+
+TEST_CASE("maintenance names the successor, and the node then forgets it") {
+  Site site{{plain(150), plain(100)}};
+  CHECK(site.execute(0, {.kind = Command::maintenance}).text.find("is master now (100)") != std::string::npos);
+  CHECK_FALSE(site.cluster.node(0).router(0).master());
+}
+
+TEST_CASE("a timed maintenance ends even if its timer fires early") {
+  double time_of_day = 1000;
+  vrrp::OrderExecutor executor{{.instances = [] { return vrrp::OrderExecutor::Instances{}; },
+                                .time_of_day = [&](base::Instant) { return time_of_day; },
+                                .refresh = [](base::Instant) {},
+                                .keep = [](const vrrp::StandingOrders &) {}}};
+  const base::Instant start{1h};
+  executor.execute(
+      {.kind = Command::maintenance, .until = 1002}, [](const auto &) {}, start);
+  REQUIRE(executor.deadline() == start + 2s);
+  time_of_day = 1001.75;
+  executor.expire(start + 2s);
+  CHECK(executor.standing().maintains_node());
+  REQUIRE(executor.deadline() == start + 2250ms);
+  time_of_day = 1002;
+  executor.expire(start + 2250ms);
+  CHECK_FALSE(executor.standing().maintains_node());
+  CHECK_FALSE(executor.deadline());
+}
+
+}  // namespace orders_test

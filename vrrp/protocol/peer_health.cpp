@@ -1,0 +1,41 @@
+#include "vrrp/protocol/peer_health.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace sempervivum::vrrp {
+namespace {
+
+int total_of(std::span<const int> weights) { return std::accumulate(weights.begin(), weights.end(), 0); }
+
+bool is_drop_by_weight(base::Priority from, base::Priority to, std::span<const int> weights) {
+  const auto explains = [&](int weight) { return std::max(from.value() - weight, 1) == to.value(); };
+  return to < from && (explains(total_of(weights)) || std::ranges::any_of(weights, explains));
+}
+
+}  // namespace
+
+void PeerHealth::note(const HeardAdvert &advert, std::span<const int> weights) {
+  if (weights.empty()) return;
+  const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
+  if (known == peaks_.end()) {
+    if (peaks_.size() == max_peers) peaks_.erase(peaks_.begin());
+    return peaks_.push_back({advert.sender, advert.priority});
+  }
+  // A drop that no weight explains is taken for a new configuration.
+  if (!is_drop_by_weight(known->priority, advert.priority, weights)) known->priority = advert.priority;
+}
+
+bool PeerHealth::seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const {
+  if (weights.empty()) return false;
+  const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
+  if (known != peaks_.end() && advert.priority < known->priority) return true;
+  const int total = total_of(weights);
+  const int theirs = advert.priority.value();
+  const int lowest = own.value() - total;
+  // Priorities do not fall below 1.
+  if (lowest <= 1) return theirs == 1;
+  return theirs < lowest && theirs + total > lowest;
+}
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,40 @@
+/// Infers from the priority of a peer whether its weighted checks fail.
+///
+/// An advert says nothing about checks, but the nodes of a cluster usually track the same things with the same
+/// weights. With that assumption a peer is taken to fail in two cases:
+///   * Its priority is lower than it has been, by exactly one of our weights or by all of them.
+///   * Its priority is so low that it would not take over even if all our checks failed, although it would with
+///     the weights added. With priority 150 and weight -60 that is 31 to 89.
+/// A peer that failed before it was first heard, and whose priority is in neither range, is not recognised.
+///
+/// Pure. Without weights nothing is stored and no peer is taken to fail.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <vector>
+
+#include "base/address.hpp"
+#include "base/strong.hpp"
+#include "vrrp/protocol/router_config.hpp"
+
+namespace sempervivum::vrrp {
+
+class PeerHealth {
+ public:
+  static constexpr std::size_t max_peers = 8;
+
+  /// `weights`: the absolute values of the instance's weights that are not 0.
+  void note(const HeardAdvert &advert, std::span<const int> weights);
+  /// `advert` has been noted. `own`: our priority while our checks pass.
+  bool seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
+
+ private:
+  struct Peak {
+    base::IpAddress sender;
+    base::Priority priority;
+  };
+  std::vector<Peak> peaks_;
+};
+
+}  // namespace sempervivum::vrrp
