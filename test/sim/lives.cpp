@@ -15,9 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "parser/cluster.hpp"
-#include "parser/load.hpp"
-#include "sim/random.hpp"
+#include "sim/habits.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
 namespace {
@@ -25,57 +23,13 @@ namespace {
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using Kind = simulation::Mishap::Kind;
+using sim::interfaces;
 using sim::Random;
+using sim::script;
 
-constexpr auto script = "chk";
-constexpr std::array<const char *, 2> interfaces{"eth0", "eth1"};
 /// None, members of a group that go their own ways, a best node that leaves mastership to others, and one
 /// that nobody hears.
 constexpr std::array<std::string_view, 4> defects{"", "apart", "content", "unheard"};
-
-/// What the nodes of a life have in common.
-struct Habits {
-  std::string protocol;
-  std::string check;
-  bool nopreempt = false;
-  unsigned members = 1;
-};
-
-Habits choose_habits(Random &random) {
-  constexpr std::array<const char *, 4> protocols{"version 2\n advert_int 1", "version 3\n advert_int 1",
-                                                  "version 3\n advert_int 0.1", "version 2\n advert_int 2"};
-  constexpr std::array<const char *, 4> weights{"", "weight -60", "weight 60", "weight 2"};
-  Habits habits;
-  habits.protocol = random.pick<const char *>(protocols);
-  habits.members = random.chance(300) ? 2 : 1;
-  // Members of a group have no weights.
-  habits.check = habits.members > 1 ? "" : random.pick<const char *>(weights);
-  habits.nopreempt = random.chance(300);
-  return habits;
-}
-
-std::string file_of(const Habits &habits, unsigned priority) {
-  auto text = fmt::format("vrrp_script {} {{ script /bin/true\n interval 1\n {}\n}}\n", script, habits.check);
-  if (habits.members > 1) text += "vrrp_sync_group G { group { VI_1\n VI_2\n } }\n";
-  for (unsigned at = 1; at <= habits.members; ++at)
-    text += fmt::format(
-        "vrrp_instance VI_{0} {{ state BACKUP\n interface {1}\n virtual_router_id {0}\n priority {2}\n {3}\n {4}\n"
-        " virtual_ipaddress {{ 10.0.0.{0}/24 }}\n track_script {{ {5} }}\n}}\n",
-        at, interfaces.at(at - 1), priority, habits.protocol, habits.nopreempt ? "nopreempt" : "", script);
-  return text;
-}
-
-std::vector<parser::Loaded> choose_nodes(Random &random, const Habits &habits) {
-  std::vector<parser::Loaded> nodes;
-  const auto count = random.between(2U, 4U);
-  for (unsigned node = 0; node < count; ++node) {
-    parser::MemoryFiles files{{{"keepalived.conf", file_of(habits, 150 - 10 * node)}}};
-    parser::LoadOptions options;
-    options.source.file = "keepalived.conf";
-    nodes.push_back(parser::load(options, files));
-  }
-  return nodes;
-}
 
 simulation::Mishap choose_mishap(Random &random, std::size_t nodes) {
   constexpr std::array kinds{Kind::starts,          Kind::dies,       Kind::stops,        Kind::freezes,
@@ -113,17 +67,15 @@ void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
 /// What is wrong at the end; empty: nothing.
 std::string live(std::uint64_t seed, std::string_view defect) {
   Random random{seed};
-  const auto habits = choose_habits(random);
-  const auto loaded = choose_nodes(random, habits);
-  std::vector<parser::NodeFile> nodes;
-  for (const auto &one : loaded) nodes.push_back({fmt::format("node {}", nodes.size()), &one});
-  auto plans = simulation::cluster_plans(nodes);
+  const auto habits = sim::choose_habits(random);
+  const auto nodes = random.between(2U, 4U);
+  auto plans = sim::plans_of(habits, nodes);
   if (plans.size() != 1) return fmt::format("{} clusters instead of one", plans.size());
   put_in(defect, plans.front());
   simulation::Cluster cluster{plans.front()};
   simulation::prepare(cluster, {});
   for (auto count = random.between(1U, 12U); count > 0; --count) {
-    cluster.befall(choose_mishap(random, nodes.size()));
+    cluster.befall(choose_mishap(random, nodes));
     cluster.run_for(random.between(0s, 6s));
   }
   mend(cluster);

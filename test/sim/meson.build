@@ -44,3 +44,11 @@ test('lives from files', lives, args: [get_option('b_sanitize') == 'none' ? '200
 foreach defect : ['apart', 'content', 'unheard']
   test('notices ' + defect + ' lives', lives, args: ['200', '0', defect], suite: 'sim')
 endforeach
+
+# The commands of an operator among failing checks.
+orders = executable('orders', 'orders.cpp',
+  implicit_include_directories: false,
+  include_directories: include_directories('..'),
+  dependencies: [simulation_dep])
+test('lives with orders', orders, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
+test('notices stubborn holds', orders, args: ['500', '0', 'stubborn'], suite: 'sim', timeout: 300)

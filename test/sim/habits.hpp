@@ -1,0 +1,66 @@
+/// Draws the configuration files of a cluster, for `lives` and `orders`.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "parser/cluster.hpp"
+#include "parser/load.hpp"
+#include "sim/random.hpp"
+#include "vrrp/simulation/cluster_plan.hpp"
+
+namespace sempervivum::sim {
+
+inline constexpr auto script = "chk";
+inline constexpr std::array<const char *, 2> interfaces{"eth0", "eth1"};
+
+/// What the nodes of a life have in common.
+struct Habits {
+  std::string protocol;
+  std::string check;
+  bool nopreempt = false;
+  unsigned members = 1;
+};
+
+inline Habits choose_habits(Random &random) {
+  constexpr std::array<const char *, 4> protocols{"version 2\n advert_int 1", "version 3\n advert_int 1",
+                                                  "version 3\n advert_int 0.1", "version 2\n advert_int 2"};
+  constexpr std::array<const char *, 4> weights{"", "weight -60", "weight 60", "weight 2"};
+  Habits habits;
+  habits.protocol = random.pick<const char *>(protocols);
+  habits.members = random.chance(300) ? 2 : 1;
+  // Members of a group have no weights.
+  habits.check = habits.members > 1 ? "" : random.pick<const char *>(weights);
+  habits.nopreempt = random.chance(300);
+  return habits;
+}
+
+inline std::string file_of(const Habits &habits, unsigned priority) {
+  auto text = fmt::format("vrrp_script {} {{ script /bin/true\n interval 1\n {}\n}}\n", script, habits.check);
+  if (habits.members > 1) text += "vrrp_sync_group G { group { VI_1\n VI_2\n } }\n";
+  for (unsigned at = 1; at <= habits.members; ++at)
+    text += fmt::format(
+        "vrrp_instance VI_{0} {{ state BACKUP\n interface {1}\n virtual_router_id {0}\n priority {2}\n {3}\n {4}\n"
+        " virtual_ipaddress {{ 10.0.0.{0}/24 }}\n track_script {{ {5} }}\n}}\n",
+        at, interfaces.at(at - 1), priority, habits.protocol, habits.nopreempt ? "nopreempt" : "", script);
+  return text;
+}
+
+/// The nodes are in the order of their priorities, the highest first.
+inline std::vector<simulation::ClusterPlan> plans_of(const Habits &habits, unsigned count) {
+  std::vector<parser::Loaded> loaded;
+  for (unsigned node = 0; node < count; ++node) {
+    parser::MemoryFiles files{{{"keepalived.conf", file_of(habits, 150 - 10 * node)}}};
+    parser::LoadOptions options;
+    options.source.file = "keepalived.conf";
+    loaded.push_back(parser::load(options, files));
+  }
+  std::vector<parser::NodeFile> nodes;
+  for (const auto &one : loaded) nodes.push_back({fmt::format("node {}", nodes.size()), &one});
+  return simulation::cluster_plans(nodes);
+}
+
+}  // namespace sempervivum::sim
