@@ -57,7 +57,7 @@ void Instance::reassure() {
 }
 
 HandoverState::Instance Instance::remembered() const {
-  return {.name = plan().name, .vrid = plan().router.vrid, .memory = router().memory(), .sequence = port_.sequence()};
+  return {.name = plan().name, .vrid = plan().router.vrid, .memory = router().snapshot(), .sequence = port_.sequence()};
 }
 
 void Instance::on_new_health(const Health &before) {

@@ -47,7 +47,7 @@ bool is_covered(const Report &report, const EventRecord &decision) {
   // A router that resumes after a handover leaves INIT without an input, and a new life begins after that.
   const auto is_start = [](const vrrp::RecordedInput &one) { return one.input.what == What::start; };
   if (!life->before.started && std::ranges::none_of(life->inputs, is_start)) return false;
-  if (decision.from == vrrp::State::init && life->before.memory.state != vrrp::State::init) return false;
+  if (decision.from == vrrp::State::init && life->before.state != vrrp::State::init) return false;
   const auto first = std::ranges::find_if(life->inputs, [](const vrrp::RecordedInput &one) {
     return one.input.what != What::source && one.input.what != What::gate;
   });

@@ -2,10 +2,26 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <type_traits>
 
-#include "daemon/status/json.hpp"
 #include "daemon/status/record.hpp"
+
+namespace sempervivum::vrrp {
+
+BOOST_DESCRIBE_STRUCT(HeardAdvert, (), (sender, priority, interval))
+BOOST_DESCRIBE_STRUCT(OwnerConflict, (), (rival, patience_ends, last_heard))
+BOOST_DESCRIBE_STRUCT(Room, (), (patience, forced, for_fault))
+BOOST_DESCRIBE_STRUCT(AnnouncePolicy, (),
+                      (repeat, delay, refresh, refresh_repeat, lower_priority_delay, lower_priority_repeat))
+
+/// The key `room` of a master in MasterPhase::making_room.
+struct MakingRoom : Room {
+  base::Instant since{};
+};
+BOOST_DESCRIBE_STRUCT(MakingRoom, (Room), (since))
+
+}  // namespace sempervivum::vrrp
 
 namespace sempervivum::daemon {
 namespace {
@@ -25,61 +41,35 @@ struct Reason {
 constexpr std::array reasons{Reason{Why::faulted, "own"}, Reason{Why::group_faulted, "group's"},
                              Reason{Why::yielded, "own accord"}, Reason{Why::group_left, "group's accord"}};
 
-template <class Fields, class T>
-void describe(Fields &fields, T &value);
-
-template <class T>
-concept Optional = requires(const T &value) { value.has_value(); };
-
-template <class T>
-constexpr bool is_strong = requires(const T &value) { value.value(); } && !Optional<T>;
-
-template <class T>
-constexpr bool has_fields =
-    std::is_same_v<T, HeardAdvert> || std::is_same_v<T, OwnerConflict> || std::is_same_v<T, AnnouncePolicy> ||
-    std::is_same_v<T, vrrp::Room> || std::is_same_v<T, vrrp::MakingRoom>;
-
+/// Writes as record::write() does, but enums as numbers and instants from 1970 on.
 class Writer {
  public:
-  Writer(json::object &out, base::Instant epoch) : out_{out}, epoch_{epoch} {}
+  Writer(parser::JsonWriter &json, base::Instant epoch) : json_{json}, epoch_{epoch} {}
 
   template <class T>
-  void operator()(std::string_view key, const T &value) {
-    out_[key] = written(value);
+  void operator()(std::string_view key, const T &value) const {
+    if constexpr (std::is_same_v<T, base::Instant>) {
+      record::write(json_.key(key), value == never ? std::nullopt : std::optional{value - epoch_});
+    } else if constexpr (std::is_enum_v<T>) {
+      json_.member(key, static_cast<std::int64_t>(value));
+    } else if constexpr (record::Optional<T>) {
+      if (value) return (*this)(key, *value);
+      json_.key(key).raw("null");
+    } else if constexpr (base::Described<T>) {
+      json_.key(key).begin_object();
+      base::for_each_member(value, *this);
+      json_.end_object();
+    } else {
+      record::write(json_.key(key), value);
+    }
   }
 
  private:
-  static json::value written(bool value) { return value; }
-  static json::value written(base::Duration value) { return value.count(); }
-  json::value written(base::Instant value) const { return (value - epoch_).count(); }
-  static json::value written(const base::IpAddress &value) { return json::string{value.to_string()}; }
-  template <class T>
-  static json::value written(T value)
-    requires std::is_integral_v<T> || std::is_enum_v<T>
-  {
-    return static_cast<std::int64_t>(value);
-  }
-  template <class T>
-  static json::value written(T value)
-    requires is_strong<T>
-  {
-    return static_cast<std::int64_t>(value.value());
-  }
-  json::value written(const Optional auto &value) const { return value ? written(*value) : json::value(nullptr); }
-  template <class T>
-  json::value written(const T &value) const
-    requires has_fields<T>
-  {
-    json::object inner;
-    Writer fields{inner, epoch_};
-    describe(fields, value);
-    return inner;
-  }
-
-  json::object &out_;
+  parser::JsonWriter &json_;
   base::Instant epoch_;
 };
 
+/// Limits times to the year 2065 and durations to a month, so that no sum of them overflows.
 class Reader {
  public:
   explicit Reader(const json::object &in) : in_{in} {}
@@ -92,88 +82,33 @@ class Reader {
   bool good() const { return good_; }
 
  private:
-  static bool read(const json::value &from, bool &value) {
-    if (from.is_bool()) value = from.get_bool();
-    return from.is_bool();
-  }
   template <class T>
-  static bool read_number(const json::value &from, std::int64_t lowest, std::int64_t highest, T make) {
-    const bool good = from.is_int64() && from.get_int64() >= lowest && from.get_int64() <= highest;
-    if (good) make(from.get_int64());
-    return good;
-  }
-  /// So that no sum of them overflows: the year 2065, and a month.
-  static constexpr std::int64_t latest = 3'000'000'000'000'000'000;
-  static constexpr std::int64_t longest = 2'600'000'000'000'000;
-
-  static bool read(const json::value &from, base::Duration &value) {
-    return read_number(from, 0, longest, [&](std::int64_t number) { value = base::Duration{number}; });
-  }
-  static bool read(const json::value &from, base::Instant &value) {
-    return read_number(from, 0, latest, [&](std::int64_t number) { value = base::Instant{base::Duration{number}}; });
-  }
-  static bool read(const json::value &from, base::IpAddress &value) {
-    const auto *text = from.if_string();
-    const auto address = text == nullptr ? std::nullopt : base::IpAddress::parse({text->data(), text->size()});
-    if (address) value = *address;
-    return address.has_value();
-  }
-  template <class T>
-  static bool read(const json::value &from, T &value)
-    requires std::is_integral_v<T> || std::is_enum_v<T>
-  {
-    constexpr std::int64_t most = sizeof(T) == 1 ? 255 : sizeof(T) == 2 ? 65535 : 4'294'967'295;
-    return read_number(from, 0, most, [&](std::int64_t number) { value = static_cast<T>(number); });
-  }
-  template <class T>
-  static bool read(const json::value &from, T &value)
-    requires is_strong<T>
-  {
-    return read_number(from, 0, 255, [&](std::int64_t number) { value = T{static_cast<std::uint8_t>(number)}; });
-  }
-  static bool read(const json::value &from, Optional auto &value) { return read(from, value.emplace()); }
-  template <class T>
-  static bool read(const json::value &from, T &value)
-    requires has_fields<T>
-  {
-    Reader fields{as_object(from)};
-    describe(fields, value);
-    return from.is_object() && fields.good();
+  static bool read(const json::value &from, T &value) {
+    if constexpr (std::is_same_v<T, base::Instant>) {
+      return record::read(from, value) && value >= T{} && value <= T{std::chrono::years{95}};
+    } else if constexpr (std::is_same_v<T, base::Duration>) {
+      return record::read(from, value) && value >= T{} && value <= std::chrono::months{1};
+    } else if constexpr (std::is_enum_v<T>) {
+      std::underlying_type_t<T> number{};
+      const bool fits = record::read(from, number);
+      value = T{number};
+      return fits;
+    } else if constexpr (record::Optional<T>) {
+      return read(from, value.emplace());
+    } else if constexpr (base::Described<T>) {
+      Reader fields{as_object(from)};
+      base::for_each_member(value, std::ref(fields));
+      return from.is_object() && fields.good();
+    } else {
+      return record::read(from, value);
+    }
   }
 
   const json::object &in_;
   bool good_ = true;
 };
 
-// The fields, once for both ways. `value` is const for a Writer.
-
-template <class Fields, class T>
-void describe(Fields &fields, T &value) {
-  using Plain = std::remove_const_t<T>;
-  if constexpr (std::is_same_v<Plain, HeardAdvert>) {
-    fields("sender", value.sender);
-    fields("priority", value.priority);
-    fields("interval", value.interval);
-  } else if constexpr (std::is_same_v<Plain, OwnerConflict>) {
-    fields("rival", value.rival);
-    fields("patience_ends", value.patience_ends);
-    fields("last_heard", value.last_heard);
-  } else if constexpr (std::is_same_v<Plain, vrrp::Room>) {
-    fields("patience", value.patience);
-    fields("forced", value.forced);
-    fields("for_fault", value.for_fault);
-  } else if constexpr (std::is_same_v<Plain, vrrp::MakingRoom>) {
-    describe(fields, value.how);
-    fields("since", value.since);
-  } else if constexpr (std::is_same_v<Plain, AnnouncePolicy>) {
-    fields("repeat", value.repeat);
-    fields("delay", value.delay);
-    fields("refresh", value.refresh);
-    fields("refresh_repeat", value.refresh_repeat);
-    fields("lower_priority_delay", value.lower_priority_delay);
-    fields("lower_priority_repeat", value.lower_priority_repeat);
-  }
-}
+// The keys of version 1, for both directions. The value is const for a Writer.
 
 template <class Fields, class T>
 void describe_config(Fields &fields, T &config) {
@@ -213,51 +148,49 @@ void describe_router(Fields &fields, T &router) {
   fields("conflict", router.conflict);
   fields("reserve", router.reserve);
   fields("awaits_other", router.awaits_other);
-  fields("room", router.room);
-  auto &memory = router.memory;
-  fields("state", memory.state);
-  fields("master_interval", memory.master_interval);
-  fields("master", memory.master);
-  for (std::size_t timer = 0; timer < timer_count; ++timer) fields(timer_names[timer], memory.deadlines[timer]);
-  fields("patience_ends", memory.patience_ends);
-  fields("resigned", memory.resigned);
-  fields("may_preempt", memory.may_preempt);
-  fields("knows_peer", memory.knows_peer);
-  fields("listening", memory.listening);
+  fields("state", router.state);
+  fields("master_interval", router.master_interval);
+  fields("master", router.master);
+  for (std::size_t timer = 0; timer < timer_count; ++timer) fields(timer_names[timer], router.deadlines[timer]);
+  fields("patience_ends", router.patience_ends);
+  fields("resigned", router.resigned);
+  fields("may_preempt", router.may_preempt);
+  fields("knows_peer", router.knows_peer);
 }
 
-json::object line_of(const std::string &name, std::string_view what) {
-  return {{"kind", "input"}, {"name", name}, {"what", what}};
+void write_router(parser::JsonWriter &json, const RouterState &router, base::Instant epoch) {
+  const Writer fields{json.key("router").begin_object(), epoch};
+  describe_router(fields, router);
+  fields("listening", router.phase == MasterPhase::listening);
+  const MakingRoom room{router.room, router.resigned_at};
+  fields("room", router.phase == MasterPhase::making_room ? std::optional{room} : std::nullopt);
+  json.end_object();
 }
 
-std::string text(const json::object &line) { return record::to_json(json::value(line)); }
-
-json::object to_object(const std::string &name, const RecordedInput &recorded, base::Instant epoch) {
+void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::Instant epoch) {
   using What = RouterInput::What;
   const auto &[input, adverts, last_advert] = recorded;
-  auto line = line_of(name, to_words(input.what));
-  Writer fields{line, epoch};
+  const Writer fields{json, epoch};
   fields("at", input.at);
-  if (adverts > 0) fields("adverts_before", adverts), fields("last_advert", last_advert);
+  if (adverts > 0) {
+    fields("adverts_before", adverts);
+    fields("last_advert", last_advert);
+  }
   const auto what = input.what;
-  if (what == What::start || what == What::fault || what == What::gate || what == What::recall_reserve ||
-      what == What::link_passes)
+  if (what == What::start || what == What::fault || what == What::gate || what == What::recall_reserve)
     fields("yes", input.yes);
   if (what == What::make_room) fields("room", input.room);
   if (what == What::start) fields("faulted", input.faulted);
-  if (what == What::timer) line["timer"] = timer_names[static_cast<std::size_t>(input.timer)];
+  if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
   if (what == What::advert || what == What::priority || what == What::source) fields("advert", input.advert);
   if (what == What::fault || what == What::yield) {
     const auto *reason = std::ranges::find(reasons, input.why, &Reason::why);
-    line["whose"] = reason == reasons.end() ? reasons.front().name : reason->name;
+    fields("whose", reason == reasons.end() ? reasons.front().name : reason->name);
   }
-  if (input.config) {
-    json::object config;
-    Writer inner{config, epoch};
-    describe_config(inner, *input.config);
-    line["config"] = std::move(config);
-  }
-  return line;
+  if (!input.config) return;
+  json.key("config").begin_object();
+  describe_config(fields, *input.config);
+  json.end_object();
 }
 
 std::optional<RouterInput::What> what_of(std::string_view word) {
@@ -278,6 +211,24 @@ void read_words(const json::object &line, RouterInput &input) {
 bool is_sound(const RouterConfig &config) {
   return config.advert_interval >= std::chrono::milliseconds{1} && config.down_timer_adverts > 0 &&
          config.down_timer_adverts <= 100 && (config.version == Version::v2 || config.version == Version::v3);
+}
+
+std::optional<RouterState> read_router(const json::object &object) {
+  RouterState router;
+  bool listening = false;
+  std::optional<MakingRoom> room;
+  Reader fields{object};
+  describe_router(fields, router);
+  fields("listening", listening);
+  fields("room", room);
+  if (!fields.good() || !is_sound(router.config) || router.state > State::fault) return std::nullopt;
+  if (router.state != State::master) return router;
+  if (listening) router.phase = MasterPhase::listening;
+  if (!room) return router;
+  router.phase = MasterPhase::making_room;
+  router.room = *room;
+  router.resigned_at = room->since;
+  return router;
 }
 
 std::optional<RecordedInput> read_input(const json::object &line) {
@@ -307,13 +258,14 @@ std::optional<RecordedInput> read_input(const json::object &line) {
 std::string to_lines(const std::vector<RecordedLife> &lives, base::Instant epoch) {
   std::string all;
   for (const auto &life : lives) {
-    auto first = line_of(life.name, beginning);
-    json::object router;
-    Writer fields{router, epoch};
-    describe_router(fields, life.before);
-    first["router"] = std::move(router);
-    all += text(first);
-    for (const auto &recorded : life.inputs) all += text(to_object(life.name, recorded, epoch));
+    const auto add_line = [&](std::string_view what, auto write, const auto &value) {
+      parser::JsonWriter json{parser::JsonWriter::Layout::one_line};
+      json.begin_object().member("kind", "input").member("name", life.name).member("what", what);
+      write(json, value, epoch);
+      all += json.end_object().take();
+    };
+    add_line(beginning, write_router, life.before);
+    for (const auto &recorded : life.inputs) add_line(to_words(recorded.input.what), write_input, recorded);
   }
   return all;
 }
@@ -321,12 +273,9 @@ std::string to_lines(const std::vector<RecordedLife> &lives, base::Instant epoch
 bool LifeReader::add(const json::object &line) {
   const std::string name{text_of(line, "name")};
   if (text_of(line, "what") == beginning) {
-    RecordedLife life{name, {}, {}};
-    Reader fields{object_of(line, "router")};
-    describe_router(fields, life.before);
-    if (!fields.good() || !is_sound(life.before.config) || life.before.memory.state > State::fault) return false;
-    lives_.push_back(std::move(life));
-    return true;
+    const auto router = read_router(object_of(line, "router"));
+    if (router) lives_.push_back({name, *router, {}});
+    return router.has_value();
   }
   auto input = read_input(line);
   if (!input || lives_.empty() || lives_.back().name != name) return false;

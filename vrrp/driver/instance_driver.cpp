@@ -61,7 +61,7 @@ void InstanceDriver::start(Instant now) {
   apply({.what = What::start, .yes = health_.ready, .faulted = member_health().faulted, .at = now});
 }
 
-void InstanceDriver::resume(const RouterMemory &memory, Instant now) {
+void InstanceDriver::resume(const RouterState &memory, Instant now) {
   Effects effects;
   router_.resume(memory, now, effects);
   for (const auto &effect : effects) carry_out(effect);

@@ -51,7 +51,7 @@ class InstanceDriver {
   void get_ready(const Health &health, base::Instant now);
   void start(base::Instant now);
   /// Instead of start(): continues from the state that another process has handed over.
-  void resume(const RouterMemory &memory, base::Instant now);
+  void resume(const RouterState &memory, base::Instant now);
   /// After resume(), or when a reload has dissolved its sync group: only its own health counts from now on.
   void go_alone(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);

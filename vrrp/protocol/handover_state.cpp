@@ -28,8 +28,8 @@ class Writer {
   Writer &number(std::int64_t value) { return text(std::to_string(value)); }
   Writer &time(base::Duration value) { return number(value.count()); }
   Writer &time(base::Instant value) { return time(value.time_since_epoch()); }
-  /// Empty: none.
-  Writer &time(const std::optional<base::Instant> &value) { return value ? time(*value) : text(""); }
+  /// A timer that is not running is an empty field.
+  Writer &deadline(base::Instant value) { return value == never ? text("") : time(value); }
   std::string take() { return std::move(text_); }
 
  private:
@@ -51,21 +51,17 @@ class Reader {
     return field;
   }
 
-  std::int64_t number(std::int64_t lowest = std::numeric_limits<std::int64_t>::min(),
-                      std::int64_t highest = std::numeric_limits<std::int64_t>::max()) {
-    return parse(text(), lowest, highest);
-  }
+  std::int64_t number() { return parse(text()); }
+  std::int64_t number(std::int64_t lowest, std::int64_t highest) { return parse(text(), lowest, highest); }
   template <class Enum>
   Enum one_of(Enum last) {
     return static_cast<Enum>(number(0, static_cast<std::int64_t>(last)));
   }
   base::Duration duration() { return base::Duration{number()}; }
   base::Instant instant() { return base::Instant{duration()}; }
-  std::optional<base::Instant> optional_instant() {
+  base::Instant deadline() {
     const auto field = text();
-    if (field.empty()) return std::nullopt;
-    return base::Instant{base::Duration{
-        parse(field, std::numeric_limits<std::int64_t>::min(), std::numeric_limits<std::int64_t>::max())}};
+    return field.empty() ? never : base::Instant{base::Duration{parse(field)}};
   }
   std::optional<base::IpAddress> address() {
     const auto field = text();
@@ -78,7 +74,7 @@ class Reader {
  private:
   void fail() { good_ = false; }
 
-  std::int64_t parse(std::string_view field, std::int64_t lowest, std::int64_t highest) {
+  std::int64_t parse(std::string_view field, std::int64_t lowest = INT64_MIN, std::int64_t highest = INT64_MAX) {
     std::int64_t value = 0;
     const auto *end = field.data() + field.size();
     const auto done = std::from_chars(field.data(), end, value);
@@ -91,22 +87,22 @@ class Reader {
   bool good_ = true;
 };
 
-void write(Writer &out, const RouterMemory &memory) {
+void write(Writer &out, const RouterState &memory) {
   out.number(static_cast<int>(memory.state)).time(memory.master_interval).time(memory.patience_ends);
   out.number(memory.resigned ? 1 : 0).number(memory.may_preempt ? 1 : 0);
-  for (const auto &deadline : memory.deadlines) out.time(deadline);
+  for (const auto &deadline : memory.deadlines) out.deadline(deadline);
   out.text(memory.master ? memory.master->sender.to_string() : "");
   if (memory.master) out.number(memory.master->priority.value()).time(memory.master->interval);
 }
 
-RouterMemory read_memory(Reader &in) {
-  RouterMemory memory;
+RouterState read_memory(Reader &in) {
+  RouterState memory;
   memory.state = in.one_of(State::fault);
   memory.master_interval = in.duration();
   memory.patience_ends = in.instant();
   memory.resigned = in.number(0, 1) == 1;
   memory.may_preempt = in.number(0, 1) == 1;
-  for (auto &deadline : memory.deadlines) deadline = in.optional_instant();
+  for (auto &deadline : memory.deadlines) deadline = in.deadline();
   if (const auto sender = in.address()) {
     const base::Priority priority{static_cast<std::uint8_t>(in.number(0, 255))};
     memory.master = HeardAdvert{*sender, priority, in.duration()};
@@ -131,7 +127,8 @@ bool read_trait(Reader &in, std::string_view mark, HandoverState &handover_state
   const auto whose = std::ranges::find_if(handover_state.instances,
                                           [&](const auto &one) { return one.name == name && one.vrid == vrid; });
   if (whose == handover_state.instances.end()) return in.good();
-  (mark == peer_mark ? whose->memory.knows_peer : whose->memory.listening) = true;
+  if (mark == peer_mark) whose->memory.knows_peer = true;
+  if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
 
@@ -156,7 +153,7 @@ bool read_record(Reader &in, HandoverState &handover_state) {
 void write_traits(Writer &out, const HandoverState::Instance &instance) {
   const auto &[name, vrid, memory, sequence] = instance;
   if (memory.knows_peer) out.text(peer_mark).text(name).number(vrid.value());
-  if (memory.listening) out.text(listening_mark).text(name).number(vrid.value());
+  if (memory.phase == MasterPhase::listening) out.text(listening_mark).text(name).number(vrid.value());
 }
 
 bool ends_well(std::string_view text) {

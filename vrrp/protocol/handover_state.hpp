@@ -28,7 +28,7 @@ struct HandoverState {
   struct Instance {
     std::string name;
     base::Vrid vrid;
-    RouterMemory memory;
+    RouterState memory;
     /// Of the authentication header.
     std::uint32_t sequence = 0;
   };

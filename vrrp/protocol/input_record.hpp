@@ -31,7 +31,7 @@ struct RecordedInput {
 /// What befell one router, in order.
 struct RecordedLife {
   std::string name;
-  RouterSnapshot before;
+  RouterState before;
   std::vector<RecordedInput> inputs;
 };
 
@@ -58,7 +58,7 @@ class InputRecord {
  private:
   struct Beginning {
     std::string name;
-    RouterSnapshot before;
+    RouterState before;
     /// In the older half; it goes on from there.
     std::optional<std::uint32_t> earlier;
   };

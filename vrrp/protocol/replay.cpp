@@ -15,13 +15,12 @@ void go_on(Router &router, base::Instant last) {
   const auto renewed = router.renewed();
   if (!renewed) return;
   auto snapshot = router.snapshot();
-  auto &memory = snapshot.memory;
   // A reload to a shorter interval leaves a master the longer patience it had: `last` may be earlier.
-  auto &down = memory.deadlines[static_cast<std::size_t>(Timer::master_down)];
-  if (down && last > *renewed) *down += last - *renewed;
-  if (auto &advert = memory.deadlines[static_cast<std::size_t>(Timer::advert)]; advert && *advert <= last) {
-    advert = slot_after(*advert, snapshot.config.advert_interval, last);
-    memory.patience_ends += last - *renewed;
+  auto &down = snapshot.deadlines[static_cast<std::size_t>(Timer::master_down)];
+  if (down != never && last > *renewed) down += last - *renewed;
+  if (auto &advert = snapshot.deadlines[static_cast<std::size_t>(Timer::advert)]; advert <= last) {
+    advert = slot_after(advert, snapshot.config.advert_interval, last);
+    snapshot.patience_ends += last - *renewed;
   }
   router = Router{snapshot};
 }

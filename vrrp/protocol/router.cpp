@@ -60,48 +60,48 @@ const Router::PhaseTable Router::phase_table{{
 // clang-format on
 
 Router::Router(const RouterConfig &config, const base::IpAddress &own_address)
-    : config_{config},
-      own_address_{own_address},
-      effective_priority_{config.priority},
-      master_interval_{config.advert_interval} {
-  deadlines_.fill(never);
-}
+    : vars_{.config = config,
+            .own_address = own_address,
+            .priority = config.priority,
+            .master_interval = config.advert_interval} {}
 
 Duration Router::skew_of(Priority priority, Duration interval) const {
-  const Duration unit = config_.version == Version::v2 ? Duration{std::chrono::seconds{1}} : interval;
+  const Duration unit = vars_.config.version == Version::v2 ? Duration{std::chrono::seconds{1}} : interval;
   return unit * (256 - priority.value()) / 256;
 }
 
 Duration Router::skew_time() const {
-  const auto skew = skew_of(effective_priority_, master_interval_);
-  if (!reserve_ || config_.unicast_peers == 1 || config_.revision == 0) return skew;
+  const auto skew = skew_of(vars_.priority, vars_.master_interval);
+  if (!vars_.reserve || vars_.config.unicast_peers == 1 || vars_.config.revision == 0) return skew;
   // Longer than that of priority 1, and shorter than a resigning master waits (stop_hold, succession_time).
-  return skew_of(Priority{0}, master_interval_) + skew / 32;
+  return skew_of(Priority{0}, vars_.master_interval) + skew / 32;
 }
 
-Duration Router::master_down_interval() const { return master_interval_ * config_.down_timer_adverts + skew_time(); }
+Duration Router::master_down_interval() const {
+  return vars_.master_interval * vars_.config.down_timer_adverts + skew_time();
+}
 
 // Inputs.
 
 void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
   report({.what = What::start, .yes = ready, .faulted = faulted, .at = now});
-  started_ = true;
-  ready_ = ready;
-  faulted_ = faulted;
-  const bool at_once = ready && !faulted && is_owner() && gate_open_ && now >= held_back_until_;
+  vars_.started = true;
+  vars_.ready = ready;
+  vars_.faulted = faulted;
+  const bool at_once = ready && !faulted && is_owner() && vars_.gate_open && now >= vars_.held_back_until;
   if (!at_once) effects.push_back(RemoveAddresses{});
   settle({.now = now, .effects = effects});
 }
 
 void Router::set_ready(Instant now, Effects &effects) {
   report({.what = What::ready, .at = now});
-  ready_ = true;
+  vars_.ready = true;
   settle({.now = now, .effects = effects});
 }
 
 void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
   report({.what = What::fault, .yes = faulted, .why = why, .at = now});
-  faulted_ = faulted;
+  vars_.faulted = faulted;
   settle({.now = now, .effects = effects, .why = why});
 }
 
@@ -110,8 +110,8 @@ void Router::hear(const HeardAdvert &advert, Instant now, Effects &effects) {
   if (is_routine(advert, now)) return arm(Timer::master_down, now + routine_->wait, step);
   if (!is_of_use(advert)) return;
   if (is_worth_telling(advert, now)) report({.what = What::advert, .at = now, .advert = advert});
-  knows_peer_ = advert.priority != base::resign_priority;
-  if (now < held_back_until_) return;
+  vars_.knows_peer = advert.priority != base::resign_priority;
+  if (now < vars_.held_back_until) return;
   if (!awaits_successor()) restore_ownership(advert, step);
   step.advert = &advert;
   take(rank(advert), step);
@@ -130,22 +130,22 @@ void Router::expire(Timer timer, Instant now, Effects &effects) {
 }
 
 void Router::set_priority(Priority effective, Instant now, Effects &effects) {
-  if (config_.priority == base::owner_priority || effective == effective_priority_ || retires()) return;
+  if (vars_.config.priority == base::owner_priority || effective == vars_.priority || retires()) return;
   report({.what = What::priority, .at = now, .advert = {.sender = {}, .priority = effective, .interval = {}}});
   Step step{.now = now, .effects = effects};
   change_priority(effective, step);
 }
 
 void Router::set_own_address(const base::IpAddress &address) {
-  if (own_address_ == address) return;
+  if (vars_.own_address == address) return;
   report({.what = What::source, .advert = {.sender = address, .priority = {}, .interval = {}}});
-  own_address_ = address;
+  vars_.own_address = address;
   routine_.reset();
 }
 
 void Router::set_gate(bool open) {
-  if (gate_open_ != open) report({.what = What::gate, .yes = open});
-  gate_open_ = open;
+  if (vars_.gate_open != open) report({.what = What::gate, .yes = open});
+  vars_.gate_open = open;
 }
 
 void Router::lose_master(Instant now, Effects &effects) {
@@ -180,89 +180,89 @@ void Router::stop(Event event, Instant now, Effects &effects) {
 
 void Router::take(Input input, Step step) {
   routine_.reset();
-  if (state_ == State::master && !awaits_successor() && !survives_stall(input, step)) return;
+  if (vars_.state == State::master && !awaits_successor() && !survives_stall(input, step)) return;
   const auto handler = handler_of(input);
-  if (started_ && handler != nullptr) (this->*handler)(step);
+  if (vars_.started && handler != nullptr) (this->*handler)(step);
 }
 
 Router::Handler Router::handler_of(Input input) const {
   const auto row = static_cast<std::size_t>(input);
-  if (phase_ == Phase::normal) return table[row][static_cast<std::size_t>(state_)];
-  return phase_table[row][static_cast<std::size_t>(phase_) - 1];
+  if (vars_.phase == MasterPhase::normal) return table[row][static_cast<std::size_t>(vars_.state)];
+  return phase_table[row][static_cast<std::size_t>(vars_.phase) - 1];
 }
 
 /// Follows from what is known: a fault outweighs everything, then readiness.
 void Router::settle(Step step) {
-  if (faulted_)
+  if (vars_.faulted)
     take(Input::fault, step);
-  else if (ready_)
+  else if (vars_.ready)
     take(Input::start, step);
 }
 
 Router::Input Router::rank(const HeardAdvert &advert) const {
   if (advert.priority == base::resign_priority) return Input::hear_resignation;
-  if (advert.priority < effective_priority_) return Input::hear_lower;
-  return advert.priority == effective_priority_ ? Input::hear_equal : Input::hear_higher;
+  if (advert.priority < vars_.priority) return Input::hear_lower;
+  return advert.priority == vars_.priority ? Input::hear_equal : Input::hear_higher;
 }
 
 /// What comes from our own address is a router that has it too, unless it says
 /// what only we would: then it is an echo.
 bool Router::is_of_use(const HeardAdvert &advert) const {
-  if (is_owner() && config_.owner_ignore_adverts && !awaits_successor()) return false;
-  if (advert.sender != own_address_) return true;
-  return advert.priority != effective_priority_ && advert.priority != base::resign_priority;
+  if (is_owner() && vars_.config.owner_ignore_adverts && !awaits_successor()) return false;
+  if (advert.sender != vars_.own_address) return true;
+  return advert.priority != vars_.priority && advert.priority != base::resign_priority;
 }
 
 /// Of one that takes no part, or does not yet, an advert changes no more than what it knows of others.
 bool Router::is_worth_telling(const HeardAdvert &advert, Instant now) const {
-  const bool listens = now >= held_back_until_ && (state_ == State::backup || state_ == State::master);
-  return listens || owner_conflict_ || knows_peer_ != (advert.priority != base::resign_priority);
+  const bool listens = now >= vars_.held_back_until && (vars_.state == State::backup || vars_.state == State::master);
+  return listens || vars_.conflict || vars_.knows_peer != (advert.priority != base::resign_priority);
 }
 
 // Initial and faulty.
 
 void Router::begin(Step &step) {
-  if (is_owner() && gate_open_ && !is_held_back(step)) return become_master(step, Why::owner);
-  become_backup(step, state_ == State::init ? Why::started : Why::recovered);
-  wants_master_ = is_owner() && !is_held_back(step);
+  if (is_owner() && vars_.gate_open && !is_held_back(step)) return become_master(step, Why::owner);
+  become_backup(step, vars_.state == State::init ? Why::started : Why::recovered);
+  vars_.wants_master = is_owner() && !is_held_back(step);
 }
 
 void Router::enter_fault(Step &step) {
-  const auto from = state_;
+  const auto from = vars_.state;
   leave_master(step);
-  state_ = State::fault;
+  vars_.state = State::fault;
   forget_master();
   note(step, step.why, from);
   step.effects.push_back(Notify{Event::fault});
 }
 
 void Router::end(Step &step) {
-  const auto from = state_;
+  const auto from = vars_.state;
   leave_master(step);
-  state_ = State::init;
+  vars_.state = State::init;
   note(step, Why::stopped, from);
   step.effects.push_back(Notify{step.ending});
-  started_ = false;
+  vars_.started = false;
 }
 
 // Entry and exit actions.
 
 void Router::become_master(Step &step, Why why) {
-  const auto from = std::exchange(state_, State::master);
-  master_.reset();
-  master_interval_ = config_.advert_interval;
-  wants_master_ = false;
-  listened_ = false;
-  reserve_ = false;
-  awaits_other_ = false;
-  if (owner_conflict_) effective_priority_ = config_.priority;
-  owner_conflict_.reset();
+  const auto from = std::exchange(vars_.state, State::master);
+  vars_.master.reset();
+  vars_.master_interval = vars_.config.advert_interval;
+  vars_.wants_master = false;
+  vars_.listened = false;
+  vars_.reserve = false;
+  vars_.awaits_other = false;
+  if (vars_.conflict) vars_.priority = vars_.config.priority;
+  vars_.conflict.reset();
   speak(step);
   step.effects.push_back(AddAddresses{});
-  announce(config_.announce.repeat, step);
+  announce(vars_.config.announce.repeat, step);
   disarm_all(step);
-  arm(Timer::advert, step.now + config_.advert_interval - lead(), step);
-  arm_announcements(step, preempting_ || resigned_ || why == Why::owner);
+  arm(Timer::advert, step.now + vars_.config.advert_interval - lead(), step);
+  arm_announcements(step, vars_.preempting || vars_.resigned || why == Why::owner);
   note(step, why, from);
   step.effects.push_back(Notify{Event::master});
 }
@@ -270,30 +270,30 @@ void Router::become_master(Step &step, Why why) {
 /// How much sooner the second advert leaves. A late wake-up delays a whole turn, so turns
 /// are small; each turn costs a wake-up, so those of frequent adverts are not as small.
 Duration Router::lead() const {
-  const auto in_a_turn = config_.advert_interval < std::chrono::seconds{1} ? 128 : 32;
-  return time_for_each * (place_ - place_ % in_a_turn) % (config_.advert_interval / 2);
+  const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 128 : 32;
+  return time_for_each * (vars_.place - vars_.place % in_a_turn) % (vars_.config.advert_interval / 2);
 }
 
 void Router::become_backup(Step &step, Why why) {
-  const auto from = std::exchange(state_, State::backup);
-  resigned_ = false;
-  wants_master_ = false;
-  listened_ = false;
-  may_preempt_ = false;
-  preempting_.reset();
-  arm(Timer::master_down, std::max(step.now, held_back_until_) + first_wait(step), step);
+  const auto from = std::exchange(vars_.state, State::backup);
+  vars_.resigned = false;
+  vars_.wants_master = false;
+  vars_.listened = false;
+  vars_.may_preempt = false;
+  vars_.preempting.reset();
+  arm(Timer::master_down, std::max(step.now, vars_.held_back_until) + first_wait(step), step);
   note(step, why, from);
   step.effects.push_back(Notify{Event::backup});
 }
 
 /// What a new backup waits before it takes over.
 Duration Router::first_wait(const Step &step) const {
-  return is_owner() && is_held_back(step) ? config_.advert_interval : master_down_interval();
+  return is_owner() && is_held_back(step) ? vars_.config.advert_interval : master_down_interval();
 }
 
 /// `after_another`: it may have the addresses a moment longer.
 void Router::arm_announcements(Step &step, bool after_another) {
-  const auto &policy = config_.announce;
+  const auto &policy = vars_.config.announce;
   const bool twice = policy.repeat > 0 && policy.delay.count() > 0;
   const auto second = twice ? step.now + policy.delay : never;
   if (after_another)
@@ -305,63 +305,63 @@ void Router::arm_announcements(Step &step, bool after_another) {
 
 /// And then when the next burst is due, if ever.
 void Router::announce_in_a_moment(Instant next, Step &step) {
-  if (config_.announce.repeat == 0) return;
-  if (!next_burst_) next_burst_ = next;
+  if (vars_.config.announce.repeat == 0) return;
+  if (!vars_.next_burst) vars_.next_burst = next;
   arm(Timer::announce_again, step.now + moment, step);
 }
 
 void Router::resign(Step &step) {
   // Who makes room for another one has done so.
-  if (std::exchange(phase_, Phase::normal) != Phase::making_room)
+  if (std::exchange(vars_.phase, MasterPhase::normal) != MasterPhase::making_room)
     step.effects.push_back(SendAdvert{base::resign_priority});
   step.effects.push_back(RemoveAddresses{});
 }
 
 void Router::leave_master(Step &step) {
-  if (state_ == State::master) resign(step);
+  if (vars_.state == State::master) resign(step);
   disarm_all(step);
-  wants_master_ = false;
+  vars_.wants_master = false;
 }
 
 /// An advert with our priority; peers now wait for the next.
 void Router::speak(Step &step) {
-  step.effects.push_back(SendAdvert{effective_priority_});
-  patience_ends_ = step.now + patience();
+  step.effects.push_back(SendAdvert{vars_.priority});
+  vars_.patience_ends = step.now + patience();
 }
 
 /// The master down interval of the first peer that would take over from us.
 Duration Router::patience() const {
-  const auto interval = config_.advert_interval;
-  return interval * config_.down_timer_adverts + skew_of(config_.rival_priority, interval);
+  const auto interval = vars_.config.advert_interval;
+  return interval * vars_.config.down_timer_adverts + skew_of(vars_.config.rival_priority, interval);
 }
 
 void Router::change_priority(Priority effective, Step &step) {
   const auto waited = down_wait();
   routine_.reset();
-  effective_priority_ = effective;
+  vars_.priority = effective;
   shift(Timer::master_down, down_wait() - waited, step);
-  if (started_) note(step, Why::priority_changed, state_);
+  if (vars_.started) note(step, Why::priority_changed, vars_.state);
 }
 
 // Bookkeeping.
 
-bool Router::has_learned_interval() const { return config_.version == Version::v3 && master_.has_value(); }
+bool Router::has_learned_interval() const { return vars_.config.version == Version::v3 && vars_.master.has_value(); }
 
 void Router::learn(const HeardAdvert &advert) {
-  master_ = advert;
-  if (config_.version == Version::v3) master_interval_ = advert.interval;
+  vars_.master = advert;
+  if (vars_.config.version == Version::v3) vars_.master_interval = advert.interval;
 }
 
 /// A router in fault does not follow adverts, so what it knew of the master would become stale.
 void Router::forget_master() {
-  if (config_.revision > 0) master_.reset();
+  if (vars_.config.revision > 0) vars_.master.reset();
 }
 
 void Router::note(Step &step, Why why, State from) const {
   Explain decision{.why = why,
                    .from = from,
-                   .to = state_,
-                   .own_priority = effective_priority_,
+                   .to = vars_.state,
+                   .own_priority = vars_.priority,
                    .their_priority = {},
                    .sender = std::nullopt};
   if (step.advert != nullptr) {
@@ -391,7 +391,7 @@ void Router::disarm(Timer timer, Step &step) {
 }
 
 void Router::disarm_all(Step &step) {
-  next_burst_.reset();
+  vars_.next_burst.reset();
   for (std::size_t timer = 0; timer < timer_count; ++timer) disarm(static_cast<Timer>(timer), step);
 }
 

@@ -38,14 +38,15 @@
 
 #include <array>
 #include <optional>
+#include <utility>
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "base/rare.hpp"
 #include "base/strong.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/router_config.hpp"
 #include "vrrp/protocol/router_input.hpp"
+#include "vrrp/protocol/router_state.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -55,8 +56,8 @@ class Router {
   /// may be replaced by set_own_address() when the interface's changes.
   Router(const RouterConfig &config, const base::IpAddress &own_address);
   /// As another one was at that moment.
-  explicit Router(const RouterSnapshot &snapshot);
-  RouterSnapshot snapshot() const;
+  explicit Router(RouterState snapshot) : vars_{std::move(snapshot)} {}
+  const RouterState &snapshot() const { return vars_; }
 
   /// Who hears from now on what it is told and what it decides; null: nobody. Outlives it.
   void set_observer(RouterObserver *observer) { observer_ = observer; }
@@ -67,13 +68,13 @@ class Router {
   /// vrrp_startup_delay: until `end` adverts are not heard, and nobody becomes master
   /// before it has waited from then on: a backup its master down interval, an owner
   /// one advert interval. To be said before start().
-  void hold_back(base::Instant end) { held_back_until_ = end; }
+  void hold_back(base::Instant end) { vars_.held_back_until = end; }
 
   /// Of thousands that become masters together, all would for ever send at one time, and
   /// whatever keeps the machine busy just then would delay them all. So they have turns,
   /// by their `place` among all: the second advert of those of a later turn leaves earlier,
   /// by less than half an interval, and the following at times of their own.
-  void set_place(std::uint16_t place) { place_ = place; }
+  void set_place(std::uint16_t place) { vars_.place = place; }
 
   /// Begins the protocol; `ready` is false while a weight-0 script has not yet
   /// reported (the instance stays in init, or in fault, until set_ready()).
@@ -82,11 +83,9 @@ class Router {
   void start(bool ready, bool faulted, base::Instant now, Effects &effects);
   void set_ready(base::Instant now, Effects &effects);
 
-  /// At any time after start(); of init there is nothing to remember.
-  RouterMemory memory() const;
   /// Instead of start(), in a process that takes over: as if nothing had been. The
   /// addresses of a master are where they were. Health follows with set_fault().
-  void resume(const RouterMemory &memory, base::Instant now, Effects &effects);
+  void resume(const RouterState &before, base::Instant now, Effects &effects);
 
   void hear(const HeardAdvert &advert, base::Instant now, Effects &effects);
   /// The driver's timer fired; one that was cancelled or re-armed since is ignored.
@@ -98,7 +97,7 @@ class Router {
 
   /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
   void set_link_passes(bool passes, base::Instant now, Effects &effects);
-  bool awaits_link() const { return link_blocked_at_ != never; }
+  bool awaits_link() const { return vars_.link_blocked_at != never; }
 
   /// A new effective priority (1..254; an owner's 255 never changes).
   void set_priority(base::Priority effective, base::Instant now, Effects &effects);
@@ -117,8 +116,8 @@ class Router {
   /// notes that it wants to and goes on as backup; an owner as well.
   void set_gate(bool open);
   /// Backup whose turn has come, and who has heard nobody to follow since.
-  bool wants_master() const { return wants_master_; }
-  bool started() const { return started_; }
+  bool wants_master() const { return vars_.wants_master; }
+  bool started() const { return vars_.started; }
   /// The group becomes master: from backup to master. Ignored in other states.
   void join_master(base::Instant now, Effects &effects);
   /// The group has lost mastership: from master to backup, without resigning, for
@@ -132,18 +131,18 @@ class Router {
   void stop(Event event, base::Instant now, Effects &effects);
   /// The same, but a master keeps its addresses until another one is there (router_retire.cpp).
   void retire(Event event, base::Instant now, Effects &effects);
-  bool retires() const { return phase_ == Phase::retiring; }
+  bool retires() const { return vars_.phase == MasterPhase::retiring; }
 
   /// Another router is to be master, and we are its reserve; or, as master, to have a fault
   /// from the moment when it is. If no other comes, a master stays what it is.
   void make_room(const Room &room, base::Instant now, Effects &effects);
   /// As master: it has resigned, and answers until it hears another one.
-  bool makes_room() const { return phase_ == Phase::making_room; }
+  bool makes_room() const { return vars_.phase == MasterPhase::making_room; }
   /// How long it takes until another router is master, at most.
   base::Duration succession_time() const;
-  bool is_reserve() const { return reserve_; }
+  bool is_reserve() const { return vars_.reserve; }
   /// It is none until another router has been master.
-  bool awaits_other() const { return awaits_other_; }
+  bool awaits_other() const { return vars_.awaits_other; }
   /// As it was in an earlier life; for who is not master.
   void recall_reserve(bool awaits_other);
   /// From now on it preempts as configured; one that makes room stays master.
@@ -158,17 +157,17 @@ class Router {
   /// effective one alike; where weights clamp it, set_priority() follows.
   void reconfigure(const RouterConfig &config, base::Instant now, Effects &effects);
 
-  State state() const { return state_; }
-  base::Priority priority() const { return effective_priority_; }
+  State state() const { return vars_.state; }
+  base::Priority priority() const { return vars_.priority; }
   /// A master that says nothing until it knows that there is no other.
-  bool listens() const { return phase_ == Phase::listening; }
-  const RouterConfig &config() const { return config_; }
+  bool listens() const { return vars_.phase == MasterPhase::listening; }
+  const RouterConfig &config() const { return vars_.config; }
   std::optional<base::Instant> deadline(Timer timer) const {
-    const auto at = deadlines_[static_cast<std::size_t>(timer)];
+    const auto at = vars_.deadlines[static_cast<std::size_t>(timer)];
     return at == never ? std::nullopt : std::optional{at};
   }
   /// The master followed; none as master, in fault, and before one has been heard.
-  const std::optional<HeardAdvert> &master() const { return master_; }
+  const std::optional<HeardAdvert> &master() const { return vars_.master; }
   base::Duration skew_time() const;
   base::Duration master_down_interval() const;
 
@@ -208,16 +207,6 @@ class Router {
     /// For faults and for yielding: whose it is.
     Why why = Why::faulted;
   };
-  /// The sub-states of master. In the other states the phase is always `normal`.
-  enum class Phase : std::uint8_t {
-    normal,
-    /// After a stall: keeps the VIPs, and sends nothing until its advert timer expires.
-    listening,
-    /// Has resigned for a switchover, and keeps the VIPs until it hears the new master.
-    making_room,
-    /// The same, but it stops afterwards.
-    retiring,
-  };
   /// What adverts of the master do from now on, if they are as its last and nothing
   /// else happens: they move its deadline.
   struct Routine {
@@ -225,7 +214,6 @@ class Router {
     /// With less than this left, it nearly came too late.
     base::Duration spare;
   };
-  static constexpr auto never = base::Instant::max();
   /// What a turn lasts for each in it: 32 have half a millisecond. A third of it is work, so
   /// that a late turn does not delay the next, and the processor does not fall asleep in between.
   static constexpr std::chrono::nanoseconds time_for_each{15625};
@@ -247,7 +235,7 @@ class Router {
   bool is_worth_telling(const HeardAdvert &advert, base::Instant now) const;
   /// Whether it is a master as usual, whose timers decide nothing.
   bool is_steady_master(base::Instant now) const {
-    return state_ == State::master && phase_ == Phase::normal && now < patience_ends_;
+    return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.patience_ends;
   }
   void take(Input input, Step step);
   Handler handler_of(Input input) const;
@@ -255,8 +243,8 @@ class Router {
   void settle(Step step);
   Input rank(const HeardAdvert &advert) const;
   bool is_of_use(const HeardAdvert &advert) const;
-  bool is_owner() const { return effective_priority_ == base::owner_priority; }
-  bool is_held_back(const Step &step) const { return step.now < held_back_until_; }
+  bool is_owner() const { return vars_.priority == base::owner_priority; }
+  bool is_held_back(const Step &step) const { return step.now < vars_.held_back_until; }
   base::Duration first_wait(const Step &step) const;
 
   // Initial and faulty.
@@ -302,7 +290,7 @@ class Router {
 
   bool awaits_successor() const { return retires() || makes_room(); }
   /// An advert that was under way when we resigned proves nothing.
-  bool is_successor(const Step &step) const { return step.now > resigned_at_; }
+  bool is_successor(const Step &step) const { return step.now > vars_.resigned_at; }
   void retire_now(Step &step);
   void retire_alone(Step &step);
   void cut_hold_short(Step &step);
@@ -338,60 +326,19 @@ class Router {
   void forget_master();
   base::Duration lead() const;
   /// From a master's last sign of life, or its waking, to the next.
-  base::Duration silence() const { return listens() ? master_down_interval() : config_.advert_interval; }
-  base::Duration down_wait() const { return resigned_ ? skew_time() : master_down_interval(); }
+  base::Duration silence() const { return listens() ? master_down_interval() : vars_.config.advert_interval; }
+  base::Duration down_wait() const { return vars_.resigned ? skew_time() : master_down_interval(); }
   void note(Step &step, Why why, State from) const;
   void announce(unsigned rounds, Step &step) const;
   void arm(Timer timer, base::Instant deadline, Step &step);
   void shift(Timer timer, base::Duration by, Step &step);
   void disarm(Timer timer, Step &step);
   void disarm_all(Step &step);
-  base::Instant &deadline_of(Timer timer) { return deadlines_[static_cast<std::size_t>(timer)]; }
+  base::Instant &deadline_of(Timer timer) { return vars_.deadlines[static_cast<std::size_t>(timer)]; }
 
-  RouterConfig config_;
-  base::IpAddress own_address_;
-  State state_ = State::init;
-  Phase phase_ = Phase::normal;
-  base::Priority effective_priority_;
-  std::uint16_t place_ = 0;
-  /// v3: as heard from the master, else our own.
-  base::Duration master_interval_;
-  std::optional<HeardAdvert> master_;
+  RouterState vars_;
   /// Ended by every other input.
   std::optional<Routine> routine_;
-  /// While making room or retiring: when it resigned, and how it is to go on.
-  base::Instant resigned_at_{};
-  Room room_;
-  Event ending_ = Event::stop;
-  /// Of timers; `never` where one does not run.
-  std::array<base::Instant, timer_count> deadlines_;
-  bool started_ = false;
-  /// No weight-0 script is without a result.
-  bool ready_ = false;
-  bool faulted_ = false;
-  /// The master resigned: only the skew time is left to wait.
-  bool resigned_ = false;
-  /// With `resigned_`: it was BFD that reported the master gone.
-  bool master_lost_ = false;
-  /// preempt_delay has passed since a lower priority master was first heard.
-  bool may_preempt_ = false;
-  bool gate_open_ = true;
-  bool wants_master_ = false;
-  /// A late wake-up has been granted its second wait.
-  bool listened_ = false;
-  /// The last word of any other router was no resignation.
-  bool knows_peer_ = false;
-  /// Until when no peer can have taken over from us as master.
-  base::Instant patience_ends_{};
-  base::Instant held_back_until_{};
-  base::Instant link_blocked_at_ = never;
-  /// While announcements are due in a moment: when the next ones are, if ever.
-  std::optional<base::Instant> next_burst_;
-  base::Rare<OwnerConflict> owner_conflict_;
-  /// The lower priority master that the running master down timer ends.
-  std::optional<HeardAdvert> preempting_;
-  bool reserve_ = false;
-  bool awaits_other_ = false;
   RouterObserver *observer_ = nullptr;
 };
 

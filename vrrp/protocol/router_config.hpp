@@ -1,9 +1,7 @@
-/// What a virtual router is configured to do, what it hears, and what it remembers.
+/// What a virtual router is configured to do, and what it hears.
 #pragma once
 
-#include <array>
 #include <cstdint>
-#include <optional>
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
@@ -74,24 +72,6 @@ struct Room {
   bool forced = false;
   /// It goes to fault, where it has a reason to be from then on, and not to backup.
   bool for_fault = false;
-};
-
-struct MakingRoom {
-  Room how;
-  base::Instant since;
-};
-
-/// What another process needs to go on as this router did.
-struct RouterMemory {
-  State state = State::init;
-  base::Duration master_interval{0};
-  std::optional<HeardAdvert> master;
-  std::array<std::optional<base::Instant>, timer_count> deadlines{};
-  base::Instant patience_ends{};
-  bool resigned = false;
-  bool may_preempt = false;
-  bool knows_peer = false;
-  bool listening = false;
 };
 
 }  // namespace sempervivum::vrrp

@@ -7,11 +7,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string_view>
 
 #include "base/clock.hpp"
-#include "base/rare.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/router_config.hpp"
 
@@ -84,36 +82,6 @@ class RouterObserver {
 
  protected:
   ~RouterObserver() = default;
-};
-
-/// Another owner of our address.
-struct OwnerConflict {
-  base::IpAddress rival;
-  base::Instant patience_ends;
-  base::Instant last_heard;
-};
-
-/// A whole router at one moment, but for announcements that are due.
-struct RouterSnapshot {
-  RouterConfig config{};
-  base::IpAddress own_address{};
-  base::Priority priority{};
-  std::uint16_t place = 0;
-  base::Instant held_back_until{};
-  std::optional<base::Instant> link_blocked_at{};
-  bool started = false;
-  bool ready = false;
-  bool faulted = false;
-  bool gate_open = true;
-  bool wants_master = false;
-  bool listened = false;
-  bool master_lost = false;
-  std::optional<HeardAdvert> preempting{};
-  base::Rare<OwnerConflict> conflict{};
-  bool reserve = false;
-  bool awaits_other = false;
-  base::Rare<MakingRoom> room{};
-  RouterMemory memory{};
 };
 
 }  // namespace sempervivum::vrrp

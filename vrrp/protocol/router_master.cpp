@@ -19,19 +19,19 @@ Instant next_slot(Instant due, Duration period, Instant now) { return due + peri
 
 void Router::answer_resignation(Step &step) {
   speak(step);
-  note(step, Why::rival_resigned, state_);
+  note(step, Why::rival_resigned, vars_.state);
 }
 
 void Router::stay_master(Step &step) {
-  if (!config_.lower_priority_no_advert) speak(step);
+  if (!vars_.config.lower_priority_no_advert) speak(step);
   announce_against_rival(step);
-  const bool tie = step.advert->priority == effective_priority_;
-  note(step, tie ? Why::kept_lower_address : Why::kept_lower_priority, state_);
+  const bool tie = step.advert->priority == vars_.priority;
+  note(step, tie ? Why::kept_lower_address : Why::kept_lower_priority, vars_.state);
   step.effects.push_back(Notify{Event::master_rx_lower_priority});
 }
 
 void Router::announce_against_rival(Step &step) {
-  const auto &policy = config_.announce;
+  const auto &policy = vars_.config.announce;
   announce(policy.lower_priority_repeat, step);
   // Armed anew by every such advert: the last burst comes after the rival's last word.
   if (policy.lower_priority_repeat > 0 && policy.lower_priority_delay.count() > 0)
@@ -44,7 +44,7 @@ void Router::announce_against_rival(Step &step) {
 /// lowers itself to 254 after two adverts of its own and a bit, and is owner again
 /// when it becomes master or hears anything else.
 void Router::settle_tie(Step &step) {
-  if (step.advert->sender > own_address_) return lose(step);
+  if (step.advert->sender > vars_.own_address) return lose(step);
   if (!is_owner() || !outlasts_us(step)) return stay_master(step);
   change_priority(Priority{254}, step);
   lose(step);
@@ -54,55 +54,55 @@ void Router::settle_tie(Step &step) {
 /// adverts count as one conflict as long as it is not taken for dead in between.
 bool Router::outlasts_us(const Step &step) {
   const auto &[sender, priority, interval] = *step.advert;
-  const auto &known = owner_conflict_;
+  const auto &known = vars_.conflict;
   if (!known || known->rival != sender || step.now - known->last_heard >= master_down_interval()) {
-    const auto patience = 2 * config_.advert_interval + std::max(config_.advert_interval, interval) * 6 / 5;
-    owner_conflict_.made() = {.rival = sender, .patience_ends = step.now + patience, .last_heard = step.now};
+    const auto patience = 2 * vars_.config.advert_interval + std::max(vars_.config.advert_interval, interval) * 6 / 5;
+    vars_.conflict.made() = {.rival = sender, .patience_ends = step.now + patience, .last_heard = step.now};
   }
-  owner_conflict_->last_heard = step.now;
-  return step.now >= owner_conflict_->patience_ends;
+  vars_.conflict->last_heard = step.now;
+  return step.now >= vars_.conflict->patience_ends;
 }
 
 void Router::restore_ownership(const HeardAdvert &advert, Step &step) {
-  if (!owner_conflict_) return;
-  if (advert.sender == owner_conflict_->rival && advert.priority == base::owner_priority) return;
-  owner_conflict_.reset();
+  if (!vars_.conflict) return;
+  if (advert.sender == vars_.conflict->rival && advert.priority == base::owner_priority) return;
+  vars_.conflict.reset();
   if (!is_owner()) change_priority(base::owner_priority, step);
 }
 
 void Router::lose(Step &step) {
-  if (config_.higher_priority_send_advert) speak(step);
+  if (vars_.config.higher_priority_send_advert) speak(step);
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
-  const bool tie = step.advert->priority == effective_priority_;
+  const bool tie = step.advert->priority == vars_.priority;
   learn(*step.advert);
   become_backup(step, tie ? Why::higher_address : Why::higher_priority);
 }
 
 void Router::send_scheduled(Step &step) {
   speak(step);
-  arm(Timer::advert, next_slot(step.due, config_.advert_interval, step.now), step);
+  arm(Timer::advert, next_slot(step.due, vars_.config.advert_interval, step.now), step);
 }
 
 /// Another master that was slow has still answered, and switches then look for a shared hardware
 /// address at its port. So until our next advert shows them the way, each burst is followed by
 /// one ten times as late.
 void Router::announce_again(Step &step) {
-  announce(config_.announce.repeat, step);
-  const auto spoke = patience_ends_ - patience();
+  announce(vars_.config.announce.repeat, step);
+  const auto spoke = vars_.patience_ends - patience();
   const auto later = spoke + 10 * (step.due - spoke);
-  if (next_burst_ && later > step.now && later < std::min(deadline_of(Timer::advert), *next_burst_))
+  if (vars_.next_burst && later > step.now && later < std::min(deadline_of(Timer::advert), *vars_.next_burst))
     return arm(Timer::announce_again, later, step);
-  const auto next = std::exchange(next_burst_, std::nullopt);
+  const auto next = std::exchange(vars_.next_burst, std::nullopt);
   if (next && *next != never) arm(Timer::announce_again, *next, step);
 }
 
 void Router::announce_refresh(Step &step) {
-  announce(config_.announce.refresh_repeat, step);
-  arm(Timer::announce_refresh, next_slot(step.due, config_.announce.refresh, step.now), step);
+  announce(vars_.config.announce.refresh_repeat, step);
+  arm(Timer::announce_refresh, next_slot(step.due, vars_.config.announce.refresh, step.now), step);
 }
 
-void Router::announce_lower(Step &step) { announce(config_.announce.lower_priority_repeat, step); }
+void Router::announce_lower(Step &step) { announce(vars_.config.announce.lower_priority_repeat, step); }
 
 void Router::step_down(Step &step) {
   leave_master(step);
@@ -110,7 +110,7 @@ void Router::step_down(Step &step) {
 }
 
 void Router::fall_back(Step &step) {
-  phase_ = Phase::normal;
+  vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   become_backup(step, Why::group_lost);
@@ -133,7 +133,7 @@ void Router::fall_back(Step &step) {
 /// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
 /// Returns false if the input is to be dropped, because the master has just begun to listen.
 bool Router::survives_stall(Input input, Step &step) {
-  const bool stalled = step.now >= patience_ends_;
+  const bool stalled = step.now >= vars_.patience_ends;
   if (!stalled && !listens()) return true;
   const bool disturbed =
       input == Input::fault || input == Input::yield || input == Input::join_backup || input == Input::stop;
@@ -141,7 +141,7 @@ bool Router::survives_stall(Input input, Step &step) {
     speak_again(step);
   } else if (is_owner()) {
     reclaim(step);
-  } else if (knows_peer_ || disturbed) {
+  } else if (vars_.knows_peer || disturbed) {
     listen_first(step);
   } else if (stalled) {
     listen_as_master(step);
@@ -151,7 +151,7 @@ bool Router::survives_stall(Input input, Step &step) {
 }
 
 void Router::listen_first(Step &step) {
-  phase_ = Phase::normal;
+  vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   Step own{.now = step.now, .effects = step.effects};
@@ -160,37 +160,37 @@ void Router::listen_first(Step &step) {
 
 /// As long as a backup would.
 void Router::listen_as_master(Step &step) {
-  phase_ = Phase::listening;
+  vars_.phase = MasterPhase::listening;
   disarm_all(step);
   listen_until(step.now + master_down_interval(), step);
   Step own{.now = step.now, .effects = step.effects};
-  note(own, Why::stalled_alone, state_);
+  note(own, Why::stalled_alone, vars_.state);
 }
 
 /// An interval later it is a stall as well.
 void Router::listen_until(Instant end, Step &step) {
   arm(Timer::advert, end, step);
-  patience_ends_ = end + config_.advert_interval;
+  vars_.patience_ends = end + vars_.config.advert_interval;
 }
 
 /// Another master has resigned. Its successor, if there is one, speaks within the skew time.
 void Router::listen_for_successor(Step &step) { listen_until(step.now + skew_time(), step); }
 
 void Router::speak_again(Step &step) {
-  phase_ = Phase::normal;
+  vars_.phase = MasterPhase::normal;
   speak(step);
-  announce(config_.announce.repeat, step);
-  arm(Timer::advert, step.now + config_.advert_interval, step);
+  announce(vars_.config.announce.repeat, step);
+  arm(Timer::advert, step.now + vars_.config.advert_interval, step);
   arm_announcements(step, false);
-  note(step, Why::heard_nobody, state_);
+  note(step, Why::heard_nobody, vars_.state);
 }
 
 /// A peer may have announced the addresses meanwhile.
 void Router::reclaim(Step &step) {
-  patience_ends_ = step.now + patience();
-  announce(config_.announce.repeat, step);
+  vars_.patience_ends = step.now + patience();
+  announce(vars_.config.announce.repeat, step);
   announce_in_a_moment(deadline_of(Timer::announce_again), step);
-  note(step, Why::stalled_owner, state_);
+  note(step, Why::stalled_owner, vars_.state);
 }
 
 }  // namespace sempervivum::vrrp

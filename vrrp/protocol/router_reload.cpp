@@ -21,38 +21,38 @@ void Router::reconfigure(const RouterConfig &config, Instant now, Effects &effec
   const auto waited = down_wait();
   const auto waited_for = patience();
   const auto silent_for = silence();
-  const auto old = std::exchange(config_, config);
-  owner_conflict_.reset();
+  const auto old = std::exchange(vars_.config, config);
+  vars_.conflict.reset();
   // An owner is nobody's reserve.
-  if (config.priority == base::owner_priority) reserve_ = awaits_other_ = false;
-  if (!has_learned_interval()) master_interval_ = config_.advert_interval;
-  const auto priority = std::exchange(effective_priority_, rebased(old.priority));
+  if (config.priority == base::owner_priority) vars_.reserve = vars_.awaits_other = false;
+  if (!has_learned_interval()) vars_.master_interval = vars_.config.advert_interval;
+  const auto priority = std::exchange(vars_.priority, rebased(old.priority));
   shift(Timer::master_down, down_wait() - waited, step);
   // What was promised under the shorter interval is no sign of a stall.
-  patience_ends_ += std::max(patience() - waited_for, Duration::zero());
+  vars_.patience_ends += std::max(patience() - waited_for, Duration::zero());
   shift(Timer::advert, silence() - silent_for, step);
   move_refresh(old.announce.refresh, step);
   move_preempt_delay(old.preempt_delay, step);
-  if (started_ && priority != effective_priority_) note(step, Why::priority_changed, state_);
+  if (vars_.started && priority != vars_.priority) note(step, Why::priority_changed, vars_.state);
 }
 
 Priority Router::rebased(Priority old_base) const {
-  if (config_.priority == base::owner_priority || old_base == base::owner_priority) return config_.priority;
-  const int shifted = effective_priority_.value() + config_.priority.value() - old_base.value();
+  if (vars_.config.priority == base::owner_priority || old_base == base::owner_priority) return vars_.config.priority;
+  const int shifted = vars_.priority.value() + vars_.config.priority.value() - old_base.value();
   return Priority{static_cast<std::uint8_t>(std::clamp(shifted, 1, 254))};
 }
 
 void Router::move_refresh(Duration old_refresh, Step &step) {
-  const auto refresh = config_.announce.refresh;
-  if (refresh == old_refresh || state_ != State::master) return;
+  const auto refresh = vars_.config.announce.refresh;
+  if (refresh == old_refresh || vars_.state != State::master) return;
   if (refresh.count() == 0) return disarm(Timer::announce_refresh, step);
   if (old_refresh.count() == 0) return arm(Timer::announce_refresh, step.now + refresh, step);
   shift(Timer::announce_refresh, refresh - old_refresh, step);
 }
 
 void Router::move_preempt_delay(Duration old_delay, Step &step) {
-  if (config_.nopreempt || config_.preempt_delay.count() == 0) return disarm(Timer::preempt_delay, step);
-  shift(Timer::preempt_delay, config_.preempt_delay - old_delay, step);
+  if (vars_.config.nopreempt || vars_.config.preempt_delay.count() == 0) return disarm(Timer::preempt_delay, step);
+  shift(Timer::preempt_delay, vars_.config.preempt_delay - old_delay, step);
 }
 
 }  // namespace sempervivum::vrrp

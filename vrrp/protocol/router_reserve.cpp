@@ -15,41 +15,41 @@ using base::Duration;
 using base::Instant;
 
 /// Who is master first waits its skew time, which is an interval or a second at most.
-Duration Router::succession_time() const { return config_.advert_interval + std::chrono::seconds{1}; }
+Duration Router::succession_time() const { return vars_.config.advert_interval + std::chrono::seconds{1}; }
 
 void Router::make_room(const Room &room, Instant now, Effects &effects) {
   report({.what = RouterInput::What::make_room, .at = now, .room = room});
   if (retires()) return;
   if (makes_room()) {
-    room_.forced = room_.forced || room.forced;
-    room_.for_fault = room_.for_fault || room.for_fault;
+    vars_.room.forced = vars_.room.forced || room.forced;
+    vars_.room.for_fault = vars_.room.for_fault || room.for_fault;
     return;
   }
   Step step{.now = now, .effects = effects, .why = Why::yielded};
   if (!room.for_fault) set_reserve(true, step);
-  if (state_ == State::backup) return stop_preempting(step);
+  if (vars_.state == State::backup) return stop_preempting(step);
   // One that is silent, or has been for too long, knows nothing of who has the addresses.
   if (!is_steady_master(now)) return take(Input::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + std::max(room.patience, succession_time()), step);
-  phase_ = Phase::making_room;
-  room_ = room;
-  resigned_at_ = now;
-  note(step, Why::retiring, state_);
+  vars_.phase = MasterPhase::making_room;
+  vars_.room = room;
+  vars_.resigned_at = now;
+  note(step, Why::retiring, vars_.state);
 }
 
 void Router::set_reserve(bool reserve, Step &step) {
   const auto waited = down_wait();
   routine_.reset();
-  reserve_ = reserve;
+  vars_.reserve = reserve;
   shift(Timer::master_down, down_wait() - waited, step);
 }
 
 void Router::stop_preempting(Step &step) {
   routine_.reset();
-  if (!std::exchange(preempting_, std::nullopt)) return;
+  if (!std::exchange(vars_.preempting, std::nullopt)) return;
   arm(Timer::master_down, step.now + master_down_interval(), step);
 }
 
@@ -60,7 +60,7 @@ void Router::hand_over(Step &step) {
 }
 
 void Router::room_expired(Step &step) {
-  if (room_.forced)
+  if (vars_.room.forced)
     leave_room(step, Why::unrelieved);
   else
     stay(step);
@@ -72,23 +72,23 @@ void Router::cancel_room(Step &step) {
 }
 
 void Router::leave_room(Step &step, Why why) {
-  const bool for_fault = room_.for_fault;
-  phase_ = Phase::normal;
+  const bool for_fault = vars_.room.for_fault;
+  vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
-  awaits_other_ = why == Why::unrelieved && !for_fault;
+  vars_.awaits_other = why == Why::unrelieved && !for_fault;
   if (!for_fault) return become_backup(step, why);
-  faulted_ = true;
+  vars_.faulted = true;
   forget_master();
-  const auto from = std::exchange(state_, State::fault);
+  const auto from = std::exchange(vars_.state, State::fault);
   note(step, why, from);
   step.effects.push_back(Notify{Event::fault});
 }
 
 /// One that comes to this late may have been told of a master that it has not heard yet.
 void Router::stay(Step &step) {
-  const bool late = step.now - step.due >= config_.advert_interval;
-  reserve_ = false;
+  const bool late = step.now - step.due >= vars_.config.advert_interval;
+  vars_.reserve = false;
   if (late)
     listen_as_master(step);
   else
@@ -97,8 +97,8 @@ void Router::stay(Step &step) {
 
 void Router::recall_reserve(bool awaits_other) {
   report({.what = RouterInput::What::recall_reserve, .yes = awaits_other});
-  reserve_ = true;
-  awaits_other_ = awaits_other;
+  vars_.reserve = true;
+  vars_.awaits_other = awaits_other;
 }
 
 void Router::end_reserve(Instant now, Effects &effects) {
@@ -106,17 +106,17 @@ void Router::end_reserve(Instant now, Effects &effects) {
   if (makes_room()) return take(Input::join_master, {.now = now, .effects = effects});
   Step step{.now = now, .effects = effects};
   set_reserve(false, step);
-  awaits_other_ = false;
+  vars_.awaits_other = false;
 }
 
 bool Router::outranks_master() const {
-  return state_ == State::backup && master_ && !resigned_ && master_->priority < effective_priority_;
+  return vars_.state == State::backup && vars_.master && !vars_.resigned && vars_.master->priority < vars_.priority;
 }
 
 void Router::preempt(Instant now, Effects &effects) {
   if (!outranks_master()) return;
   report({.what = RouterInput::What::preempt, .at = now});
-  preempting_ = master_;
+  vars_.preempting = vars_.master;
   take(Input::join_master, {.now = now, .effects = effects});
 }
 

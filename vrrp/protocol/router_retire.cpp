@@ -16,11 +16,11 @@ void Router::retire(Event event, Instant now, Effects &effects) {
   // Who makes room for another one has resigned already.
   if (!makes_room()) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
-  arm(Timer::advert, now + config_.stop_hold, step);
-  phase_ = Phase::retiring;
-  ending_ = event;
-  resigned_at_ = now;
-  note(step, Why::retiring, state_);
+  arm(Timer::advert, now + vars_.config.stop_hold, step);
+  vars_.phase = MasterPhase::retiring;
+  vars_.ending = event;
+  vars_.resigned_at = now;
+  note(step, Why::retiring, vars_.state);
 }
 
 void Router::retire_now(Step &step) {
@@ -32,13 +32,13 @@ void Router::retire_alone(Step &step) { give_up(step, Why::not_succeeded); }
 void Router::cut_hold_short(Step &step) { give_up(step, Why::stopped); }
 
 void Router::give_up(Step &step, Why why) {
-  phase_ = Phase::normal;
-  started_ = false;
+  vars_.phase = MasterPhase::normal;
+  vars_.started = false;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
-  state_ = State::init;
+  vars_.state = State::init;
   note(step, why, State::master);
-  step.effects.push_back(Notify{ending_});
+  step.effects.push_back(Notify{vars_.ending});
 }
 
 }  // namespace sempervivum::vrrp

@@ -76,7 +76,7 @@ void Node::begin_checks(Instant now) {
 }
 
 /// The arguments are the states of instances and sync groups after a handover, and empty otherwise.
-void Node::begin(const std::vector<vrrp::RouterMemory> &inherited, const std::vector<State> &groups) {
+void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<State> &groups) {
   orders_.emplace(order_site());
   waiter_.emplace(waiter_site());
   held_back_until_ = now_ + plan_->startup_delay;
@@ -154,10 +154,10 @@ void Node::hand_over(Instant now) {
   if (stopping_) return;
   handle(now, [&] {
     orders_->call_off(now);
-    std::vector<vrrp::RouterMemory> inherited;
+    std::vector<vrrp::RouterState> inherited;
     for (std::size_t at = 0; at < instances_.size(); ++at) {
       if (state(at) == State::master) outbox_.push_back({at, priority(at)});
-      inherited.push_back(router(at).memory());
+      inherited.push_back(router(at).snapshot());
     }
     std::vector<State> groups;
     for (const auto &group : groups_) groups.push_back(group.state());

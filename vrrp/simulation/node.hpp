@@ -148,7 +148,7 @@ class Node {
 
   template <class Input>
   void handle(base::Instant now, Input input);
-  void begin(const std::vector<vrrp::RouterMemory> &inherited, const std::vector<vrrp::State> &groups);
+  void begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<vrrp::State> &groups);
   void begin_checks(base::Instant now);
   vrrp::OrderExecutor::Site order_site();
   vrrp::LinkWaiter::Site waiter_site();

@@ -1,10 +1,12 @@
 // What earlier releases have stored. The samples are named after the commit that wrote them, and never change.
+#include <algorithm>
 #include <sstream>
 
 #include "catch.hpp"
 #include "checkers/server_orders.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/host/byte_stream.hpp"
+#include "daemon/status/life_json.hpp"
 #include "daemon/status/order_record.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
@@ -81,6 +83,32 @@ TEST_CASE("a report of 0b6755f is read whole, and its routers decide the same ag
       replayed.push_back(record::to_text(decision.from) + record::to_text(decision.to));
     CHECK(recorded.size() >= 2);
     CHECK(replayed == recorded);
+  }
+}
+
+namespace {
+
+/// Whether `now` has every key of `before`, with the same value.
+bool includes(const boost::json::value &now, const boost::json::value &before) {
+  if (!now.is_object() || !before.is_object()) return now == before;
+  return std::ranges::all_of(before.get_object(), [&](const auto &member) {
+    const auto *found = now.get_object().if_contains(member.key());
+    return found != nullptr && includes(*found, member.value());
+  });
+}
+
+}  // namespace
+
+TEST_CASE("the inputs of a report are written with the keys and values of 0b6755f") {
+  const auto text = data_file("stored/0b6755f.report");
+  std::istringstream input{text};
+  std::istringstream written{daemon::to_lines(ctl::read_report(input).value().lives, base::Instant{})};
+  std::istringstream sample{text};
+  for (std::string before, now; std::getline(sample, before);) {
+    if (!before.starts_with(R"({"kind":"input")")) continue;
+    std::getline(written, now);
+    CAPTURE(before, now);
+    REQUIRE(includes(read_json(now), read_json(before)));
   }
 }
 

@@ -25,7 +25,7 @@ const base::Instant start{1h};
 
 HandoverState handover_state() {
   HandoverState made;
-  RouterMemory memory;
+  RouterState memory;
   memory.state = State::backup;
   memory.master_interval = 10ms;
   memory.master = HeardAdvert{other, base::Priority{200}, 20ms};
@@ -63,7 +63,7 @@ TEST_CASE("an estate is read as it was written") {
   CHECK(instance->memory.master->sender == other);
   CHECK(instance->memory.master->interval == 20ms);
   CHECK(instance->memory.deadlines[1] == start + 33ms);
-  CHECK_FALSE(instance->memory.deadlines[0]);
+  CHECK(instance->memory.deadlines[0] == never);
   CHECK(instance->memory.may_preempt);
   CHECK(read->groups == handover_state().groups);
   CHECK(read->scripts == handover_state().scripts);
@@ -76,15 +76,15 @@ TEST_CASE("what was added to the format is passed over by who does not know it")
   written.instances[1].memory.state = State::master;
   const auto old = encode(written);
   written.instances[0].memory.knows_peer = true;
-  written.instances[1].memory.listening = true;
+  written.instances[1].memory.phase = MasterPhase::listening;
   const auto text = encode(written);
   CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
   const auto read = decode_handover_state(text);
   REQUIRE(read);
   CHECK(read->instances[0].memory.knows_peer);
-  CHECK_FALSE(read->instances[0].memory.listening);
-  CHECK(read->instances[1].memory.listening);
-  CHECK_FALSE(decode_handover_state(old)->instances[1].memory.listening);
+  CHECK_FALSE(read->instances[0].memory.phase == MasterPhase::listening);
+  CHECK(read->instances[1].memory.phase == MasterPhase::listening);
+  CHECK_FALSE(decode_handover_state(old)->instances[1].memory.phase == MasterPhase::listening);
 }
 
 TEST_CASE("an estate of which anything is missing is none") {
@@ -110,7 +110,7 @@ TEST_CASE("a router that resumes does what the one before would have done") {
     if (is_master) before.expire(Timer::master_down, now, effects);
     Router after{config(), own};
     effects.clear();
-    after.resume(before.memory(), now, effects);
+    after.resume(before.snapshot(), now, effects);
     CHECK(after.state() == before.state());
     const auto step = [&](auto input) {
       Effects first;
