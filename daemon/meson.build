@@ -12,6 +12,14 @@ subdir('dbus')
 subdir('snmp')
 subdir('status')
 
+# The part of host/ that keepalivedctl needs too.
+shared_host_lib = static_library('shared_host',
+  'host/key_file.cpp',
+  'host/net_namespace.cpp',
+  include_directories: include_roots['daemon'],
+  implicit_include_directories: false,
+  dependencies: [base_dep, fmt])
+
 # What --version says is in it.
 built_in = []
 if libsystemd.found()
@@ -31,8 +39,6 @@ daemon_lib = static_library('daemon',
   'host/control_channel.cpp',
   'host/daemonise.cpp',
   'host/ipvs_access.cpp',
-  'host/key_file.cpp',
-  'host/net_namespace.cpp',
   'host/pid_file.cpp',
   'host/process_tuning.cpp',
   'host/heap.cpp',
@@ -102,7 +108,7 @@ daemon_lib = static_library('daemon',
   'vrrp_process.cpp',
   'vrrp_reporter.cpp',
   cpp_args: ['-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"'] + built_in,
-  link_with: [dbus_lib, snmp_lib, status_lib],
+  link_with: [dbus_lib, snmp_lib, status_lib, shared_host_lib],
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths])

@@ -82,7 +82,9 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       timers_{io},
       sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { note_unknown(vrid, arrival); }},
       owners_{io, timers_, sockets_, monitor_.picture(), own_},
-      listener_{io, log, [this](auto link, const auto &address) { note_announcement(link, address); }},
+      listener_{
+          io, log,
+          [this](auto link, const auto &address, const auto &sender) { note_announcement(link, address, sender); }},
       deferred_effects_{io, [this] { sockets_.flush(); }},
       reconciler_{io, socket_, monitor_, log},
       host_setup_{io, socket_, monitor_, reconciler_, timers_, log, options.settings_memory},

@@ -41,6 +41,7 @@
 #include "vrrp/announce/link_prober.hpp"
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/dump_view.hpp"
+#include "vrrp/examiner.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/kernel/host_setup.hpp"
@@ -170,7 +171,8 @@ class Engine {
   void limit_stop();
   void finish_stop();
 
-  void note_announcement(base::InterfaceIndex link, const base::IpAddress &address);
+  void note_announcement(base::InterfaceIndex link, const base::IpAddress &address,
+                         const base::HardwareAddress &sender);
   void end_announced_holds(base::Instant now);
   void note_state(std::string_view instance, State state);
   void prompt_silent_winners(base::Instant now);
@@ -208,6 +210,7 @@ class Engine {
   Plan plan_;
   Instances instances_;
   Orders orders_;
+  Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_}};
   /// Instances since the start.
   unsigned made_ = 0;
   Groups groups_;

@@ -31,11 +31,13 @@ bool prompt_would_help(const InstancePlan &plan) {
 
 }  // namespace
 
-void Engine::note_announcement(base::InterfaceIndex link, const base::IpAddress &address) {
+void Engine::note_announcement(base::InterfaceIndex link, const base::IpAddress &address,
+                               const base::HardwareAddress &sender) {
   owners_.note_announcement(link, address);
   const auto *interface = monitor_.link(link);
   if (interface == nullptr || !own_.is_planned(address)) return;
   announced_at_ = base::Clock::now();
+  examiner_.note_announcement(address, sender);
   if (!stopped_ || ending_) return;
   if (announced_.empty()) end_of_holds_.arm(announced_at_ + advert_grace);
   announced_.emplace(interface->name, address);
@@ -61,6 +63,7 @@ void Engine::end_announced_holds(base::Instant now) {
 
 void Engine::note_state(std::string_view instance, State state) {
   if (options_.follower) options_.follower(instance, state);
+  examiner_.note_state(instance, state);
   if (state != State::backup) return;
   const auto now = base::Clock::now();
   if (new_backups_.empty()) prompt_.arm(now + announcement_window);

@@ -14,6 +14,7 @@ void introduce(const Instance &instance, Observer &observer) {
 
 HandoverState Engine::hand_over() {
   orders_.call_off(base::Clock::now());
+  examiner_.stop();
   deferred_effects_.finish();
   for (const auto &instance : instances_) instance->reassure();
   sockets_.flush();

@@ -16,6 +16,7 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   stopped_ = std::move(done);
   hold = effective_hold(hold, plan_);
   scripts_.stop();
+  examiner_.stop();
   const auto now = base::Clock::now();
   const bool quietly = options_.keep_addresses_at_stop;
   const bool holds =

@@ -122,35 +122,6 @@ void Instance::announce_once() {
   if (router().state() == State::master) announce(1);
 }
 
-// Other masters.
-
-void Instance::note_refused(RejectReason reason, const Arrival &arrival) {
-  if (reason != RejectReason::own_packet) note_advert(arrival.at);
-  if (router().state() == State::master && may_be_a_master(reason))
-    note_second_master(arrival.source, describe(reason).words, arrival.at);
-}
-
-void Instance::note_rival(const Explain &decision) {
-  if (!decision.sender) return;
-  const auto now = base::Clock::now();
-  if (decision.why == Why::preempted) incidents_.made().rivals.note_preempted(*decision.sender, now);
-  const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
-  if (stays_master && !incidents_.made().rivals.has_crossed(*decision.sender, now))
-    note_second_master(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);
-}
-
-void Instance::note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now) {
-  ++counters_.second_master_adverts;
-  if (!incidents_.made().rivals.appears(now, router().master_down_interval())) return;
-  ++counters_.second_masters;
-  const auto rival = sender.to_string();
-  services_.log.warning("({}) split brain: {} is master as well ({}), our priority is {}", plan().name, rival, how,
-                        router().priority().value());
-  services_.observer.note(
-      {Remark::Kind::second_master, plan().name, fmt::format("{} is master as well ({})", rival, how)});
-  carry_out(Notify{Event::second_master});
-}
-
 /// Names the option for a master that meets another one soon after its start or the end of a fault.
 void Instance::suggest_await_link() {
   if (!plan().router.nopreempt || plan().await_link != AwaitLink::off) return;
@@ -255,6 +226,7 @@ void Instance::count(const Explain &decision) {
   ++counters_.transitions;
   if (decision.to == State::master) ++counters_.became_master;
   if (decision.from == State::master) ++counters_.released_master;
+  if (incidents_) incidents_->findings.clear();
 }
 
 /// Of its addresses nothing more is announced; others are about to do so.

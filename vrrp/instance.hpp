@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/announce/pacer.hpp"
 #include "vrrp/deferred_effects.hpp"
+#include "vrrp/doctor/finding.hpp"
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/instance_driver.hpp"
 #include "vrrp/kernel/reconciler.hpp"
@@ -95,6 +97,12 @@ class Instance final : public InstanceDriver,
   std::optional<base::Instant> near_failover_at() const {
     return incidents_ ? incidents_->near_failover_at : std::nullopt;
   }
+  /// As master: what the last examination has found (examiner.hpp).
+  std::span<const DoctorFinding> findings() const {
+    return incidents_ ? std::span<const DoctorFinding>{incidents_->findings} : std::span<const DoctorFinding>{};
+  }
+  /// Logs and counts those that are new.
+  void note_findings(std::vector<DoctorFinding> findings);
   /// What the kernel refuses, in its words: addresses, routes, rules, adverts.
   std::vector<std::string> refusals() const;
 
@@ -129,6 +137,7 @@ class Instance final : public InstanceDriver,
     SecondMaster rivals;
     std::optional<base::Instant> near_failover_at;
     LineLimit near_lines;
+    std::vector<DoctorFinding> findings;
   };
 
   void execute(const Effect &effect, base::Priority priority) override;
@@ -148,6 +157,8 @@ class Instance final : public InstanceDriver,
   void note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now);
   void suggest_await_link();
   void note_rival(const Explain &decision);
+  void tell_split_brain(const std::string &rival, std::string_view how);
+  void count_second_master(std::string text);
   void count(const Explain &decision);
   void hold();
   void announce_extra();

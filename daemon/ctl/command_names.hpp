@@ -8,9 +8,9 @@
 
 namespace sempervivum::ctl {
 
-inline constexpr std::array<std::string_view, 13> command_names{
-    "show",   "health", "master", "servers",  "metrics",     "reload",  "events",
-    "report", "server", "try",    "failover", "maintenance", "simulate"};
+inline constexpr std::array<std::string_view, 14> command_names{
+    "show",   "health", "master", "servers",  "metrics",     "reload",   "events",
+    "report", "server", "try",    "failover", "maintenance", "simulate", "doctor"};
 
 constexpr bool is_command(std::string_view word) {
   return std::ranges::find(command_names, word) != command_names.end();

@@ -37,6 +37,8 @@ constexpr std::array command_table{
             "take this node out of service, across restarts and reboots; requires root", maintenance, "jFTC"},
     Command{"simulate", "FILE...", 0, any,
             "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregL"},
+    Command{"doctor", "[FILE]", 0, 1, "find the cause of two masters or of a VIP that does not answer; requires root",
+            doctor, "j"},
 };
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));

@@ -38,7 +38,7 @@ int print_outcomes(const Invocation &invocation, const Reply &reply, std::string
     truth_of(outcome, "done").value_or(false) ? print(line) : complain(line);
   }
   if (!invocation.force && std::ranges::any_of(outcomes, found_no_successor))
-    complain("--force gives the addresses up even if no peer takes over\n");
+    complain("--force gives the addresses up even if no peer takes over; 'keepalivedctl doctor' looks for the cause\n");
   if (reply.status == not_written)
     complain("this will be forgotten at a restart: keepalived cannot write it down, and its log says why\n");
   return ok ? exit_yes : exit_no;

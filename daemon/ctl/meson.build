@@ -6,6 +6,8 @@ ctl_lib = static_library('ctl',
   'commands.cpp',
   'config_file.cpp',
   'daemons.cpp',
+  'doctor.cpp',
+  'doctor_report.cpp',
   'dump_page.cpp',
   'event_lines.cpp',
   'events.cpp',
@@ -30,7 +32,7 @@ ctl_lib = static_library('ctl',
   cpp_args: '-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  link_with: status_lib,
+  link_with: [status_lib, shared_host_lib],
   dependencies: [simulation_dep, vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])
 
 ctl_dep = declare_dependency(

@@ -1,6 +1,7 @@
 #include "daemon/ctl/stopped_maintenance.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>

@@ -116,7 +116,9 @@ std::vector<std::string> notes(const InstanceStatus &instance, double now) {
     if (router.rejected)
       lines.push_back(fmt::format("drops the adverts of {}: {}, {} ago", router.address.to_string(), *router.rejected,
                                   age(router.at, now)));
-  if (instance.second_master) lines.emplace_back("another master is heard");
+  for (const auto &finding : instance.findings)
+    lines.push_back(fmt::format("{} [{}]", finding.text, to_words(finding.name)));
+  if (instance.second_master && instance.findings.empty()) lines.emplace_back("another master is heard");
   for (const auto &vip : instance.addresses)
     if (instance.is_master() && !vip.present) lines.push_back(vip.address.to_string() + " is not there");
   return lines;

@@ -24,7 +24,8 @@ MAY_INCLUDE = {
 }
 # The layers of a folder, from below: each includes itself and those before it. "" is what lies in the folder itself.
 LAYERS = {
-    "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "", "dump", "simulation"),
+    "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "doctor", "",
+             "dump", "simulation"),
     "checkers": ("plan", "probes", ""),
     "daemon": ("log", "options", "host", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl", "process", ""),
 }

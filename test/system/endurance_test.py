@@ -47,6 +47,7 @@ def test_a_thousand_reloads_leak_nothing_and_delay_nothing(node, peer, slack):
     for one, priority in ((node, 200), (peer, 100)):
         one.start(config.whole(SCRIPT, config.pair_instance(config.V3, one.number, priority, *lines)))
         node.wait_holds(ADDRESS)
+    node.lab.wait_adverts(25, "a")  # The examination after the take-over has sockets of its own.
     reload_times(node, SETTLING)
     descriptors, memory = open_descriptors(node.daemon), private_memory(node.daemon)
     node.addresses.changes.clear()

@@ -123,7 +123,7 @@ def test_the_receive_buffer_of_adverts_is_as_large_as_configured(node, policy):
     node.daemon.wait_state("MASTER")
     (child,) = namespace.children(node.daemon.pid)
     (size,) = [one.getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF) for one in sockets_of(child)
-               if one.getsockopt(socket.SOL_SOCKET, SO_PROTOCOL) == 112]
+               if one.getsockopt(socket.SOL_SOCKET, SO_PROTOCOL) == 112 and os.fstat(one.fileno()).st_uid == 0]  # not the doctor's
     assert size == 2 * 2 * (150_000 if "MTU" in policy else 400_000)
 
 

@@ -50,6 +50,7 @@ def test_no_memory_is_locked_but_what_is_used(node):
     own = config.pair_instance(config.V3, 1, 100)
     node.start(config.whole(own, globals_=("vrrp_no_swap",)))
     node.wait_holds(ADDRESS)
+    node.lab.wait_adverts(30)  # The examination after the take-over has a thread of its own.
     pid = vrrp_child(node)
     before, threads = locked(pid), int(status(pid, "Threads"))
     assert before > 0 or is_sanitized(pid)

@@ -43,11 +43,10 @@ SocketKey AdvertPort::key(const Place &place) const {
   // Link-local addresses mean nothing without their link.
   const auto *link = place.bound || source_.is_link_local() ? place.link : place.vrf;
   const auto group = plan.unicast() ? std::nullopt : std::optional{plan.multicast_group};
-  const auto protocol = plan.auth == AuthType::ah ? ah_protocol : ip_protocol;
   return {.family = plan.family,
           .link = link != nullptr ? link->index : base::InterfaceIndex{},
           .group = group,
-          .protocol = protocol};
+          .protocol = advert_protocol(plan)};
 }
 
 bool AdvertPort::take_place(const Place &place) {
@@ -190,7 +189,7 @@ base::Expected<Advert, RejectReason> AdvertPort::read(Bytes message, const Arriv
   const auto &plan = owner_.plan;
   const auto trailer = trailer_ ? Trailer::hmac : Trailer::none;
   auto advert = decode(message, arrival, trailer);
-  if (advert || !may_be_old_checksum(advert.error())) return advert;
+  if (advert || !may_have_old_checksum(plan, advert.error())) return advert;
   auto as_old = arrival;
   as_old.destination = plan.multicast_group;
   as_old.ttl = required_ttl;
@@ -200,12 +199,6 @@ base::Expected<Advert, RejectReason> AdvertPort::read(Bytes message, const Arriv
     owner_.log.info("({}) {} makes its checksums as keepalived before 1.3.6: doing so as well", plan.name,
                     arrival.source.to_string());
   return old;
-}
-
-bool AdvertPort::may_be_old_checksum(RejectReason reason) const {
-  const auto &plan = owner_.plan;
-  return reason == RejectReason::checksum && plan.unicast() && plan.family == base::Family::ipv4 &&
-         plan.router.version == Version::v3 && plan.old_checksum != OldChecksum::never;
 }
 
 Expectation AdvertPort::expectation(const Arrival &arrival) const {

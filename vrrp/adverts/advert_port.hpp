@@ -113,7 +113,6 @@ class AdvertPort final : private Endpoint::Subscriber {
   void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
   base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
-  bool may_be_old_checksum(RejectReason reason) const;
   Expectation expectation(const Arrival &arrival) const;
   std::optional<RejectReason> judge(const Opened &opened, Mismatch &found);
   void reject(RejectReason reason, const Arrival &arrival);

@@ -35,6 +35,12 @@ constexpr std::array<sock_filter, 6> unsolicited_only{{
     BPF_STMT(BPF_RET | BPF_K, 0),
 }};
 
+/// In a neighbour advertisement the hardware address follows the message and the two bytes that begin an option.
+base::HardwareAddress announcer_of(base::Family family, std::span<const std::byte> packet) {
+  const std::size_t at = family == base::Family::ipv4 ? sizeof(arphdr) : sizeof(nd_neighbor_advert) + 2;
+  return packet.size() < at + ETH_ALEN ? base::HardwareAddress{} : base::HardwareAddress{packet.subspan(at, ETH_ALEN)};
+}
+
 }  // namespace
 
 void AnnouncementListener::adopt(const Plan &plan) {
@@ -49,7 +55,8 @@ void AnnouncementListener::listen(std::unique_ptr<PacketSocket> &socket, base::F
   const std::size_t at = ipv4 ? arp_sender : offsetof(nd_neighbor_advert, nd_na_target);
   const std::size_t size = ipv4 ? sizeof(in_addr) : sizeof(in6_addr);
   const auto read = [this, family, at, size](base::InterfaceIndex link, std::span<const std::byte> packet) {
-    if (packet.size() >= at + size) receiver_(link, base::IpAddress{family, packet.subspan(at, size)});
+    if (packet.size() >= at + size)
+      receiver_(link, base::IpAddress{family, packet.subspan(at, size)}, announcer_of(family, packet));
   };
   auto opened = ipv4 ? PacketSocket::open(loop_, ETHERTYPE_ARP, {}, gratuitous_only, read)
                      : PacketSocket::open_icmpv6(loop_, unsolicited_only, read);

@@ -20,7 +20,9 @@ namespace sempervivum::vrrp {
 
 class AnnouncementListener {
  public:
-  using Receiver = std::function<void(base::InterfaceIndex link, const base::IpAddress &address)>;
+  /// `sender` is empty if a neighbour advertisement has no Ethernet address.
+  using Receiver = std::function<void(base::InterfaceIndex link, const base::IpAddress &address,
+                                      const base::HardwareAddress &sender)>;
 
   AnnouncementListener(boost::asio::io_context &loop, base::Log log, Receiver receiver)
       : loop_{loop}, log_{log}, receiver_{std::move(receiver)} {}

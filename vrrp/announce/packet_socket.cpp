@@ -34,8 +34,8 @@ std::optional<base::InterfaceIndex> link_of_arrival(msghdr &header, const sockad
 
 }  // namespace
 
-PacketSocket::Opened PacketSocket::open(boost::asio::io_context &loop, std::uint16_t ethertype,
-                                        base::InterfaceIndex link, Filter filter, Receiver receiver) {
+base::SystemResult<base::UniqueFd> open_packet_socket(std::uint16_t ethertype, base::InterfaceIndex link,
+                                                      std::span<const sock_filter> filter) {
   // With protocol 0 the socket receives nothing until it is bound, which is after it has its filter.
   base::UniqueFd fd{socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   if (!fd) return base::unexpected(base::SystemError{errno, "open packet socket"});
@@ -47,7 +47,14 @@ PacketSocket::Opened PacketSocket::open(boost::asio::io_context &loop, std::uint
   address.sll_ifindex = static_cast<int>(link.value());
   if (bind(fd.number(), reinterpret_cast<const sockaddr *>(&address), sizeof address) != 0)
     return base::unexpected(base::SystemError{errno, "listen at interface"});
-  return std::make_unique<PacketSocket>(loop, std::move(fd), std::move(receiver));
+  return fd;
+}
+
+PacketSocket::Opened PacketSocket::open(boost::asio::io_context &loop, std::uint16_t ethertype,
+                                        base::InterfaceIndex link, Filter filter, Receiver receiver) {
+  auto fd = open_packet_socket(ethertype, link, filter);
+  if (!fd) return base::unexpected(std::move(fd.error()));
+  return std::make_unique<PacketSocket>(loop, std::move(*fd), std::move(receiver));
 }
 
 PacketSocket::Opened PacketSocket::open_icmpv6(boost::asio::io_context &loop, Filter filter, Receiver receiver) {

@@ -20,6 +20,11 @@
 
 namespace sempervivum::vrrp {
 
+/// A packet socket that does not block, for one who reads it without a loop. The arguments are those of
+/// PacketSocket::open.
+base::SystemResult<base::UniqueFd> open_packet_socket(std::uint16_t ethertype, base::InterfaceIndex link,
+                                                      std::span<const sock_filter> filter);
+
 class PacketSocket {
  public:
   /// Must not destroy the socket. Frames that this host sends, and frames for other hosts, are not passed on.

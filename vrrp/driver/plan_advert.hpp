@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/advert.hpp"
 
@@ -17,5 +18,17 @@ std::vector<std::byte> packed_addresses(const InstancePlan &plan);
 Advert advert_of(const InstancePlan &plan, std::span<const std::byte> addresses, base::Priority priority);
 Expectation expectation_of(const InstancePlan &plan, std::span<const std::byte> addresses,
                            const base::IpAddress &source);
+
+/// The IP protocol of the instance's adverts.
+inline std::uint8_t advert_protocol(const InstancePlan &plan) {
+  return plan.auth == AuthType::ah ? ah_protocol : ip_protocol;
+}
+
+/// Whether an advert that is rejected so may come from a keepalived before 1.3.6, which summed over the multicast
+/// group.
+inline bool may_have_old_checksum(const InstancePlan &plan, RejectReason reason) {
+  return reason == RejectReason::checksum && plan.unicast() && plan.family == base::Family::ipv4 &&
+         plan.router.version == Version::v3 && plan.old_checksum != OldChecksum::never;
+}
 
 }  // namespace sempervivum::vrrp

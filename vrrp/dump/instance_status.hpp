@@ -17,6 +17,7 @@
 #include "base/interface_name.hpp"
 #include "base/strong.hpp"
 #include "base/text.hpp"
+#include "vrrp/doctor/finding.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/effect.hpp"
 
@@ -128,6 +129,27 @@ BOOST_DESCRIBE_STRUCT(Statistics, (),
                        ip_ttl_err, invalid_type_rcvd, addr_list_err, invalid_authtype, authtype_mismatch, auth_failure,
                        pri_zero_rcvd, pri_zero_sent))
 
+inline std::string_view enum_name(FindingKind kind) { return to_words(kind); }
+constexpr std::size_t enum_count(FindingKind) { return finding_kind_count; }
+
+enum class FindingLevel : std::uint8_t { warning, error };
+BOOST_DESCRIBE_ENUM(FindingLevel, warning, error)
+
+/// A finding of the doctor (vrrp/doctor/finding.hpp).
+struct FindingStatus {
+  FindingKind name = FindingKind::filtered_here;
+  FindingLevel level = FindingLevel::error;
+  std::string instance{};
+  std::string text{};
+  std::string help{};
+};
+BOOST_DESCRIBE_STRUCT(FindingStatus, (), (name, level, instance, text, help))
+
+inline FindingStatus finding_status(const std::string &instance, const DoctorFinding &finding) {
+  return {finding.kind, finding.is_error ? FindingLevel::error : FindingLevel::warning, instance, finding.text,
+          finding.help};
+}
+
 struct InstanceStatus {
   std::string name{};
   base::InterfaceName interface {};
@@ -167,6 +189,8 @@ struct InstanceStatus {
   std::optional<OverrideStatus> maintenance{};
   /// The trackers that are configured and have no effect.
   std::vector<std::string> dropped_trackers{};
+  /// For a master: what the daemon's last examination has found.
+  std::vector<FindingStatus> findings{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -178,6 +202,7 @@ struct InstanceStatus {
 BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
-                       second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers))
+                       second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
+                       findings))
 
 }  // namespace sempervivum::vrrp

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/fd.hpp"
 #include "base/log.hpp"
 #include "netlink/picture.hpp"
 
@@ -26,6 +27,10 @@ struct LeftOvers {
 /// By their marks alone: macvlans with a standard's virtual MAC, virtual links with a
 /// marked address, marked addresses.
 LeftOvers marked_as_virtual(const netlink::Picture &picture);
+
+/// Marks a raw socket that only listens, so that a daemon that starts meanwhile does not take it for another daemon's.
+/// The mark is an owner that no user has, because /proc shows that. Without CAP_CHOWN the socket stays unmarked.
+void mark_as_onlooker(base::Fd raw_socket);
 
 /// Whether /proc/net/raw (or raw6) has a socket for VRRP or its authentication header.
 bool has_vrrp_socket(std::string_view raw_sockets);

@@ -57,6 +57,13 @@ TEST_CASE("what weakens a node without stopping it is a warning") {
         "live ready WARNING: the configuration file is newer than what runs");
 }
 
+TEST_CASE("a finding of the doctor is the cause that health names") {
+  CHECK(verdict(page_of("MASTER", R"("second_master":true,"findings":[{"level":"error","text":"a filter"}])")) ==
+        "live unready CRITICAL: VI_1 has a second master: a filter");
+  CHECK(verdict(page_of("MASTER", R"("findings":[{"level":"warning","text":"a host answers"}])")) ==
+        "live ready WARNING: VI_1: a host answers");
+}
+
 TEST_CASE("who cannot serve is critical, and stays alive: a restart would not help") {
   CHECK(verdict(page_of("FAULT", R"x("faults":["interface down (eth0)"])x")) ==
         "live unready CRITICAL: VI_1 is in fault: interface down (eth0)");

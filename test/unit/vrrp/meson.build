@@ -36,6 +36,8 @@ unit_tests += {'vrrp': {
   'sources': files(
     'adverts/incoming_test.cpp',
     'deferred_effects_test.cpp',
+    'doctor/diagnosis_test.cpp',
+    'doctor/frames_test.cpp',
     'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
     'notify/notice_test.cpp',

@@ -90,6 +90,7 @@ TEST_CASE("somebody speaks VRRP if a raw socket has its number or that of its au
   CHECK_FALSE(has_vrrp_socket(head));
   CHECK_FALSE(has_vrrp_socket(head + "   1: 00000000:0001 00000000:0000 07 00000000:00000000\n"));
   CHECK(has_vrrp_socket(head + " 112: 00000000:0070 00000000:0000 07 00000000:00000000\n"));
+  CHECK_FALSE(has_vrrp_socket(head + " 112: 00000000:0070 00000000:0000 07 0:0 00:00000000 00000000 65535 0 77\n"));
   CHECK(has_vrrp_socket(head + "  51: 0100007F:0033 00000000:0000 07 00000000:00000000\n"));
 }
 

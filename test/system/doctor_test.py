@@ -1,0 +1,220 @@
+"""keepalivedctl doctor names the cause of a split brain, and the daemon finds the commonest ones unasked."""
+
+import dataclasses
+import json
+import pathlib
+import re
+import subprocess
+
+import pytest
+from reload_state_test import host  # noqa: F401
+from reload_walks import KEYS, WALKS
+from vmac_test import CASES
+
+from lab import config
+from lab.daemon import CONFIG
+
+CTL = "/run/lab/keepalivedctl"
+V4, V6 = config.PROTOCOLS[1:3]
+MODES = {
+    "ipv4": (V4, ()),
+    "ipv6": (V6, ()),
+    "unicast": (dataclasses.replace(V4, unicast=True), ()),
+    "unicast6": (dataclasses.replace(V6, unicast=True), ()),
+    "vmac": (V4, ("use_vmac",)),
+    "vmac6": (V6, ("use_vmac",)),
+}
+
+
+def with_ctl(lab, binaries, name, kind="ours"):
+    return lab.node(name, binaries[kind], binds={CTL: pathlib.Path(binaries["ours"]).resolve().parent / "ctl/keepalivedctl"})
+
+
+@pytest.fixture
+def node(lab, binaries):
+    return with_ctl(lab, binaries, "a")
+
+
+def ctl(node, *words, before=()):
+    done = subprocess.run(node.namespace.command(*before, CTL, *words), capture_output=True, text=True, timeout=60)
+    return done.returncode, done.stdout + done.stderr
+
+
+def doctor(node):
+    """Returns the exit status, the names of the findings and the whole report."""
+    status, text = ctl(node, "doctor", "--json", CONFIG)
+    assert status in (0, 1), text
+    report = json.loads(text)
+    return status, [finding["name"] for finding in report["findings"]], report
+
+
+def drop_adverts(place, hook, family="inet"):
+    place.run("nft", f"add table {family} site; add chain {family} site rules {{ type filter hook {hook} priority 0; }}; "
+                     f"add rule {family} site rules meta l4proto 112 drop")
+
+
+class Site:
+    """Node `a` has the higher priority. Each method sets a fault up, and returns the node on which it shows."""
+
+    def __init__(self, lab, binaries, protocol, lines, kinds=("ours", "ours")):
+        self.lab, self.protocol, self.lines = lab, protocol, lines
+        self.a, self.b = (with_ctl(lab, binaries, name, kind) for name, kind in zip("ab", kinds))
+
+    def text(self, node):
+        return config.pair(self.protocol, node.number, 200 if node is self.a else 100, *self.lines)
+
+    def start(self, change=lambda text: text, b_is="MASTER"):
+        """Starts `a` with its file changed, then `b`, and waits until `b` is in that state; without one `b` only has a file."""
+        self.a.start(change(self.text(self.a)))
+        self.a.daemon.wait_state("MASTER")
+        if b_is is None:
+            self.b.namespace.write(CONFIG, self.text(self.b))
+            return self.b
+        self.b.start(self.text(self.b)).wait_state(b_is)
+        if b_is == "MASTER":
+            self.b.wait_holds(self.protocol.virtual_address)
+        return self.b
+
+    def filtered_here(self):
+        drop_adverts(self.b, "input")
+        return self.start()
+
+    def rp_filter(self):
+        self.b.run("sh", "-ec", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter; ip link add eth1 up type veth peer name eth2;"
+                                "ip link set eth2 up; ip route add 10.9.0.1 dev eth1")
+        # With rp_filter it does not answer that host's ARP either.
+        address = json.loads(self.b.run("ip", "-json", "link", "show", "eth0"))[0]["address"]
+        self.a.run("ip", "neighbour", "add", "10.9.0.2", "lladdr", address, "dev", "eth0")
+        return self.start(b_is=None)
+
+    def adverts_do_not_leave(self):
+        drop_adverts(self.a, "output")
+        self.start()
+        return self.a
+
+    def not_heard_there(self):
+        self.filtered_here()
+        return self.a
+
+    def other_vrid(self):
+        return self.start(lambda text: text.replace("virtual_router_id 51", "virtual_router_id 52"))
+
+    def vrid_in_use(self):
+        return self.start(lambda text: re.sub(r"100/(\d+)", r"200/\1", text), b_is=None)
+
+    def advert_refused(self):
+        secret = config.block("auth_hmac", f"key 1 {KEYS[0]}", "active_key 1")
+        self.lines = (*self.lines, secret)
+        return self.start(lambda text: text.replace(KEYS[0], KEYS[1]))
+
+    def address_in_use(self):
+        drop_adverts(self.lab.network.namespace, "forward", "bridge")
+        return self.start()
+
+    def listens_elsewhere(self):
+        self.start(b_is=None)
+        own, family = ("10.9.0.1", "AF_INET") if self.protocol.family == 4 else ("fd00:9::1", "AF_INET6")
+        self.a.run("/usr/bin/python3", "-c", f"import os, signal, socket; server = socket.create_server(('{own}', 80), family=socket."
+                   f"{family}); os.fork() and os._exit(0); os.closerange(0, 3); signal.pause()")
+        return self.a
+
+
+CAUSES = ("filtered-here", "rp-filter", "adverts-do-not-leave", "not-heard-there", "other-vrid", "vrid-in-use",
+          "advert-refused", "address-in-use", "listens-elsewhere")
+QUICK = {("filtered-here", "ipv4"), ("address-in-use", "ipv6"), ("not-heard-there", "vmac")}
+
+
+def case(*values, quick, name):
+    return pytest.param(*values, id=name, marks=() if quick else pytest.mark.long)
+
+
+# IPv6 has no rp_filter, and a daemon with a virtual MAC turns it off.
+@pytest.mark.parametrize("cause, mode", [case(cause, mode, quick=(cause, mode) in QUICK, name=f"{cause}-{mode}")
+                                         for cause in CAUSES for mode in MODES if cause != "rp-filter" or mode in ("ipv4", "unicast")])
+def test_each_cause_is_named(lab, binaries, cause, mode):
+    asked = getattr(Site(lab, binaries, *MODES[mode]), cause.replace("-", "_"))()
+    status, names, report = doctor(asked)
+    assert (status, names) == (0 if cause == "listens-elsewhere" else 1, [cause]), report
+    if cause == "filtered-here":
+        asked.run("sh", "-ec", report["findings"][0]["help"])
+        asked.wait_lacks(MODES[mode][0].virtual_address)
+
+
+VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_xmit_base"), "no_accept": ("no_accept",)}
+
+
+@pytest.mark.parametrize("protocol, lines, kinds", [
+    case(protocol, lines, kinds, quick=(protocol, variant, kinds[0]) == (V6, "vmac", "keepalived"),
+         name=f"{protocol.name}-{variant}-{kinds[0]}")
+    for protocol in config.PROTOCOLS for variant, lines in VARIANTS.items() for kinds in (("ours", "keepalived"), ("keepalived", "ours"))])
+def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
+    site = Site(lab, binaries, protocol, lines, kinds)
+    site.start(b_is="BACKUP")
+    site.a.wait_holds(protocol.virtual_address)
+    assert doctor(site.a)[:2] == (0, [])
+    status, names, report = doctor(site.b)
+    assert (status, names, report["notes"]) == (0, [], [])
+    assert [(router["from"], router["priority"], router["instance"]) for router in report["routers"]] == [
+        (protocol.address(1), 200, "VI_1")]
+    assert not site.a.daemon.said("split brain|as well") and site.b.daemon.states() == ["BACKUP"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("texts", [*WALKS.values(), [config.whole(*blocks) for blocks in CASES.values()]], ids=[*WALKS, "virtual MACs"])
+def test_a_lone_node_has_no_finding_whatever_it_runs(host, texts):  # noqa: F811
+    for text in texts:
+        daemon = host.start(text)
+        daemon.wait_said("Entering (MASTER|FAULT) STATE")
+        assert doctor(host)[:2] == (0, []), text
+        assert daemon.stop() == 0 and not daemon.said("split brain|as well"), text
+
+
+def test_the_text_lists_the_routers_without_a_daemon(lab, binaries):
+    site = Site(lab, binaries, V4, ())
+    site.start(b_is=None)
+    status, text = ctl(site.b, "doctor", CONFIG)
+    assert status == 0 and [line.split() for line in text.splitlines()[:2]] == [
+        "INTERFACE VRID FROM PRIORITY VERSION EVERY ADDRESSES INSTANCE".split(), "eth0 51 10.9.0.1 200 3 0.1 s 10.9.0.100 VI_1".split()]
+    assert "nothing wrong was seen in 1.2 s" in text and not lab.capture.adverts(node="b")
+
+
+def test_a_vip_that_is_the_hosts_own_address_does_not_make_it_a_silent_master(node):
+    node.namespace.write(CONFIG, config.pair(V4, 1, 200).replace("10.9.0.100", "10.9.0.1"))
+    assert doctor(node)[:2] == (0, [])
+
+
+def test_it_says_when_it_cannot_look(node):
+    node.namespace.write(CONFIG, config.pair(V4, 1, 200))
+    status, text = ctl(node, "doctor", CONFIG, before=("setpriv", "--reuid=1000"))
+    assert status == 3 and "CAP_NET_RAW" in text
+    assert ctl(node, "doctor", "/run/lab/missing.conf")[0] == 3
+    node.run("ip", "link", "set", "eth0", "down")
+    assert "VI_1: note: not examined: eth0 is down or missing" in ctl(node, "doctor", CONFIG)[1]
+
+
+@pytest.mark.parametrize("mode", [case(mode, quick=mode == "ipv6", name=mode) for mode in MODES])
+def test_both_daemons_blame_the_filter_unasked(lab, binaries, mode):
+    """`b` examines itself because it has taken over, and `a` because `b` has announced its VIP."""
+    site = Site(lab, binaries, *MODES[mode])
+    site.start(b_is="BACKUP")
+    lab.wait_adverts(25, "a")
+    for node in (site.a, site.b):
+        drop_adverts(node, "input")
+    for node in (site.a, site.b):
+        node.daemon.wait_said(r"split brain: \S+ is master as well \(its adverts reach eth0, and this host's packet filter drops them\)")
+        status, text = ctl(node, "health")
+        assert status == 2 and "packet filter" in text.splitlines()[0]
+    assert "[filtered-here]" in ctl(site.b)[1]
+    site.b.run("nft", "delete table inet site")
+    site.b.daemon.wait_state("BACKUP")
+    lab.watch.until(lambda: json.loads(ctl(site.b, "--json")[1])["instances"][0]["findings"] == [], 5, "the finding ends with mastership")
+
+
+@pytest.mark.long
+def test_a_host_that_only_answers_is_a_warning_until_it_lets_go(lab, node):
+    stranger = lab.node("b")
+    stranger.run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
+    node.start(config.pair(V4, 1, 200)).wait_said("answers for 10.9.0.100 as well, and no advert of it reaches eth0")
+    assert ctl(node, "health")[0] == 1 and node.holds("10.9.0.100")
+    stranger.run("ip", "address", "del", "10.9.0.100/32", "dev", "eth0")
+    lab.watch.until(lambda: ctl(node, "health")[0] == 0, 20, "the next examination finds nothing")

@@ -1,0 +1,225 @@
+#include "vrrp/doctor/diagnosis.hpp"
+
+#include <array>
+#include <functional>
+
+#include "catch.hpp"
+#include "vrrp/driver/plan_advert.hpp"
+#include "vrrp/plans.hpp"
+
+namespace diagnosis_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using base::Family;
+using test::ip_address;
+
+namespace {
+
+constexpr base::InterfaceIndex eth0{2};
+
+/// A healthy backup of VRID 51 on eth0, and the steps that spoil it.
+struct Scene {
+  Family family;
+  vrrp::ExaminedInstance us{.plan = test::instance("VI_1", 51), .link = eth0, .link_name = "eth0"};
+  vrrp::InstancePlan theirs{};
+  vrrp::Observation seen{};
+
+  base::IpAddress host(int number) const {
+    return ip_address((family == Family::ipv4 ? "192.0.2." : "fe80::") + std::to_string(number));
+  }
+
+  explicit Scene(Family chosen) : family{chosen} {
+    auto &plan = us.plan;
+    plan.family = family;
+    plan.router.version = vrrp::Version::v3;
+    plan.router.advert_interval = 1s;
+    plan.multicast_group = ip_address(family == Family::ipv4 ? "224.0.0.18" : "ff02::12");
+    plan.addresses = {test::planned(host(100).to_string())};
+    us.own_addresses = {host(1)};
+    us.probes = {{host(100), eth0, "eth0", {}, {}}};
+    theirs = plan;
+    hear_them();
+    seen.holders = {{host(100), eth0, base::HardwareAddress{std::array<std::byte, 6>{std::byte{2}}}}};
+  }
+
+  /// Three adverts of host 2, made from `theirs`, have come through the filter.
+  void hear_them() {
+    const auto destination = theirs.unicast() ? theirs.peers.front().address : theirs.multicast_group;
+    const auto packed = vrrp::packed_addresses(theirs);
+    const vrrp::Advert advert{.version = theirs.router.version,
+                              .vrid = theirs.router.vrid,
+                              .priority = base::Priority{150},
+                              .addresses = {family, packed}};
+    std::vector<std::byte> payload(vrrp::encoded_size(advert));
+    vrrp::encode(advert, host(2), destination, payload);
+    seen.routers = {{.link = eth0,
+                     .link_name = "eth0",
+                     .arrival = {.source = host(2), .destination = destination},
+                     .payload = payload,
+                     .vrid = advert.vrid,
+                     .priority = advert.priority,
+                     .interval = 1s,
+                     .addresses = {theirs.addresses.front().address.address},
+                     .count = 3,
+                     .silent_for = 500ms}};
+    seen.delivered = {{eth0, host(2), advert.vrid}};
+  }
+
+  Scene &filtered() {
+    seen.delivered.clear();
+    return *this;
+  }
+  Scene &master(unsigned sent = 3) {
+    us.has_vip = true;
+    seen.sent[{eth0, family, us.plan.router.vrid}] = sent;
+    return *this;
+  }
+  Scene &unheard() {
+    seen.routers.clear();
+    return filtered();
+  }
+  Scene &alone() {
+    seen.holders.clear();
+    return unheard();
+  }
+  Scene &unicast() {
+    us.plan.peers = {{host(2)}};
+    theirs.peers = {{host(1)}};
+    hear_them();
+    return *this;
+  }
+  Scene &their(const std::function<void(vrrp::InstancePlan &)> &change) {
+    change(theirs);
+    hear_them();
+    return *this;
+  }
+  Scene &other_vrid() {
+    return their([](auto &plan) { plan.router.vrid = base::Vrid{52}; });
+  }
+  Scene &other_vip() {
+    return their([this](auto &plan) { plan.addresses = {test::planned(host(200).to_string())}; });
+  }
+  vrrp::SeenRouter &router() { return seen.routers.front(); }
+
+  /// The names of the findings, and "note" for each note.
+  std::string names() const {
+    const auto diagnosis = vrrp::diagnose(us, seen);
+    std::string all;
+    for (const auto &finding : diagnosis.findings)
+      all += (all.empty() ? "" : " ") + std::string{to_words(finding.kind)};
+    for (std::size_t at = 0; at < diagnosis.notes.size(); ++at) all += all.empty() ? "note" : " note";
+    return all;
+  }
+  std::string help() const { return vrrp::diagnose(us, seen).findings.at(0).help; }
+};
+
+struct Case {
+  const char *what;
+  void (*arrange)(Scene &);
+  const char *expected;
+};
+
+const Case cases[] = {
+    {"a backup that hears its master", [](Scene &) {}, ""},
+    {"a master alone", [](Scene &s) { s.alone().master(); }, ""},
+    {"a unicast backup", [](Scene &s) { s.unicast(); }, ""},
+    {"an input filter", [](Scene &s) { s.filtered(); }, "filtered-here"},
+    {"an input filter on a master", [](Scene &s) { s.master().filtered(); }, "filtered-here"},
+    {"an input filter under unicast", [](Scene &s) { s.unicast().filtered(); }, "filtered-here"},
+    {"one filtered advert", [](Scene &s) { s.filtered().router().count = 1; }, ""},
+    {"no raw socket", [](Scene &s) { s.filtered().seen.not_listened_for = {"VI_1"}; }, "note"},
+    {"an output filter", [](Scene &s) { s.master(0); }, "adverts-do-not-leave"},
+    {"unicast peers that are down", [](Scene &s) { s.unicast().alone().master(0); }, "note"},
+    {"a VIP left by a killed daemon", [](Scene &s) { s.unicast().alone().master(0).seen.daemon_runs = false; },
+     "adverts-do-not-leave"},
+    {"a peer that does not hear us", [](Scene &s) { s.master(); }, "not-heard-there"},
+    {"a peer that has stepped down", [](Scene &s) { s.master().router().silent_for = 3s; }, ""},
+    {"a peer that has resigned", [](Scene &s) { s.master().router().priority = base::resign_priority; }, ""},
+    {"our VIP under another VRID", [](Scene &s) { s.other_vrid(); }, "other-vrid"},
+    {"our VRID for another VIP", [](Scene &s) { s.other_vip(); }, "vrid-in-use"},
+    {"our VRID by multicast, and we use unicast",
+     [](Scene &s) {
+       s.other_vip().seen.holders.clear();
+       s.us.plan.peers = {{s.host(3)}};
+     },
+     ""},
+    {"another cluster", [](Scene &s) { s.other_vip().other_vrid().seen.holders.clear(); }, ""},
+    {"our VRID on another interface",
+     [](Scene &s) {
+       s.other_vip().seen.holders.clear();
+       s.router().link = base::InterfaceIndex{3};
+     },
+     ""},
+    {"another version", [](Scene &s) { s.their([](auto &plan) { plan.router.version = vrrp::Version::v2; }); },
+     "advert-refused"},
+    {"a routed advert", [](Scene &s) { s.router().arrival.ttl = 254; }, "advert-refused"},
+    {"multicast to a unicast instance", [](Scene &s) { s.filtered().us.plan.peers = {{s.host(2)}}; }, "advert-refused"},
+    {"another multicast group", [](Scene &s) { s.filtered().us.plan.multicast_group = {}; }, "advert-refused"},
+    {"an owner whose address we have", [](Scene &s) { s.master().filtered().router().arrival.source = s.host(100); },
+     "advert-refused"},
+    {"a switch that drops multicast", [](Scene &s) { s.unheard().master(); }, "address-in-use"},
+    {"adverts through a tunnel", [](Scene &s) { s.unicast().seen.routers.clear(); }, ""},
+    {"a port at the own address only",
+     [](Scene &s) {
+       s.alone().master().seen.listeners = {{s.host(1), 80}};
+     },
+     "listens-elsewhere"},
+    {"a port at both",
+     [](Scene &s) {
+       s.alone().master().seen.listeners = {{s.host(1), 80}, {s.host(100), 80}};
+     },
+     ""},
+    {"a port of a backup",
+     [](Scene &s) {
+       s.seen.listeners = {{s.host(1), 80}};
+     },
+     ""},
+    {"a VIP that came or went", [](Scene &s) { s.filtered().us.changed = true; }, "note"},
+    {"an interface that is down", [](Scene &s) { s.master(0).us.link_is_up = false; }, "note"},
+    {"an interface without ARP", [](Scene &s) { s.us.probes.clear(); }, "note"},
+    {"a flood of adverts", [](Scene &s) { s.master(0).seen.advert_flood = true; }, "note"},
+    {"a flood of ARP", [](Scene &s) { s.filtered().seen.answer_flood = true; }, "filtered-here note"},
+};
+
+}  // namespace
+
+TEST_CASE("each cause has its finding in both families, and a healthy pair has none") {
+  for (const auto family : {Family::ipv4, Family::ipv6})
+    for (const auto &[what, arrange, expected] : cases) {
+      INFO(what << " in IPv" << static_cast<int>(family));
+      Scene scene{family};
+      arrange(scene);
+      CHECK(scene.names() == expected);
+    }
+}
+
+TEST_CASE("rp_filter is blamed only if its counter has risen and the route back leaves elsewhere") {
+  Scene scene{Family::ipv4};
+  scene.filtered().router().route_back = "eth1";
+  CHECK(scene.names() == "filtered-here");
+  scene.seen.reverse_path_drops = 3;
+  CHECK(scene.names() == "rp-filter");
+  CHECK(scene.help().starts_with("the route to 192.0.2.2 leaves by eth1"));
+  scene.router().route_back = "eth0";
+  CHECK(scene.names() == "filtered-here");
+}
+
+TEST_CASE("the help for a filter goes by the names of tables and chains") {
+  Scene scene{Family::ipv4};
+  CHECK(scene.filtered().help() == "let IP protocol 112 to 224.0.0.18 through the packet filter");
+  scene.seen.chains = {{"inet", "site", "in", true}, {"ip6", "filter", "INPUT", true}, {"inet", "site", "out", false}};
+  CHECK(scene.help() == "nft insert rule inet site in meta l4proto 112 accept");
+  scene.seen.chains.push_back({"ip", "filter", "ufw-user-input"});
+  CHECK(scene.help() == "ufw allow from 192.0.2.2 to 224.0.0.18");
+  scene.seen.chains.push_back({"inet", "firewalld", "filter_INPUT", true});
+  CHECK(scene.help() == "firewall-cmd --permanent --add-protocol=vrrp && firewall-cmd --reload");
+}
+
+TEST_CASE("the VRID that is suggested is neither heard nor sent") {
+  Scene scene{Family::ipv4};
+  scene.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
+  CHECK(scene.help().ends_with("such as 53"));
+}
+
+}  // namespace diagnosis_test

@@ -1,0 +1,25 @@
+/// Turns what an examination has seen into findings. Pure.
+///
+/// A finding about another router needs two of its adverts, and the router must still be advertising at the end.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "vrrp/doctor/finding.hpp"
+#include "vrrp/doctor/observation.hpp"
+
+namespace sempervivum::vrrp {
+
+struct Diagnosis {
+  std::vector<DoctorFinding> findings{};
+  /// What could not be judged, and why.
+  std::vector<std::string> notes{};
+};
+
+Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen);
+
+/// Whether the router has the instance's VRID, on its interface and in its family.
+bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router);
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,284 @@
+#include "vrrp/doctor/examination.hpp"
+
+#include <linux/if_packet.h>
+#include <net/ethernet.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <optional>
+#include <utility>
+
+#include "base/kernel_calls.hpp"
+#include "base/socket_options.hpp"
+#include "vrrp/adverts/incoming.hpp"
+#include "vrrp/announce/packet_socket.hpp"
+#include "vrrp/doctor/frames.hpp"
+#include "vrrp/doctor/host_facts.hpp"
+#include "vrrp/driver/plan_advert.hpp"
+#include "vrrp/kernel/clean_up.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+using base::InterfaceIndex;
+using std::chrono::milliseconds;
+
+/// It is longer than a stopped master holds its addresses without adverts.
+constexpr milliseconds shortest_examination{1200};
+constexpr milliseconds probe_spacing{5};
+constexpr milliseconds time_to_answer{500};
+constexpr int probe_rounds = 3;
+// For each interface. 255 instances at ten adverts a second, read at the link and behind the filter, stay below it.
+constexpr std::size_t most_adverts = 25000;
+constexpr std::size_t most_answers = 1000;
+constexpr std::size_t most_strangers = 64;
+// For each VIP, and for each instance.
+constexpr std::size_t most_holders = 8;
+constexpr std::size_t most_rivals = 8;
+constexpr std::size_t tapped_per_turn = 64;
+constexpr std::size_t largest_frame = 60 + ah_header_size + max_advert_size;
+
+base::SystemResult<base::UniqueFd> open_tap(const std::vector<sock_filter> &filter) {
+  auto fd = open_packet_socket(ETH_P_ALL, {}, filter);
+  if (fd) base::set_receive_buffer(fd->borrow(), 1U << 20U);
+  return fd;
+}
+
+/// A raw socket behind the packet filter, and the interface that it stands for.
+struct FilterWitness {
+  RawSocketPlan plan;
+  InterfaceIndex link;
+  base::UniqueFd fd;
+};
+
+class Examination {
+ public:
+  Examination(std::span<const ExaminedInstance> instances, const std::vector<base::HardwareAddress> &own_hardware)
+      : own_hardware_{own_hardware} {
+    seen_.daemon_runs = somebody_speaks_vrrp();
+    seen_.duration = shortest_examination;
+    for (const auto &instance : instances)
+      if (instance.link_is_up) admit(instance);
+    const auto round = probe_spacing * static_cast<int>(probes_.size());
+    seen_.duration = std::max<base::Duration>(seen_.duration, round + time_to_answer);
+    round_ = std::max<base::Duration>(round, std::chrono::seconds{1});
+    rivals_left_ = most_strangers + most_rivals * instances.size();
+    adverts_left_ = most_adverts * links_.size();
+    answers_left_ = most_answers * probed_links_.size() + probe_rounds * probes_.size();
+    strangers_left_ = most_strangers * links_.size();
+  }
+
+  base::SystemResult<Observation> run(base::Fd cancel) {
+    auto adverts = open_tap(advert_frame_filter(links_));
+    if (!adverts) return base::unexpected(adverts.error());
+    auto answers = open_tap(answer_frame_filter(probed_links_));
+    if (!answers) return base::unexpected(answers.error());
+    const auto drops_before = reverse_path_drops();
+    std::vector<pollfd> waits{
+        {cancel.number(), POLLIN, 0}, {adverts->number(), POLLIN, 0}, {answers->number(), POLLIN, 0}};
+    for (const auto &witness : witnesses_) waits.push_back({witness.fd.number(), POLLIN, 0});
+    begin_ = base::Clock::now();
+    const auto end = begin_ + seen_.duration;
+    for (auto now = begin_; now < end && !seen_.advert_flood; now = base::Clock::now()) {
+      const auto next = send_probes(answers->borrow(), now).value_or(end);
+      poll(waits.data(), waits.size(), static_cast<int>(std::chrono::ceil<milliseconds>(next - now).count()));
+      if (waits[0].revents != 0) return base::unexpected(base::SystemError{ECANCELED, "examine"});
+      if (waits[1].revents != 0) read_tap(adverts->borrow(), &Examination::take_advert);
+      if (waits[2].revents != 0) read_tap(answers->borrow(), &Examination::take_answer);
+      if (seen_.answer_flood) waits[2].fd = -1;
+      for (std::size_t at = 0; at < witnesses_.size(); ++at)
+        if (waits[3 + at].revents != 0) read_witness(witnesses_[at]);
+    }
+    // An advert that the tap has just shown must not count as dropped.
+    for (const auto &witness : witnesses_) read_witness(witness);
+    conclude(end, reverse_path_drops() - drops_before);
+    return std::move(seen_);
+  }
+
+ private:
+  using RouterKey = std::tuple<InterfaceIndex, base::Vrid, base::IpAddress, base::IpAddress>;
+  using Take = void (Examination::*)(const sockaddr_ll &, std::span<const std::byte>);
+
+  void admit(const ExaminedInstance &instance) {
+    const auto &plan = instance.plan;
+    seen_.duration = std::max<base::Duration>(seen_.duration, 3 * plan.router.advert_interval + milliseconds{300});
+    links_.insert(instance.link);
+    vrids_.insert(plan.router.vrid);
+    for (const auto &vip : plan.addresses) vips_.insert(vip.address.address);
+    for (const auto &probe : instance.probes) {
+      probes_.push_back(probe);
+      probed_links_.insert(probe.link);
+      probed_.emplace(probe.link, probe.address);
+    }
+    const auto group = plan.unicast() ? std::nullopt : std::optional{plan.multicast_group};
+    bool listens = listen({plan.family, instance.link, group, advert_protocol(plan)}, instance.link);
+    // Joining on a virtual MAC would teach switches that it is here, so only a daemon's membership is used there.
+    for (const auto link : instance.virtual_links)
+      listens = listen({plan.family, link, std::nullopt, advert_protocol(plan)}, instance.link) && listens &&
+                seen_.daemon_runs;
+    if (!listens) seen_.not_listened_for.insert(plan.name);
+  }
+
+  bool listen(const RawSocketPlan &plan, InterfaceIndex link) {
+    const auto key = [](const RawSocketPlan &one) { return std::tie(one.family, one.link, one.group, one.protocol); };
+    if (std::ranges::any_of(witnesses_, [&](const FilterWitness &one) { return key(one.plan) == key(plan); }))
+      return true;
+    auto fd = open_raw_socket(plan);
+    if (!fd) return false;
+    mark_as_onlooker(fd->borrow());
+    const int on = 1;
+    if (plan.family == base::Family::ipv4)
+      setsockopt(fd->number(), IPPROTO_IP, IP_MULTICAST_ALL, &on, sizeof on);
+    else
+      setsockopt(fd->number(), IPPROTO_IPV6, base::kernel::ipv6_multicast_all, &on, sizeof on);
+    base::set_receive_buffer(fd->borrow(), 1U << 20U);
+    witnesses_.push_back({plan, link, std::move(*fd)});
+    return true;
+  }
+
+  /// Sends the next probe if it is due. Returns when to look again; nothing: all have been sent.
+  std::optional<base::Instant> send_probes(base::Fd socket, base::Instant now) {
+    if (probes_sent_ == probe_rounds * probes_.size()) return std::nullopt;
+    const auto due = begin_ + round_ * static_cast<int>(probes_sent_ / probes_.size()) +
+                     probe_spacing * static_cast<int>(probes_sent_ % probes_.size());
+    if (std::max(due, now) + time_to_answer > begin_ + seen_.duration && probes_sent_ >= probes_.size())
+      return std::nullopt;
+    if (due > now) return due;
+    const auto &probe = probes_[probes_sent_++ % probes_.size()];
+    // A host that has given the address up meanwhile is no holder.
+    std::erase_if(seen_.holders,
+                  [&](const AddressHolder &one) { return one.address == probe.address && one.link == probe.link; });
+    const auto frame = build_probe(probe);
+    sockaddr_ll place{};
+    place.sll_family = AF_PACKET;
+    place.sll_protocol = htons(frame.ether_type);
+    place.sll_ifindex = static_cast<int>(probe.link.value());
+    place.sll_halen = ETH_ALEN;
+    std::memcpy(place.sll_addr, frame.destination.bytes().data(), ETH_ALEN);
+    sendto(socket.number(), frame.packet.data(), frame.packet.size(), 0, reinterpret_cast<const sockaddr *>(&place),
+           sizeof place);
+    return now;
+  }
+
+  void read_tap(base::Fd socket, Take take) {
+    std::array<std::byte, largest_frame> frame;
+    for (std::size_t count = 0; count < tapped_per_turn; ++count) {
+      sockaddr_ll from{};
+      socklen_t length = sizeof from;
+      const auto size =
+          recvfrom(socket.number(), frame.data(), frame.size(), 0, reinterpret_cast<sockaddr *>(&from), &length);
+      if (size < 0) return;
+      (this->*take)(from, std::span{frame}.first(static_cast<std::size_t>(size)));
+    }
+  }
+
+  static InterfaceIndex link_of(const sockaddr_ll &from) {
+    return InterfaceIndex{static_cast<std::uint32_t>(from.sll_ifindex)};
+  }
+  static base::HardwareAddress sender_of(const sockaddr_ll &from) {
+    return base::HardwareAddress{
+        std::as_bytes(std::span{from.sll_addr}).first(std::min<std::size_t>(from.sll_halen, sizeof from.sll_addr))};
+  }
+  bool is_from_elsewhere(const sockaddr_ll &from) const {
+    return from.sll_pkttype != PACKET_OUTGOING && from.sll_pkttype != PACKET_OTHERHOST &&
+           std::ranges::find(own_hardware_, sender_of(from)) == own_hardware_.end();
+  }
+  /// Returns false, and notes a flood, when nothing is left.
+  static bool spend(std::size_t &left, bool &flood) {
+    flood = flood || left == 0;
+    left -= flood ? 0 : 1;
+    return !flood;
+  }
+
+  void take_advert(const sockaddr_ll &from, std::span<const std::byte> packet) {
+    auto router = spend(adverts_left_, seen_.advert_flood) ? read_advert_frame(packet) : std::nullopt;
+    if (!router) return;
+    const auto link = link_of(from);
+    if (from.sll_pkttype == PACKET_OUTGOING)
+      for (const auto where : {link, InterfaceIndex{}})
+        ++seen_.sent[{where, router->arrival.source.family(), router->vrid}];
+    if (!is_from_elsewhere(from) || !(links_.contains(link) || links_.contains({}))) return;
+    const RouterKey key{link, router->vrid, router->arrival.source, router->arrival.destination};
+    const auto known = routers_.find(key);
+    if (known == routers_.end() && !has_room_for(*router)) return;
+    router->link = link;
+    router->count = known == routers_.end() ? 1 : known->second.count + 1;
+    router->arrival.at = base::Clock::now();
+    router->arrival.stamp = std::chrono::system_clock::now().time_since_epoch();
+    routers_[key] = std::move(*router);
+  }
+
+  /// Strangers only fill the table, so they do not take the room of routers that concern an instance.
+  bool has_room_for(const SeenRouter &router) {
+    const auto is_vip = [this](const base::IpAddress &address) { return vips_.contains(address); };
+    if (vrids_.contains(router.vrid) || std::ranges::any_of(router.addresses, is_vip))
+      return spend(rivals_left_, seen_.advert_flood);
+    return spend(strangers_left_, table_is_full_);
+  }
+
+  void take_answer(const sockaddr_ll &from, std::span<const std::byte> packet) {
+    if (!spend(answers_left_, seen_.answer_flood) || !is_from_elsewhere(from)) return;
+    const auto address = answered_address(ntohs(from.sll_protocol), packet);
+    if (!address || !probed_.contains({link_of(from), *address})) return;
+    const AddressHolder holder{*address, link_of(from), sender_of(from)};
+    auto &holders = seen_.holders;
+    if (std::ranges::find(holders, holder) == holders.end() &&
+        std::cmp_less(std::ranges::count(holders, *address, &AddressHolder::address), most_holders))
+      holders.push_back(holder);
+  }
+
+  void read_witness(const FilterWitness &witness) {
+    IncomingBatch<1, largest_frame> batch;
+    while (batch.take(witness.fd.borrow()) == 1 && spend(adverts_left_, seen_.advert_flood))
+      if (const auto delivery = batch.read(0, witness.plan))
+        seen_.delivered.emplace(witness.link, delivery->arrival.source,
+                                claimed_vrid(advert_in(delivery->message, witness.plan.protocol)));
+  }
+
+  void conclude(base::Instant end, std::uint64_t drops) {
+    seen_.reverse_path_drops = drops;
+    for (auto &[key, router] : routers_) {
+      const auto &sender = router.arrival.source;
+      router.link_name = name_of_link(router.link);
+      router.silent_for = end - router.arrival.at;
+      if (drops > 0 && sender.family() == base::Family::ipv4 && vrids_.contains(router.vrid))
+        router.route_back = route_to(sender);
+      seen_.routers.push_back(std::move(router));
+    }
+  }
+
+  const std::vector<base::HardwareAddress> &own_hardware_;
+  std::set<InterfaceIndex> links_;
+  std::set<base::Vrid> vrids_;
+  std::set<base::IpAddress> vips_;
+  std::vector<FilterWitness> witnesses_;
+  std::vector<AddressProbe> probes_;
+  std::set<InterfaceIndex> probed_links_;
+  std::set<std::pair<InterfaceIndex, base::IpAddress>> probed_;
+  std::size_t probes_sent_ = 0;
+  /// From one probe for an address to the next.
+  base::Duration round_{};
+  base::Instant begin_{};
+  std::size_t adverts_left_ = 0;
+  std::size_t answers_left_ = 0;
+  std::size_t rivals_left_ = 0;
+  std::size_t strangers_left_ = 0;
+  bool table_is_full_ = false;
+  std::map<RouterKey, SeenRouter> routers_;
+  Observation seen_;
+};
+
+}  // namespace
+
+base::SystemResult<Observation> examine(std::span<const ExaminedInstance> instances,
+                                        const std::vector<base::HardwareAddress> &own_hardware, base::Fd cancel) {
+  return Examination{instances, own_hardware}.run(cancel);
+}
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,49 @@
+/// What the doctor can find.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace sempervivum::vrrp {
+
+enum class FindingKind : std::uint8_t {
+  filtered_here,
+  rp_filter,
+  adverts_do_not_leave,
+  not_heard_there,
+  other_vrid,
+  vrid_in_use,
+  advert_refused,
+  address_in_use,
+  listens_elsewhere,
+};
+inline constexpr std::size_t finding_kind_count = static_cast<std::size_t>(FindingKind::listens_elsewhere) + 1;
+
+/// The name in the output, which scripts rely on.
+constexpr std::string_view to_words(FindingKind kind) {
+  constexpr std::array<std::string_view, finding_kind_count> names{
+      "filtered-here", "rp-filter",      "adverts-do-not-leave", "not-heard-there",  "other-vrid",
+      "vrid-in-use",   "advert-refused", "address-in-use",       "listens-elsewhere"};
+  return names[static_cast<std::size_t>(kind)];
+}
+
+struct DoctorFinding {
+  FindingKind kind = FindingKind::filtered_here;
+  /// Otherwise it is a warning.
+  bool is_error = true;
+  /// The other host, by its IP or hardware address; empty: there is none.
+  std::string other{};
+  /// "adverts of 10.0.0.7 reach eth0, and this host's packet filter drops them"
+  std::string text{};
+  /// If the finding proves that `other` is master: the cause, as it stands in brackets in the log's split brain line.
+  std::string split_brain{};
+  /// One or more lines.
+  std::string help{};
+
+  bool operator==(const DoctorFinding &) const = default;
+};
+
+}  // namespace sempervivum::vrrp

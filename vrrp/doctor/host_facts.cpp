@@ -1,0 +1,122 @@
+#include "vrrp/doctor/host_facts.hpp"
+
+#include <net/if.h>
+#include <netinet/in.h>
+// These need the declarations of netinet/in.h.
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/rtnetlink.h>
+
+#include <array>
+#include <fstream>
+#include <sstream>
+#include <tuple>
+#include <utility>
+
+#include "base/text.hpp"
+#include "netlink/channel.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+void ask_netlink(int bus, netlink::Batch request, const std::function<void(const netlink::Message &)> &visit) {
+  if (auto channel = netlink::Channel::open(bus, 1 << 16))
+    std::ignore = netlink::inquire(*channel, std::move(request), visit, std::chrono::seconds{1});
+}
+
+netlink::Parsed<void> take_chain_attribute(const netlink::Attribute &attribute, FilterChain &chain) {
+  if (attribute.type == NFTA_CHAIN_TABLE) chain.table = netlink::read_text(attribute.value);
+  if (attribute.type == NFTA_CHAIN_NAME) chain.name = netlink::read_text(attribute.value);
+  if (attribute.type == NFTA_CHAIN_TYPE && netlink::read_text(attribute.value) != "filter") chain.is_input = false;
+  if (attribute.type != NFTA_CHAIN_HOOK) return {};
+  return netlink::for_each_attribute(attribute.value, [&](const netlink::Attribute &part) -> netlink::Parsed<void> {
+    if (part.type == NFTA_HOOK_HOOKNUM)
+      chain.is_input = netlink::read<std::uint32_t>(part.value).value_or(0) == htonl(NF_INET_LOCAL_IN);
+    return {};
+  });
+}
+
+/// Reads "0100007F:0050". The address is in words of 32 bits, each printed as a number of this host.
+TcpListener listener_at(std::string_view text) {
+  const auto digits = text.substr(0, text.find(':'));
+  std::array<std::uint32_t, 4> words{};
+  for (std::size_t at = 0; at < words.size() && 8 * at + 8 <= digits.size(); ++at)
+    words[at] = base::parse_number<std::uint32_t>(digits.substr(8 * at, 8), 16).value_or(0);
+  const auto bytes = std::as_bytes(std::span{words});
+  const bool mapped = words[0] == 0 && words[1] == 0 && words[2] == htonl(0xffff);
+  TcpListener listener{digits.size() == 8 || mapped
+                           ? base::IpAddress{base::Family::ipv4, bytes.subspan(mapped ? 12 : 0)}
+                           : base::IpAddress{base::Family::ipv6, bytes}};
+  listener.port = base::parse_number<std::uint16_t>(text.substr(text.find(':') + 1), 16).value_or(0);
+  return listener;
+}
+
+}  // namespace
+
+std::uint64_t reverse_path_drops() {
+  // A line of names is followed by a line of numbers.
+  std::ifstream file{"/proc/self/net/netstat"};
+  for (std::string heading, row; std::getline(file, heading) && std::getline(file, row);) {
+    std::istringstream names{heading};
+    std::istringstream numbers{row};
+    for (std::string name, number; names >> name && numbers >> number;)
+      if (name == "IPReversePathFilter") return base::leading_number<std::uint64_t>(number);
+  }
+  return 0;
+}
+
+std::string name_of_link(base::InterfaceIndex link) {
+  std::array<char, IF_NAMESIZE> name{};
+  return if_indextoname(link.value(), name.data()) == nullptr ? "" : name.data();
+}
+
+std::string route_to(const base::IpAddress &address) {
+  rtmsg header{};
+  header.rtm_family = AF_INET;
+  header.rtm_dst_len = 32;
+  netlink::Batch request;
+  request.begin(RTM_GETROUTE, 0, header);
+  request.put(RTA_DST, address.bytes());
+  std::uint32_t link = 0;
+  ask_netlink(NETLINK_ROUTE, std::move(request), [&](const netlink::Message &message) {
+    auto rest = message.payload;
+    if (message.type != RTM_NEWROUTE || !netlink::take<rtmsg>(rest)) return;
+    std::ignore = netlink::for_each_attribute(rest, [&](const netlink::Attribute &attribute) {
+      return attribute.type == RTA_OIF ? netlink::read_into(attribute.value, link) : netlink::Parsed<void>{};
+    });
+  });
+  return name_of_link(base::InterfaceIndex{link});
+}
+
+std::vector<FilterChain> filter_chains(const std::string &own_table) {
+  netlink::Batch request;
+  request.begin(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETCHAIN, NLM_F_DUMP, nfgenmsg{});
+  std::vector<FilterChain> chains;
+  ask_netlink(NETLINK_NETFILTER, std::move(request), [&](const netlink::Message &message) {
+    auto rest = message.payload;
+    const auto family = netlink::take<nfgenmsg>(rest).value_or(nfgenmsg{}).nfgen_family;
+    if (family != NFPROTO_INET && family != NFPROTO_IPV4 && family != NFPROTO_IPV6) return;
+    const char *word = family == NFPROTO_INET ? "inet" : family == NFPROTO_IPV4 ? "ip" : "ip6";
+    auto chain = netlink::read_attributes(rest, FilterChain{word, {}, {}}, take_chain_attribute);
+    if (chain && chain->table != own_table) chains.push_back(std::move(*chain));
+  });
+  return chains;
+}
+
+std::set<TcpListener> tcp_listeners() {
+  std::set<TcpListener> listeners;
+  for (const char *path : {"/proc/self/net/tcp", "/proc/self/net/tcp6"}) {
+    std::ifstream file{path};
+    std::string line;
+    std::getline(file, line);
+    // Listeners (state 0A) come first, so the connections of a busy host are never read.
+    for (std::string slot, local, remote, state; file >> slot >> local >> remote >> state && state == "0A";) {
+      listeners.insert(listener_at(local));
+      std::getline(file, line);
+    }
+  }
+  return listeners;
+}
+
+}  // namespace sempervivum::vrrp

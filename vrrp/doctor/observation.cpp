@@ -1,0 +1,96 @@
+#include "vrrp/doctor/observation.hpp"
+
+#include <net/if_arp.h>
+
+#include <algorithm>
+#include <optional>
+
+namespace sempervivum::vrrp {
+namespace {
+
+using netlink::Link;
+using netlink::LinkFlag;
+using netlink::Picture;
+
+constexpr std::size_t most_probed_addresses = 4;
+
+/// The interface below a virtual link, which need not exist yet, or the named interface itself. Null: it is missing.
+/// Nothing may be sent from a virtual MAC, because switches would learn it at a backup's port.
+const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const Picture &picture) {
+  const auto planned = std::ranges::find(links, name, &VirtualLinkPlan::name);
+  const auto *link = picture.link(planned == links.end() ? name : std::string_view{planned->base});
+  return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? picture.link(link->lower) : link;
+}
+
+std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const Picture &picture,
+                                      const OwnAddresses &own) {
+  if (link == nullptr || !link->is_up() || link->has(LinkFlag::no_arp) || link->hardware_type != ARPHRD_ETHER ||
+      is_virtual_mac(link->address))
+    return std::nullopt;
+  AddressProbe probe{address, link->index, link->name, link->address, {}};
+  if (address.family() == base::Family::ipv4) return probe;
+  // A solicitation from :: would make another host's duplicate address detection fail.
+  const auto *source = picture.first_address(link->index, [&](const netlink::Address &one) {
+    return one.address.family() == base::Family::ipv6 && one.address.is_link_local() && one.is_usable() &&
+           one.address != address && !own.is_virtual(one);
+  });
+  if (source == nullptr) return std::nullopt;
+  probe.source = source->address;
+  return probe;
+}
+
+/// A VIP that is the host's own address is there in every state, so it says nothing about being master.
+bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Picture &picture) {
+  const auto *link = picture.link(vip.interface);
+  const auto &address = vip.address.address;
+  if (link == nullptr || link->has(LinkFlag::loopback) || plan.router.priority == base::owner_priority ||
+      plan.source == address)
+    return false;
+  const auto *primary = picture.first_address(
+      link->index, [](const netlink::Address &one) { return one.address.family() == base::Family::ipv4; });
+  const bool is_own = primary != nullptr && primary->address == address && link->kind != "macvlan" &&
+                      primary->protocol != netlink::keepalived_protocol;
+  return !is_own && picture.can_send(link->index, address);
+}
+
+}  // namespace
+
+ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
+                                   const Picture &picture, const OwnAddresses &own) {
+  ExaminedInstance examined{.plan = plan, .link_name = plan.base_interface.text()};
+  const auto *link = real_link(plan.base_interface.view(), links, picture);
+  examined.link_is_up = link == nullptr ? plan.base_interface.empty() : link->is_up();
+  const auto note_virtual_link = [&](const base::InterfaceName &name) {
+    const auto *upper = picture.link(name);
+    if (link != nullptr && upper != nullptr && upper != link && real_link(name.view(), links, picture) == link)
+      examined.virtual_links.insert(upper->index);
+  };
+  note_virtual_link(plan.interface);
+  std::size_t looked_at = 0;
+  for (const auto *list : {&plan.addresses, &plan.excluded})
+    for (const auto &vip : *list) {
+      if (++looked_at > most_probed_addresses) break;
+      note_virtual_link(vip.interface);
+      examined.has_vip = examined.has_vip || has_as_master(plan, vip, picture);
+      const auto *place = real_link(vip.interface.view(), links, picture);
+      if (auto probe = probe_for(vip.address.address, place, picture, own))
+        examined.probes.push_back(std::move(*probe));
+    }
+  if (link == nullptr) return examined;
+  examined.link = link->index;
+  examined.link_name = link->name;
+  picture.for_each_address(link->index, [&](const netlink::Address &one) {
+    if (one.address.family() == plan.family && !own.is_virtual(one)) examined.own_addresses.push_back(one.address);
+  });
+  return examined;
+}
+
+std::vector<base::HardwareAddress> own_hardware_addresses(const Picture &picture) {
+  std::vector<base::HardwareAddress> addresses;
+  picture.for_each_link([&](const Link &link) {
+    if (link.hardware_type == ARPHRD_ETHER && !is_virtual_mac(link.address)) addresses.push_back(link.address);
+  });
+  return addresses;
+}
+
+}  // namespace sempervivum::vrrp
