@@ -8,8 +8,8 @@
 namespace frames_test {
 
 using namespace sempervivum;
-using test::address;
-using test::from_hex;
+using vrrp::test::address;
+using vrrp::test::from_hex;
 
 namespace {
 
