@@ -29,7 +29,8 @@ def run(binaries, tmp_path):
     for file in (ROOT / "contrib/docs/simulate").glob("*.conf"):
         shutil.copy(file, tmp_path)
     (tmp_path / "ssh").symlink_to("/bin/false")
-    programs = {"keepalived": [binaries["ours"]], "keepalivedctl": [Operator(binaries["ours"], tmp_path).program, "-s", tmp_path / "x.sock"]}
+    programs = {"keepalived": [binaries["ours"]],
+                "keepalivedctl": [Operator(binaries["ours"], tmp_path).program, "-s", tmp_path / "x.sock"]}
     return lambda words: subprocess.run([*programs[words[0]], *words[1:]], cwd=tmp_path, capture_output=True, text=True, timeout=60,
                                         check=False, env={**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"})
 

@@ -33,6 +33,7 @@ class InstanceDriver {
  public:
   InstanceDriver(const InstanceDriver &) = delete;
   InstanceDriver &operator=(const InstanceDriver &) = delete;
+  virtual ~InstanceDriver() = default;
 
   const InstancePlan &plan() const { return plan_; }
   const Router &router() const { return router_; }
@@ -89,7 +90,6 @@ class InstanceDriver {
  protected:
   /// `scratch` outlives the driver; all drivers of a thread may share it.
   InstanceDriver(InstancePlan plan, Effects &scratch);
-  ~InstanceDriver() = default;
 
   virtual void carry_out(const Effect &effect) = 0;
   // These are called before the Router is told.
