@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "checkers/probes/probe.hpp"
-#include "parser/model_common.hpp"
+#include "parser/model/common.hpp"
 
 namespace sempervivum::checkers {
 

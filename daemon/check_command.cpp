@@ -18,12 +18,12 @@
 #include "daemon/config/configuration.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/options/exit_code.hpp"
-#include "parser/cluster.hpp"
-#include "parser/dump.hpp"
+#include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
-#include "parser/render.hpp"
-#include "parser/render_machine.hpp"
-#include "parser/schema_json.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/output/render.hpp"
+#include "parser/output/render_machine.hpp"
+#include "parser/output/schema_json.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -13,7 +13,7 @@ namespace sempervivum::daemon {
 /// daemon would run the file (warnings allowed, unless strict), 1 when not, 2
 /// when the request itself is wrong.
 ///
-/// Files of a cluster's nodes are also compared with each other (parser/cluster.hpp); then nothing is
+/// Files of a cluster's nodes are also compared with each other (parser/cluster/cluster.hpp); then nothing is
 /// looked for on this machine. FILE@ID is FILE as the node with that config id reads it.
 int run_check(const Options &options);
 

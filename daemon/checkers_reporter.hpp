@@ -13,7 +13,7 @@
 #include "daemon/process/child_process.hpp"
 #include "daemon/snmp/ipvs_figures.hpp"
 #include "event/side_thread.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

@@ -14,7 +14,7 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/status/preview.hpp"
 #include "daemon/vrrp_process.hpp"
-#include "parser/dump.hpp"
+#include "parser/output/dump.hpp"
 #include "vrrp/reload_preview.hpp"
 
 namespace sempervivum::daemon {

@@ -10,7 +10,7 @@
 
 #include "base/whole_file.hpp"
 #include "daemon/status/json.hpp"
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {
 

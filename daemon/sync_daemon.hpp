@@ -22,7 +22,7 @@
 #include "daemon/options/child.hpp"
 #include "event/once_per_turn.hpp"
 #include "netlink/ipvs_table.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/protocol/effect.hpp"
 
 namespace sempervivum::daemon {

@@ -20,9 +20,9 @@
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/script_runner.hpp"
-#include "parser/json.hpp"
-#include "parser/render.hpp"
-#include "parser/secrets.hpp"
+#include "parser/output/json.hpp"
+#include "parser/output/render.hpp"
+#include "parser/schema/secrets.hpp"
 
 namespace sempervivum::daemon {
 namespace {

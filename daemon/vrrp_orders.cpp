@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "daemon/status/json.hpp"
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -1,9 +1,9 @@
 #include "parser/load.hpp"
 
-#include "parser/build.hpp"
-#include "parser/defaults.hpp"
-#include "parser/secret_mask.hpp"
-#include "parser/tree.hpp"
+#include "parser/model/defaults.hpp"
+#include "parser/schema/build.hpp"
+#include "parser/schema/secret_mask.hpp"
+#include "parser/schema/tree.hpp"
 
 namespace sempervivum::parser {
 

@@ -13,12 +13,12 @@
 #include <string>
 #include <string_view>
 
-#include "parser/checks.hpp"
-#include "parser/diagnostics.hpp"
-#include "parser/file_reader.hpp"
-#include "parser/model.hpp"
-#include "parser/source.hpp"
-#include "parser/source_reader.hpp"
+#include "parser/check/checks.hpp"
+#include "parser/findings/diagnostics.hpp"
+#include "parser/model/model.hpp"
+#include "parser/source/file_reader.hpp"
+#include "parser/source/source.hpp"
+#include "parser/source/source_reader.hpp"
 
 namespace sempervivum::parser {
 

@@ -8,9 +8,9 @@
 #include <set>
 #include <vector>
 
-#include "parser/schema.hpp"
-#include "parser/tree.hpp"
-#include "parser/words.hpp"
+#include "parser/schema/schema.hpp"
+#include "parser/schema/tree.hpp"
+#include "parser/source/words.hpp"
 
 namespace sempervivum::parser {
 namespace {

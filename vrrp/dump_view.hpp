@@ -7,7 +7,7 @@
 #include <unordered_map>
 
 #include "netlink/picture.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"

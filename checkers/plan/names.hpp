@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/address.hpp"
-#include "parser/model_checker.hpp"
+#include "parser/model/checker.hpp"
 
 namespace sempervivum::checkers {
 

@@ -23,7 +23,7 @@
 #include "checkers/plan/verdict.hpp"
 #include "event/tracked_files.hpp"
 #include "netlink/ipvs.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::checkers {
 

@@ -5,7 +5,7 @@
 #include <cstddef>
 
 #include "checkers/probes/http_fetch.hpp"
-#include "parser/secrets.hpp"
+#include "parser/schema/secrets.hpp"
 
 namespace sempervivum::checkers {
 

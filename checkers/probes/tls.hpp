@@ -10,7 +10,7 @@
 #include <string>
 
 #include "base/expected.hpp"
-#include "parser/model_checker.hpp"
+#include "parser/model/checker.hpp"
 
 namespace sempervivum::checkers {
 

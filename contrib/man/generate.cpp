@@ -17,7 +17,7 @@
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/process/privileges.hpp"
 #include "keyword_sections.hpp"
-#include "parser/diagnostics.hpp"
+#include "parser/findings/diagnostics.hpp"
 #include "troff.hpp"
 
 namespace sempervivum::manual {

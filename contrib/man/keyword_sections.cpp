@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "parser/schema.hpp"
+#include "parser/schema/schema.hpp"
 #include "troff.hpp"
 
 namespace sempervivum::manual {

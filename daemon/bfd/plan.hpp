@@ -8,7 +8,7 @@
 
 #include "base/address.hpp"
 #include "bfd/session.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::bfd {
 

@@ -7,7 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
-#include "parser/secrets.hpp"
+#include "parser/schema/secrets.hpp"
 
 namespace sempervivum::daemon {
 namespace {

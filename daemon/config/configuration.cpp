@@ -18,8 +18,8 @@
 #include "daemon/host/system_view.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "parser/output/render.hpp"
 #include "parser/reload_loss.hpp"
-#include "parser/render.hpp"
 
 namespace sempervivum::daemon {
 namespace {

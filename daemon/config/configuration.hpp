@@ -16,7 +16,7 @@
 #include "daemon/config/session_report.hpp"
 #include "daemon/options/options.hpp"
 #include "parser/load.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

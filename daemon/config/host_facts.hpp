@@ -8,7 +8,7 @@
 #include "base/fd.hpp"
 #include "daemon/host/system_view.hpp"
 #include "netlink/iproute_names.hpp"
-#include "parser/checks.hpp"
+#include "parser/check/checks.hpp"
 
 namespace sempervivum::daemon {
 

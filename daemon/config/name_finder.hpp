@@ -18,7 +18,7 @@
 #include "base/log.hpp"
 #include "daemon/config/resolved_names.hpp"
 #include "daemon/host/side_process.hpp"
-#include "parser/model_global.hpp"
+#include "parser/model/global.hpp"
 
 namespace sempervivum::daemon {
 

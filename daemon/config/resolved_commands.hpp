@@ -13,8 +13,8 @@
 #include "base/expected.hpp"
 #include "base/script.hpp"
 #include "daemon/scripts/script_security.hpp"
-#include "parser/model.hpp"
-#include "parser/model_common.hpp"
+#include "parser/model/common.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

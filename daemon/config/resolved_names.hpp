@@ -14,7 +14,7 @@
 #include "base/address.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/scripts/script_security.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/host_name.hpp"
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 
 namespace sempervivum::ctl {
 

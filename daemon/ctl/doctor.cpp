@@ -15,7 +15,7 @@
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/status/record.hpp"
 #include "netlink/monitor.hpp"
-#include "parser/render.hpp"
+#include "parser/output/render.hpp"
 #include "vrrp/doctor/examination.hpp"
 #include "vrrp/doctor/host_facts.hpp"
 

@@ -12,9 +12,9 @@
 #include "daemon/ctl/output_file.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/ctl/simulated_pages.hpp"
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
-#include "parser/render.hpp"
+#include "parser/output/render.hpp"
 
 namespace sempervivum::ctl {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::ctl {
 

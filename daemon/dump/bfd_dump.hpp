@@ -4,7 +4,7 @@
 #include <string>
 
 #include "bfd/engine.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/dump/dump_page.hpp"
 
 namespace sempervivum::daemon {

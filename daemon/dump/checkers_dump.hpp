@@ -4,7 +4,7 @@
 #include <string>
 
 #include "checkers/details.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

@@ -18,7 +18,7 @@
 #include "base/log.hpp"
 #include "daemon/options/options.hpp"
 #include "event/worker.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

@@ -6,7 +6,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/host/net_namespace.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

@@ -10,7 +10,7 @@
 #include "base/log.hpp"
 #include "base/process.hpp"
 #include "daemon/options/child.hpp"
-#include "parser/model_global.hpp"
+#include "parser/model/global.hpp"
 
 namespace sempervivum::daemon {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "daemon/options/options.hpp"
-#include "parser/model_global.hpp"
+#include "parser/model/global.hpp"
 
 namespace sempervivum::daemon {
 

@@ -9,7 +9,7 @@
 
 #include "daemon/options/child.hpp"
 #include "daemon/options/options.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

@@ -9,7 +9,7 @@
 
 #include "daemon/log/messages.hpp"
 #include "daemon/status/json.hpp"
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {
 namespace {

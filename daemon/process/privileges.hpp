@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "daemon/options/child.hpp"
-#include "parser/model_global.hpp"
+#include "parser/model/global.hpp"
 
 namespace sempervivum::daemon {
 

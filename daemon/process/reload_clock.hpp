@@ -17,7 +17,7 @@
 #include "base/log.hpp"
 #include "daemon/process/reload_time.hpp"
 #include "event/file_watch.hpp"
-#include "parser/model_global.hpp"
+#include "parser/model/global.hpp"
 
 namespace sempervivum::daemon {
 

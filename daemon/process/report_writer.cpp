@@ -10,7 +10,7 @@
 #include "daemon/options/version.hpp"
 #include "daemon/status/report_lines.hpp"
 #include "daemon/status/report_names.hpp"
-#include "parser/dump.hpp"
+#include "parser/output/dump.hpp"
 
 namespace sempervivum::daemon {
 namespace {

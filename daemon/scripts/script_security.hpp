@@ -18,7 +18,7 @@
 
 #include "base/script.hpp"
 #include "daemon/host/system_view.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

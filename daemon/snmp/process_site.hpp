@@ -7,7 +7,7 @@
 
 #include "base/address.hpp"
 #include "daemon/snmp/snmp_value.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
 

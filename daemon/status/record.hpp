@@ -28,7 +28,7 @@
 #include "base/clock.hpp"
 #include "base/describe.hpp"
 #include "daemon/status/json.hpp"
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 
 namespace sempervivum::record {
 

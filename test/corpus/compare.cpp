@@ -16,9 +16,9 @@
 #include <string>
 #include <vector>
 
-#include "parser/dump.hpp"
 #include "parser/load.hpp"
-#include "parser/render.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/output/render.hpp"
 #include "table_host.hpp"
 
 namespace {

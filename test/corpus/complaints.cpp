@@ -11,9 +11,9 @@
 //   ours, difference    our exit status where it differs on purpose, and the row of DIFFERENCES that says why
 #include <fmt/format.h>
 
-#include "parser/dump.hpp"
 #include "parser/load.hpp"
-#include "parser/render.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/output/render.hpp"
 #include "table_host.hpp"
 
 namespace {

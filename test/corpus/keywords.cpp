@@ -12,8 +12,8 @@
 #include <fmt/format.h>
 
 #include "parser/load.hpp"
-#include "parser/render.hpp"
-#include "parser/schema_json.hpp"
+#include "parser/output/render.hpp"
+#include "parser/output/schema_json.hpp"
 #include "table_host.hpp"
 
 namespace {

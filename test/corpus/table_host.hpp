@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "parser/checks.hpp"
+#include "parser/check/checks.hpp"
 
 namespace corpus {
 

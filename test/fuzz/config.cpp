@@ -9,10 +9,10 @@
 #include <string>
 #include <string_view>
 
-#include "parser/cluster.hpp"
-#include "parser/dump.hpp"
+#include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
-#include "parser/render.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/output/render.hpp"
 
 namespace {
 

@@ -26,6 +26,7 @@ MAY_INCLUDE = {
 LAYERS = {
     "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "doctor", "",
              "dump", "simulation"),
+    "parser": ("findings", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),
     "daemon": ("log", "options", "host", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl", "process", ""),
 }

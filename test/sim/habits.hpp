@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
 #include "sim/random.hpp"
 #include "vrrp/simulation/cluster_plan.hpp"

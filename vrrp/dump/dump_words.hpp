@@ -9,7 +9,7 @@
 #include "base/clock.hpp"
 #include "base/script.hpp"
 #include "netlink/link.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/plan/resources.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 #include "vrrp/dump/dump_words.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/dump/shown_instance.hpp"

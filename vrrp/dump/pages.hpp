@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 #include "vrrp/dump/dump_page.hpp"
 #include "vrrp/dump_view.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "parser/defaults.hpp"
+#include "parser/model/defaults.hpp"
 #include "vrrp/dump/dump_words.hpp"
 
 namespace sempervivum::vrrp {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "parser/json.hpp"
+#include "parser/output/json.hpp"
 #include "vrrp/dump/instance_status.hpp"
 #include "vrrp/protocol/counters.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "parser/defaults.hpp"
+#include "parser/model/defaults.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {

@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -9,7 +9,7 @@
 
 #include "base/rare.hpp"
 #include "base/script.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/protocol/effect.hpp"
 
 namespace sempervivum::vrrp {

@@ -15,7 +15,7 @@
 #include "base/interface_name.hpp"
 #include "base/script.hpp"
 #include "netlink/iproute_names.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
 #include "vrrp/plan/firewall_plan.hpp"
 #include "vrrp/plan/host_interfaces.hpp"

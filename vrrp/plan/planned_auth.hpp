@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/expected.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
 #include "vrrp/protocol/advert.hpp"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "netlink/iproute_names.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/plan/planned_routing.hpp"
 #include "vrrp/plan/resources.hpp"
 

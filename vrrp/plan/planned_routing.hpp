@@ -7,7 +7,7 @@
 
 #include "base/expected.hpp"
 #include "netlink/iproute_names.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/plan/resources.hpp"
 
 namespace sempervivum::vrrp {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "parser/defaults.hpp"
+#include "parser/model/defaults.hpp"
 #include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {

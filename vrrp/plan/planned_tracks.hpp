@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::vrrp {
 

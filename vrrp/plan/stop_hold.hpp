@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/clock.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -10,7 +10,7 @@
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -19,7 +19,7 @@
 #include "base/address.hpp"
 #include "netlink/address.hpp"
 #include "netlink/link.hpp"
-#include "parser/model.hpp"
+#include "parser/model/model.hpp"
 #include "vrrp/plan/host_interfaces.hpp"
 
 namespace sempervivum::vrrp {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "parser/cluster_nodes.hpp"
+#include "parser/cluster/nodes.hpp"
 #include "vrrp/driver/hearing.hpp"
 #include "vrrp/simulation/node.hpp"
 #include "vrrp/simulation/plan_index.hpp"

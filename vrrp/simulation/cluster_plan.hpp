@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::simulation {

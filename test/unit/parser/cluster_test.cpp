@@ -1,9 +1,9 @@
 // The files of a cluster's nodes compared: what is said, where, and what is better left unsaid.
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 
 #include "catch.hpp"
 #include "nodes.hpp"
-#include "parser/render_machine.hpp"
+#include "parser/output/render_machine.hpp"
 
 namespace cluster_test {
 

@@ -1,5 +1,5 @@
 // What is read from a disk, and what is not.
-#include "parser/file_reader.hpp"
+#include "parser/source/file_reader.hpp"
 
 #include <sys/stat.h>
 #include <sys/types.h>

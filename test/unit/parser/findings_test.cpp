@@ -6,7 +6,7 @@
 #include "catch.hpp"
 #include "nodes.hpp"
 #include "parse.hpp"
-#include "parser/checks.hpp"
+#include "parser/check/checks.hpp"
 
 namespace findings_test {
 

@@ -1,9 +1,9 @@
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/atoms.hpp"
-#include "parser/suggest.hpp"
-#include "parser/tree.hpp"
-#include "parser/words.hpp"
+#include "parser/schema/atoms.hpp"
+#include "parser/schema/suggest.hpp"
+#include "parser/schema/tree.hpp"
+#include "parser/source/words.hpp"
 
 namespace grammar_test {
 

@@ -4,10 +4,10 @@
 
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/argument.hpp"
-#include "parser/atoms.hpp"
-#include "parser/dump.hpp"
-#include "parser/schema.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/schema/argument.hpp"
+#include "parser/schema/atoms.hpp"
+#include "parser/schema/schema.hpp"
 
 namespace keywords_test {
 

@@ -1,11 +1,11 @@
 // What machines read: findings as JSON and SARIF, the dump, the schema, the manual.
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/dump.hpp"
-#include "parser/json.hpp"
-#include "parser/render_machine.hpp"
-#include "parser/schema.hpp"
-#include "parser/schema_json.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/output/json.hpp"
+#include "parser/output/render_machine.hpp"
+#include "parser/output/schema_json.hpp"
+#include "parser/schema/schema.hpp"
 
 namespace machine_test {
 

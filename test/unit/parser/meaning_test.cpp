@@ -1,7 +1,7 @@
 // What a file means is what it meant to keepalived 2.2.7, also where it is wrong.
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/dump.hpp"
+#include "parser/output/dump.hpp"
 
 namespace meaning_test {
 

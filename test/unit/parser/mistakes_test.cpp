@@ -6,7 +6,7 @@
 
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/checks.hpp"
+#include "parser/check/checks.hpp"
 
 namespace mistakes_test {
 

@@ -3,7 +3,7 @@
 
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/schema.hpp"
+#include "parser/schema/schema.hpp"
 
 namespace needless_test {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "parse.hpp"
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 
 namespace parse {
 

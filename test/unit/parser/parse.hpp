@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "parser/load.hpp"
-#include "parser/render.hpp"
+#include "parser/output/render.hpp"
 
 namespace parse {
 

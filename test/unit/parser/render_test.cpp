@@ -1,4 +1,4 @@
-#include "parser/render.hpp"
+#include "parser/output/render.hpp"
 
 #include "catch.hpp"
 #include "parse.hpp"

@@ -1,10 +1,10 @@
-#include "parser/schema.hpp"
+#include "parser/schema/schema.hpp"
 
 #include <set>
 
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/argument.hpp"
+#include "parser/schema/argument.hpp"
 
 namespace schema_test {
 

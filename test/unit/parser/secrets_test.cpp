@@ -1,5 +1,5 @@
 // No output has a secret: neither the dump of a report nor any form of a finding.
-#include "parser/secrets.hpp"
+#include "parser/schema/secrets.hpp"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,9 @@
 
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/dump.hpp"
-#include "parser/render_machine.hpp"
-#include "parser/schema.hpp"
+#include "parser/output/dump.hpp"
+#include "parser/output/render_machine.hpp"
+#include "parser/schema/schema.hpp"
 
 namespace secrets_test {
 

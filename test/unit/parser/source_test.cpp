@@ -1,4 +1,4 @@
-#include "parser/source.hpp"
+#include "parser/source/source.hpp"
 
 #include <set>
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "parser/cluster.hpp"
+#include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
 #include "vrrp/simulation/forecast.hpp"
 

@@ -1,0 +1,211 @@
+// Virtual addresses and passwords of each vrrp_instance.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "parser/check/checks.hpp"
+#include "parser/model/defaults.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+void check_family(const VrrpInstance &instance, Diagnostics &diagnostics) {
+  const auto family = deduced_family(instance);
+  for (const auto &address : instance.virtual_ipaddress)
+    if (address.prefix.address.family() != family)
+      diagnostics.add(FindingId::address_family, address.span,
+                      fmt::format("{} is of another family than the first virtual address and is left out",
+                                  address.prefix.address.to_string()),
+                      "move it to `virtual_ipaddress_excluded` or to an instance of its own");
+  for (const auto &peer : instance.unicast_peer)
+    if (peer.address.family() != family)
+      diagnostics.add(
+          FindingId::address_family, peer.span,
+          fmt::format("the peer {} is of another family than the instance and is left out", peer.address.to_string()));
+}
+
+void check_presence(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
+  if (!instance.virtual_ipaddress.empty() || instance.no_virtual_ipaddress) return;
+  const bool needed = deduced_version(config, instance) == VrrpVersion::v3 || is_strict(config, instance);
+  const bool implied = is_explained(config, instance, "virtual_ipaddress", diagnostics);
+  diagnostics
+      .add(needed ? FindingId::no_address_v3 : FindingId::no_virtual_address, instance.span,
+           fmt::format("({}) there is no virtual address", instance.name),
+           "add a `virtual_ipaddress` block, or `no_virtual_ipaddress` if that is meant")
+      .implied = implied;
+}
+
+/// Most virtual addresses are host addresses, and so written: worth a word only where others have a length.
+void check_prefixes(std::span<const VirtualAddress *const> addresses, Diagnostics &diagnostics) {
+  const VirtualAddress *bare = nullptr;
+  bool mixed = false;
+  for (const auto *address : addresses) {
+    if (!address->prefix.length && !address->peer && !bare) bare = address;
+    mixed |= address->prefix.length.has_value();
+  }
+  if (bare && mixed)
+    diagnostics.add(FindingId::no_prefix_length, bare->span,
+                    fmt::format("{} has no prefix length, unlike others here, and becomes a host address",
+                                bare->prefix.address.to_string()),
+                    fmt::format("write {}/{} if that is meant", bare->prefix.address.to_string(),
+                                base::full_prefix(bare->prefix.address.family())));
+}
+
+/// How many addresses an advert holds on a network of 1,500 bytes: its count has eight bits, and it is not
+/// to be fragmented. keepalived reckons with an Ethernet header and with eight bytes of authentication.
+std::size_t advert_room(const Config &config, const VrrpInstance &instance) {
+  constexpr std::size_t mtu = 1500;
+  constexpr std::size_t ethernet_header = 14;
+  constexpr std::size_t advert_header = 8;
+  constexpr std::size_t most = 255;
+  const bool ipv6 = deduced_family(instance) == base::Family::ipv6;
+  auto overhead = ethernet_header + advert_header + (ipv6 ? 40U : 20U);
+  if (deduced_version(config, instance) == VrrpVersion::v2) overhead += 8;
+  if (instance.authentication && instance.authentication->type == AuthType::ah) overhead += 24;
+  if (instance.auth_hmac) overhead += 28;
+  return std::min(most, (mtu - overhead) / (ipv6 ? 16U : 4U));
+}
+
+void check_room(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
+  const auto room = advert_room(config, instance);
+  const auto count = instance.virtual_ipaddress.size();
+  if (count <= room) return;
+  diagnostics.add(FindingId::too_many_addresses, instance.virtual_ipaddress[room].span,
+                  fmt::format("({}) an advert has room for {} addresses; the other {} are treated as excluded ones",
+                              instance.name, room, count - room),
+                  "move them to `virtual_ipaddress_excluded` on all routers");
+}
+
+/// An address that two instances hold is taken from one of them when the other gives it up.
+class RepeatedAddresses {
+ public:
+  explicit RepeatedAddresses(Diagnostics &diagnostics) : diagnostics_{diagnostics} {}
+
+  void look(const VrrpInstance &instance, const VirtualAddress &address) {
+    const auto &interface = address.dev ? *address.dev : instance.interface ? *instance.interface : none_;
+    const auto [entry, added] = first_.try_emplace({address.prefix.address, interface}, &instance, &address);
+    if (added) return;
+    const auto &[other, place] = entry->second;
+    const bool same = other == &instance;
+    auto &finding = diagnostics_.add(
+        FindingId::repeated_address, address.span,
+        same ? fmt::format("({}) {} is there twice", instance.name, address.prefix.address.to_string())
+             : fmt::format("({}) {} is an address of {} too: whichever of the two gives it up takes it from the other",
+                           instance.name, address.prefix.address.to_string(), other->name),
+        same ? "remove one of the two" : "give each address to one instance");
+    finding.related.push_back({place->span, "the other one is here"});
+  }
+
+ private:
+  using Holder = std::pair<const VrrpInstance *, const VirtualAddress *>;
+  Diagnostics &diagnostics_;
+  const std::string none_;
+  std::map<std::pair<base::IpAddress, std::string_view>, Holder> first_;
+};
+
+void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
+  const auto family = address.prefix.address.family();
+  const bool ipv6 = family == base::Family::ipv6;
+  const auto ignored = [&](std::string_view option, std::string_view why) {
+    diagnostics.add(FindingId::ignored_setting, address.span,
+                    fmt::format("{}: {} is ignored, because {}", address.prefix.address.to_string(), option, why));
+  };
+  if (ipv6 && address.label) ignored("`label`", "it is for IPv4 addresses");
+  if (ipv6 && address.scope.value_or(0) != 0) ignored("`scope`", "it is for IPv4 addresses");
+  const bool given_broadcast = address.brd && address.brd->kind == Broadcast::Kind::given;
+  if (address.brd && ipv6)
+    ignored("`brd`", "it is for IPv4 addresses");
+  else if (address.brd && address.peer)
+    ignored("`brd`", "the address has a peer");
+  else if (address.brd && !given_broadcast && address.prefix.effective_length() > 30)
+    ignored("`brd`", "the prefix is too long to have a broadcast address");
+  if (!ipv6 && given_broadcast && address.brd->address.family() != family)
+    diagnostics.add(FindingId::address_family, address.span, "the broadcast address is of another family");
+  if (address.peer && address.prefix.effective_length() != base::full_prefix(family))
+    ignored("the prefix length", "the address has a peer");
+  if (address.peer && address.peer->address.family() != family)
+    diagnostics.add(FindingId::address_family, address.span, "the peer is of another family than the address");
+}
+
+/// The length of a key as its bytes; a file's is known when it is read.
+std::optional<std::size_t> key_bytes(std::string_view value) {
+  constexpr std::string_view hexadecimal = "hex:";
+  if (value.starts_with("file:")) return std::nullopt;
+  return value.starts_with(hexadecimal) ? (value.size() - hexadecimal.size()) / 2 : value.size();
+}
+
+void check_keys(const VrrpInstance &instance, const AuthHmac &hmac, Diagnostics &diagnostics) {
+  constexpr std::size_t shortest_key = 32;
+  constexpr std::size_t longest_key = 64;
+  std::set<unsigned> ids;
+  for (const auto &key : hmac.key) {
+    if (!ids.insert(key.id).second)
+      diagnostics.add(FindingId::hmac_key, key.span, fmt::format("there is a key {} already", key.id));
+    const auto size = key_bytes(key.value);
+    if (size && (*size < shortest_key || *size > longest_key))
+      diagnostics.add(FindingId::hmac_key, key.span,
+                      fmt::format("key {} has {} bytes; a key has {} to {}", key.id, *size, shortest_key, longest_key));
+  }
+  if (hmac.active_key && !ids.contains(*hmac.active_key))
+    diagnostics.add(FindingId::hmac_key, instance.span,
+                    fmt::format("({}) active_key {} is none of the keys", instance.name, *hmac.active_key));
+}
+
+}  // namespace
+
+void check_addresses(const Config &config, Diagnostics &diagnostics) {
+  RepeatedAddresses repeated{diagnostics};
+  for (const auto &instance : config.instances) {
+    const auto addresses = all_addresses(instance);
+    for (const auto *address : addresses) {
+      repeated.look(instance, *address);
+      check_line(*address, diagnostics);
+    }
+    check_room(config, instance, diagnostics);
+    check_family(instance, diagnostics);
+    check_presence(config, instance, diagnostics);
+    check_prefixes(addresses, diagnostics);
+  }
+  for (const auto &address : config.static_addresses) check_line(address, diagnostics);
+}
+
+void check_authentication(const Config &config, const Places &places, Diagnostics &diagnostics) {
+  for (const auto &instance : config.instances) {
+    if (instance.auth_hmac) check_keys(instance, *instance.auth_hmac, diagnostics);
+    const auto &authentication = instance.authentication;
+    if (!authentication) continue;
+    const auto add = [&](FindingId id, std::string_view message) -> Finding & {
+      return diagnostics.add(id, places.of(instance.span, "authentication"),
+                             fmt::format("({}) {}", instance.name, message));
+    };
+    const bool strict = is_strict(config, instance);
+    const bool version_3 = deduced_version(config, instance) == VrrpVersion::v3;
+    const bool ipv6_ah = deduced_family(instance) == base::Family::ipv6 && authentication->type == AuthType::ah;
+    const bool overruled = authentication->type && (strict || version_3 || ipv6_ah);
+    if (authentication->password.size() > 8 && !overruled)
+      diagnostics
+          .add(FindingId::long_password, authentication->password_span,
+               fmt::format("({}) only the first 8 characters of auth_pass count", instance.name),
+               "use at most 8 characters, the same on all routers")
+          .implied = !authentication->type;
+    if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
+    if (overruled && version_3)
+      add(FindingId::password_v3, "VRRP version 3 has no authentication; it is ignored");
+    else if (overruled)
+      add(FindingId::ignored_setting, "auth_type AH is for IPv4 only; authentication is ignored");
+    else if (authentication->type && authentication->password.empty())
+      add(FindingId::authentication_incomplete, "there is no auth_pass; authentication is ignored").implied =
+          is_explained(config, instance, "auth_pass", diagnostics);
+    else if (!authentication->type)
+      add(FindingId::no_auth_type, "there is no auth_type; authentication is ignored").implied =
+          is_explained(config, instance, "auth_type", diagnostics);
+  }
+}
+
+}  // namespace sempervivum::parser

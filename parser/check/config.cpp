@@ -1,0 +1,69 @@
+// All checks, and where on the host they look.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "parser/check/checks.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+void check_on_host(const Config &config, const Places &places, const HostFacts &host, const HostFacts *network,
+                   Diagnostics &diagnostics) {
+  if (network) {
+    check_host_network(config, places, *network, diagnostics);
+    check_link_kinds(config, places, *network, diagnostics);
+  } else {
+    diagnostics.add(FindingId::hidden_namespace, {},
+                    "interfaces are not checked: we may not look into the network namespace", "run this as root");
+  }
+  check_paths(config, places, host, diagnostics);
+  check_host(config, places, host, diagnostics);
+}
+
+bool is_empty(const Source &source) {
+  return !source.files().empty() && std::ranges::all_of(source.lines(), &Source::Line::hidden);
+}
+
+bool asks_for_nothing(const Config &config) {
+  return config.instances.empty() && config.virtual_servers.empty() && config.static_addresses.empty() &&
+         config.static_routes.empty() && config.static_rules.empty();
+}
+
+}  // namespace
+
+void check_config(const Config &config, const Source &source, const HostFacts *host,
+                  const std::optional<std::string> &net_namespace, Diagnostics &diagnostics) {
+  const bool lost = host && net_namespace && !host->namespace_exists(*net_namespace);
+  const auto *network = host && net_namespace && !lost ? host->within(*net_namespace) : host;
+  const Places places{source};
+  check_commands(config, diagnostics);
+  check_globals(config, places, diagnostics);
+  check_links(config, places, diagnostics);
+  check_instances(config, places, network, diagnostics);
+  check_vrids(config, diagnostics);
+  check_addresses(config, diagnostics);
+  check_authentication(config, places, diagnostics);
+  check_trackers(config, diagnostics);
+  check_weights(config, diagnostics);
+  check_groups(config, diagnostics);
+  check_routes(config, diagnostics);
+  check_services(config, places, diagnostics);
+  check_probes(config, diagnostics);
+  check_sessions(config, diagnostics);
+  if (host) check_small_weights(config, places, diagnostics);
+  // Nothing of the host can be told without its namespace.
+  if (lost)
+    diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));
+  else if (host)
+    check_on_host(config, places, *host, network, diagnostics);
+  if (diagnostics.count(Severity::error) == 0 && is_empty(source))
+    diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
+                    "a reload with this file removes all addresses and services");
+  if (diagnostics.count(Severity::error) == 0 && asks_for_nothing(config))
+    diagnostics.add(FindingId::nothing_configured, {},
+                    "nothing is configured: no instance, no service, no static address");
+}
+
+}  // namespace sempervivum::parser

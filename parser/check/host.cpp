@@ -1,0 +1,325 @@
+// What only the host can tell: users and scripts; interfaces, and the names of routing tables and the like.
+#include <fmt/format.h>
+
+#include <initializer_list>
+#include <map>
+#include <string>
+
+#include "parser/check/checks.hpp"
+#include "parser/model/commands.hpp"
+#include "parser/schema/atoms.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using Verdict = ScriptFacts::Verdict;
+
+/// `own_user`: named with the command, about which the incumbent says nothing for notify scripts.
+FindingId finding_for(Verdict verdict, CommandRole role, bool own_user) {
+  const bool tracker = role == CommandRole::tracker;
+  switch (verdict) {
+    case Verdict::unsafe: return tracker ? FindingId::script_unsafe : FindingId::notify_unsafe;
+    case Verdict::not_executable: return FindingId::script_not_executable;
+    case Verdict::unknown_user:
+      if (role != CommandRole::notify || !own_user) return FindingId::unknown_user;
+      break;
+    case Verdict::not_found:
+    case Verdict::fine: break;
+  }
+  return tracker ? FindingId::script_not_found : FindingId::notify_not_found;
+}
+
+std::string_view advice(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::not_found: return "write its whole path, and quotes around it and its arguments";
+    case Verdict::not_executable: return "chmod +x, and name a user that may run it with `user` or `script_user`";
+    case Verdict::unsafe: return "let root own it and all directories above, writable by nobody else";
+    case Verdict::unknown_user: return "name one that exists with `user` or `script_user`";
+    case Verdict::fine: break;
+  }
+  return {};
+}
+
+class HostCheck {
+ public:
+  HostCheck(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics)
+      : config_{config}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+
+  void run() {
+    users();
+    settings();
+    for_each_command(config_, [this](const Command &given, const Identity *run_as, CommandRole role) {
+      command(given, run_as, role);
+    });
+    if (runnable_scripts_ > 0 && !config_.global.enable_script_security)
+      diagnostics_.add(FindingId::script_security_off, first_script_,
+                       "scripts are run, but enable_script_security is not set in global_defs",
+                       "add `enable_script_security` and `script_user USER` to global_defs");
+  }
+
+ private:
+  void users() {
+    const auto &user = config_.global.script_user;
+    if (!user) return;
+    const bool good = host_.user_exists(user->user);
+    if (good && (!user->group || host_.group_exists(*user->group))) return;
+    unknown_user_ = true;
+    diagnostics_.add(FindingId::unknown_user, config_.global.script_user_span,
+                     fmt::format("script_user {}: there is no such {}", user->user, good ? "group" : "user"),
+                     "name one that exists, or make it; scripts do not run here without it");
+  }
+
+  void settings() {
+    const auto &global = config_.global;
+    processors("vrrp_cpu_affinity", global.vrrp_tuning);
+    processors("checker_cpu_affinity", global.checker_tuning);
+    processors("bfd_cpu_affinity", global.bfd_tuning);
+  }
+
+  void processors(std::string_view keyword, const ProcessTuning &tuning) {
+    const auto count = host_.processors();
+    for (const auto one : tuning.cpu_affinity)
+      if (count > 0 && one >= count)
+        add(FindingId::limited_value, keyword, fmt::format("there is no processor {} here", one),
+            fmt::format("they are counted from 0 to {}", count - 1));
+  }
+
+  void add(FindingId id, std::string_view keyword, std::string message, std::string help) {
+    diagnostics_.add(id, places_.anywhere("global_defs", keyword), std::move(message), std::move(help));
+  }
+
+  static bool is(const Command &given, const OptionalCommand &setting) { return setting && &*setting == &given; }
+
+  bool is_start_or_stop(const Command &given) const {
+    return is(given, config_.global.startup_script) || is(given, config_.global.shutdown_script);
+  }
+
+  /// The script of a FIFO runs only beside the instances or virtual servers that write to it.
+  bool has_occasion(const Command &given) const {
+    const auto &global = config_.global;
+    if (is(given, global.vrrp_notify_fifo.script)) return !config_.instances.empty();
+    if (is(given, global.lvs_notify_fifo.script)) return !config_.virtual_servers.empty();
+    return !is(given, global.notify_fifo.script) || !config_.instances.empty() || !config_.virtual_servers.empty();
+  }
+
+  void command(const Command &given, const Identity *run_as, CommandRole role) {
+    const auto *identity = run_as ? run_as : config_.global.script_user ? &*config_.global.script_user : nullptr;
+    const auto facts = host_.script(given, identity, config_.global);
+    const bool runs =
+        facts.verdict == Verdict::fine || (facts.verdict == Verdict::unsafe && !config_.global.enable_script_security);
+    if (runnable_scripts_ == 0) first_script_ = given.span;
+    runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && has_occasion(given);
+    if (facts.verdict == Verdict::fine) return;
+    // Behind a command without quotes the first argument is a user.
+    const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
+    auto &finding = diagnostics_.add(
+        finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
+        fmt::format("script {} is {}: {}", given.argv.front(), runs ? "not safe" : "not used", facts.reason),
+        swallowed
+            ? fmt::format("`{}` is taken for a user: put the command and its arguments in quotes", given.run_as->user)
+            : std::string{advice(facts.verdict)});
+    // One user that is missing is one finding, however many scripts want it.
+    if (facts.verdict == Verdict::unknown_user && !run_as) {
+      finding.implied = finding.implied || unknown_user_;
+      unknown_user_ = true;
+    }
+  }
+
+  const Config &config_;
+  const Places &places_;
+  const HostFacts &host_;
+  Diagnostics &diagnostics_;
+  /// Scripts there are, which is when the incumbent speaks of security.
+  unsigned runnable_scripts_ = 0;
+  /// It is said already that the user is missing as whom scripts run by default.
+  bool unknown_user_ = false;
+  SourceSpan first_script_;
+};
+
+class NetworkCheck {
+ public:
+  NetworkCheck(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics)
+      : config_{config}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+
+  void run() {
+    for (const auto &delay : config_.interface_delays) polled(delay.interface, delay.span);
+    for (const auto &linkbeat : config_.linkbeat_interfaces) polled(linkbeat.interface, linkbeat.span);
+    // An instance's own interface first: without it nothing starts.
+    for (const auto &one : config_.instances)
+      if (one.interface) use(one.name, *one.interface, places_.of(one.span, "interface"), Use::own);
+    for (const auto &group : config_.garp_groups)
+      for (const auto &name : group.interfaces) use("garp_group", name.name, name.span);
+    for (const auto &group : config_.sync_groups)
+      for (const auto &track : group.track_interface) use(group.name, track.name, track.span);
+    for (const auto &address : config_.static_addresses) static_address(address);
+    for (const auto &line : config_.static_routes) route("static_routes", line);
+    for (const auto &line : config_.static_rules) rule("static_rules", line);
+    for (const auto &one : config_.instances) instance(one);
+    for (const auto &[name, missing] : missing_) report(name, missing);
+  }
+
+ private:
+  enum class Use : std::uint8_t { own, other };
+
+  /// An interface that is not there, and where it is named first.
+  struct Missing {
+    std::string_view owner;
+    SourceSpan span;
+    Use use = Use::other;
+    unsigned uses = 0;
+  };
+
+  bool known(const std::string &name) const { return host_.interface_exists(name); }
+
+  void use(std::string_view owner, const std::string &name, SourceSpan span, Use use = Use::other) {
+    if (config_.global.dynamic_interfaces != DynamicInterfaces::no) return;
+    const auto found = missing_.find(name);
+    if (found != missing_.end())
+      ++found->second.uses;
+    else if (!known(name))
+      missing_.emplace(name, Missing{owner, span, use, 1});
+  }
+
+  void report(const std::string &name, const Missing &missing) {
+    const auto times = missing.uses > 1 ? fmt::format(" (named {} times)", missing.uses) : std::string{};
+    const bool own = missing.use == Use::own;
+    // Missing ones may be on another host; these are not.
+    const auto behind = host_.interface_behind(name);
+    diagnostics_.add(behind.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
+                     fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
+                                 own ? "the daemon will not start here" : "what needs it waits until there is"),
+                     advice(name, behind, own));
+  }
+
+  static std::string advice(const std::string &name, const std::string &behind, bool own) {
+    if (behind.empty()) return "name an existing one, or set dynamic_interfaces in global_defs";
+    if (name.find(':') == std::string::npos) return fmt::format("it is another name of {0}; write `{0}`", behind);
+    return own ? fmt::format("an alias is no interface; write `interface {}`", behind)
+               : fmt::format("an alias is no interface; did you mean `dev {} label {}`?", behind, name);
+  }
+
+  void optional(std::string_view owner, const std::optional<std::string> &name, SourceSpan span) {
+    if (name) use(owner, *name, span);
+  }
+
+  void static_address(const StaticAddress &address) {
+    if (address.dev) return use("static_ipaddress", *address.dev, address.span);
+    const auto otherwise = config_.global.default_interface.value_or("eth0");
+    if (!known(otherwise))
+      diagnostics_.add(
+          FindingId::no_such_interface, address.span,
+          fmt::format("there is no interface {}, which this address is for; the daemon will not start here", otherwise),
+          "name its interface with `dev`, or all of them with default_interface in global_defs");
+  }
+
+  void polled(const std::string &name, SourceSpan span) {
+    if (config_.global.dynamic_interfaces == DynamicInterfaces::no && !known(name))
+      diagnostics_.add(FindingId::no_such_interface, span,
+                       fmt::format("there is no interface {}; the daemon will not start here", name));
+  }
+
+  void instance(const VrrpInstance &instance) {
+    for (const auto &track : instance.track_interface) use(instance.name, track.name, track.span);
+    for (const auto *address : all_addresses(instance)) optional(instance.name, address->dev, address->span);
+    for (const auto &line : instance.virtual_routes) route(instance.name, line);
+    for (const auto &line : instance.virtual_rules) rule(instance.name, line);
+    if (instance.vrf) use(instance.name, *instance.vrf, places_.of(instance.span, "vrf"));
+  }
+
+  void route(std::string_view owner, const Route &route) {
+    optional(owner, route.dev, route.span);
+    for (const auto &hop : route.nexthop) {
+      optional(owner, hop.dev, route.span);
+      realms(hop.realms, route.span);
+      if (hop.encap) word(RoutingWord::dsfield, hop.encap->tos, route.span);
+    }
+    if (route.encap) word(RoutingWord::dsfield, route.encap->tos, route.span);
+    word(RoutingWord::dsfield, route.tos, route.span);
+    word(RoutingWord::table, route.table, route.span);
+    word(RoutingWord::protocol, route.protocol, route.span);
+    word(RoutingWord::scope, route.scope, route.span);
+    realms(route.realms, route.span);
+    if (route.vrf && !known(*route.vrf)) unknown(*route.vrf, "VRF", route.span);
+  }
+
+  void rule(std::string_view owner, const Rule &rule) {
+    optional(owner, rule.iif, rule.span);
+    optional(owner, rule.oif, rule.span);
+    word(RoutingWord::dsfield, rule.tos, rule.span);
+    word(RoutingWord::table, rule.table, rule.span);
+    word(RoutingWord::group, rule.suppress_ifgroup, rule.span);
+    word(RoutingWord::ip_protocol, rule.ipproto, rule.span);
+    realms(rule.realms, rule.span);
+    if (rule.table == "0") unknown(*rule.table, "routing table of rules", rule.span);
+  }
+
+  static std::string_view kind_name(RoutingWord kind) {
+    switch (kind) {
+      case RoutingWord::table: return "routing table";
+      case RoutingWord::protocol: return "routing protocol";
+      case RoutingWord::scope: return "scope";
+      case RoutingWord::realm: return "realm";
+      case RoutingWord::dsfield: return "type of service";
+      case RoutingWord::group: return "group of interfaces";
+      case RoutingWord::ip_protocol: break;
+    }
+    return "IP protocol";
+  }
+
+  /// Numbers have limits, names are the host's. The DS field is always hexadecimal.
+  bool exists(RoutingWord kind, std::string_view text) const {
+    const bool bare = kind == RoutingWord::dsfield && !text.starts_with("0x");
+    const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});
+    return number ? *number <= largest(kind) : host_.routing_name_exists(config_.global.files, kind, text);
+  }
+
+  static std::uint64_t largest(RoutingWord kind) {
+    switch (kind) {
+      case RoutingWord::table: return UINT32_MAX;
+      case RoutingWord::group: return INT32_MAX;
+      case RoutingWord::realm: return UINT16_MAX;
+      case RoutingWord::protocol:
+      case RoutingWord::scope:
+      case RoutingWord::dsfield:
+      case RoutingWord::ip_protocol: break;
+    }
+    return UINT8_MAX;
+  }
+
+  void unknown(std::string_view text, std::string_view kind, SourceSpan span) {
+    diagnostics_.add(FindingId::unknown_name, span, fmt::format("there is no {} `{}`", kind, text));
+  }
+
+  void word(RoutingWord kind, const std::optional<std::string> &text, SourceSpan span) {
+    if (text && !exists(kind, *text)) unknown(*text, kind_name(kind), span);
+  }
+
+  /// "[SOURCE/]REALM"
+  void realms(const std::optional<std::string> &text, SourceSpan span) {
+    if (!text) return;
+    const auto slash = text->find('/');
+    const std::string_view all{*text};
+    const auto second = slash == std::string::npos ? all : all.substr(slash + 1);
+    for (const auto one : {all.substr(0, slash), second})
+      if (!exists(RoutingWord::realm, one)) unknown(one, kind_name(RoutingWord::realm), span);
+  }
+
+  const Config &config_;
+  const Places &places_;
+  const HostFacts &host_;
+  Diagnostics &diagnostics_;
+  std::map<std::string, Missing> missing_;
+};
+
+}  // namespace
+
+void check_host(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+  HostCheck{config, places, host, diagnostics}.run();
+}
+
+void check_host_network(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+  NetworkCheck{config, places, host, diagnostics}.run();
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,320 @@
+// Identity, timing and state of each vrrp_instance, and those that cannot be told apart on the wire.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <vector>
+
+#include "parser/check/checks.hpp"
+#include "parser/model/defaults.hpp"
+#include "parser/schema/atoms.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+std::string in_seconds(base::Duration duration) {
+  return write_decimal(std::chrono::duration_cast<std::chrono::microseconds>(duration).count(), 6);
+}
+
+class InstanceCheck {
+ public:
+  InstanceCheck(const Config &config, const VrrpInstance &instance, const Places &places, const HostFacts *host,
+                Diagnostics &diagnostics)
+      : config_{config}, instance_{instance}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+
+  void run() {
+    identity();
+    loopback();
+    version();
+    interval();
+    state();
+    priority();
+    strict();
+    unicast();
+    announcements();
+    addresses();
+    peers();
+    tracked_interfaces();
+  }
+
+ private:
+  /// At the value of `keyword`, if the instance has it.
+  void add(FindingId id, std::string_view keyword, std::string message, std::string help = {}) {
+    diagnostics_.add(id, places_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
+                     std::move(help));
+  }
+
+  void identity() {
+    if (!instance_.virtual_router_id)
+      missing(FindingId::no_virtual_router_id, "virtual_router_id", "the virtual router ID is not set",
+              "add `virtual_router_id 1..255`");
+    if (!instance_.interface && !instance_.unicast_src_ip)
+      missing(FindingId::no_interface, "interface", "no interface is named", "add `interface eth0` or the like");
+  }
+
+  void loopback() {
+    if (instance_.interface == "lo")
+      add(FindingId::loopback_interface, "interface", "VRRP does not work on the loopback interface");
+  }
+
+  void missing(FindingId id, std::string_view keyword, std::string message, std::string help) {
+    const bool implied = is_explained(config_, instance_, keyword, diagnostics_);
+    diagnostics_.add(id, instance_.span, fmt::format("({}) {}", instance_.name, message), std::move(help)).implied =
+        implied;
+  }
+
+  void version() {
+    const bool ipv6 = deduced_family(instance_) == base::Family::ipv6;
+    if (!ipv6 || instance_.version != VrrpVersion::v2) return;
+    if (is_strict(config_, instance_))
+      add(FindingId::version_conflict, "version", "in strict mode IPv6 needs VRRP version 3, which is used");
+    else
+      add(FindingId::old_version, "version", "VRRP version 2 is not defined for IPv6; only keepalived understands it",
+          "use `version 3` on all routers, at the same time");
+  }
+
+  void interval() {
+    if (!instance_.advert_int) return;
+    const auto wanted = *instance_.advert_int;
+    const auto version = deduced_version(config_, instance_);
+    const auto used = rounded_interval(wanted, version);
+    if (used == wanted) return;
+    const bool limited = version == VrrpVersion::v3 && wanted > used;
+    add(limited ? FindingId::advert_interval_range : FindingId::advert_interval_rounded, "advert_int",
+        fmt::format("advert_int {} becomes {} in VRRP version {}", in_seconds(wanted), in_seconds(used),
+                    static_cast<int>(version)),
+        version == VrrpVersion::v2 ? "version 2 has whole seconds; `version 3` allows hundredths"
+                                   : "version 3 has hundredths of a second up to 40.95");
+  }
+
+  void state() {
+    const bool master = instance_.state == InitialState::master;
+    const bool owner = is_owner(instance_);
+    const bool delayed = instance_.preempt_delay > base::Duration::zero();
+    if (instance_.nopreempt && (master || owner))
+      add(FindingId::preempt_with_master, "nopreempt", "nopreempt has no effect with `state MASTER` or priority 255",
+          "use `state BACKUP` and a priority below 255 on all routers");
+    if (delayed && (master || (owner && !instance_.state)))
+      add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect in initial state MASTER",
+          "use `state BACKUP` on all routers");
+    else if (delayed && instance_.nopreempt)
+      add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect with nopreempt",
+          "remove one of the two");
+    if (master && !owner && instance_.authentication && instance_.authentication->type == AuthType::ah)
+      add(FindingId::ah_with_master, "authentication/auth_type",
+          "auth_type AH does not go with `state MASTER`; BACKUP is used");
+  }
+
+  void priority() {
+    if (instance_.state == InitialState::master && !instance_.priority)
+      missing(FindingId::owner_priority, "priority",
+              "`state MASTER` without a priority means priority 255, the address owner's",
+              "set a priority from 1 to 254");
+    else if (instance_.priority == base::owner_priority && host_ != nullptr && !owns_addresses())
+      add(FindingId::owner_priority, "priority",
+          "priority 255 is for the router that owns the virtual addresses itself",
+          "set a priority from 1 to 254 unless the addresses are configured on this host anyway");
+  }
+
+  bool is_own(const base::IpAddress &address) const {
+    return instance_.unicast_src_ip == address || (host_ != nullptr && host_->has_address(address));
+  }
+
+  bool owns_addresses() const {
+    return !instance_.virtual_ipaddress.empty() &&
+           std::ranges::all_of(instance_.virtual_ipaddress, [this](const VirtualAddress &virtual_address) {
+             return host_->has_address(virtual_address.prefix.address);
+           });
+  }
+
+  void strict() {
+    if (!is_strict(config_, instance_)) return;
+    const bool owner = is_owner(instance_);
+    const bool master = instance_.state == InitialState::master;
+    const auto &global = config_.global;
+    const auto adverts = instance_.down_timer_adverts.value_or(global.vrrp_down_timer_adverts.value_or(3));
+    const bool repeats = instance_.garp_lower_prio_repeat.value_or(0) != 0 ||
+                         instance_.garp_lower_prio_delay.value_or(base::Duration::zero()) != base::Duration::zero();
+    const auto refuse = [this](bool given, std::string_view keyword, std::string_view what) {
+      if (given) add(FindingId::strict_mode, keyword, fmt::format("in strict mode {}", what));
+    };
+    refuse(instance_.state && instance_.priority && owner != master, "state",
+           "the state is MASTER exactly for priority 255");
+    refuse(instance_.authentication && instance_.authentication->type, "authentication",
+           "there is no authentication; it is ignored");
+    refuse(instance_.preempt_delay > base::Duration::zero(), "preempt_delay",
+           "there is no preempt_delay; it is ignored");
+    refuse(repeats, "garp_lower_prio_repeat", "garp_lower_prio_delay and garp_lower_prio_repeat are 0");
+    refuse(adverts != 3, "down_timer_adverts", "down_timer_adverts is 3");
+    refuse(instance_.lower_prio_no_advert == false, "lower_prio_no_advert",
+           "adverts of lower priority are never answered");
+    refuse(instance_.higher_prio_send_advert == true, "higher_prio_send_advert",
+           "adverts of higher priority are never answered");
+    refuse(instance_.use_vmac && instance_.vmac_xmit_base, "vmac_xmit_base", "adverts come from the virtual MAC");
+    refuse(instance_.use_vmac && instance_.use_vmac->address, "use_vmac", "the virtual MAC is the standard's");
+    const auto *first = instance_.virtual_ipaddress.empty() ? nullptr : &instance_.virtual_ipaddress.front();
+    if (first != nullptr && first->prefix.address.family() == base::Family::ipv6 &&
+        !first->prefix.address.is_link_local())
+      diagnostics_.add(FindingId::strict_mode, first->span,
+                       "in strict mode the first IPv6 virtual address is link-local");
+    const bool accepts = instance_.accept && deduced_version(config_, instance_) == VrrpVersion::v3;
+    if (instance_.accept && !accepts && !owner)
+      add(FindingId::strict_mode, "accept", "in strict mode `accept` has no effect in VRRP version 2");
+    if (!accepts && !owner && first != nullptr) unreachable(*first);
+  }
+
+  /// Of vrrp_strict that is one mistake, however many instances there are.
+  void unreachable(const VirtualAddress &first) {
+    const bool told = config_.global.vrrp_strict && diagnostics_.seen(FindingId::strict_unreachable);
+    auto &finding =
+        diagnostics_.add(FindingId::strict_unreachable, first.span,
+                         fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses",
+                                     instance_.name, first.prefix.address.to_string()),
+                         "remove vrrp_strict; or use `version 3` and `accept` on all routers");
+    finding.implied = finding.implied || told;
+  }
+
+  void unicast() {
+    const bool settings = instance_.unicast_src_ip || instance_.unicast_ttl || instance_.check_unicast_src ||
+                          instance_.old_unicast_checksum != OldUnicastChecksum::automatic;
+    const bool may_lack_peers = instance_.unicast_fault_no_peer && !instance_.unicast_ttl;
+    if (settings && instance_.unicast_peer.empty() && !may_lack_peers)
+      missing(FindingId::unicast_without_peers, "unicast_peer",
+              "unicast settings without unicast peers: multicast is used", "add a `unicast_peer` block");
+    if (instance_.unicast_src_ip && host_ != nullptr && !host_->has_address(*instance_.unicast_src_ip) &&
+        !host_->may_use_foreign_addresses(instance_.unicast_src_ip->family()))
+      add(FindingId::foreign_source, "unicast_src_ip",
+          fmt::format("{} is no address of this host; the instance is in fault until it is",
+                      instance_.unicast_src_ip->to_string()),
+          "name an address of this router, not of its peer");
+    if (!instance_.unicast_peer.empty() && instance_.mcast_dst_ip)
+      add(FindingId::ignored_setting, "mcast_dst_ip", "mcast_dst_ip has no effect with unicast peers");
+  }
+
+  void peers() {
+    const bool has_empty_list = instance_.unicast_peer.empty() && !instance_.unicast_fault_no_peer &&
+                                places_.of(instance_.span, "unicast_peer").line != instance_.span.line;
+    if (has_empty_list)
+      diagnostics_
+          .add(FindingId::empty_list, places_.of(instance_.span, "unicast_peer"), "`unicast_peer` has nothing in it")
+          .implied = is_explained(config_, instance_, "unicast_peer", diagnostics_);
+    for (const auto &peer : instance_.unicast_peer) {
+      if (is_own(peer.address))
+        diagnostics_.add(FindingId::own_address_as_peer, peer.span,
+                         fmt::format("{} is this router's own address", peer.address.to_string()));
+      if (peer.min_ttl.value_or(0) > peer.max_ttl.value_or(255))
+        diagnostics_.add(FindingId::doubtful_value, peer.span,
+                         "min_ttl is above max_ttl, so all adverts of this peer are dropped");
+    }
+  }
+
+  void announcements() {
+    if (instance_.garp_master_repeat == 0U || instance_.garp_master_refresh_repeat == 0U)
+      add(FindingId::zero_repeat,
+          instance_.garp_master_repeat == 0U ? "garp_master_repeat" : "garp_master_refresh_repeat",
+          "garp_master_repeat and garp_master_refresh_repeat are at least 1");
+  }
+
+  void addresses() {
+    const auto family = deduced_family(instance_);
+    const auto fits = [&](const std::optional<base::IpAddress> &address, std::string_view keyword) {
+      const bool other = address && address->family() != family;
+      if (other)
+        add(FindingId::address_family, keyword,
+            fmt::format("{} is of another family than the virtual addresses and is left out", keyword));
+      return address && !other;
+    };
+    fits(instance_.unicast_src_ip, "unicast_src_ip");
+    fits(instance_.mcast_src_ip, "mcast_src_ip");
+    if (fits(instance_.mcast_dst_ip, "mcast_dst_ip") && !is_advert_group(*instance_.mcast_dst_ip))
+      add(instance_.mcast_dst_ip->is_multicast() ? FindingId::ignored_setting : FindingId::bad_value, "mcast_dst_ip",
+          fmt::format("mcast_dst_ip is not a {}multicast address and is ignored",
+                      family == base::Family::ipv6 ? "link-local " : ""));
+    if (instance_.native_ipv6 && family == base::Family::ipv4)
+      add(FindingId::address_family, "native_ipv6", "native_ipv6 does not go with IPv4 addresses");
+  }
+
+  void tracked_interfaces() {
+    for (const auto &track : instance_.track_interface)
+      if (track.name == instance_.interface)
+        diagnostics_.add(
+            FindingId::own_interface_tracked, track.span,
+            fmt::format("({}) {} is the instance's own interface and tracked anyway", instance_.name, track.name),
+            "remove it: an instance always follows its own interface");
+  }
+
+  const Config &config_;
+  const VrrpInstance &instance_;
+  const Places &places_;
+  const HostFacts *host_;
+  Diagnostics &diagnostics_;
+};
+
+/// Where adverts are heard. Unicast adverts come from each of an instance's
+/// peers, multicast ones by its group.
+using WireKey = std::tuple<std::string_view, base::Vrid, base::Family, bool, std::optional<base::IpAddress>>;
+
+class VridCheck {
+ public:
+  VridCheck(const GlobalDefs &global, Diagnostics &diagnostics) : global_{global}, diagnostics_{diagnostics} {}
+
+  void run(const VrrpInstance &instance) {
+    const bool unicast = !instance.unicast_peer.empty();
+    const VrrpInstance *other = nullptr;
+    const auto look = [&](const std::optional<base::IpAddress> &heard_by) {
+      const WireKey key{*instance.interface, *instance.virtual_router_id, deduced_family(instance), unicast, heard_by};
+      auto &earlier = users_[key];
+      // The first of the instances met, whichever peer it shares; a peer may be named twice.
+      const auto rival = std::ranges::find_if(earlier, [&](const VrrpInstance *one) {
+        return one != &instance && !(unicast && have_different_sources(*one, instance));
+      });
+      if (rival == earlier.end())
+        earlier.push_back(&instance);
+      else if (!other || *rival < other)
+        other = *rival;
+    };
+    if (!unicast) look(instance.mcast_dst_ip.value_or(global_group(global_, deduced_family(instance))));
+    for (const auto &peer : instance.unicast_peer) look(peer.address);
+    if (other) complain(instance, *other);
+  }
+
+ private:
+  static bool have_different_sources(const VrrpInstance &one, const VrrpInstance &other) {
+    return one.unicast_src_ip && other.unicast_src_ip && one.unicast_src_ip != other.unicast_src_ip;
+  }
+
+  void complain(const VrrpInstance &instance, const VrrpInstance &other) {
+    auto &finding = diagnostics_.add(FindingId::duplicate_vrid, instance.span,
+                                     fmt::format("({}) virtual_router_id {} is already used on {} by {}", instance.name,
+                                                 instance.virtual_router_id->value(), *instance.interface, other.name),
+                                     "each virtual router on a network needs an ID of its own");
+    finding.related.push_back({other.span, "the other one is here"});
+  }
+
+  const GlobalDefs &global_;
+  Diagnostics &diagnostics_;
+  std::map<WireKey, std::vector<const VrrpInstance *>> users_;
+};
+
+}  // namespace
+
+bool is_explained(const Config &config, const VrrpInstance &instance, std::string_view keyword,
+                  const Diagnostics &diagnostics) {
+  const bool last = &instance == &config.instances.back();
+  const auto *next = last ? nullptr : &instance + 1;
+  return diagnostics.explained(keyword, instance.span.line, next ? next->span.line : UINT32_MAX);
+}
+
+void check_instances(const Config &config, const Places &places, const HostFacts *host, Diagnostics &diagnostics) {
+  for (const auto &instance : config.instances) InstanceCheck{config, instance, places, host, diagnostics}.run();
+}
+
+void check_vrids(const Config &config, Diagnostics &diagnostics) {
+  VridCheck check{config.global, diagnostics};
+  for (const auto &instance : config.instances)
+    if (instance.virtual_router_id && instance.interface) check.run(instance);
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,88 @@
+// The files and directories that a configuration names on this host, and the owners of FIFOs.
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <string>
+
+#include "parser/check/checks.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+class PathCheck {
+ public:
+  PathCheck(const GlobalDefs &global, const Places &places, const HostFacts &host, Diagnostics &diagnostics)
+      : global_{global}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+
+  void directories() {
+    const auto &temporary = global_.files.tmp_config_directory;
+    if (temporary && is_no_directory(*temporary))
+      no_directory(FindingId::ignored_value, setting("tmp_config_directory"), *temporary);
+    const auto &saved = global_.files.config_save_dir;
+    if (!saved) return;
+    // The daemon makes the last component itself.
+    if (is_no_directory(parent_of(*saved)))
+      no_directory(FindingId::bad_value, setting("config_save_dir"), parent_of(*saved));
+    else if (is_no_directory(*saved) && host_.path_kind(*saved) != PathKind::missing)
+      no_directory(FindingId::unusable_path, setting("config_save_dir"), *saved);
+  }
+
+  void track_file(const TrackFile &file) {
+    if (!file.file) return;
+    const auto kind = host_.path_kind(*file.file);
+    if (is_no_directory(parent_of(*file.file)))
+      no_directory(FindingId::ignored_value, places_.of(file.span, "file"), parent_of(*file.file));
+    else if (file.init_file && file.init_file->overwrite && (kind == PathKind::directory || kind == PathKind::other))
+      diagnostics_.add(FindingId::unusable_path, places_.of(file.span, "file"),
+                       fmt::format("{} is no regular file, so init_file cannot write it", *file.file));
+  }
+
+  /// A FIFO without an owner of its own belongs to the user that scripts run as.
+  void fifo(const NotifyFifo &fifo, std::string_view keyword) {
+    if (!fifo.path) return;
+    if (fifo.owner && !host_.user_exists(fifo.owner->user))
+      diagnostics_.add(FindingId::ignored_value, setting(keyword),
+                       fmt::format("there is no user {}", fifo.owner->user));
+    if (fifo.owner || global_.script_user || !global_.enable_script_security) return;
+    if (setting("enable_script_security").line < setting(keyword).line && !host_.user_exists("keepalived_script"))
+      diagnostics_.add(FindingId::unknown_user, setting(keyword), "there is no user keepalived_script to own this FIFO",
+                       "name its owner behind the path, or set script_user");
+  }
+
+ private:
+  static std::string parent_of(const std::string &text) {
+    const std::filesystem::path path{text};
+    const auto parent = (path.has_filename() ? path : path.parent_path()).parent_path();
+    return parent.empty() ? "." : parent.string();
+  }
+
+  SourceSpan setting(std::string_view keyword) const { return places_.anywhere("global_defs", keyword); }
+
+  bool is_no_directory(const std::string &path) const {
+    const auto kind = host_.path_kind(path);
+    return kind != PathKind::unknown && kind != PathKind::directory;
+  }
+
+  void no_directory(FindingId id, SourceSpan span, const std::string &path) {
+    diagnostics_.add(id, span, fmt::format("there is no directory {}", path), "make it, or name another one");
+  }
+
+  const GlobalDefs &global_;
+  const Places &places_;
+  const HostFacts &host_;
+  Diagnostics &diagnostics_;
+};
+
+}  // namespace
+
+void check_paths(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+  PathCheck check{config.global, places, host, diagnostics};
+  check.directories();
+  for (const auto &file : config.track_files) check.track_file(file);
+  check.fifo(config.global.notify_fifo, "notify_fifo");
+  check.fifo(config.global.vrrp_notify_fifo, "vrrp_notify_fifo");
+  check.fifo(config.global.lvs_notify_fifo, "lvs_notify_fifo");
+}
+
+}  // namespace sempervivum::parser

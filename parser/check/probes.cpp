@@ -1,0 +1,125 @@
+// The health checks of real servers: what they lack, and what they refer to.
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "parser/check/checks.hpp"
+#include "parser/schema/suggest.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+class ProbeCheck {
+ public:
+  ProbeCheck(const Config &config, Diagnostics &diagnostics) : diagnostics_{diagnostics} {
+    for (const auto &file : config.track_files) files_.emplace(file.name, &file);
+    for (const auto &session : config.bfd_instances) sessions_.emplace(session.name, &session);
+  }
+
+  void run(const RealServer &real) {
+    connections(real.tcp_check, real);
+    connections(real.udp_check, real);
+    connections(real.http_get, real);
+    connections(real.ssl_get, real);
+    connections(real.dns_check, real);
+    connections(real.ping_check, real);
+    for (const auto &check : real.smtp_check) {
+      if (check.hosts.empty()) connection(check.connection, real, check.span);
+      for (const auto &host : check.hosts) connection(host, real, check.span);
+    }
+    for (const auto &check : real.misc_check)
+      if (!check.misc_path) incomplete(check.span, "MISC_CHECK has no misc_path and is left out");
+    for (const auto &check : real.file_check)
+      if (!check.track_file)
+        incomplete(check.span, "FILE_CHECK has no track_file and is left out");
+      else
+        look_up(files_, *check.track_file, "track_file", check.span);
+    sessions(real);
+    for (const auto &check : real.udp_check)
+      if (check.min_reply_length.value_or(0) > check.max_reply_length.value_or(255))
+        incomplete(check.span, "UDP_CHECK wants longer answers than it allows");
+    for (const auto *checks : {&real.http_get, &real.ssl_get})
+      for (const auto &check : *checks) urls(check);
+  }
+
+ private:
+  void incomplete(SourceSpan span, std::string message) {
+    diagnostics_.add(FindingId::incomplete_check, span, std::move(message));
+  }
+
+  /// What a check connects from and to.
+  void connection(const Connection &connection, const RealServer &real, SourceSpan span) {
+    const auto target = connection.connect_ip.value_or(real.service.address);
+    if (target.is_link_local() && !connection.bind_if)
+      diagnostics_.add(FindingId::service_conflict, span, "a link-local address is reached by one interface only",
+                       "name it with `bind_if`");
+    if (connection.bindto && connection.bindto->family() != target.family())
+      diagnostics_.add(FindingId::address_family, span,
+                       "bindto is of another family than the address that is connected to");
+  }
+
+  template <class Checks>
+  void connections(const Checks &checks, const RealServer &real) {
+    for (const auto &check : checks) connection(check.connection, real, check.span);
+  }
+
+  void sessions(const RealServer &real) {
+    std::set<std::string_view> seen;
+    for (const auto &check : real.bfd_check) {
+      if (!check.name) {
+        incomplete(check.span, "BFD_CHECK has no name and is left out");
+        continue;
+      }
+      const auto *session = look_up(sessions_, *check.name, "bfd_instance", check.span);
+      if (session != nullptr && session->vrrp && !session->checker)
+        diagnostics_.add(FindingId::service_conflict, check.span,
+                         fmt::format("bfd_instance {} is for VRRP only", *check.name), "add `checker` to it");
+      if (!seen.insert(*check.name).second)
+        diagnostics_.add(FindingId::duplicate, check.span,
+                         fmt::format("this real server follows bfd_instance {} already", *check.name));
+    }
+  }
+
+  /// Reports an object that is missing, and then returns null, or that is defined only below.
+  template <class Object>
+  const Object *look_up(const std::map<std::string_view, const Object *> &objects, const std::string &name,
+                        std::string_view kind, SourceSpan span) {
+    const auto found = objects.find(name);
+    if (found == objects.end()) {
+      std::vector<std::string_view> names;
+      for (const auto &entry : objects) names.push_back(entry.first);
+      diagnostics_.add(FindingId::unknown_tracked_object, span, fmt::format("there is no {} `{}`", kind, name),
+                       did_you_mean(name, names));
+      return nullptr;
+    }
+    if (found->second->span.line > span.line)
+      diagnostics_.add(FindingId::tolerated, span,
+                       fmt::format("keepalived ignores this check, because {} `{}` is defined only below", kind, name),
+                       "move the definition up");
+    return found->second;
+  }
+
+  void urls(const HttpCheck &check) {
+    if (check.url.empty()) incomplete(check.span, "a check without a url is left out");
+    for (const auto &url : check.url)
+      if (!url.path) incomplete(url.span, "a url without a path is left out");
+  }
+
+  std::map<std::string_view, const TrackFile *> files_;
+  std::map<std::string_view, const BfdInstance *> sessions_;
+  Diagnostics &diagnostics_;
+};
+
+}  // namespace
+
+void check_probes(const Config &config, Diagnostics &diagnostics) {
+  ProbeCheck check{config, diagnostics};
+  for (const auto &server : config.virtual_servers)
+    for (const auto &real : server.real_server) check.run(real);
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,236 @@
+// Which node has which virtual addresses, and which of them has them first.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "parser/cluster/nodes.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using AddressSet = std::set<base::IpAddress>;
+
+AddressSet address_set(const VrrpInstance &instance) {
+  AddressSet set;
+  for (const auto *address : all_addresses(instance)) set.insert(address->prefix.address);
+  return set;
+}
+
+AddressSet announced_set(const VrrpInstance &instance) {
+  AddressSet set;
+  for (const auto &address : instance.virtual_ipaddress) set.insert(address.prefix.address);
+  return set;
+}
+
+AddressSet without(const AddressSet &all, const AddressSet &others) {
+  AddressSet rest;
+  std::ranges::set_difference(all, others, std::inserter(rest, rest.end()));
+  return rest;
+}
+
+/// Those that no instance of another node has.
+AddressSet missing_on(const Node &node, const VrrpInstance &instance) {
+  AddressSet missing;
+  for (const auto *address : all_addresses(instance))
+    if (!node.holder_of(address->prefix.address)) missing.insert(address->prefix.address);
+  return missing;
+}
+
+/// "10.0.0.1, 10.0.0.2 and 7 more"
+std::string list_of(const AddressSet &addresses) {
+  constexpr std::size_t shown = 3;
+  std::string text;
+  std::size_t count = 0;
+  for (const auto &address : addresses) {
+    if (count == shown) return text + fmt::format(" and {} more", addresses.size() - shown);
+    text += (count++ > 0 ? ", " : "") + address.to_string();
+  }
+  return text;
+}
+
+/// The line that has it.
+SourceSpan place_of_address(const Member &member, const base::IpAddress &address) {
+  for (const auto *one : all_addresses(*member.instance))
+    if (one->prefix.address == address) return member.node->at(one->span);
+  return member.at("virtual_ipaddress");
+}
+
+class AddressComparison {
+ public:
+  AddressComparison(const VirtualRouter &router, Diagnostics &diagnostics)
+      : router_{router}, diagnostics_{diagnostics} {}
+
+  void run() {
+    if (!is_explained("virtual_ipaddress") && !is_explained("virtual_ipaddress_excluded")) addresses();
+    if (!is_explained("priority")) priorities();
+  }
+
+ private:
+  bool is_explained(std::string_view keyword) const {
+    return std::ranges::any_of(router_, [=](const Member &member) { return member.is_explained(keyword); });
+  }
+
+  Finding &add(FindingId id, SourceSpan place, const Member &member, std::string_view message, std::string help) {
+    return diagnostics_.add(id, place, fmt::format("({}) {}", member.instance->name, message), std::move(help));
+  }
+
+  void addresses() {
+    const auto set_of = [](const Member &member) { return address_set(*member.instance); };
+    const auto &other = usual(router_, set_of);
+    for (const auto &member : router_)
+      if (set_of(member) != set_of(other))
+        sets(member, other);
+      else if (announced_set(*member.instance) != announced_set(*other.instance))
+        excluded(member, other);
+  }
+
+  void sets(const Member &member, const Member &other) {
+    const auto missing = missing_on(*member.node, *other.instance);
+    const auto more = missing_on(*other.node, *member.instance);
+    if (missing.empty() && more.empty()) return;  // another instance has them there
+    const auto gone = [](const AddressSet &set, const Member &owner, const Member &lacking) {
+      return fmt::format("{} only on {}: nobody has {} while {} is master",
+                         list_of(set) + (set.size() > 1 ? " are" : " is"), owner.name(), set.size() > 1 ? "them" : "it",
+                         lacking.name());
+    };
+    const bool both = !missing.empty() && !more.empty();
+    const auto message = both              ? gone(missing, other, member) + "; " + gone(more, member, other)
+                         : missing.empty() ? gone(more, member, other)
+                                           : gone(missing, other, member);
+    const auto place = more.empty() ? member.at("virtual_ipaddress") : place_of_address(member, *more.begin());
+    const auto there = missing.empty() ? other.at("virtual_ipaddress") : place_of_address(other, *missing.begin());
+    const auto advice =
+        both ? std::string{"give all nodes the same virtual addresses"}
+             : fmt::format("add {} to `virtual_ipaddress` on {}, or remove it on {}",
+                           list_of(missing.empty() ? more : missing), missing.empty() ? other.name() : member.name(),
+                           missing.empty() ? member.name() : other.name());
+    add(FindingId::addresses_differ, place, member, message, advice)
+        .related.push_back({there, fmt::format("{}'s are here", other.name())});
+  }
+
+  void excluded(const Member &member, const Member &other) {
+    const auto more = without(announced_set(*member.instance), announced_set(*other.instance));
+    const auto fewer = without(announced_set(*other.instance), announced_set(*member.instance));
+    const auto &[holder, lacking] = more.empty() ? std::pair{&other, &member} : std::pair{&member, &other};
+    const auto &set = more.empty() ? fewer : more;
+    add(FindingId::addresses_differ, place_of_address(member, *set.begin()), member,
+        fmt::format("{} in virtual_ipaddress on {}, in virtual_ipaddress_excluded on {}: keepalived before 2.3.3 does "
+                    "not take such adverts, and both will be master",
+                    list_of(set) + (set.size() > 1 ? " are" : " is"), holder->name(), lacking->name()),
+        "put each address into the same list on all nodes")
+        .related.push_back({place_of_address(other, *set.begin()), fmt::format("{}'s is here", other.name())});
+  }
+
+  /// With nopreempt on all nodes that is a way to say that none comes first.
+  void priorities() {
+    const auto preempts = [](const Member &member) { return !member.instance->nopreempt; };
+    if (std::ranges::none_of(router_, preempts)) return;
+    for (auto member = router_.begin(); member != router_.end(); ++member)
+      for (auto other = std::next(member); other != router_.end(); ++other)
+        if (priority_of(*member) == priority_of(*other)) return alike(*other, *member);
+  }
+
+  /// With what a check adds, unless it is not known which checks there are.
+  int priority_of(const Member &member) const {
+    const auto priorities = member.priorities();
+    return is_explained("track_script") ? priorities.base() : priorities.highest();
+  }
+
+  void alike(const Member &member, const Member &other) {
+    const int priority = priority_of(member);
+    add(FindingId::priorities_equal, member.at("priority"), member,
+        fmt::format("priority {}, as on {}: when both start at once, both become master, until the one with the lower "
+                    "address of its own gives way",
+                    priority, other.name()),
+        priority > 10 ? fmt::format("give one of them a lower one, like {}", priority - 10) : "give one a higher one")
+        .related.push_back({other.at("priority"), fmt::format("{}'s is here", other.name())});
+  }
+
+  const VirtualRouter &router_;
+  Diagnostics &diagnostics_;
+};
+
+/// Instances that no other node has.
+class MissingInstances {
+ public:
+  MissingInstances(const Cluster &cluster, Diagnostics &diagnostics) : cluster_{cluster}, diagnostics_{diagnostics} {}
+
+  void run() {
+    for (const auto &router : cluster_.routers)
+      if (router.size() == 1) unpaired_[router.front().instance->name].push_back(&router);
+    for (const auto &router : cluster_.routers)
+      if (router.size() == 1 && others_are_valid(router.front())) look(router.front());
+  }
+
+ private:
+  /// A file with errors may lack an instance because of them.
+  bool others_are_valid(const Member &member) const {
+    return std::ranges::all_of(cluster_.nodes,
+                               [&](const Node *node) { return node == member.node || node->is_valid(); });
+  }
+
+  /// Two of one name that have nothing else in common are one mistake.
+  void look(const Member &member) {
+    const auto &same_name = unpaired_[member.instance->name];
+    const auto elsewhere =
+        std::ranges::find_if(same_name, [&](const auto *router) { return router->front().node != member.node; });
+    const bool found = elsewhere != same_name.end();
+    const auto *like_named = found ? *elsewhere : nullptr;
+    if (is_elsewhere(member) || (found && like_named->front().node < member.node)) return;
+    auto &finding = diagnostics_.add(FindingId::instance_missing, member.node->at(member.instance->span),
+                                     fmt::format("({}) only {} has this instance: nobody takes over {}",
+                                                 member.instance->name, member.name(), address_of(*member.instance)),
+                                     "put it into the other nodes' files, with a priority of their own");
+    if (found)
+      finding.related.push_back({like_named->front().node->at(like_named->front().instance->span),
+                                 fmt::format("{} on {} has another virtual_router_id and other addresses",
+                                             member.instance->name, like_named->front().name())});
+    else if (const auto *other = another_node(member); !other->config().instances.empty())
+      finding.related.push_back({other->at(other->config().instances.front().span),
+                                 fmt::format("{} has other instances only", other->name())});
+  }
+
+  /// Whether another virtual router of another node has one of its addresses.
+  bool is_elsewhere(const Member &member) {
+    for (const auto *address : all_addresses(*member.instance))
+      for (const auto *node : cluster_.nodes) {
+        const bool same_everywhere = address->prefix.address.is_link_local();
+        const auto *other = node == member.node || same_everywhere ? nullptr : node->holder_of(address->prefix.address);
+        if (!other) continue;
+        diagnostics_
+            .add(FindingId::vrid_differs, member.at("virtual_router_id"),
+                 fmt::format("({}) {} belongs to another virtual router on {}, {}: both nodes may have it at once",
+                             member.instance->name, address->prefix.address.to_string(), node->name(), other->name),
+                 "give each address to one virtual router, the same on all nodes")
+            .related.push_back({node->at(other->span, "virtual_router_id"), fmt::format("{}'s is here", node->name())});
+        return true;
+      }
+    return false;
+  }
+
+  const Node *another_node(const Member &member) const {
+    return cluster_.nodes.front() == member.node ? cluster_.nodes.back() : cluster_.nodes.front();
+  }
+
+  const Cluster &cluster_;
+  Diagnostics &diagnostics_;
+  /// The virtual routers that only one node has, by name.
+  std::map<std::string_view, std::vector<const VirtualRouter *>> unpaired_;
+};
+
+}  // namespace
+
+void compare_addresses(const Cluster &cluster, Diagnostics &diagnostics) {
+  for (const auto &router : cluster.routers)
+    if (router.size() > 1) AddressComparison{router, diagnostics}.run();
+  MissingInstances{cluster, diagnostics}.run();
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,223 @@
+// What makes a node deaf for another one's adverts: then both are master, and both have the address.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+#include <utility>
+
+#include "parser/cluster/nodes.hpp"
+#include "parser/schema/atoms.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+std::string seconds_of(base::Duration duration) {
+  return write_decimal(std::chrono::duration_cast<std::chrono::milliseconds>(duration).count(), 3);
+}
+
+std::string_view cast_of(const Member &member) {
+  return member.instance->unicast_peer.empty() ? "multicast" : "unicast";
+}
+
+/// The address that made two instances one virtual router.
+std::string common_address(const Member &member, const Member &other) {
+  for (const auto *address : all_addresses(*member.instance))
+    if (other.node->holder_of(address->prefix.address) == other.instance) return address->prefix.address.to_string();
+  return address_of(*member.instance);
+}
+
+/// Where its multicast adverts go.
+base::IpAddress group_of(const Member &member) {
+  const auto &global = member.node->config().global;
+  const auto &usual_group =
+      member.instance->family == base::Family::ipv4 ? global.vrrp_mcast_group4 : global.vrrp_mcast_group6;
+  return member.instance->mcast_dst_ip.value_or(usual_group.value_or(base::IpAddress{}));
+}
+
+/// Nothing where no password is looked at.
+std::pair<AuthType, std::string_view> secret_of(const Member &member) {
+  const auto &authentication = member.instance->authentication;
+  if (!authentication) return {AuthType::none, {}};
+  return {authentication->type.value_or(AuthType::none), authentication->password};
+}
+
+std::string_view to_words(AuthType type) {
+  switch (type) {
+    case AuthType::none: return "no authentication";
+    case AuthType::pass: return "auth_type PASS";
+    case AuthType::ah: break;
+  }
+  return "auth_type AH";
+}
+
+class AdvertComparison {
+ public:
+  AdvertComparison(const VirtualRouter &router, Diagnostics &diagnostics)
+      : router_{router}, diagnostics_{diagnostics} {}
+
+  void run() {
+    router_ids();
+    if (versions()) return;  // what else they disagree on depends on the version
+    authentication();
+    intervals();
+    if (!casts()) peers();
+  }
+
+ private:
+  /// Those whose value is not what most have, beside one that has that.
+  template <class Value, class Say>
+  bool differing(std::string_view keyword, Value value, Say say) {
+    VirtualRouter clear;
+    for (const auto &member : router_)
+      if (!member.is_explained(keyword)) clear.push_back(member);
+    if (clear.size() < 2) return false;
+    const auto &other = usual(clear, value);
+    bool any = false;
+    for (const auto &member : clear) {
+      if (value(member) == value(other)) continue;
+      say(member, other);
+      any = true;
+    }
+    return any;
+  }
+
+  Finding &add(FindingId id, SourceSpan place, const Member &member, std::string_view message, std::string help) {
+    return diagnostics_.add(id, place, fmt::format("({}) {}", member.instance->name, message), std::move(help));
+  }
+
+  void router_ids() {
+    const auto id_of = [](const Member &member) { return unsigned{member.instance->virtual_router_id->value()}; };
+    differing("virtual_router_id", id_of, [&](const Member &member, const Member &other) {
+      add(FindingId::vrid_differs, member.at("virtual_router_id"), member,
+          fmt::format("virtual_router_id {}, but {} on {}, for {}: both will be master", id_of(member), id_of(other),
+                      other.name(), common_address(member, other)),
+          fmt::format("use one number for one address on all nodes, like {}", id_of(other)))
+          .related.push_back({other.at("virtual_router_id"), fmt::format("{} on {}", id_of(other), other.name())});
+    });
+  }
+
+  static SourceSpan place_of_version(const Member &member) {
+    const auto own = member.at("version");
+    const auto block = member.node->at(member.instance->span);
+    return own.line != block.line ? own : member.node->at("global_defs", "vrrp_version", member.instance->span);
+  }
+
+  bool versions() {
+    const auto version_of = [](const Member &member) { return static_cast<int>(*member.instance->version); };
+    return differing("version", version_of, [&](const Member &member, const Member &other) {
+      add(FindingId::version_differs, place_of_version(member), member,
+          fmt::format("VRRP version {}, but {} on {}: neither takes the other's adverts, and both will be master",
+                      version_of(member), version_of(other), other.name()),
+          fmt::format("use the same on all nodes, like `version {}`", version_of(other)))
+          .related.push_back(
+              {place_of_version(other), fmt::format("version {} on {}", version_of(other), other.name())});
+    });
+  }
+
+  void authentication() {
+    differing("authentication", secret_of, [&](const Member &member, const Member &other) {
+      const auto [own, theirs] = std::pair{secret_of(member).first, secret_of(other).first};
+      const auto what = own == theirs ? fmt::format("another auth_pass than on {}", other.name())
+                                      : fmt::format("{}, but {} on {}", to_words(own), to_words(theirs), other.name());
+      auto &finding = add(FindingId::authentication_differs, member.at("authentication"), member,
+                          what + ": neither takes the other's adverts, and both will be master",
+                          "use the same auth_type and the same auth_pass on all nodes; its first 8 characters count");
+      finding.related.push_back({other.at("authentication"), fmt::format("{}'s is here", other.name())});
+    });
+  }
+
+  void intervals() {
+    const auto interval_of = [](const Member &member) { return *member.instance->advert_int; };
+    differing("advert_int", interval_of, [&](const Member &member, const Member &other) {
+      const bool strict = member.instance->version == VrrpVersion::v2;
+      const auto effect = strict ? "neither takes the other's adverts, and both will be master"
+                                 : "how long a take-over lasts depends on who was master, and keepalived before 2.3.3 "
+                                   "does not take the other's adverts at all";
+      add(strict ? FindingId::interval_differs : FindingId::interval_differs_v3, member.at("advert_int"), member,
+          fmt::format("advert_int {}, but {} on {}: {}", seconds_of(interval_of(member)),
+                      seconds_of(interval_of(other)), other.name(), effect),
+          fmt::format("use the same on all nodes, like `advert_int {}`", seconds_of(interval_of(other))))
+          .related.push_back(
+              {other.at("advert_int"), fmt::format("{} on {}", seconds_of(interval_of(other)), other.name())});
+    });
+  }
+
+  bool casts() {
+    const bool mixed = differing("unicast_peer", cast_of, [&](const Member &member, const Member &other) {
+      add(FindingId::cast_differs, member.at("unicast_peer"), member,
+          fmt::format("{}, but {} on {}: neither hears the other, and both will be master", cast_of(member),
+                      cast_of(other), other.name()),
+          "give all nodes a `unicast_peer` block, or none")
+          .related.push_back({other.at("unicast_peer"), fmt::format("{} on {}", cast_of(other), other.name())});
+    });
+    const bool unicast = cast_of(router_.front()) == "unicast";
+    return mixed || (!unicast && groups());
+  }
+
+  bool groups() {
+    return differing("mcast_dst_ip", group_of, [&](const Member &member, const Member &other) {
+      const auto place_of = [](const Member &at) {
+        const bool ipv4 = at.instance->family == base::Family::ipv4;
+        return at.instance->mcast_dst_ip
+                   ? at.at("mcast_dst_ip")
+                   : at.node->at("global_defs", ipv4 ? "vrrp_mcast_group4" : "vrrp_mcast_group6", at.instance->span);
+      };
+      add(FindingId::cast_differs, place_of(member), member,
+          fmt::format("adverts go to {}, but on {} to {}: neither hears the other, and both will be master",
+                      group_of(member).to_string(), other.name(), group_of(other).to_string()),
+          fmt::format("use the same multicast group on all nodes, like {}", group_of(other).to_string()))
+          .related.push_back({place_of(other), fmt::format("{}'s group", other.name())});
+    });
+  }
+
+  void peers() {
+    for (auto member = router_.begin(); member != router_.end(); ++member)
+      for (auto other = std::next(member); other != router_.end(); ++other) {
+        if (shares_source(*member, *other)) continue;
+        lacks_peer(*member, *other);
+        lacks_peer(*other, *member);
+      }
+  }
+
+  bool shares_source(const Member &other, const Member &member) {
+    const auto &source = member.instance->unicast_src_ip;
+    if (!source || source != other.instance->unicast_src_ip) return false;
+    if (member.is_explained("unicast_src_ip") || other.is_explained("unicast_src_ip")) return true;
+    add(FindingId::peers_differ, member.at("unicast_src_ip"), member,
+        fmt::format("unicast_src_ip {} is {}'s as well: the node that does not have this address stays in fault and "
+                    "never takes over",
+                    source->to_string(), other.name()),
+        "give each node its own address, and the others' as `unicast_peer`")
+        .related.push_back({other.at("unicast_src_ip"), fmt::format("{}'s is here", other.name())});
+    return true;
+  }
+
+  /// Adverts go to peers only, so that `other` hears nothing of `member` without being one.
+  void lacks_peer(const Member &member, const Member &other) {
+    const auto &source = other.instance->unicast_src_ip;
+    const auto &peers = member.instance->unicast_peer;
+    if (!source || std::ranges::find(peers, *source, &UnicastPeer::address) != peers.end()) return;
+    if (member.is_explained("unicast_peer") || other.is_explained("unicast_src_ip")) return;
+    add(FindingId::peers_differ, member.at("unicast_peer"), member,
+        fmt::format(
+            "{}, {}'s address, is no unicast_peer here: {} hears nothing of {}, and whenever {} is master, both "
+            "are",
+            source->to_string(), other.name(), other.name(), member.name(), member.name()),
+        fmt::format("add {} to `unicast_peer`", source->to_string()))
+        .related.push_back({other.at("unicast_src_ip"), fmt::format("{} sends from here", other.name())});
+  }
+
+  const VirtualRouter &router_;
+  Diagnostics &diagnostics_;
+};
+
+}  // namespace
+
+void compare_adverts(const Cluster &cluster, Diagnostics &diagnostics) {
+  for (const auto &router : cluster.routers)
+    if (router.size() > 1) AdvertComparison{router, diagnostics}.run();
+}
+
+}  // namespace sempervivum::parser

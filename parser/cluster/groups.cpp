@@ -1,0 +1,105 @@
+// Sync groups: instances that move together on one node should do so on the others.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+#include "parser/cluster/nodes.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+/// Virtual routers by their number in the cluster.
+using RouterSet = std::set<std::size_t>;
+
+struct GroupPlace {
+  const SyncGroup *group = nullptr;
+  RouterSet routers;
+};
+
+class GroupComparison {
+ public:
+  GroupComparison(const Cluster &cluster, Diagnostics &diagnostics) : cluster_{cluster}, diagnostics_{diagnostics} {}
+
+  void run() {
+    for (auto one = cluster_.nodes.begin(); one != cluster_.nodes.end(); ++one)
+      for (auto other = std::next(one); other != cluster_.nodes.end(); ++other) {
+        if (!(*one)->is_valid() || !(*other)->is_valid()) continue;
+        look(**one, **other);
+        look(**other, **one);
+      }
+  }
+
+ private:
+  /// The groups of a node, of those virtual routers that the other one has too.
+  std::vector<GroupPlace> groups_of(const Node &node, const Node &other) const {
+    std::map<std::string_view, std::size_t> numbers;
+    for (std::size_t number = 0; number < cluster_.routers.size(); ++number) {
+      const auto &router = cluster_.routers[number];
+      const auto own = std::ranges::find(router, &node, &Member::node);
+      if (own != router.end() && std::ranges::find(router, &other, &Member::node) != router.end())
+        numbers.emplace(own->instance->name, number);
+    }
+    std::vector<GroupPlace> groups;
+    for (const auto &group : node.config().sync_groups) {
+      GroupPlace place{&group, {}};
+      for (const auto &member : group.group)
+        if (const auto known = numbers.find(member.name); known != numbers.end()) place.routers.insert(known->second);
+      if (place.routers.size() > 1) groups.push_back(std::move(place));
+    }
+    return groups;
+  }
+
+  void look(const Node &node, const Node &other) {
+    const auto theirs = groups_of(other, node);
+    std::set<RouterSet> their_sets;
+    for (const auto &place : theirs) their_sets.insert(place.routers);
+    for (const auto &[group, routers] : groups_of(node, other)) {
+      if (their_sets.contains(routers)) continue;
+      const auto is_told = [&](std::size_t router) { return told_.contains(router); };
+      if (std::ranges::any_of(routers, is_told)) continue;
+      told_.insert(routers.begin(), routers.end());
+      add(node, *group, other, theirs, routers);
+    }
+  }
+
+  void add(const Node &node, const SyncGroup &group, const Node &other, const std::vector<GroupPlace> &theirs,
+           const RouterSet &routers) {
+    auto &finding = diagnostics_.add(
+        FindingId::group_differs, node.at(group.span),
+        fmt::format(
+            "vrrp_sync_group {} keeps other instances together than {} does: after a failure some of them may be "
+            "master here and the rest there",
+            group.name, other.name()),
+        "give all nodes the same groups");
+    const auto shares = [&](const GroupPlace &place) {
+      return std::ranges::any_of(place.routers, [&](std::size_t router) { return routers.contains(router); });
+    };
+    const auto like = std::ranges::find_if(theirs, shares);
+    if (like != theirs.end())
+      finding.related.push_back({other.at(like->group->span), fmt::format("{}'s group is here", other.name())});
+    else if (const auto instance = first_on(other, routers))
+      finding.related.push_back(
+          {other.at(instance->span), fmt::format("{} is in no such group on {}", instance->name, other.name())});
+  }
+
+  const VrrpInstance *first_on(const Node &node, const RouterSet &routers) const {
+    const auto &router = cluster_.routers[*routers.begin()];
+    const auto member = std::ranges::find(router, &node, &Member::node);
+    return member == router.end() ? nullptr : member->instance;
+  }
+
+  const Cluster &cluster_;
+  Diagnostics &diagnostics_;
+  /// One finding for each virtual router.
+  RouterSet told_;
+};
+
+}  // namespace
+
+void compare_groups(const Cluster &cluster, Diagnostics &diagnostics) { GroupComparison{cluster, diagnostics}.run(); }
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,254 @@
+#include "parser/cluster/nodes.hpp"
+
+#include <array>
+#include <iterator>
+#include <tuple>
+#include <utility>
+
+#include "parser/model/defaults.hpp"
+
+namespace sempervivum::parser {
+
+// One node.
+
+Node::Node(const NodeFile &file, std::uint32_t first_line)
+    : name_{file.name}, loaded_{*file.loaded}, first_line_{first_line}, objects_{file.loaded->config} {
+  for (const auto &instance : config().instances)
+    for (const auto *address : all_addresses(instance)) holders_.emplace(address->prefix.address, &instance);
+  for (const auto &script : config().scripts) scripts_.emplace(script.name, &script);
+}
+
+const Script *Node::script_called(std::string_view name) const {
+  const auto found = scripts_.find(name);
+  return found == scripts_.end() ? nullptr : found->second;
+}
+
+const VrrpInstance *Node::holder_of(const base::IpAddress &address) const {
+  const auto found = holders_.find(address);
+  return found == holders_.end() ? nullptr : found->second;
+}
+
+SourceSpan Node::at(SourceSpan own) const {
+  if (own.is_set()) own.line += first_line_;
+  return own;
+}
+
+SourceSpan Node::at(SourceSpan block, std::string_view keyword) const {
+  return at(Places{loaded_.source}.of(block, keyword));
+}
+
+SourceSpan Node::at(std::string_view block, std::string_view keyword, SourceSpan otherwise) const {
+  const auto found = Places{loaded_.source}.anywhere(block, keyword);
+  return at(found.is_set() ? found : otherwise);
+}
+
+SourceSpan Node::at_weight(const Tracked &tracked) const {
+  if (const auto *script = script_called(tracked.name());
+      script && tracked.kind == Tracked::Kind::script && !tracked.line->weight)
+    return at(script->span, "weight");
+  return at(place_of_weight(tracked, config(), Places{loaded_.source}));
+}
+
+std::string_view Node::written(SourceSpan block, std::string_view keyword) const {
+  const auto value = Places{loaded_.source}.of(block, keyword);
+  return value.line == block.line ? std::string_view{} : loaded_.source.text(value);
+}
+
+bool Node::is_explained(SourceSpan block, std::string_view keyword) const {
+  constexpr std::ptrdiff_t most = 50;  // nobody knows what a block with more findings means
+  if (!block.is_set() || loaded_.diagnostics.empty()) return false;
+  const Places places{loaded_.source};
+  const auto findings = loaded_.diagnostics.findings();
+  const auto line_of = [](const Finding &finding) { return finding.span.line; };
+  const auto first = std::ranges::upper_bound(findings, block.line, {}, line_of);
+  for (auto found = first; found != findings.end() && found - first < most; ++found) {
+    const auto inside = found->span.is_set() ? places.keyword_at(block, found->span.line) : std::string_view{};
+    if (inside.empty()) return false;
+    if (found->meant == keyword || found->about == keyword) return true;
+    if (inside == keyword && found->kind().severity == Severity::error) return true;
+  }
+  return findings.end() - first > most;
+}
+
+std::string address_of(const VrrpInstance &instance) {
+  const auto addresses = all_addresses(instance);
+  return addresses.empty() ? instance.name : addresses.front()->prefix.address.to_string();
+}
+
+namespace {
+
+/// How much it says that two instances are one virtual router.
+constexpr int shared_address = 4;
+constexpr int shared_router_id = 2;
+constexpr int shared_name = 1;
+
+/// Link-local addresses are the same on many networks.
+bool tells_apart(const VirtualAddress &address) { return !address.prefix.address.is_link_local(); }
+
+/// Nobody says how large the network is in which the adverts are: virtual addresses may well have no
+/// prefix length.
+base::IpAddress network_of(const VrrpInstance &instance) {
+  constexpr std::size_t ipv4_bytes = 3;
+  constexpr std::size_t ipv6_bytes = 8;
+  for (const auto *one : all_addresses(instance))
+    if (tells_apart(*one)) {
+      const auto &address = one->prefix.address;
+      return {address.family(),
+              address.bytes().first(address.family() == base::Family::ipv4 ? ipv4_bytes : ipv6_bytes)};
+    }
+  return base::IpAddress::any(instance.family);
+}
+
+/// What two instances can have in common: an address alone, or all that a copy with other addresses has, a
+/// network, a virtual_router_id, a name and an interface. A virtual_router_id alone is in many files.
+using Trait = std::tuple<base::IpAddress, unsigned, std::string_view, std::string_view>;
+
+Trait copy_trait(const VrrpInstance &instance) {
+  const std::string_view interface = instance.interface ? std::string_view{*instance.interface} : std::string_view{};
+  return {network_of(instance), instance.virtual_router_id->value(), instance.name, interface};
+}
+
+/// What is left to compare of an instance without addresses.
+std::array<Trait, 3> traits_without_address(const VrrpInstance &instance) {
+  const auto [network, id, name, interface] = copy_trait(instance);
+  return {Trait{{}, id, name, {}}, Trait{{}, id, {}, interface}, Trait{{}, 0, name, interface}};
+}
+
+struct Candidate {
+  std::size_t node = 0;
+  const VrrpInstance *instance = nullptr;
+};
+
+/// The first with a trait on each node, by its index.
+using Sharing = std::map<Trait, std::map<std::size_t, std::size_t>>;
+
+class Pairing {
+ public:
+  explicit Pairing(std::span<const Node> nodes) {
+    for (std::size_t node = 0; node < nodes.size(); ++node)
+      for (const auto &instance : nodes[node].config().instances)
+        if (instance.virtual_router_id) candidates_.push_back({node, &instance});
+  }
+
+  /// The instances of each virtual router, by their node.
+  std::vector<std::map<std::size_t, const VrrpInstance *>> routers() {
+    weigh();
+    // Each group has a candidate for some of the nodes; `home` is the group of each candidate.
+    std::vector<std::map<std::size_t, std::size_t>> groups;
+    std::vector<std::size_t> home;
+    for (const auto &candidate : candidates_) {
+      home.push_back(groups.size());
+      groups.emplace_back().emplace(candidate.node, home.back());
+    }
+    for (const auto &[left, right] : best_first()) {
+      auto &own = groups[home[left]];
+      auto &other = groups[home[right]];
+      const auto meets = [&](const auto &member) { return own.contains(member.first); };
+      if (home[left] == home[right] || std::ranges::any_of(other, meets)) continue;
+      const auto kept = home[left];
+      for (const auto &[node, candidate] : other) home[candidate] = kept;
+      own.merge(other);
+    }
+    std::vector<std::map<std::size_t, const VrrpInstance *>> routers;
+    for (const auto &group : groups) {
+      if (group.empty()) continue;
+      auto &router = routers.emplace_back();
+      for (const auto &[node, candidate] : group) router.emplace(node, candidates_[candidate].instance);
+    }
+    return routers;
+  }
+
+ private:
+  using Pair = std::pair<std::size_t, std::size_t>;
+
+  void weigh() {
+    Sharing addresses;
+    Sharing copies;
+    for (std::size_t at = 0; at < candidates_.size(); ++at) {
+      const auto &[node, instance] = candidates_[at];
+      for (const auto *address : all_addresses(*instance))
+        if (tells_apart(*address)) addresses[{address->prefix.address, 0, {}, {}}].emplace(node, at);
+      copies[copy_trait(*instance)].emplace(node, at);
+    }
+    count(addresses, [](const VrrpInstance &, const VrrpInstance &) { return shared_address; });
+    count(copies, [](const VrrpInstance &left, const VrrpInstance &right) {
+      return left.authentication == right.authentication ? shared_name : 0;
+    });
+    weigh_those_without_addresses();
+    for (auto &[pair, likeness] : likeness_)
+      if (candidates_[pair.first].instance->virtual_router_id == candidates_[pair.second].instance->virtual_router_id)
+        likeness += shared_router_id;
+  }
+
+  /// Such an instance is in no known network, so its virtual_router_id or its name has to do.
+  void weigh_those_without_addresses() {
+    Sharing sharing;
+    for (std::size_t at = 0; at < candidates_.size(); ++at)
+      for (const auto &trait : traits_without_address(*candidates_[at].instance))
+        sharing[trait].emplace(candidates_[at].node, at);
+    for (std::size_t at = 0; at < candidates_.size(); ++at) {
+      const auto &[own_node, instance] = candidates_[at];
+      if (!all_addresses(*instance).empty()) continue;
+      for (const auto &trait : traits_without_address(*instance))
+        for (const auto &[node, other] : sharing[trait])
+          if (node != own_node)
+            likeness_[{std::min(at, other), std::max(at, other)}] =
+                instance->name == candidates_[other].instance->name ? shared_name : 0;
+    }
+  }
+
+  template <class Likeness>
+  void count(const Sharing &sharing, Likeness likeness_of) {
+    for (const auto &[trait, holders] : sharing)
+      for (auto left = holders.begin(); left != holders.end(); ++left)
+        for (auto right = std::next(left); right != holders.end(); ++right) {
+          const auto &[one, other] = std::pair{candidates_[left->second].instance, candidates_[right->second].instance};
+          const int likeness = one->family == other->family ? likeness_of(*one, *other) : 0;
+          if (likeness > 0) likeness_[{left->second, right->second}] += likeness;
+        }
+  }
+
+  std::vector<Pair> best_first() const {
+    std::vector<std::pair<int, Pair>> pairs;
+    for (const auto &[pair, likeness] : likeness_) pairs.emplace_back(-likeness, pair);
+    std::ranges::sort(pairs);
+    std::vector<Pair> sorted;
+    for (const auto &[likeness, pair] : pairs) sorted.push_back(pair);
+    return sorted;
+  }
+
+  std::vector<Candidate> candidates_;
+  std::map<Pair, int> likeness_;
+};
+
+/// Directors without VRRP are known by their virtual servers.
+void join_directors(std::span<const Node> nodes, Groups &groups) {
+  std::map<std::pair<base::IpAddress, unsigned>, std::size_t> first;
+  for (std::size_t node = 0; node < nodes.size(); ++node)
+    for (const auto &server : nodes[node].config().virtual_servers)
+      if (server.service.kind == Service::Kind::address)
+        groups.join(first.try_emplace({server.service.address, server.service.port.value_or(0)}, node).first->second,
+                    node);
+}
+
+}  // namespace
+
+std::vector<Cluster> find_clusters(std::span<const Node> nodes) {
+  const auto routers = Pairing{nodes}.routers();
+  Groups groups{nodes.size()};
+  for (const auto &router : routers)
+    for (const auto &[node, instance] : router) groups.join(router.begin()->first, node);
+  join_directors(nodes, groups);
+  std::map<std::size_t, Cluster> clusters;
+  for (std::size_t node = 0; node < nodes.size(); ++node) clusters[groups.of(node)].nodes.push_back(&nodes[node]);
+  for (const auto &router : routers) {
+    auto &members = clusters[groups.of(router.begin()->first)].routers.emplace_back();
+    for (const auto &[node, instance] : router) members.push_back({&nodes[node], instance});
+  }
+  std::vector<Cluster> several;
+  for (auto &[first, cluster] : clusters)
+    if (cluster.nodes.size() > 1) several.push_back(std::move(cluster));
+  return several;
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,154 @@
+// The same virtual server on several directors: clients should find the same real servers behind each.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "parser/cluster/nodes.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+std::string with_port(const base::IpAddress &address, std::optional<std::uint16_t> port) {
+  const bool bracketed = address.family() == base::Family::ipv6 && port.value_or(0) != 0;
+  const auto text = bracketed ? fmt::format("[{}]", address.to_string()) : address.to_string();
+  return port.value_or(0) == 0 ? text : fmt::format("{}:{}", text, *port);
+}
+
+/// What a kernel tells it apart by, in words.
+std::string name_of_service(const VirtualServer &server) {
+  constexpr std::array<std::string_view, 3> protocols{"tcp", "udp", "sctp"};
+  if (server.service.kind == Service::Kind::fwmark) return fmt::format("fwmark {}", server.service.fwmark);
+  if (server.service.kind == Service::Kind::group) return "group " + server.service.group;
+  const auto protocol = protocols[static_cast<std::size_t>(server.protocol.value_or(Protocol::udp))];
+  return fmt::format("{} {}", with_port(server.service.address, server.service.port), protocol);
+}
+
+/// A virtual server on one director.
+struct Director {
+  const Node *node = nullptr;
+  const VirtualServer *server = nullptr;
+
+  SourceSpan at(std::string_view keyword) const { return node->at(server->span, keyword); }
+  bool is_explained(std::string_view keyword) const { return node->is_explained(server->span, keyword); }
+  std::set<std::string> real_servers() const {
+    std::set<std::string> names;
+    for (const auto &real : server->real_server)
+      names.insert(with_port(real.service.address, real.service.port ? real.service.port : server->service.port));
+    return names;
+  }
+  unsigned scheduler() const { return static_cast<unsigned>(server->lb_algo.value_or(Scheduler::wlc)); }
+  unsigned method() const { return static_cast<unsigned>(server->lb_kind.value_or(ForwardingMethod{}).kind); }
+  unsigned persistence() const { return server->persistence_timeout.value_or(0); }
+};
+
+using Directors = std::vector<Director>;
+
+class ServiceComparison {
+ public:
+  ServiceComparison(std::string name, const Directors &directors, Diagnostics &diagnostics)
+      : name_{std::move(name)}, directors_{directors}, diagnostics_{diagnostics} {}
+
+  void run() {
+    real_servers();
+    differing("lb_algo", &Director::scheduler, "clients are spread in another way there");
+    differing("lb_kind", &Director::method,
+              "real servers that are set up for one of them do not answer through the other");
+    differing("persistence_timeout", &Director::persistence, "who comes back may get another real server there");
+  }
+
+ private:
+  Finding &add(SourceSpan place, std::string_view message, std::string help) {
+    return diagnostics_.add(FindingId::service_differs, place, fmt::format("virtual_server {}: {}", name_, message),
+                            std::move(help));
+  }
+
+  void differing(std::string_view keyword, unsigned (Director::*value)() const, std::string_view effect) {
+    const auto value_of = [value](const Director &director) { return (director.*value)(); };
+    const auto &other = usual(directors_, value_of);
+    for (const auto &director : directors_) {
+      if (value_of(director) == value_of(other) || director.is_explained(keyword) || other.is_explained(keyword))
+        continue;
+      const auto own = director.node->written(director.server->span, keyword);
+      const auto theirs = other.node->written(other.server->span, keyword);
+      const auto what = own.empty() || theirs.empty()
+                            ? fmt::format("another {} than on {}", keyword, other.node->name())
+                            : fmt::format("{} {}, but {} on {}", keyword, own, theirs, other.node->name());
+      add(director.at(keyword), fmt::format("{}: {}", what, effect), "use the same on all nodes")
+          .related.push_back({other.at(keyword), fmt::format("{}'s is here", other.node->name())});
+    }
+  }
+
+  void real_servers() {
+    const auto value_of = [](const Director &director) { return director.real_servers(); };
+    const auto &other = usual(directors_, value_of);
+    for (const auto &director : directors_)
+      if (value_of(director) != value_of(other) && !director.is_explained("real_server") &&
+          !other.is_explained("real_server"))
+        sets(director, other);
+  }
+
+  static std::string list_of_servers(const std::set<std::string> &all, const std::set<std::string> &others) {
+    constexpr std::size_t shown = 3;
+    std::vector<std::string> rest;
+    std::ranges::set_difference(all, others, std::back_inserter(rest));
+    std::string text;
+    for (std::size_t at = 0; at < std::min(rest.size(), shown); ++at) text += (at > 0 ? ", " : "") + rest[at];
+    return rest.size() > shown ? text + fmt::format(" and {} more", rest.size() - shown) : text;
+  }
+
+  void sets(const Director &director, const Director &other) {
+    const auto missing = list_of_servers(other.real_servers(), director.real_servers());
+    const auto more = list_of_servers(director.real_servers(), other.real_servers());
+    std::string message;
+    if (!missing.empty()) message = fmt::format("{} only on {}", missing, other.node->name());
+    if (!more.empty())
+      message += (message.empty() ? "" : ", ") + fmt::format("{} only on {}", more, director.node->name());
+    add(director.node->at(director.server->span), message + ": after a take-over clients have other real servers",
+        "give all nodes the same real servers")
+        .related.push_back({other.node->at(other.server->span), fmt::format("{}'s are here", other.node->name())});
+  }
+
+  std::string name_;
+  const Directors &directors_;
+  Diagnostics &diagnostics_;
+};
+
+void tell_missing(const Cluster &cluster, const std::string &name, const Director &only, Diagnostics &diagnostics) {
+  for (const auto *node : cluster.nodes) {
+    const bool asked = node != only.node && node->is_valid() && only.server->service.kind == Service::Kind::address;
+    const auto *holder = asked ? node->holder_of(only.server->service.address) : nullptr;
+    if (!holder) continue;
+    diagnostics
+        .add(FindingId::service_missing, only.node->at(only.server->span),
+             fmt::format("virtual_server {} is only on {}: while {} is master, nothing is forwarded", name,
+                         only.node->name(), node->name()),
+             fmt::format("put it into {}'s file too", node->name()))
+        .related.push_back({node->at(holder->span), fmt::format("{} has the address here", node->name())});
+    return;
+  }
+}
+
+}  // namespace
+
+void compare_services(const Cluster &cluster, Diagnostics &diagnostics) {
+  std::map<std::string, Directors> services;
+  for (const auto *node : cluster.nodes)
+    for (const auto &server : node->config().virtual_servers) {
+      auto &directors = services[name_of_service(server)];
+      if (directors.empty() || directors.back().node != node) directors.push_back({node, &server});
+    }
+  for (const auto &[name, directors] : services)
+    if (directors.size() > 1)
+      ServiceComparison{name, directors, diagnostics}.run();
+    else
+      tell_missing(cluster, name, directors.front(), diagnostics);
+}
+
+}  // namespace sempervivum::parser

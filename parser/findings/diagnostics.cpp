@@ -1,0 +1,153 @@
+#include "parser/findings/diagnostics.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "parser/findings/invisible.hpp"
+
+namespace sempervivum::parser {
+
+std::string_view to_words(Severity severity) {
+  switch (severity) {
+    case Severity::note: return "note";
+    case Severity::warning: return "warning";
+    case Severity::error: break;
+  }
+  return "error";
+}
+
+namespace {
+
+/// What is wrong there says why nobody can make sense of the value.
+constexpr bool is_cause(FindingId id) {
+  return id == FindingId::unknown_parameter || id == FindingId::unfilled_placeholder ||
+         id == FindingId::typographic_quotes;
+}
+constexpr std::size_t most_causes = 200;
+
+/// Who writes it once writes it everywhere: the same words are the same mistake.
+constexpr bool is_repeated_in_words(FindingId id) {
+  return id == FindingId::unknown_parameter || id == FindingId::deprecated || id == FindingId::discouraged;
+}
+
+/// The same, whatever it is about.
+constexpr bool is_repeated_in_kind(FindingId id) {
+  return id == FindingId::no_prefix_length || id == FindingId::own_interface_tracked;
+}
+
+/// What runs through a whole file is one mistake, and shown where it is first.
+void show_once(std::vector<Finding> &findings) {
+  std::set<std::pair<FindingId, std::string_view>> shown;
+  for (auto &finding : findings) {
+    const bool by_words = is_repeated_in_words(finding.id);
+    if (finding.implied || (!by_words && !is_repeated_in_kind(finding.id))) continue;
+    finding.implied = !shown.emplace(finding.id, by_words ? std::string_view{finding.message} : "").second;
+  }
+}
+
+std::string clipped(std::string text) {
+  if (text.size() <= Diagnostics::longest_text) return text;
+  auto end = Diagnostics::longest_text;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
+  text.resize(end);
+  return text += "...";
+}
+
+}  // namespace
+
+Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, std::string help) {
+  const auto severity = kind_of(id).severity;
+  seen_.set(static_cast<std::size_t>(id));
+  if (keeps_one_ && !findings_.empty()) return overflow_ = Finding{.id = id, .span = span};
+  if (full(severity)) {
+    ++dropped_[index_of(severity)];
+    return overflow_ = Finding{.id = id, .span = span};
+  }
+  ++kept_[index_of(severity)];
+  const bool cause = is_cause(id);
+  const bool implied = !cause && excused(span);
+  if (cause && causes_.size() < most_causes) causes_.push_back(span);
+  auto &finding = findings_.emplace_back(Finding{.id = id,
+                                                 .span = span,
+                                                 .message = clipped(std::move(message)),
+                                                 .help = clipped(std::move(help)),
+                                                 .implied = implied});
+  note_invisible(finding);
+  return finding;
+}
+
+void Diagnostics::keep_only_next() {
+  const auto seen_before = seen_;
+  *this = {};
+  seen_ = seen_before;
+  keeps_one_ = true;
+}
+
+/// Text pasted from a web page has them in each line: the gravest finding is shown.
+void Diagnostics::note_invisible(Finding &finding) {
+  const auto character = first_invisible(finding.message);
+  if (!character || finding.implied) return;
+  if (invisible_ && findings_[*invisible_].kind().severity >= finding.kind().severity) {
+    finding.implied = true;
+    return;
+  }
+  if (invisible_) findings_[*invisible_].implied = true;
+  invisible_ = findings_.size() - 1;
+  finding.help = fmt::format("it has a character nobody sees, {}: type it anew, and look for more of them",
+                             name_of_invisible(*character));
+}
+
+bool Diagnostics::excused(SourceSpan span) const {
+  return span.is_set() && std::ranges::any_of(causes_, [=](const SourceSpan &cause) {
+           return cause.line == span.line && cause.offset < span.offset + span.length &&
+                  span.offset < cause.offset + cause.length;
+         });
+}
+
+std::size_t Diagnostics::count(Severity severity) const {
+  const auto shown =
+      std::ranges::count_if(findings_, [=](const Finding &f) { return !f.implied && f.kind().severity == severity; });
+  return static_cast<std::size_t>(shown) + dropped_[index_of(severity)];
+}
+
+std::size_t Diagnostics::dropped() const { return std::reduce(dropped_.begin(), dropped_.end()); }
+
+bool Diagnostics::explained(std::string_view keyword, std::uint32_t begin, std::uint32_t end) const {
+  return !crowded() && std::ranges::any_of(findings_, [=](const Finding &f) {
+    return (f.meant == keyword || f.about == keyword) && f.span.line > begin && f.span.line < end;
+  });
+}
+
+void Diagnostics::blame(std::string_view keyword) {
+  if (!findings_.empty()) findings_.back().about = keyword;
+}
+
+bool Diagnostics::fatal() const {
+  return std::ranges::any_of(all_finding_kinds(),
+                             [this](const FindingKind &kind) { return kind.fatal && seen(kind.id); });
+}
+
+IncumbentClass Diagnostics::worst_class() const {
+  auto worst = IncumbentClass::none;
+  for (const auto &kind : all_finding_kinds())
+    if (seen(kind.id)) worst = std::max(worst, kind.incumbent);
+  return worst;
+}
+
+void Diagnostics::sort() {
+  const auto key = [](const Finding &f) {
+    return std::tuple{f.span.line, f.span.offset, f.span.length, f.id, std::string_view{f.message}};
+  };
+  std::ranges::stable_sort(findings_, {}, key);
+  const auto repeated = std::ranges::unique(findings_, {}, key);
+  findings_.erase(repeated.begin(), repeated.end());
+  show_once(findings_);
+}
+
+}  // namespace sempervivum::parser

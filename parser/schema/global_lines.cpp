@@ -1,0 +1,138 @@
+// Keywords of global_defs that have options on their line.
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "parser/schema/atoms.hpp"
+#include "parser/schema/suggest.hpp"
+#include "parser/schema/tables.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using G = GlobalDefs;
+using F = NotifyFifo;
+using S = LvsSyncDaemon;
+
+/// Whether it looks like an IPv4 address but is none, such as 192.0.2.300.
+bool is_mistyped_address(const std::string &host) {
+  if (host.find(':') != std::string::npos) return false;
+  const auto last_label = host.rfind('.') + 1;
+  in_addr unused{};
+  return std::ranges::count(host, '.') == 3 && host.find_first_not_of("0123456789.") > last_label &&
+         inet_aton(host.c_str(), &unused) == 0;
+}
+
+/// Finds the names that no name server resolves, such as host:25.
+Fault impossible_host(const std::string &host, std::string_view) {
+  if (host.empty() || host.find('/') != std::string::npos || is_mistyped_address(host))
+    return {fmt::format("`{}` is neither an IP address nor a host name", host)};
+  const auto colon = host.rfind(':');
+  const bool port = colon != std::string::npos && colon + 1 < host.size() && !base::IpAddress::parse(host) &&
+                    host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
+  if (!port) return {};
+  return {
+      fmt::format("there is no mail server called {}", host),
+      fmt::format("the port is a word of its own: `smtp_server {} {}`", host.substr(0, colon), host.substr(colon + 1))};
+}
+
+constexpr auto smtp_server_rows = std::to_array<Keyword>({
+    positional(
+        value("HOST", word("HOST"), checked<&G::smtp_server, impossible_host>, "Name or address of the server.")),
+    positional(value("PORT", maybe(integer(1, 65535)), member<&G::smtp_server_port>, "Its port.", "25")),
+});
+
+constexpr auto fifo_rows = std::to_array<Keyword>({
+    positional(value("PATH", path(), member<&F::path>, "The FIFO; made if it does not exist.")),
+    positional(value("USER", maybe(identity()), member<&F::owner>, "Its owner and group.")),
+});
+
+constexpr Keyword timeout_row(std::string_view name, Binding fills) {
+  return value(name, integer(0, 2678400, "SECONDS"), fills, "The timeout.");
+}
+constexpr auto timeouts_rows = std::to_array<Keyword>({
+    timeout_row("tcp", member<&LvsTimeouts::tcp>),
+    timeout_row("tcpfin", member<&LvsTimeouts::tcpfin>),
+    timeout_row("udp", member<&LvsTimeouts::udp>),
+});
+
+/// The old form of the line has the instance as its second value and the ID as its third.
+bool read_sync_word(void *object, Arguments &arguments, Reading &reading) {
+  auto &daemon = *static_cast<S *>(object);
+  const auto position = arguments.position();
+  if (position == 2) return read_value(arguments, reading, daemon.instance);
+  const auto *word = arguments.take();
+  const auto number = read_integer(word->text);
+  if (position != 3 || number.quality != Number::Quality::good || number.value < 0 || number.value > 255) {
+    reading.complain(FindingId::unknown_option, word->span,
+                     fmt::format("`{}` is no option of `lvs_sync_daemon`", word->text));
+    return false;
+  }
+  reading.complain(FindingId::deprecated, word->span, "an ID without `id` is an old form",
+                   fmt::format("write `id {}`", word->text));
+  daemon.id = static_cast<std::uint8_t>(number.value);
+  return true;
+}
+constexpr Binding sync_word{&read_sync_word, &unwritten};
+
+Fault other_than_multicast(const base::IpAddress &group, std::string_view written) {
+  return group.is_multicast() ? Fault{} : Fault{fmt::format("{} is not a multicast address", written)};
+}
+
+constexpr auto sync_rows = std::to_array<Keyword>({
+    positional(value("INTERFACE", interface_name(), member<&S::interface>, "Where the messages go.")),
+    once(value("inst", word("INSTANCE"), member<&S::instance>, "The instance that decides which end sends.")),
+    value("id", integer(0, 255, "ID"), member<&S::id>, "Number of the synchronisation.", "(the instance's VRID, or 0)"),
+    value("maxlen", integer(1, 65507, "BYTES"), member<&S::maxlen>, "Longest message."),
+    value("port", integer(1, 65535, "PORT"), member<&S::port>, "UDP port.", "8848"),
+    value("ttl", integer(1, 255, "TTL"), member<&S::ttl>, "TTL of the messages."),
+    value("group", address(), checked<&S::group, other_than_multicast>, "Multicast group.", "224.0.0.81"),
+    fallback(value("INSTANCE", word("[INSTANCE [ID]]"), sync_word, "The instance that decides which end sends.")),
+});
+
+constexpr Binding rx_word{[](void *object, Arguments &arguments, Reading &reading) {
+                            auto &policy = *static_cast<ReceiveBuffers *>(object);
+                            const auto word = arguments.peek()->text;
+                            if (same_but_case(word, "MTU")) return arguments.take(), policy.mtu = true;
+                            if (same_but_case(word, "ADVERT")) return arguments.take(), policy.advert = true;
+                            return read_value(arguments, reading, policy.bytes);
+                          },
+                          [](const void *object, const Keyword &, std::string &out) {
+                            const auto &policy = *static_cast<const ReceiveBuffers *>(object);
+                            if (policy.bytes) out += fmt::format("{} ", *policy.bytes);
+                            if (policy.mtu) out += "MTU ";
+                            if (policy.advert) out += "ADVERT ";
+                            if (out.ends_with(' ')) out.pop_back();
+                            return true;
+                          }};
+constexpr auto rx_rows = std::to_array<Keyword>({
+    fallback(value("MTU|ADVERT|BYTES", integer(0, uint32_limit, "MTU|ADVERT|BYTES"), rx_word,
+                   "By the interface's MTU, by the advert's size, or so many bytes.")),
+});
+
+std::string_view lacks_timeout(const void *object) {
+  const auto &timeouts = *static_cast<const LvsTimeouts *>(object);
+  return timeouts.tcp || timeouts.tcpfin || timeouts.udp ? std::string_view{} : "tcp, tcpfin or udp";
+}
+
+std::string_view lacks_policy(const void *object) {
+  const auto &policy = *static_cast<const ReceiveBuffers *>(object);
+  return policy.mtu || policy.advert || policy.bytes ? std::string_view{} : "MTU, ADVERT or a number of bytes";
+}
+
+}  // namespace
+
+constexpr Place smtp_server_line{"global_defs/smtp_server (line)", smtp_server_rows, "smtp_server"};
+constexpr Place fifo_line{"global_defs/notify_fifo (line)", fifo_rows, "notify_fifo"};
+constexpr Place timeouts_line{
+    .path = "global_defs/lvs_timeouts (line)", .rows = timeouts_rows, .title = "lvs_timeouts", .lacks = &lacks_timeout};
+constexpr Place sync_line{"global_defs/lvs_sync_daemon (line)", sync_rows, "lvs_sync_daemon"};
+constexpr Place rx_line{.path = "global_defs/vrrp_rx_bufs_policy (line)",
+                        .rows = rx_rows,
+                        .title = "vrrp_rx_bufs_policy",
+                        .lacks = &lacks_policy};
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,120 @@
+// virtual_server_group, SSL and bfd_instance.
+#include <array>
+
+#include "parser/schema/tables.hpp"
+#include "parser/schema/values_checker.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using B = BfdInstance;
+
+// virtual_server_group.
+
+constexpr Binding entry{[](void *object, Arguments &arguments, Reading &reading) {
+                          return read_value(arguments, reading, *static_cast<GroupEntry *>(object));
+                        },
+                        [](const void *object, const Keyword &, std::string &out) {
+                          out += static_cast<const GroupEntry *>(object)->text;
+                          return true;
+                        }};
+constexpr auto entry_rows = std::to_array<Keyword>({
+    positional(value("ENTRY", special("ADDRESS[-LAST|/LENGTH] [PORT]|fwmark MARK [inet|inet6]"), entry,
+                     "Addresses with a port, or a firewall mark.")),
+});
+constexpr Place entry_line{"virtual_server_group/ (line)", entry_rows, "virtual_server_group"};
+
+constexpr auto group_rows = std::to_array<Keyword>({
+    name_row<VirtualServerGroup>("Name of the group."),
+    fallback(items("ENTRY", object<&VirtualServerGroup::entries>, entry_line,
+                   "The addresses and marks of the group, one a line.")),
+});
+
+// SSL.
+
+using L = SslSettings;
+constexpr auto ssl_rows = std::to_array<Keyword>({
+    mild(last(secret(value("password", word("PASSWORD"), member<&L::password>, "Password of the key.")))),
+    mild(last(value("ca", path(), member<&L::ca>, "Certificates of authorities."))),
+    mild(last(value("certificate", path(), member<&L::certificate>, "Our certificate."))),
+    mild(last(value("key", path(), member<&L::key>, "Our key."))),
+});
+
+// bfd_instance.
+
+constexpr Argument milliseconds(std::int64_t min) {
+  return {Argument::Kind::decimal, "MILLISECONDS", min * 1000, 4'294'967'000, 3};
+}
+/// Milliseconds with three places are microseconds, not the seconds a decimal is otherwise.
+template <auto Member>
+constexpr Binding milli{
+    [](void *object, Arguments &arguments, Reading &reading) {
+      const auto number = read_number(arguments, reading);
+      if (number) static_cast<B *>(object)->*Member = std::chrono::microseconds{*number};
+      return number.has_value();
+    },
+    [](const void *object, const Keyword &keyword, std::string &out) {
+      const auto micro = std::chrono::duration_cast<std::chrono::microseconds>(static_cast<const B *>(object)->*Member);
+      write_number(micro.count(), keyword.takes, out);
+      return true;
+    }};
+
+/// A link-local neighbour is behind an interface.
+constexpr Binding neighbor{[](void *object, Arguments &arguments, Reading &reading) {
+                             const auto *word = arguments.peek();
+                             const auto zone = word != nullptr ? word->text.find('%') : std::string::npos;
+                             if (zone == std::string::npos)
+                               return member<&B::neighbor_ip>.read(object, arguments, reading);
+                             auto address = *arguments.take();
+                             static_cast<B *>(object)->neighbor_interface = address.text.substr(zone + 1);
+                             address.text = address.text.substr(0, zone);
+                             Arguments alone{std::span{&address, 1}, arguments.statement(), arguments.line()};
+                             return member<&B::neighbor_ip>.read(object, alone, reading);
+                           },
+                           [](const void *object, const Keyword &keyword, std::string &out) {
+                             const auto &interface = static_cast<const B *>(object)->neighbor_interface;
+                             const bool written = member<&B::neighbor_ip>.write(object, keyword, out);
+                             if (written && !interface.empty()) out += '%' + interface;
+                             return written;
+                           }};
+
+constexpr Keyword neighbor_row = value("neighbor_ip", address(), neighbor,
+                                       "The other end; required. A link-local one with its interface: "
+                                       "fe80::1%eth0.");
+constexpr Keyword ttl_row = value("ttl", integer(1, 255, "TTL"), member<&B::ttl>,
+                                  "TTL or hop limit of our packets, and the least that the neighbour's may have, less "
+                                  "max_hops.",
+                                  "(255; from an IPv6 neighbour 64 will do)");
+
+constexpr auto bfd_rows = std::to_array<Keyword>({
+    name_row<B>("Name of the session.", 31),
+    value("source_ip", address(), member<&B::source_ip>, "Our address."),
+    neighbor_row,
+    alias("neighbour_ip", neighbor_row),
+    value("min_rx", milliseconds(1), milli<&B::min_rx>, "Shortest interval at which we receive.", "10"),
+    value("min_tx", milliseconds(1), milli<&B::min_tx>, "Interval at which we send.", "10"),
+    value("idle_tx", milliseconds(1000), milli<&B::idle_tx>, "Interval at which we send while the session is down.",
+          "1000"),
+    value("multiplier", integer(1, 255), member<&B::multiplier>, "Packets missed until the session counts as down.",
+          "5"),
+    flag("passive", member<&B::passive>, "We wait for the other end to begin."),
+    ttl_row,
+    alias("hoplimit", ttl_row),
+    value("max_hops", integer(-1, 255), member<&B::max_hops>, "Hops a packet may have made; -1: not checked.", "0"),
+    value("multihop", boolean(), member<&B::multihop>, "A session over several hops (RFC 5883).", "false", "2.2.8"),
+    value("weight", weight(253), member<&B::weight>,
+          "Added to the priority of tracking instances while it is up (positive) or down (negative); 0: down is a "
+          "fault.",
+          "0"),
+    flag("vrrp", member<&B::vrrp>, "For VRRP only."),
+    flag("checker", member<&B::checker>, "For virtual servers only."),
+});
+
+}  // namespace
+
+constexpr Place virtual_server_group_place{"virtual_server_group", group_rows, "virtual_server_group"};
+constexpr Place ssl_place{"SSL", ssl_rows, "SSL"};
+constexpr Place bfd_place{"bfd_instance", bfd_rows, "bfd_instance"};
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,64 @@
+/// What the tables of routes and rules share.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "parser/schema/atoms.hpp"
+#include "parser/schema/fields.hpp"
+#include "parser/schema/tables.hpp"
+
+namespace sempervivum::parser {
+
+/// Complains about a word; false.
+inline bool wrong(const Word &word, Reading &reading) {
+  reading.complain(FindingId::bad_value, word.span, fmt::format("`{}` cannot be {}", reading.keyword->name, word.text),
+                   fmt::format("expected {}", describe(reading.keyword->takes)));
+  return false;
+}
+
+constexpr Keyword text(std::string_view name, std::string_view shown, Binding fills, std::string_view help) {
+  return value(name, word(shown), fills, help);
+}
+constexpr Keyword number(std::string_view name, std::int64_t max, Binding fills, std::string_view help) {
+  return value(name, integer(0, max), fills, help);
+}
+/// The value as it is, if there is one.
+template <auto Member>
+bool write_plainly(const void *object, const Keyword &, std::string &out) {
+  const auto &value = member_of<Member>(object);
+  if (value) out += fmt::format("{}", *value);
+  return value.has_value();
+}
+
+/// An unsigned number of 64 bits in C notation.
+template <auto Member>
+bool read_wide(void *object, Arguments &arguments, Reading &reading) {
+  const auto *word = require(arguments, reading);
+  if (!word) return false;
+  const auto value = read_unsigned(word->text);
+  if (!value) return wrong(*word, reading);
+  member_of<Member>(object) = *value;
+  return true;
+}
+template <auto Member>
+constexpr Binding wide{&read_wide<Member>, &write_plainly<Member>};
+
+/// A number within the row's limits, kept as it is written.
+template <auto Member>
+bool read_number_text(void *object, Arguments &arguments, Reading &reading) {
+  const auto *word = arguments.peek();
+  if (!read_number(arguments, reading)) return false;
+  member_of<Member>(object) = std::string{word->text};
+  return true;
+}
+template <auto Member>
+constexpr Binding number_text{&read_number_text<Member>, &write_plainly<Member>};
+
+constexpr Keyword track_group_row(Binding fills) {
+  return once(value("track_group", word("NAME"), fills, "The track_group in whose members' fault it is not restored."));
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,144 @@
+#include "parser/schema/secret_mask.hpp"
+
+#include <algorithm>
+
+#include "parser/schema/secrets.hpp"
+#include "parser/source/fragment.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+/// The parser may cut a line at any of these, and a message may quote any part.
+constexpr bool ends_quoted_word(char c) {
+  return is_blank(c) || std::string_view{"\"'`\\{}#!"}.find(c) != std::string_view::npos;
+}
+
+/// Calls visit(offset, word).
+template <class Visit>
+void for_each_quoted_word(std::string_view text, Visit visit) {
+  constexpr auto is_in_word = [](char c) { return !ends_quoted_word(c); };
+  for (auto at = find_where(is_in_word, text); at != text.npos; at = find_where(is_in_word, text, at)) {
+    const auto word = text.substr(at, find_where(ends_quoted_word, text, at) - at);
+    visit(at, word);
+    at += word.size();
+  }
+}
+
+/// The name of a placeholder is what the user needs to know, and is not the secret yet.
+bool quotes_a_placeholder(const Finding &finding) {
+  return finding.id == FindingId::unknown_parameter || finding.id == FindingId::unfilled_placeholder;
+}
+
+/// The variable of a repetition has the position of its `~`.
+void mask_origin(std::string &line, std::size_t offset, std::size_t length) {
+  if (offset >= line.size() || line[offset] == '~') return;
+  length = std::min(length, line.size() - offset);
+  line.replace(offset, length, length, mask_character);
+}
+
+/// Any value of `~LST(NAME, VALUE ...)` may be the secret.
+void mask_lists(std::string &line, std::string_view clear) {
+  constexpr std::string_view list = "~LST(";
+  const auto begin = clear.find(list);
+  const auto end = clear.rfind(')');
+  if (begin != clear.npos && end != clear.npos && end > begin)
+    mask_origin(line, begin + list.size(), end - begin - list.size());
+}
+
+}  // namespace
+
+SecretMask::MaskedLine::MaskedLine(std::string_view clear, std::string masked) : text{std::move(masked)} {
+  if (clear == text) return;
+  const auto is_public = [this](std::size_t at, std::string_view word) {
+    return text.compare(at, word.size(), word) == 0;
+  };
+  for_each_quoted_word(clear, [&](std::size_t at, std::string_view word) {
+    if (!is_public(at, word)) secret_words.emplace(word, at);
+  });
+  for_each_quoted_word(clear, [&](std::size_t at, std::string_view word) {
+    if (is_public(at, word)) secret_words.erase(word);
+  });
+}
+
+SecretMask::SecretMask(const Source &source, const Diagnostics &diagnostics) : source_{source} {
+  if (diagnostics.empty()) return;
+  for (const auto &finding : diagnostics.findings())
+    if (finding.id == FindingId::unknown_keyword) unknown_.emplace(finding.span.line, finding.meant);
+  for (std::uint32_t line = 0; line < source.lines().size(); ++line) {
+    const auto pieces = source.pieces(source.lines()[line]);
+    const bool is_as_written = pieces.size() == 1 && pieces.front().expansion == Piece::no_expansion;
+    if (!is_as_written || unknown_.contains(line)) note_origins(line);
+  }
+}
+
+std::string SecretMask::mask_statement(std::uint32_t line) const {
+  const auto text = source_.lines()[line].text;
+  const auto unknown = unknown_.find(line);
+  return unknown == unknown_.end() ? masked_line(text) : masked_unknown_statement(text, unknown->second);
+}
+
+void SecretMask::note_origins(std::uint32_t line) {
+  const auto &clear = source_.lines()[line];
+  const auto masked = mask_statement(line);
+  if (masked == clear.text) return;
+  const auto pieces = source_.pieces(clear);
+  for (std::size_t index = 0; index < pieces.size(); ++index) {
+    const auto &piece = pieces[index];
+    const auto end = index + 1 < pieces.size() ? pieces[index + 1].offset : masked.size();
+    const auto text = std::string_view{masked}.substr(0, end);
+    for (auto at = text.find(mask_character, piece.offset); at != text.npos; at = text.find(mask_character, at)) {
+      const auto length = std::min(text.find_first_not_of(mask_character, at), text.size()) - at;
+      origins_[{piece.position.file, piece.position.line}].emplace(piece.position.column - 1 + at - piece.offset,
+                                                                   length);
+      at += length;
+    }
+  }
+}
+
+const SecretMask::MaskedLine &SecretMask::masked_statement(std::uint32_t line) {
+  if (const auto known = statements_.find(line); known != statements_.end()) return known->second;
+  return statements_.try_emplace(line, source_.lines()[line].text, mask_statement(line)).first->second;
+}
+
+const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &position) {
+  const FileLine place{position.file, position.line};
+  if (const auto known = file_lines_.find(place); known != file_lines_.end()) return known->second;
+  const auto clear = source_.file_line(position);
+  auto masked = masked_line(clear);
+  if (const auto origins = origins_.find(place); origins != origins_.end()) {
+    for (const auto &[offset, length] : origins->second) mask_origin(masked, offset, length);
+    mask_lists(masked, clear);
+  }
+  return file_lines_.try_emplace(place, clear, std::move(masked)).first->second;
+}
+
+std::string SecretMask::message(const SourceSpan &span, std::string text) {
+  const auto first_quote = text.find('`');
+  if (first_quote == text.npos || span.line >= source_.lines().size()) return text;
+  const auto &logical = masked_statement(span.line);
+  const auto &physical = masked_file_line(source_.outermost(span));
+  if (logical.secret_words.empty() && physical.secret_words.empty()) return text;
+  // A text that was clipped ends in half a word, which cannot be recognised.
+  const bool is_clipped = text.size() + 4 > Diagnostics::longest_text;
+  if (is_clipped) text = text.substr(0, text.find_last_of(" `") + 1) + "...";
+  const auto quoted = text.substr(first_quote, is_clipped ? text.npos : text.rfind('`') - first_quote);
+  for_each_quoted_word(quoted, [&](std::size_t at, std::string_view word) {
+    for (const auto *line : {&physical, &logical})
+      if (const auto found = line->secret_words.find(word); found != line->secret_words.end())
+        text.replace(first_quote + at, word.size(), line->text, found->second, word.size());
+  });
+  return text;
+}
+
+void mask_secrets(const Source &source, Diagnostics &diagnostics) {
+  SecretMask mask{source, diagnostics};
+  diagnostics.reword([&](Finding &finding) {
+    if (quotes_a_placeholder(finding)) return;
+    finding.message = mask.message(finding.span, std::move(finding.message));
+    finding.help = mask.message(finding.span, std::move(finding.help));
+    for (auto &related : finding.related) related.message = mask.message(related.span, std::move(related.message));
+  });
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,58 @@
+/// Keeps secrets out of findings: out of the source lines that are shown with them, and out of what their
+/// messages quote. A secret is followed back to the parameter or the list that it comes from.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "parser/findings/diagnostics.hpp"
+#include "parser/source/source.hpp"
+
+namespace sempervivum::parser {
+
+class SecretMask {
+ public:
+  /// `source` must outlive it. The findings tell which keywords are unknown.
+  SecretMask(const Source &source, const Diagnostics &diagnostics);
+
+  /// Source::file_line() with its secrets masked.
+  std::string_view file_line(const Position &position) { return masked_file_line(position).text; }
+  /// A logical line with its secrets masked.
+  std::string_view statement(std::uint32_t line) { return masked_statement(line).text; }
+  /// A text about `span`. Secrets of that line are masked where the text quotes them in backticks.
+  std::string message(const SourceSpan &span, std::string text);
+
+ private:
+  struct MaskedLine {
+    MaskedLine(std::string_view clear, std::string masked);
+
+    std::string text;
+    /// Where each word with a secret begins in `text`.
+    std::map<std::string_view, std::size_t> secret_words;
+  };
+  /// A file's index and a line's number.
+  using FileLine = std::pair<std::uint32_t, std::uint32_t>;
+
+  std::string mask_statement(std::uint32_t line) const;
+  void note_origins(std::uint32_t line);
+  const MaskedLine &masked_statement(std::uint32_t line);
+  const MaskedLine &masked_file_line(const Position &position);
+
+  const Source &source_;
+  /// The statements with an unknown keyword, and the keyword that seems to be meant.
+  std::map<std::uint32_t, std::string_view> unknown_;
+  /// Secrets that their line in the file does not show to be one: offset and length.
+  std::map<FileLine, std::set<std::pair<std::size_t, std::size_t>>> origins_;
+  std::map<std::uint32_t, MaskedLine> statements_;
+  std::map<FileLine, MaskedLine> file_lines_;
+};
+
+/// Masks the messages of all findings, so that no output has to.
+void mask_secrets(const Source &source, Diagnostics &diagnostics);
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,301 @@
+#include "parser/schema/secrets.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "parser/source/fragment.hpp"
+#include "parser/source/words.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+/// "-c" and "--verbose", but not "-psesame" or "--key=sesame".
+bool is_plain_option(std::string_view argument) {
+  if (argument.size() == 2 && argument.front() == '-') return true;
+  const auto in_option = [](char one) { return (one >= 'a' && one <= 'z') || one == '-'; };
+  return argument.starts_with("--") && std::ranges::all_of(argument, in_option);
+}
+
+/// "|", "&&", "2>&1", ">/dev/null".
+bool is_shell_operator(std::string_view argument) {
+  constexpr std::string_view null_device = "/dev/null";
+  constexpr std::size_t longest = 4;
+  if (argument == null_device) return true;
+  if (argument.ends_with(null_device)) argument.remove_suffix(null_device.size());
+  return argument.size() <= longest && argument.find_first_not_of("<>|&;12") == argument.npos &&
+         argument.find_first_of("<>|&;") != argument.npos;
+}
+
+bool is_public_argument(std::string_view argument) { return is_plain_option(argument) || is_shell_operator(argument); }
+
+/// The bytes from `begin` up to `end`.
+struct ByteRange {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+
+  std::string_view of(std::string_view text) const { return text.substr(begin, end - begin); }
+};
+
+/// The user and the query, in this order, where the URL has them.
+std::vector<ByteRange> url_secrets(std::string_view url) {
+  std::vector<ByteRange> secrets;
+  const auto path = url.substr(0, url.find('?'));
+  const auto scheme_end = path.find("://");
+  const auto user_end = path.rfind('@');
+  if (scheme_end != path.npos && user_end != path.npos && user_end > scheme_end)
+    secrets.push_back({scheme_end + 3, user_end});
+  if (path.size() + 1 < url.size()) secrets.push_back({path.size() + 1, url.size()});
+  return secrets;
+}
+
+// Values of the model.
+
+std::string conceal_url(std::string_view url, const Conceal &conceal) {
+  std::string text;
+  std::size_t copied = 0;
+  for (const auto &secret : url_secrets(url)) {
+    text += url.substr(copied, secret.begin - copied);
+    text += conceal(secret.of(url));
+    copied = secret.end;
+  }
+  return text += url.substr(copied);
+}
+
+std::vector<std::string> conceal_arguments(std::vector<std::string> argv, const Conceal &conceal) {
+  for (std::size_t at = 1; at < argv.size(); ++at)
+    if (!is_public_argument(argv[at])) argv[at] = conceal(argv[at]);
+  return argv;
+}
+
+/// The user and the group behind the command stay.
+std::string conceal_command(std::string_view written, const Conceal &conceal) {
+  const auto split = split_escaped(written);
+  const auto argv = split.words.empty() ? std::nullopt : split_command(split.words.front().text);
+  if (!argv || argv->empty()) return conceal(written);
+  auto text = quote_command(conceal_arguments(*argv, conceal));
+  for (auto word = std::next(split.words.begin()); word != split.words.end(); ++word) (text += ' ') += word->written;
+  return text;
+}
+
+/// A program and its arguments as ordinary words. People also write all of them within one pair of quotes.
+std::string conceal_words(std::string_view written, const Conceal &conceal) {
+  Words split;
+  split_words(written, 0, split);
+  std::vector<std::string> argv;
+  for (const auto &word : split.words) argv.emplace_back(word.text);
+  if (argv.empty()) return {};
+  auto &program = argv.front();
+  if (const auto blank = find_where(is_blank, program); blank != program.npos)
+    program = program.substr(0, blank + 1) + conceal(program.substr(blank + 1));
+  std::string text;
+  for (const auto &word : conceal_arguments(argv, conceal)) text += (text.empty() ? "" : " ") + quote_word(word);
+  return text;
+}
+
+// Lines of a file.
+
+/// What follows a keyword.
+struct SecretValues {
+  Secret part = Secret::nothing;
+  /// USER and GROUP may follow the command.
+  std::size_t public_words_behind = 0;
+  /// As in `key ID VALUE`.
+  bool begins_with_id = false;
+};
+
+SecretValues secret_values_of(const Keyword &row) {
+  if (row.shape == Shape::options) {
+    const auto holds_secret = [](const Keyword &inner) { return inner.positional && inner.secret != Secret::nothing; };
+    if (std::ranges::any_of(row.inside->rows, holds_secret)) return {.part = Secret::value, .begins_with_id = true};
+  }
+  const bool is_command = row.takes.kind == Argument::Kind::command;
+  return {.part = secret_part(row), .public_words_behind = is_command ? static_cast<std::size_t>(row.takes.max) : 0};
+}
+
+using SecretKeywords = std::map<std::string_view, SecretValues>;
+
+SecretKeywords collect_secret_keywords() {
+  SecretKeywords keywords;
+  for (const auto *place : all_places())
+    for (const auto &row : place->rows)
+      if (const auto values = secret_values_of(row); values.part != Secret::nothing && !row.positional)
+        keywords.emplace(row.name, values);
+  return keywords;
+}
+
+const SecretValues *find_secret_keyword(std::string_view name) {
+  static const auto keywords = collect_secret_keywords();
+  const auto found = keywords.find(name);
+  return found == keywords.end() ? nullptr : &found->second;
+}
+
+constexpr bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+constexpr bool is_in_keyword(char c) { return is_ascii_letter(c) || (c >= '0' && c <= '9') || c == '_'; }
+constexpr bool is_multibyte(char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; }
+
+/// Not `/` or `.`: a path may have a keyword in it.
+constexpr bool may_border_keyword(char c) {
+  return is_blank(c) || is_multibyte(c) || std::string_view{"{}=:\"#!$"}.find(c) != std::string_view::npos;
+}
+
+class LineMasker {
+ public:
+  explicit LineMasker(std::string_view line) : line_{line}, masked_{line} {}
+
+  std::string take() { return std::move(masked_); }
+
+  void mask_behind_keywords() {
+    for (auto at = find_where(is_in_keyword, line_); at != line_.npos; at = find_where(is_in_keyword, line_, at)) {
+      const auto end = std::min(find_where(std::not_fn(is_in_keyword), line_, at), line_.size());
+      const bool is_word =
+          (at == 0 || may_border_keyword(line_[at - 1])) && end < line_.size() && may_border_keyword(line_[end]);
+      const auto *values = is_word ? find_secret_keyword(line_.substr(at, end - at)) : nullptr;
+      at = values == nullptr ? end : mask_values(behind_separator(end), *values);
+    }
+  }
+
+  /// Returns where the values end.
+  std::size_t mask_values(std::size_t begin, const SecretValues &values) {
+    const ByteRange range{begin, end_of_values(begin, values.part)};
+    switch (values.part) {
+      case Secret::nothing: break;
+      case Secret::value: mask({values.begins_with_id ? behind_id(range) : range.begin, range.end}); break;
+      case Secret::arguments: mask_arguments(range, values.public_words_behind); break;
+      case Secret::query:
+        for (const auto &secret : url_secrets(range.of(line_))) mask({begin + secret.begin, begin + secret.end});
+    }
+    return range.end;
+  }
+
+ private:
+  /// A wrong separator (`=`, a no-break space) stays visible, because it is the mistake.
+  std::size_t behind_separator(std::size_t at) const {
+    if (line_[at] == '"') return at;
+    do ++at;
+    while (at < line_.size() && (static_cast<unsigned char>(line_[at]) & 0xc0U) == 0x80U);
+    return at;
+  }
+
+  /// A brace or a `#` that touches a word may have been meant as a part of it. So may any comment behind a password.
+  std::size_t end_of_values(std::size_t begin, Secret part) const {
+    const auto is_brace = [](char c) { return c == '{' || c == '}'; };
+    bool quoted = false;
+    for (auto at = begin; at < line_.size(); ++at) {
+      const char c = line_[at];
+      quoted ^= c == '"' && line_[at - 1] != '\\';
+      if (quoted || !is_blank(line_[at - 1])) continue;
+      const char next = at + 1 < line_.size() ? line_[at + 1] : ' ';
+      if (is_brace(c) && (is_blank(next) || is_brace(next))) return at;
+      if ((c == '#' || c == '!') && part != Secret::value) return at;
+    }
+    return line_.size();
+  }
+
+  ByteRange word_from(std::size_t at, std::size_t end) const {
+    const auto text = line_.substr(0, end);
+    const auto begin = std::min(find_where(std::not_fn(is_blank), text, at), end);
+    return {begin, std::min(find_where(is_blank, text, begin), end)};
+  }
+
+  std::size_t behind_id(const ByteRange &values) const {
+    constexpr std::size_t most_digits = 3;
+    const auto word = word_from(values.begin, values.end);
+    const auto id = word.of(line_);
+    return id.size() <= most_digits && id.find_first_not_of("0123456789") == id.npos ? word.end : values.begin;
+  }
+
+  ByteRange without_quotes(ByteRange word) const {
+    const auto is_quoting = [](char c) { return c == '"' || c == '\'' || c == '\\'; };
+    while (word.begin < word.end && is_quoting(line_[word.begin])) ++word.begin;
+    while (word.begin < word.end && is_quoting(line_[word.end - 1])) --word.end;
+    return word;
+  }
+
+  /// Where USER and GROUP stand.
+  ByteRange words_behind_command(const ByteRange &values, std::size_t count) const {
+    const auto split = count == 0 ? EscapedWords{} : split_escaped(values.of(line_));
+    if (split.unterminated || split.words.size() < 2) return {};
+    const auto &last = split.words[std::min(count, split.words.size() - 1)];
+    return {values.begin + split.words[1].offset, values.begin + last.offset + last.written.size()};
+  }
+
+  void mask_arguments(const ByteRange &values, std::size_t public_words_behind) {
+    const auto identity = words_behind_command(values, public_words_behind);
+    bool is_program = true;
+    for (auto word = word_from(values.begin, values.end); word.begin < word.end;
+         word = word_from(word.end, values.end)) {
+      const auto bare = without_quotes(word);
+      if (bare.begin == bare.end || std::exchange(is_program, false)) continue;
+      const bool is_identity = word.begin >= identity.begin && word.end <= identity.end;
+      if (!is_identity && !is_public_argument(bare.of(line_))) mask(bare);
+    }
+  }
+
+  /// Double quotes stay, because findings point at them.
+  void mask(const ByteRange &range) {
+    for (auto at = range.begin; at < range.end; ++at)
+      if (!is_blank(line_[at]) && line_[at] != '"') masked_[at] = mask_character;
+  }
+
+  std::string_view line_;
+  std::string masked_;
+};
+
+}  // namespace
+
+Secret secret_part(const Keyword &row) {
+  return row.takes.kind == Argument::Kind::command ? Secret::arguments : row.secret;
+}
+
+bool may_hold_secret(std::string_view keyword) { return find_secret_keyword(keyword) != nullptr; }
+
+std::string conceal_value(const Keyword &row, std::string_view written, const Conceal &conceal) {
+  if (written.empty()) return {};
+  switch (secret_part(row)) {
+    case Secret::nothing: break;
+    case Secret::value: return conceal(written);
+    case Secret::arguments:
+      return row.takes.kind == Argument::Kind::command ? conceal_command(written, conceal)
+                                                       : conceal_words(written, conceal);
+    case Secret::query:
+      if (!written.starts_with('"')) return conceal_url(written, conceal);
+      return '"' + conceal_url(written.substr(1, written.size() - 2), conceal) + '"';
+  }
+  return std::string{written};
+}
+
+std::string masked_url(std::string_view url) {
+  return conceal_url(url, [](std::string_view) { return std::string{"..."}; });
+}
+
+std::vector<std::string> masked_command(std::vector<std::string> argv) {
+  return conceal_arguments(std::move(argv),
+                           [](std::string_view secret) { return std::string(secret.size(), mask_character); });
+}
+
+std::string masked_line(std::string_view line) {
+  LineMasker masker{line};
+  masker.mask_behind_keywords();
+  return masker.take();
+}
+
+std::string masked_unknown_statement(std::string_view statement, std::string_view meant) {
+  LineMasker masker{statement};
+  masker.mask_behind_keywords();
+  const auto keyword = statement.substr(0, find_where(is_blank, statement));
+  // An address, or the comment of another language, is not a misspelt keyword.
+  if (keyword.size() == statement.size() || std::ranges::none_of(keyword, is_ascii_letter)) return masker.take();
+  if (const auto *values = find_secret_keyword(meant.empty() ? keyword : meant))
+    masker.mask_values(keyword.size() + 1, *values);
+  else if (meant.empty())
+    masker.mask_values(keyword.size() + 1, {.part = Secret::value});
+  return masker.take();
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,235 @@
+// virtual_server and real_server.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "parser/schema/atoms.hpp"
+#include "parser/schema/tables.hpp"
+#include "parser/schema/values_checker.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using M = ForwardingMethod;
+using Virtual = VirtualServer;
+using Real = RealServer;
+using T = CheckTiming;
+using Flags = SchedulerFlags;
+
+constexpr auto methods =
+    std::to_array<Choice>({{"NAT", int(M::Kind::nat)}, {"DR", int(M::Kind::dr)}, {"TUN", int(M::Kind::tun)}});
+constexpr auto tunnels =
+    std::to_array<Choice>({{"ipip", int(M::Tunnel::ipip)}, {"gue", int(M::Tunnel::gue)}, {"gre", int(M::Tunnel::gre)}});
+constexpr auto families =
+    std::to_array<Choice>({{"inet", int(base::Family::ipv4)}, {"inet6", int(base::Family::ipv6)}});
+constexpr auto protocols =
+    std::to_array<Choice>({{"TCP", int(Protocol::tcp)}, {"UDP", int(Protocol::udp)}, {"SCTP", int(Protocol::sctp)}});
+constexpr auto schedulers = std::to_array<Choice>({{"rr", int(Scheduler::rr)},
+                                                   {"wrr", int(Scheduler::wrr)},
+                                                   {"lc", int(Scheduler::lc)},
+                                                   {"wlc", int(Scheduler::wlc)},
+                                                   {"lblc", int(Scheduler::lblc)},
+                                                   {"sh", int(Scheduler::sh)},
+                                                   {"mh", int(Scheduler::mh)},
+                                                   {"dh", int(Scheduler::dh)},
+                                                   {"fo", int(Scheduler::fo)},
+                                                   {"ovf", int(Scheduler::ovf)},
+                                                   {"lblcr", int(Scheduler::lblcr)},
+                                                   {"sed", int(Scheduler::sed)},
+                                                   {"nq", int(Scheduler::nq)},
+                                                   {"twos", int(Scheduler::twos)}});
+
+// Values.
+
+constexpr Binding any_service{[](void *object, Arguments &arguments, Reading &reading) {
+                                return read_service(arguments, reading, static_cast<Virtual *>(object)->service);
+                              },
+                              member<&Virtual::service>.write};
+
+constexpr std::uint32_t default_persistence = 360;
+
+/// An IPv4 netmask, or the length of an IPv6 prefix.
+bool is_granularity(std::string_view text, const Virtual &server) {
+  constexpr std::int64_t longest_prefix = 128;
+  const auto length = read_integer(text);
+  if (length.quality == Number::Quality::good) return length.value >= 1 && length.value <= longest_prefix;
+  const auto netmask = base::IpAddress::parse(text);
+  const bool by_address = server.service.kind == Service::Kind::address;
+  const bool ipv6 = (by_address ? server.service.address.family() : server.ip_family) == base::Family::ipv6;
+  return netmask && netmask->family() == base::Family::ipv4 && !ipv6;
+}
+
+constexpr Binding granularity{
+    [](void *object, Arguments &arguments, Reading &reading) {
+      auto &server = *static_cast<Virtual *>(object);
+      const auto *word = arguments.peek();
+      std::string given;
+      if (!read_value(arguments, reading, given)) return false;
+      if (!is_granularity(given, server)) {
+        reading.complain(FindingId::bad_value, word->span,
+                         fmt::format("`{}` is neither the netmask of an IPv4 service nor a prefix length", given));
+        return false;
+      }
+      server.persistence_granularity = std::move(given);
+      if (!server.persistence_timeout) server.persistence_timeout = default_persistence;
+      return true;
+    },
+    member<&Virtual::persistence_granularity>.write};
+
+constexpr auto method_rows = std::to_array<Keyword>({
+    positional(value("METHOD", choice(methods), member<&M::kind>, "NAT, direct routing or a tunnel.")),
+    value("type", choice(tunnels), member<&M::type>, "The kind of tunnel.", "ipip"),
+    value("port", integer(1, 65535, "PORT"), member<&M::port>, "Destination port of GUE."),
+    mark<&M::checksum, M::Checksum::nocsum>("nocsum", "Tunnel packets have no checksum."),
+    mark<&M::checksum, M::Checksum::csum>("csum", "Tunnel packets have a checksum."),
+    mark<&M::checksum, M::Checksum::remcsum>("remcsum", "Remote checksum offload (GUE)."),
+});
+
+constexpr Place method_line{"virtual_server/lb_kind (line)", method_rows, "lb_kind"};
+
+constexpr Keyword method(std::string_view name, Opening opens, std::string_view otherwise) {
+  auto row = options(name, opens, method_line, "How packets are forwarded.");
+  row.otherwise = otherwise;
+  return row;
+}
+
+constexpr Keyword check_timing(std::string_view name, std::int64_t min, Binding fills, std::string_view help,
+                               std::string_view otherwise) {
+  return value(name, seconds(min, name == "connect_timeout" ? timer_limit_micro : delay_limit_micro), fills, help,
+               otherwise);
+}
+
+// real_server.
+
+constexpr auto real_rows = std::to_array<Keyword>({
+    positional(value("ADDRESS [PORT]", special("ADDRESS [PORT]"), member<&Real::service>,
+                     "Its address; the port is the virtual server's by default.")),
+    value("weight", integer(0, int32_limit), member<&Real::weight>, "Its share of the connections.",
+          "(the virtual server's)"),
+    method("lvs_method", object<&Real::lvs_method>, "(lb_kind)"),
+    value("uthreshold", integer(0, uint32_limit), member<&Real::uthreshold>, "No new connections at this many."),
+    value("lthreshold", integer(0, uint32_limit), member<&Real::lthreshold>, "New connections again below this many."),
+    value("inhibit_on_failure", boolean(), member<&Real::inhibit_on_failure>,
+          "A failed server gets weight 0 instead of being removed.", "(the virtual server's)"),
+    notify_row("notify_up", member<&Real::notify_up>, "Run when it comes up."),
+    notify_row("notify_down", member<&Real::notify_down>, "Run when it goes down."),
+    value("alpha", boolean(), member<&Real::alpha>, "Its checks count as failed until the first success.",
+          "(the virtual server's)"),
+    value("retry", exact(integer(1, uint32_limit)), member<&Real::timing, &T::retry>,
+          "Further tries after a failure before a check counts as failed.", "(the virtual server's)"),
+    check_timing("delay_before_retry", 0, member<&Real::timing, &T::delay_before_retry>, "Time to a retry.",
+                 "(the virtual server's)"),
+    check_timing("warmup", 0, member<&Real::timing, &T::warmup>, "The first check comes at random within this time.",
+                 "(the virtual server's)"),
+    check_timing("connect_timeout", 1, member<&Real::timing, &T::connect_timeout>, "How long a connection may take.",
+                 "(the virtual server's)"),
+    check_timing("delay_loop", 1, member<&Real::timing, &T::delay_loop>, "Time between checks.",
+                 "(the virtual server's)"),
+    value("smtp_alert", boolean(), member<&Real::smtp_alert>, "Sends mail when it goes up or down.",
+          "(smtp_alert_checker, else smtp_alert, else true)"),
+    mild(value("virtualhost", word("HOST"), member<&Real::virtualhost>, "The Host header of its checks.",
+               "(the virtual server's)")),
+    no_extra_words(mild(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Its name in SNMP."))),
+    block("MISC_CHECK", object<&Real::misc_check>, misc_place, "Runs a program."),
+    block("SMTP_CHECK", object<&Real::smtp_check>, smtp_place, "Says HELO to a mail server."),
+    block("TCP_CHECK", object<&Real::tcp_check>, tcp_place, "Connects."),
+    block("PING_CHECK", object<&Real::ping_check>, ping_place, "Sends ICMP echo requests."),
+    block("UDP_CHECK", object<&Real::udp_check>, udp_place, "Sends a UDP packet."),
+    block("HTTP_GET", object<&Real::http_get>, http_place, "Asks for web pages."),
+    block("SSL_GET", object<&Real::ssl_get>, ssl_get_place, "Asks for web pages over TLS."),
+    block("DNS_CHECK", object<&Real::dns_check>, dns_place, "Asks a name server."),
+    block("FILE_CHECK", object<&Real::file_check>, file_place, "Takes the weight from a file."),
+    block("BFD_CHECK", object<&Real::bfd_check>, bfd_check_place, "Follows a BFD session."),
+});
+constexpr Place real_server_place{"virtual_server/real_server", real_rows, "real_server"};
+
+// virtual_server.
+
+/// A flag of the scheduler sh or mh, which has to be chosen above it.
+template <auto Flag, Scheduler Owner>
+constexpr Binding scheduler_flag{
+    [](void *object, Arguments &arguments, Reading &reading) {
+      auto &server = *static_cast<Virtual *>(object);
+      if (server.lb_algo == Owner) return server.flags.*Flag = true;
+      const bool hashes = server.lb_algo == Scheduler::sh || server.lb_algo == Scheduler::mh;
+      reading.complain(hashes ? FindingId::ignored_value : FindingId::service_conflict, arguments.end_span(),
+                       fmt::format("`{}` is ignored unless `lb_algo {}` stands above it", reading.name(),
+                                   reading.name().substr(0, 2)));
+      return false;
+    },
+    member<&Virtual::flags, Flag>.write};
+
+constexpr Keyword scheduler_row =
+    value("lb_algo", choice(schedulers), member<&Virtual::lb_algo>, "The scheduler.", "wlc");
+constexpr Keyword kind_row = method("lb_kind", object<&Virtual::lb_kind>, "NAT");
+
+constexpr auto virtual_rows = std::to_array<Keyword>({
+    positional(value("SERVICE", special("ADDRESS [PORT]|fwmark MARK|group NAME"), any_service,
+                     "What the service is: an address, packets with a firewall mark, or a virtual_server_group.")),
+    value("ip_family", choice(families), member<&Virtual::ip_family>, "Family of a firewall mark.",
+          "(that of the real servers)"),
+    value("retry", exact(integer(1, uint32_limit)), member<&Virtual::timing, &T::retry>,
+          "Further tries after a failure before a check counts as failed.", "(1; DNS_CHECK 3; MISC_CHECK 0)"),
+    check_timing("delay_before_retry", 0, member<&Virtual::timing, &T::delay_before_retry>, "Time to a retry.",
+                 "(1; HTTP_GET and SSL_GET 3; DNS_CHECK delay_loop)"),
+    check_timing("warmup", 0, member<&Virtual::timing, &T::warmup>, "The first check comes at random within this time.",
+                 "(delay_loop)"),
+    check_timing("connect_timeout", 1, member<&Virtual::timing, &T::connect_timeout>, "How long a connection may take.",
+                 "5"),
+    check_timing("delay_loop", 1, member<&Virtual::timing, &T::delay_loop>, "Time between checks.", "60"),
+    flag("inhibit_on_failure", member<&Virtual::inhibit_on_failure>,
+         "Failed servers get weight 0 instead of being removed."),
+    scheduler_row,
+    alias("lvs_sched", scheduler_row),
+    needless(flag("hashed", member<&Virtual::flags, &Flags::hashed>, "Scheduler flag: hashed entries."),
+             "the kernel hashes every service by itself"),
+    flag("ops", member<&Virtual::flags, &Flags::ops>, "One-packet scheduling; UDP only."),
+    flag("flag-1", member<&Virtual::flags, &Flags::flag_1>, "Scheduler flag 1."),
+    flag("flag-2", member<&Virtual::flags, &Flags::flag_2>, "Scheduler flag 2."),
+    flag("flag-3", member<&Virtual::flags, &Flags::flag_3>, "Scheduler flag 3."),
+    flag("sh-port", scheduler_flag<&Flags::sh_port, Scheduler::sh>, "Scheduler sh hashes the port too."),
+    flag("sh-fallback", scheduler_flag<&Flags::sh_fallback, Scheduler::sh>,
+         "Scheduler sh takes another server for one that is not there."),
+    flag("mh-port", scheduler_flag<&Flags::mh_port, Scheduler::mh>, "Scheduler mh hashes the port too."),
+    flag("mh-fallback", scheduler_flag<&Flags::mh_fallback, Scheduler::mh>,
+         "Scheduler mh takes another server for one that is not there."),
+    kind_row,
+    alias("lvs_method", kind_row),
+    value("persistence_engine", word("NAME", 16), member<&Virtual::persistence_engine>,
+          "Persistence engine, such as sip."),
+    value("persistence_timeout", exact(maybe(integer(1, 2678400, "SECONDS"))),
+          or_alone<&Virtual::persistence_timeout, default_persistence>,
+          "Connections of a client go to the same server for this long; alone: 360.",
+          "(none; 360 for a service of all ports)"),
+    value("persistence_granularity", word("NETMASK|LENGTH"), granularity, "Clients of such a network count as one."),
+    value("protocol", any_case(protocols), member<&Virtual::protocol>, "The service's protocol.", "UDP"),
+    value("drain_timeout", seconds(0, delay_limit_micro), member<&Virtual::drain_timeout>,
+          "A real server that a reload removes keeps its connections, and gets no new ones, for this long.", "0", ""),
+    flag("ha_suspend", member<&Virtual::ha_suspend>, "No checks while the address is not on this host."),
+    value("smtp_alert", boolean(), member<&Virtual::smtp_alert>, "Sends mail when quorum is gained or lost.",
+          "(smtp_alert_checker, else smtp_alert, else false)"),
+    mild(value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "The Host header of checks.")),
+    no_extra_words(mild(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Its name in SNMP."))),
+    flag("alpha", member<&Virtual::alpha>, "Servers count as failed until their first success."),
+    flag("omega", member<&Virtual::omega>, "quorum_down and notify_down are run at stop."),
+    notify_row("quorum_up", member<&Virtual::quorum_up>, "Run when quorum is gained."),
+    notify_row("quorum_down", member<&Virtual::quorum_down>, "Run when quorum is lost."),
+    value("quorum", integer(1, uint32_limit), member<&Virtual::quorum>,
+          "Weight of the servers needed for the service to be up.", "1"),
+    value("hysteresis", integer(0, uint32_limit), member<&Virtual::hysteresis>,
+          "Weight by which quorum must be exceeded to be gained and missed to be lost.", "0"),
+    value("weight", integer(1, int32_limit), member<&Virtual::weight>, "Default weight of its servers.", "1"),
+    value("sorry_server", special("ADDRESS [PORT]"), member<&Virtual::sorry_server>, "Takes over when quorum is lost."),
+    flag("sorry_server_inhibit", member<&Virtual::sorry_server_inhibit>,
+         "The sorry server gets weight 0 instead of being removed."),
+    method("sorry_server_lvs_method", object<&Virtual::sorry_server_lvs_method>, "(lb_kind)"),
+    block("real_server", object<&Virtual::real_server>, real_server_place, "A server behind the service."),
+});
+
+}  // namespace
+
+constexpr Place virtual_server_place{"virtual_server", virtual_rows, "virtual_server"};
+
+}  // namespace sempervivum::parser

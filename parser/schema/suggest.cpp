@@ -1,0 +1,225 @@
+#include "parser/schema/suggest.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "base/address.hpp"
+#include "parser/findings/invisible.hpp"
+#include "parser/schema/tree.hpp"
+#include "parser/source/fragment.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+/// Longer words are no typing mistakes of any keyword.
+constexpr std::size_t longest = 64;
+
+char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+bool same(char left, char right) { return lower(left) == lower(right); }
+
+/// One word's letters in another order or with `-` for `_` count less than their edits.
+unsigned tolerance(std::string_view word) { return word.size() <= 3 ? 1 : word.size() <= 6 ? 2 : 3; }
+
+}  // namespace
+
+bool same_but_case(std::string_view left, std::string_view right) { return std::ranges::equal(left, right, same); }
+
+unsigned edit_distance(std::string_view left, std::string_view right) {
+  const auto width = right.size() + 1;
+  std::vector<unsigned> before(width);
+  std::vector<unsigned> above(width);
+  std::vector<unsigned> row(width);
+  for (std::size_t j = 0; j < width; ++j) above[j] = static_cast<unsigned>(j);
+  for (std::size_t i = 1; i <= left.size(); ++i) {
+    row[0] = static_cast<unsigned>(i);
+    for (std::size_t j = 1; j < width; ++j) {
+      const unsigned replaced = above[j - 1] + !same(left[i - 1], right[j - 1]);
+      row[j] = std::min({above[j] + 1, row[j - 1] + 1, replaced});
+      if (i > 1 && j > 1 && same(left[i - 1], right[j - 2]) && same(left[i - 2], right[j - 1]))
+        row[j] = std::min(row[j], before[j - 2] + 1);
+    }
+    before.swap(above);
+    above.swap(row);
+  }
+  return above.back();
+}
+
+std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates) {
+  std::string_view best;
+  if (word.size() > longest || candidates.size() > most_candidates) return best;
+  auto best_distance = tolerance(word) + 1;
+  for (const auto candidate : candidates) {
+    const auto distance = edit_distance(word, candidate);
+    if (distance >= best_distance || distance >= candidate.size()) continue;
+    best = candidate;
+    best_distance = distance;
+  }
+  return best;
+}
+
+std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates) {
+  const auto best = nearest(word, candidates);
+  return best.empty() ? std::string{} : fmt::format("did you mean `{}`?", best);
+}
+
+namespace {
+
+/// Longer lists help nobody.
+constexpr std::size_t most_listed = 12;
+
+/// 192.0.2.1:80
+bool has_port(std::string_view word) {
+  const auto colon = word.find(':');
+  return colon != std::string_view::npos && word.find('.') < colon && colon + 1 < word.size() &&
+         word.find_first_not_of("0123456789", colon + 1) == std::string_view::npos;
+}
+
+/// Typographic quotes, from U+2018 to U+201F, and guillemets.
+bool is_typographic_quote(std::string_view character) {
+  return (character.starts_with("\xe2\x80") && character.size() > 2 && character[2] >= '\x98' &&
+          character[2] <= '\x9f') ||
+         character.starts_with("\xc2\xab") || character.starts_with("\xc2\xbb");
+}
+
+/// 192.0.2.10 as in <IP>, %IP%, @IP@, __IP__, {{ IP }}, or x.x.x.x.
+bool is_placeholder(std::string_view word) {
+  constexpr auto pairs = std::to_array<std::pair<std::string_view, std::string_view>>(
+      {{"<", ">"}, {"%", "%"}, {"@", "@"}, {"__", "__"}, {"{{", "}}"}, {"[", "]"}});
+  const auto encloses = [=](const auto &pair) {
+    return word.size() > pair.first.size() + pair.second.size() && word.starts_with(pair.first) &&
+           word.ends_with(pair.second) && word.find(':') == std::string_view::npos;
+  };
+  return std::ranges::any_of(pairs, encloses) || word == "x.x.x.x" || word == "X.X.X.X" || word.starts_with("YOUR_") ||
+         word.starts_with("your_") || word.starts_with("CHANGE");
+}
+
+/// What typesetters put in the place of a character of the keyboard.
+std::string typographic_advice(std::string_view word) {
+  if (is_typographic_quote(word)) return "typographic quotes are letters like any other; use \"";
+  for (const std::string_view dash : {"\xe2\x80\x93", "\xe2\x80\x94", "\xe2\x88\x92", "\xe2\x80\x90", "\xe2\x80\x91"})
+    if (word.find(dash) != std::string_view::npos) return "this dash is no minus; type `-`";
+  if (word.starts_with("\xef\xbc")) return "these are full-width characters; type ordinary ones";
+  return {};
+}
+
+/// 0,5
+bool has_decimal_comma(std::string_view word) {
+  const auto comma = word.find(',');
+  return comma != std::string_view::npos && comma > 0 && comma + 1 < word.size() &&
+         word.find_first_not_of("0123456789,") == std::string_view::npos && word.find(',', comma + 1) == word.npos;
+}
+
+}  // namespace
+
+bool begins_with_typographic_quote(std::string_view word) { return is_typographic_quote(word); }
+
+std::optional<unsigned> netmask_length(std::string_view word) {
+  const auto mask = base::IpAddress::parse(word);
+  if (!mask || mask->family() != base::Family::ipv4) return std::nullopt;
+  std::uint32_t bits = 0;
+  for (const auto byte : mask->bytes()) bits = bits << 8U | std::to_integer<std::uint32_t>(byte);
+  const auto length = static_cast<unsigned>(std::countl_one(bits));
+  return bits != 0 && length + static_cast<unsigned>(std::countr_zero(bits)) == 32 ? std::optional{length}
+                                                                                   : std::nullopt;
+}
+
+bool is_netmask(std::string_view word) { return word == "netmask" || word == "mask"; }
+
+std::string value_advice(std::string_view word, std::string otherwise) {
+  if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
+  if (word.ends_with(',')) return "remove the `,`: blanks or lines separate values";
+  if (is_placeholder(word)) return "this is a placeholder that nobody has filled in";
+  if (word.starts_with('\'')) return "a single quote is a letter like any other; use \" or leave it out";
+  if (has_decimal_comma(word))
+    return fmt::format("write `{}.{}`", word.substr(0, word.find(',')), word.substr(word.find(',') + 1));
+  if (auto typographic = typographic_advice(word); !typographic.empty()) return typographic;
+  if (word.starts_with('=')) return "remove the `=`: the value follows its keyword";
+  if (word.starts_with('$'))
+    return fmt::format("there is no such parameter; define it above, in a line of its own: `{}=VALUE`", word);
+  if (word.find('$') != std::string_view::npos) return "within a word a parameter is written `${NAME}`";
+  if (has_port(word)) {
+    const auto colon = word.find(':');
+    return fmt::format("the port is a word of its own: `{} {}`", word.substr(0, colon), word.substr(colon + 1));
+  }
+  return otherwise;
+}
+
+std::string option_advice(std::string_view word, std::span<const std::string_view> options) {
+  if (is_netmask(word)) return "the length of the network stands behind the address: 192.0.2.1/24";
+  auto help = did_you_mean(word, options);
+  if (help.empty()) help = value_advice(word, {});
+  if (!help.empty() || options.empty() || options.size() > most_listed) return help;
+  return fmt::format("there are {}", fmt::join(options, ", "));
+}
+
+std::string line_advice(std::string_view word) {
+  if (word.starts_with("<<<<<<<") || word.starts_with("=======") || word.starts_with(">>>>>>>"))
+    return "this is left over from a merge: keep one of the two versions, and remove the markers";
+  if (word.starts_with("//") || word.starts_with("/*") || word.starts_with("--") || word.starts_with(';'))
+    return "a comment begins with `#` or `!`";
+  if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
+  if (word.find('=') != std::string_view::npos && !word.starts_with('$'))
+    return "a keyword and its value are separated by a blank";
+  return {};
+}
+
+namespace {
+
+constexpr std::string_view global_prefix = "vrrp_";
+
+/// Defaults are called vrrp_X in global_defs and X in an instance.
+const Keyword *find_twin(const Place &place, std::string_view word) {
+  if (word.starts_with(global_prefix)) return find_keyword(place, word.substr(global_prefix.size()));
+  return find_keyword(place, fmt::format("{}{}", global_prefix, word));
+}
+
+/// The block that knows a keyword, if exactly these few do.
+std::string home_of(std::string_view word) {
+  std::vector<std::string_view> blocks;
+  for (const auto *place : all_places())
+    if (!place->title.empty() && find_keyword(*place, word)) blocks.push_back(place->title);
+  std::ranges::sort(blocks);
+  blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
+  return blocks.size() > 3 ? std::string{} : fmt::format("{}", fmt::join(blocks, " or "));
+}
+
+}  // namespace
+
+KeywordAdvice advise_on_keyword(const Place &place, std::string_view statement) {
+  const auto word = first_word(statement);
+  const auto seen = as_seen(statement);
+  if (const auto *hidden = find_keyword(place, first_word(without_outer_blanks(seen))))
+    return {"type it anew", hidden->name, false};
+  const auto *twin = place.title.empty() ? nullptr : find_twin(place, word);
+  if (twin) return {fmt::format("within {} it is `{}`", place.title, twin->name), twin->name, true};
+  const auto names = names_of(place);
+  KeywordAdvice advice{did_you_mean(word, names), nearest(word, names), false};
+  if (advice.help.empty()) advice.help = line_advice(word);
+  if (word.ends_with('\\')) advice.help = "a backslash continues a line only in a `$NAME=` definition";
+  const auto home = advice.help.empty() ? home_of(word) : std::string{};
+  if (!home.empty()) advice = {fmt::format("it belongs into {}", home), advice.meant, true};
+  return advice;
+}
+
+bool is_former_keyword(std::string_view title, std::string_view word) {
+  constexpr auto former = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"virtual_server", "nat_mask"},
+      {"TCP_CHECK", "nb_get_retry"},
+      {"SMTP_CHECK", "nb_get_retry"},
+      {"MISC_CHECK", "nb_get_retry"},
+      {"global_defs", "lvs_id"},
+      {"global_defs", "vrrp_mcast_group"},
+  });
+  return std::ranges::find(former, std::pair{title, word}) != former.end();
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,174 @@
+// vrrp_script and the other trackers, sync groups and other groups.
+#include <fmt/format.h>
+
+#include <array>
+
+#include "parser/schema/tables.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+constexpr auto param_matches = std::to_array<Choice>(
+    {{"", int(ParamMatch::exact)}, {"initial", int(ParamMatch::initial)}, {"partial", int(ParamMatch::partial)}});
+
+constexpr auto script_rows = std::to_array<Keyword>({
+    name_row<Script>("Name of the script, for track_script."),
+    mild(value("script", command(), member<&Script::script>,
+               "The command line; in quotes when it has arguments. Exit status 0 is success.")),
+    value("interval", coarse_seconds(1, timer_limit * 1000), member<&Script::interval>, "Time between two runs.", "1"),
+    value("timeout", coarse_seconds(1, timer_limit * 1000), placed<&Script::timeout, &Script::timeout_span>,
+          "A run that takes longer counts as a failure and is ended.", "(interval)"),
+    value("weight", weight(254), member<&Script::weight>,
+          "Added to the priority while the script succeeds (positive) or fails (negative); 0: failure is a fault.",
+          "0"),
+    value("rise", integer(1, int32_limit), member<&Script::rise>, "Successes in a row until it counts as succeeding.",
+          "1"),
+    value("fall", integer(1, int32_limit), member<&Script::fall>, "Failures in a row until it counts as failing.", "1"),
+    value("user", identity(), member<&Script::user>, "User and group the script runs as.", "(script_user)"),
+    flag("init_fail", member<&Script::init_fail>, "The script counts as failing until it has succeeded."),
+});
+
+using Sync = SyncGroup;
+
+constexpr Keyword tracking_weight_row =
+    flag("sync_group_tracking_weight", member<&Sync::sync_group_tracking_weight>,
+         "Members may track with weights; all of them should have the same trackers and weights.");
+
+constexpr auto sync_group_rows = std::to_array<Keyword>({
+    name_row<Sync>("Name of the group."),
+    once(word_items("group", "NAME ...", word_list<&Sync::group>, "The instances that change state together.")),
+    items("track_interface", object<&Sync::track_interface>, track_interface_line, "Tracked for all members."),
+    items("track_script", object<&Sync::track_script>, track_script_line, "Tracked for all members."),
+    items("track_file", object<&Sync::track_file>, track_file_line, "Tracked for all members."),
+    items("track_process", object<&Sync::track_process>, track_process_line, "Tracked for all members."),
+    items("track_bfd", object<&Sync::track_bfd>, track_bfd_line, "Tracked for all members."),
+    notify_row("notify_master", member<&Sync::notify, &NotifyScripts::notify_master>,
+               "Run when the group becomes master."),
+    notify_row("notify_backup", member<&Sync::notify, &NotifyScripts::notify_backup>,
+               "Run when the group becomes backup."),
+    notify_row("notify_fault", member<&Sync::notify, &NotifyScripts::notify_fault>,
+               "Run when the group goes to fault."),
+    notify_row("notify_stop", member<&Sync::notify, &NotifyScripts::notify_stop>, "Run when VRRP stops."),
+    notify_row("notify", member<&Sync::notify, &NotifyScripts::notify>,
+               "Run on every change with four more arguments: GROUP, the name, the state, 0."),
+    value("smtp_alert", boolean(), member<&Sync::smtp_alert>, "Sends mail on changes of state.",
+          "(smtp_alert_vrrp, else smtp_alert, else false)"),
+    value("notify_priority_changes", boolean(), member<&Sync::notify_priority_changes>,
+          "Writes changes of the members' priorities to the FIFOs."),
+    tracking_weight_row,
+    old_name("global_tracking", tracking_weight_row),
+});
+
+constexpr auto track_group_rows = std::to_array<Keyword>({
+    name_row<TrackGroup>("Name of the group, for static addresses, routes and rules."),
+    once(wanting(word_items("group", "NAME ...", word_list<&TrackGroup::group>, "The instances of the group."))),
+});
+
+constexpr auto init_file_rows = std::to_array<Keyword>({
+    fallback(value("VALUE", maybe(integer(-int32_limit, int32_limit)), member<&InitFile::value>, "The number.", "0")),
+    flag("overwrite", member<&InitFile::overwrite>, "Also when the file exists."),
+});
+
+constexpr Place init_file_line{"track_file/init_file (line)", init_file_rows, "init_file"};
+
+/// The first weight that differs from the default counts.
+template <auto Member, int Default>
+constexpr Binding first_weight{[](void *object, Arguments &arguments, Reading &reading) {
+                                 const std::optional<Weight> before = member_of<Member>(object);
+                                 if (!before || before->value == Default)
+                                   return member<Member>.read(object, arguments, reading);
+                                 reading.complain(FindingId::duplicate, arguments.end_span(),
+                                                  "`weight` is given a second time; the first one is kept");
+                                 return false;
+                               },
+                               member<Member>.write};
+
+constexpr auto track_file_rows = std::to_array<Keyword>({
+    name_row<TrackFile>("Name of the file, for track_file."),
+    mild(once(value("file", path(), member<&TrackFile::file>,
+                    "The file that holds a number; missing or no number counts as 0."))),
+    mild(value("weight", weight(254), first_weight<&TrackFile::weight, 1>,
+               "The number times this is added to the priority; 0: a number other than 0 is a fault.", "1")),
+    options("init_file", object<&TrackFile::init_file>, init_file_line,
+            "Writes the file at start, if it does not exist."),
+});
+
+bool read_both_delays(void *object, Arguments &arguments, Reading &reading) {
+  auto &process = *static_cast<TrackProcess *>(object);
+  if (!read_value(arguments, reading, process.fork_delay)) return false;
+  process.terminate_delay = process.fork_delay;
+  return true;
+}
+/// Written as the two keywords it stands for.
+constexpr Binding both_delays{&read_both_delays, &unwritten};
+
+/// Of a quorum and a smaller quorum_max the one that comes second is ignored.
+bool read_quorum(void *object, Arguments &arguments, Reading &reading) {
+  auto &process = *static_cast<TrackProcess *>(object);
+  const bool is_max = reading.name() == "quorum_max";
+  auto quorum = process.quorum;
+  auto quorum_max = process.quorum_max;
+  if (!read_value(arguments, reading, is_max ? quorum_max : quorum)) return false;
+  if (is_max && quorum_max == 0U && quorum == 1U) quorum.reset();
+  if (quorum && quorum_max && *quorum_max < *quorum) {
+    reading.complain(FindingId::incomplete_tracker, arguments.end_span(),
+                     "quorum_max is less than quorum; this line is ignored");
+    return false;
+  }
+  process.quorum = quorum;
+  process.quorum_max = quorum_max;
+  return true;
+}
+
+constexpr auto track_process_rows = std::to_array<Keyword>({
+    name_row<TrackProcess>("Name of the tracker, for track_process."),
+    once(secret(value("process", words("PATH [PARAMETER ...]"), member<&TrackProcess::process>,
+                      "The program, and parameters it must have been started with."),
+                Secret::arguments)),
+    value("param_match", maybe(choice(param_matches)), member<&TrackProcess::param_match>,
+          "initial: the last parameter may be longer, and more may follow; partial: more may follow; alone: neither."),
+    mild(value("weight", exact(weight(254)), first_weight<&TrackProcess::weight, 0>,
+               "Added to the priority while it runs (positive) or not (negative); 0: not running is a fault.", "0")),
+    value("quorum", integer(1, 65535), {&read_quorum, member<&TrackProcess::quorum>.write}, "How many must run.", "1"),
+    value("quorum_max", integer(0, 65535), {&read_quorum, member<&TrackProcess::quorum_max>.write},
+          "How many may run; 0 without quorum: none.", "(no limit)"),
+    value("delay", seconds(1, 3'600'000'000), both_delays, "Sets fork_delay and terminate_delay."),
+    value("terminate_delay", seconds(1, 3'600'000'000), member<&TrackProcess::terminate_delay>,
+          "How long too few may run before it counts."),
+    value("fork_delay", seconds(1, 3'600'000'000), member<&TrackProcess::fork_delay>,
+          "How long enough must run before it counts."),
+    flag("full_command", member<&TrackProcess::full_command>, "Compares the whole command line instead of the name."),
+});
+
+bool read_interface(void *object, Arguments &arguments, Reading &reading) {
+  const auto *word = arguments.peek();
+  Named interface;
+  if (!read_value(arguments, reading, interface.name)) return false;
+  interface.span = word->span;
+  static_cast<GarpGroup *>(object)->interfaces.push_back(std::move(interface));
+  return true;
+}
+/// Written by `interfaces`.
+constexpr Binding one_interface{&read_interface, &unwritten};
+
+constexpr auto garp_group_rows = std::to_array<Keyword>({
+    value("garp_interval", seconds(0, int32_limit), member<&GarpGroup::garp_interval>,
+          "Time between two gratuitous ARPs on the interfaces together."),
+    value("gna_interval", seconds(0, int32_limit), member<&GarpGroup::gna_interval>,
+          "Time between two neighbour advertisements on the interfaces together."),
+    value("interface", interface_name(), one_interface, "An interface of the group."),
+    wanting(
+        word_items("interfaces", "INTERFACE ...", word_list<&GarpGroup::interfaces>, "The interfaces of the group.")),
+});
+
+}  // namespace
+
+constexpr Place script_place{"vrrp_script", script_rows, "vrrp_script"};
+constexpr Place sync_group_place{"vrrp_sync_group", sync_group_rows, "vrrp_sync_group"};
+constexpr Place track_group_place{"track_group", track_group_rows, "track_group"};
+constexpr Place track_file_place{"track_file", track_file_rows, "track_file"};
+constexpr Place track_process_place{"vrrp_track_process", track_process_rows, "vrrp_track_process"};
+constexpr Place garp_group_place{"garp_group", garp_group_rows, "garp_group"};
+
+}  // namespace sempervivum::parser

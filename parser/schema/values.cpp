@@ -1,0 +1,332 @@
+#include "parser/schema/values.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "parser/schema/atoms.hpp"
+#include "parser/schema/suggest.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using Kind = Argument::Kind;
+
+/// Whether a word that is no number has a value nevertheless: its first digits, or 0 without any. The incumbent
+/// does so unless it only tests.
+bool is_taken(const Number &number, const Word &word, const Reading &reading) {
+  const auto &takes = reading.keyword->takes;
+  const bool lenient = reading.lenient || takes.kind == Kind::decimal || takes.kind == Kind::weight;
+  const bool too_large = number.quality == Number::Quality::none && word.text.find_first_of("0123456789") == 0;
+  const bool in_range = number.value >= takes.min && number.value <= takes.max;
+  return lenient && in_range && !too_large && !takes.exact && !reading.testing;
+}
+
+/// Whether a number that is not quite one may be used.
+bool acceptable(const Number &number, const Word &word, const Reading &reading) {
+  using Quality = Number::Quality;
+  const auto &takes = reading.keyword->takes;
+  if (number.quality == Quality::good) return true;
+  if (word.text.empty() && takes.min <= 0) {
+    reading.complain(FindingId::ignored_value, word.span,
+                     fmt::format("the empty value of `{}` counts as 0", reading.name()));
+    return true;
+  }
+  if (number.quality == Quality::too_many_places) {
+    reading.complain(FindingId::too_many_places, word.span,
+                     fmt::format("`{}` is rounded to {}", word.text, write_decimal(number.value, takes.places)),
+                     fmt::format("at most {} decimal places", takes.places));
+    return true;
+  }
+  if (is_taken(number, word, reading)) {
+    reading.complain(FindingId::lenient_number, word.span,
+                     fmt::format("`{}` is taken as {}", word.text, write_decimal(number.value, takes.places)),
+                     value_advice(word.text, "write the number alone; `-t` refuses this"));
+    return true;
+  }
+  reading.complain(FindingId::bad_number, word.span,
+                   fmt::format("`{}` is not a number `{}` can take", word.text, reading.name()),
+                   value_advice(word.text, fmt::format("expected {}", describe(takes))));
+  return false;
+}
+
+std::optional<std::int64_t> read_bounded(const Word &word, const Number &number, const Reading &reading) {
+  const auto &takes = reading.keyword->takes;
+  if (!acceptable(number, word, reading)) return std::nullopt;
+  if (number.value >= takes.min && number.value <= takes.max) return number.value;
+  reading.complain(FindingId::out_of_range, word.span,
+                   fmt::format("`{}` must be within {}, not {}", reading.name(), describe_range(takes), word.text),
+                   number.value < takes.min ? fmt::format("at least {}", write_decimal(takes.min, takes.places))
+                                            : fmt::format("at most {}", write_decimal(takes.max, takes.places)));
+  return std::nullopt;
+}
+
+std::chrono::nanoseconds unit_of(unsigned places) {
+  std::int64_t nanoseconds = 1'000'000'000;
+  for (unsigned i = 0; i < places; ++i) nanoseconds /= 10;
+  return std::chrono::nanoseconds{nanoseconds};
+}
+
+bool fits(const Word &word, const Reading &reading) {
+  const auto &takes = reading.keyword->takes;
+  const bool limited = takes.kind == Kind::word || takes.kind == Kind::interface;
+  if (takes.kind == Kind::path && word.text.empty()) {
+    reading.complain(takes.exact ? FindingId::bad_value : FindingId::ignored_value, word.span,
+                     fmt::format("`{}` needs a path", reading.name()));
+    return false;
+  }
+  if (!limited || word.text.size() <= static_cast<std::size_t>(takes.max)) return true;
+  reading.complain(FindingId::too_long, word.span,
+                   fmt::format("`{}` is longer than {} characters", word.text, takes.max));
+  return false;
+}
+
+}  // namespace
+
+const Word *require(Arguments &arguments, const Reading &reading) {
+  const auto *word = arguments.take();
+  if (!word) {
+    reading.complain(reading.missing(), arguments.end_span(),
+                     fmt::format("`{}` needs {}", reading.name(), describe(reading.keyword->takes)));
+  }
+  return word;
+}
+
+void ignore_rest(Arguments &arguments, const Reading &reading) {
+  if (const auto *word = arguments.peek())
+    reading.complain(FindingId::superfluous_word, word->span, "the rest of the line is ignored");
+  arguments.take_all();
+}
+
+SourceSpan Arguments::last_span() const {
+  if (words_.empty()) return {line_, 0, static_cast<std::uint32_t>(statement_.size())};
+  return words_[at_ == 0 ? 0 : at_ - 1].span;
+}
+
+SourceSpan Arguments::end_span() const {
+  const auto size = static_cast<std::uint32_t>(statement_.size());
+  return {line_, 0, size};
+}
+
+std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading) {
+  const auto *word = require(arguments, reading);
+  if (!word) return std::nullopt;
+  const auto &takes = reading.keyword->takes;
+  for (const auto &choice : takes.choices)
+    if (choice.word == word->text) return choice.value;
+  if (takes.kind == Kind::decimal) return read_bounded(*word, read_decimal(word->text, takes.places), reading);
+  if (takes.kind == Kind::c_integer) return read_bounded(*word, read_c_integer(word->text), reading);
+  return read_bounded(*word, read_integer(word->text), reading);
+}
+
+std::optional<std::int64_t> read_choice(Arguments &arguments, Reading &reading) {
+  const auto &takes = reading.keyword->takes;
+  const std::string_view given = takes.optional && arguments.empty() ? std::string_view{} : std::string_view{"?"};
+  const auto *word = given.empty() ? nullptr : require(arguments, reading);
+  if (!word && !given.empty()) return std::nullopt;
+  const auto text = word ? word->text : std::string_view{};
+  for (const auto &choice : takes.choices)
+    if (choice.word.empty() ? !word : choice.word == text || (takes.any_case && same_but_case(choice.word, text)))
+      return choice.value;
+  if (!word) return std::nullopt;
+  const auto all = words_of(takes.choices);
+  auto help = did_you_mean(text, all);
+  if (help.empty()) help = value_advice(text, fmt::format("expected {}", fmt::join(all, " or ")));
+  reading.complain(FindingId::bad_word, word->span, fmt::format("`{}` does not know `{}`", reading.name(), text),
+                   std::move(help));
+  return std::nullopt;
+}
+
+bool read_value(Arguments &arguments, Reading &reading, bool &value) {
+  const auto kind = reading.keyword->takes.kind;
+  if (kind == Kind::choice) {
+    const auto chosen = read_choice(arguments, reading);
+    if (chosen) value = *chosen != 0;
+    return chosen.has_value();
+  }
+  if (kind == Kind::none || arguments.empty()) return value = true;
+  const auto *word = arguments.take();
+  const auto read = read_boolean(word->text);
+  if (read) value = *read;
+  if (!read)
+    reading.complain(FindingId::bad_boolean, word->span,
+                     fmt::format("`{}` takes true or false, not `{}`", reading.name(), word->text),
+                     "true, on, yes; false, off, no (in lower case)");
+  return read.has_value();
+}
+
+bool read_value(Arguments &arguments, Reading &reading, base::Duration &value) {
+  const auto number = read_number(arguments, reading);
+  if (number) value = *number * unit_of(reading.keyword->takes.places);
+  return number.has_value();
+}
+
+bool read_value(Arguments &arguments, Reading &reading, std::string &value) {
+  if (arguments.empty() && reading.keyword->takes.optional) return value.clear(), true;
+  const auto *word = require(arguments, reading);
+  if (!word || !fits(*word, reading)) return false;
+  value = word->text;
+  return true;
+}
+
+bool read_value(Arguments &arguments, Reading &reading, std::vector<std::string> &value) {
+  if (arguments.empty() && reading.keyword->takes.optional) return value.clear(), true;
+  const auto *word = require(arguments, reading);
+  if (!word) return false;
+  value.clear();
+  for (; word; word = arguments.take()) value.emplace_back(word->text);
+  return true;
+}
+
+std::optional<base::IpAddress> read_address(const Word &word, const Reading &reading) {
+  const auto end =
+      reading.keyword->takes.exact ? word.text.size() : std::min(word.text.find_first_of("/-"), word.text.size());
+  const auto address = base::IpAddress::parse(word.text.substr(0, end));
+  if (!address)
+    reading.complain(FindingId::bad_address, word.span, fmt::format("`{}` is not an IP address", word.text),
+                     value_advice(word.text, "a numeric address such as 192.0.2.1 or 2001:db8::1"));
+  else if (end < word.text.size())
+    reading.complain(FindingId::superfluous_word, word.span,
+                     fmt::format("`{}` takes an address only; `{}` is ignored", reading.name(), word.text.substr(end)));
+  return address;
+}
+
+bool read_value(Arguments &arguments, Reading &reading, base::IpAddress &value) {
+  const auto *word = require(arguments, reading);
+  const auto address = word ? read_address(*word, reading) : std::nullopt;
+  if (address) value = *address;
+  return address.has_value();
+}
+
+bool read_value(Arguments &arguments, Reading &reading, base::HardwareAddress &value) {
+  const auto *word = require(arguments, reading);
+  if (!word) return false;
+  const auto address = read_hardware_address(word->text);
+  if (address) value = *address;
+  if (!address)
+    reading.complain(FindingId::bad_address, word->span, fmt::format("`{}` is not a hardware address", word->text),
+                     "hexadecimal octets such as 00:00:5e:00:01:33");
+  return address.has_value();
+}
+
+bool read_value(Arguments &arguments, Reading &reading, Prefix &value) {
+  const auto *word = require(arguments, reading);
+  if (!word) return false;
+  const auto prefix = read_prefix(word->text);
+  if (!prefix.address) {
+    reading.complain(FindingId::bad_address, word->span, fmt::format("`{}` is not an IP address", word->text),
+                     value_advice(word->text, "an address such as 192.0.2.1/24 or 2001:db8::1/64"));
+    return false;
+  }
+  value = {*prefix.address, prefix.length};
+  if (!prefix.bad_length) return true;
+  value.length = base::full_prefix(prefix.address->family());
+  reading.complain(FindingId::bad_address, word->span,
+                   fmt::format("`{}` has a bad prefix length; {} is used", word->text, *value.length),
+                   value_advice(word->text, fmt::format("at most {}", *value.length)));
+  return true;
+}
+
+bool read_value(Arguments &arguments, Reading &reading, Broadcast &value) {
+  const auto *word = arguments.peek();
+  if (word && (word->text == "+" || word->text == "-")) {
+    arguments.take();
+    value.kind = word->text == "+" ? Broadcast::Kind::host_bits_set : Broadcast::Kind::host_bits_clear;
+    return true;
+  }
+  value.kind = Broadcast::Kind::given;
+  return read_value(arguments, reading, value.address);
+}
+
+bool read_value(Arguments &arguments, Reading &reading, Weight &value) {
+  const auto number = read_number(arguments, reading);
+  if (!number) return false;
+  value = {static_cast<int>(*number), false};
+  const auto *word = arguments.peek();
+  if (!word) return true;
+  if (word->text == "reverse" || word->text == "noreverse")
+    value.reverse = word->text == "reverse";
+  else
+    reading.complain(FindingId::unknown_option, word->span, fmt::format("a weight knows no `{}`", word->text),
+                     "`reverse` may follow");
+  if (word->text == "noreverse" && !reading.keyword->takes.overrides)
+    reading.complain(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
+                     "remove it: it is the default");
+  arguments.take();
+  return true;
+}
+
+void write_number(std::int64_t value, const Argument &argument, std::string &out) {
+  if (write_choice(value, argument, out)) return;
+  out += argument.kind == Kind::decimal ? write_decimal(value, argument.places) : std::to_string(value);
+}
+
+bool write_choice(std::int64_t value, const Argument &argument, std::string &out) {
+  for (const auto &choice : argument.choices) {
+    if (choice.value != value) continue;
+    out += choice.word;
+    return true;
+  }
+  return false;
+}
+
+bool write_value(bool value, const Argument &argument, std::string &out) {
+  if (argument.kind == Kind::none) return value;
+  if (argument.kind == Kind::choice) return write_choice(value, argument, out);
+  out += value ? "true" : "false";
+  return true;
+}
+
+bool write_value(const base::Duration &value, const Argument &argument, std::string &out) {
+  out += write_decimal(value / unit_of(argument.places), argument.places);
+  return true;
+}
+
+bool write_value(const std::string &value, const Argument &argument, std::string &out) {
+  if (value.empty() && argument.optional) return true;
+  out += quote_word(value);
+  return true;
+}
+
+bool write_value(const std::vector<std::string> &value, const Argument &argument, std::string &out) {
+  for (const auto &one : value) {
+    if (&one != value.data()) out += ' ';
+    out += quote_word(one);
+  }
+  return !value.empty() || argument.optional;
+}
+
+bool write_value(const base::IpAddress &value, const Argument &, std::string &out) {
+  out += value.to_string();
+  return true;
+}
+
+bool write_value(const base::HardwareAddress &value, const Argument &, std::string &out) {
+  out += value.to_string();
+  return true;
+}
+
+bool write_value(const Prefix &value, const Argument &, std::string &out) {
+  out += value.address.to_string();
+  if (value.length) out += fmt::format("/{}", *value.length);
+  return true;
+}
+
+bool write_value(const Broadcast &value, const Argument &, std::string &out) {
+  if (value.kind == Broadcast::Kind::given)
+    out += value.address.to_string();
+  else
+    out += value.kind == Broadcast::Kind::host_bits_set ? '+' : '-';
+  return true;
+}
+
+bool write_value(const Weight &value, const Argument &, std::string &out) {
+  out += std::to_string(value.value);
+  if (value.reverse) out += " reverse";
+  return true;
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,181 @@
+/// Reading and writing the values of members: the type of a member chooses the
+/// grammar, its row's Argument the limits. A failed read has been reported and
+/// leaves the member alone.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <span>
+#include <string>
+#include <type_traits>
+#include <vector>
+
+#include "base/strong.hpp"
+#include "parser/findings/diagnostics.hpp"
+#include "parser/model/common.hpp"
+#include "parser/schema/schema.hpp"
+#include "parser/source/words.hpp"
+
+namespace sempervivum::parser {
+
+/// A cursor over words. `statement` is the whole line, for keywords that split
+/// it themselves.
+class Arguments {
+ public:
+  Arguments(std::span<const Word> words, std::string_view statement, std::uint32_t line)
+      : words_{words}, statement_{statement}, line_{line} {}
+
+  bool empty() const { return at_ >= words_.size(); }
+  const Word *peek() const { return empty() ? nullptr : &words_[at_]; }
+  const Word *take() { return empty() ? nullptr : &words_[at_++]; }
+  std::size_t left() const { return words_.size() - at_; }
+  /// The position of the next word; the keyword is at 0.
+  std::size_t position() const { return at_; }
+  /// The word taken last, or the next one at the beginning.
+  SourceSpan last_span() const;
+  /// Where a missing word should have stood.
+  SourceSpan end_span() const;
+  std::uint32_t line() const { return line_; }
+  std::string_view statement() const { return statement_; }
+  void take_all() { at_ = words_.size(); }
+
+ private:
+  std::span<const Word> words_;
+  std::string_view statement_;
+  std::uint32_t line_;
+  std::size_t at_ = 0;
+};
+
+struct Config;
+
+/// What reading a value needs besides the words.
+struct Reading {
+  Diagnostics &diagnostics;
+  /// -t: numbers with trailing text are refused instead of accepted with a warning.
+  bool testing = false;
+  /// The value of a statement of its own, for which a number need not be quite one.
+  bool lenient = false;
+  /// A line of options is dropped where a keyword without its value ends the program.
+  bool mild = false;
+  /// The row being read.
+  const Keyword *keyword = nullptr;
+  /// The row whose line it stands on.
+  const Keyword *owner = nullptr;
+  /// What has been read so far.
+  const Config *config = nullptr;
+
+  /// What the person who wrote it calls it: a value without a name of its own goes by its line's.
+  std::string_view name() const { return keyword->positional && owner ? owner->name : keyword->name; }
+
+  /// A value is not there: fatal, or only the end of this statement.
+  FindingId missing() const { return mild || keyword->mild ? FindingId::missing_value : FindingId::missing_parameter; }
+  void complain(FindingId id, SourceSpan span, std::string message, std::string help = {}) const {
+    auto &finding =
+        diagnostics.add(keyword->silent ? FindingId::ignored_value : id, span, std::move(message), std::move(help));
+    finding.about = name();
+  }
+};
+
+template <class T>
+inline constexpr bool is_optional = false;
+template <class T>
+inline constexpr bool is_optional<std::optional<T>> = true;
+template <class T>
+inline constexpr bool is_optional<base::Rare<T>> = true;
+
+// Reading. Each takes its words and returns whether there is a value.
+
+/// The next word, or a complaint that there is none.
+const Word *require(Arguments &arguments, const Reading &reading);
+
+/// Takes the rest of a line of options, with a warning if there is any.
+void ignore_rest(Arguments &arguments, const Reading &reading);
+
+/// Within the row's limits.
+std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading);
+std::optional<std::int64_t> read_choice(Arguments &arguments, Reading &reading);
+
+/// A numeric address; unless the row wants it exact, "/LENGTH" or "-LAST" behind
+/// it is ignored with a warning, as the incumbent does silently.
+std::optional<base::IpAddress> read_address(const Word &word, const Reading &reading);
+
+/// The whole statement, keyword first, for what is written as a command is; nothing after a complaint.
+std::optional<EscapedWords> read_escaped(Arguments &arguments, const Reading &reading);
+
+bool read_value(Arguments &arguments, Reading &reading, bool &value);
+bool read_value(Arguments &arguments, Reading &reading, base::Duration &value);
+bool read_value(Arguments &arguments, Reading &reading, std::string &value);
+bool read_value(Arguments &arguments, Reading &reading, std::vector<std::string> &value);
+bool read_value(Arguments &arguments, Reading &reading, base::IpAddress &value);
+bool read_value(Arguments &arguments, Reading &reading, base::HardwareAddress &value);
+bool read_value(Arguments &arguments, Reading &reading, Prefix &value);
+bool read_value(Arguments &arguments, Reading &reading, Broadcast &value);
+bool read_value(Arguments &arguments, Reading &reading, Weight &value);
+bool read_value(Arguments &arguments, Reading &reading, Identity &value);
+bool read_value(Arguments &arguments, Reading &reading, Command &value);
+
+template <class T>
+  requires std::is_integral_v<T> || std::is_enum_v<T>
+bool read_value(Arguments &arguments, Reading &reading, T &value) {
+  const bool chosen = reading.keyword->takes.kind == Argument::Kind::choice;
+  const auto number = chosen ? read_choice(arguments, reading) : read_number(arguments, reading);
+  if (number) value = static_cast<T>(*number);
+  return number.has_value();
+}
+
+template <class Tag, class T>
+bool read_value(Arguments &arguments, Reading &reading, base::Strong<Tag, T> &value) {
+  const auto number = read_number(arguments, reading);
+  if (number) value = base::Strong<Tag, T>{static_cast<T>(*number)};
+  return number.has_value();
+}
+
+template <class Optional>
+  requires is_optional<Optional>
+bool read_value(Arguments &arguments, Reading &reading, Optional &value) {
+  std::decay_t<decltype(*value)> read{};
+  if (!read_value(arguments, reading, read)) return false;
+  value = std::move(read);
+  return true;
+}
+
+// Writing: the value as configuration text. False when there is nothing to write.
+
+void write_number(std::int64_t value, const Argument &argument, std::string &out);
+bool write_choice(std::int64_t value, const Argument &argument, std::string &out);
+
+bool write_value(bool value, const Argument &argument, std::string &out);
+bool write_value(const base::Duration &value, const Argument &argument, std::string &out);
+bool write_value(const std::string &value, const Argument &argument, std::string &out);
+bool write_value(const std::vector<std::string> &value, const Argument &argument, std::string &out);
+bool write_value(const base::IpAddress &value, const Argument &argument, std::string &out);
+bool write_value(const base::HardwareAddress &value, const Argument &argument, std::string &out);
+bool write_value(const Prefix &value, const Argument &argument, std::string &out);
+bool write_value(const Broadcast &value, const Argument &argument, std::string &out);
+bool write_value(const Weight &value, const Argument &argument, std::string &out);
+bool write_value(const Identity &value, const Argument &argument, std::string &out);
+bool write_value(const Command &value, const Argument &argument, std::string &out);
+
+template <class T>
+  requires std::is_integral_v<T> || std::is_enum_v<T>
+bool write_value(const T &value, const Argument &argument, std::string &out) {
+  const auto number = static_cast<std::int64_t>(value);
+  if (argument.kind == Argument::Kind::choice) return write_choice(number, argument, out);
+  write_number(number, argument, out);
+  return true;
+}
+
+template <class Tag, class T>
+bool write_value(const base::Strong<Tag, T> &value, const Argument &argument, std::string &out) {
+  write_number(static_cast<std::int64_t>(value.value()), argument, out);
+  return true;
+}
+
+template <class Optional>
+  requires is_optional<Optional>
+bool write_value(const Optional &value, const Argument &argument, std::string &out) {
+  return value && write_value(*value, argument, out);
+}
+
+}  // namespace sempervivum::parser

@@ -1,0 +1,93 @@
+// Commands and who runs them.
+#include <fmt/format.h>
+
+#include "parser/schema/suggest.hpp"
+#include "parser/schema/values.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+SourceSpan span_of(const EscapedWord &word, const Arguments &arguments) {
+  return {arguments.line(), word.offset, static_cast<std::uint32_t>(word.written.size())};
+}
+
+/// USER and GROUP behind a command, or what is passed over there.
+void read_followers(const EscapedWords &split, const Arguments &arguments, const Reading &reading, Command &value) {
+  constexpr std::size_t first = 2;
+  if (split.words.size() <= first) return;
+  if (reading.keyword->takes.max > 0) {
+    value.run_as = Identity{split.words[first].text, std::nullopt};
+    if (split.words.size() > first + 1) value.run_as->group = split.words[first + 1].text;
+    return;
+  }
+  const auto begin = split.words[first].offset;
+  const auto rest = arguments.statement().substr(begin);
+  const auto whole = arguments.statement().substr(split.words[1].offset);
+  reading.complain(FindingId::unquoted_command, {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
+                   fmt::format("`{}` is no part of the command: `{}` takes one word", rest, reading.name()),
+                   fmt::format("put the command and its arguments in quotes: `{} \"{}\"`", reading.name(), whole));
+}
+
+/// Later versions resolve the escapes of a command once: what only they understand is meant for them.
+std::optional<std::vector<std::string>> split_once(const EscapedWord &word, SourceSpan span, const Reading &reading) {
+  if (word.written.size() < 2 || word.written.front() != word.written.back()) return std::nullopt;
+  auto argv = split_command(word.written.substr(1, word.written.size() - 2));
+  if (argv)
+    reading.complain(FindingId::odd_quotes, span, "keepalived 2.2.7 finds a quote here that is never closed",
+                     "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
+  return argv;
+}
+
+}  // namespace
+
+std::optional<EscapedWords> read_escaped(Arguments &arguments, const Reading &reading) {
+  auto split = split_escaped(arguments.statement());
+  arguments.take_all();
+  if (!split.unterminated) return split;
+  reading.complain(FindingId::bad_command, {arguments.line(), *split.unterminated, 1},
+                   "this quote is never closed; the statement is ignored", "close it on the same line");
+  return std::nullopt;
+}
+
+bool read_value(Arguments &arguments, Reading &reading, Command &value) {
+  const auto split = read_escaped(arguments, reading);
+  if (!split) return false;
+  if (split->words.size() < 2) return require(arguments, reading) != nullptr;
+  const auto &word = split->words[1];
+  const auto span = span_of(word, arguments);
+  auto argv = split_command(word.text);
+  if (!argv) argv = split_once(word, span, reading);
+  if (!argv || argv->empty()) {
+    const auto &takes = reading.keyword->takes;
+    const bool is_empty_notify = argv && takes.max > 0 && !takes.exact;
+    reading.complain(is_empty_notify ? FindingId::ignored_value : FindingId::bad_command, span,
+                     argv ? "the command is empty" : "a quote inside this command is never closed",
+                     argv ? "" : "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
+    return false;
+  }
+  value = {std::move(*argv), std::nullopt, span};
+  read_followers(*split, arguments, reading, value);
+  return true;
+}
+
+bool read_value(Arguments &arguments, Reading &reading, Identity &value) {
+  const auto *user = require(arguments, reading);
+  if (!user) return false;
+  value = {std::string{user->text}, std::nullopt};
+  if (const auto *group = arguments.take()) value.group = std::string{group->text};
+  return true;
+}
+
+bool write_value(const Identity &value, const Argument &, std::string &out) {
+  out += quote_word(value.user);
+  if (value.group) (out += ' ') += quote_word(*value.group);
+  return true;
+}
+
+bool write_value(const Command &value, const Argument &takes, std::string &out) {
+  out += quote_command(value.argv);
+  return !value.run_as || write_value(*value.run_as, takes, out += ' ');
+}
+
+}  // namespace sempervivum::parser

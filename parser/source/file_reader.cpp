@@ -1,0 +1,131 @@
+#include "parser/source/file_reader.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fnmatch.h>
+#include <glob.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <memory>
+#include <optional>
+
+#include "base/expected.hpp"
+#include "base/fd.hpp"
+
+namespace sempervivum::parser {
+
+namespace {
+
+using Cause = FileFailure::Kind;
+
+std::optional<FileFailure> unsuitable(const struct stat &status) {
+  if (S_ISDIR(status.st_mode)) return FileFailure{Cause::directory, EISDIR};
+  if (!S_ISREG(status.st_mode)) return FileFailure{Cause::not_regular, 0};
+  if (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) return FileFailure{Cause::executable, 0};
+  if (static_cast<std::size_t>(status.st_size) > DiskFiles::limit) return FileFailure{Cause::too_large, 0};
+  return std::nullopt;
+}
+
+base::Expected<std::string, FileFailure> read_all(base::Fd fd, std::size_t expected_size) {
+  std::string bytes;
+  bytes.resize(expected_size + 1);  // one more, so that the end is seen without growing
+  std::size_t used = 0;
+  for (;;) {
+    const auto got = ::read(fd.number(), bytes.data() + used, bytes.size() - used);
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
+    if (got == 0) break;
+    used += static_cast<std::size_t>(got);
+    if (used > DiskFiles::limit) return base::unexpected(FileFailure{Cause::too_large, 0});
+    if (used == bytes.size()) bytes.resize(bytes.size() * 2);
+  }
+  bytes.resize(used);
+  return bytes;
+}
+
+constexpr std::string_view utf_8_mark = "\xef\xbb\xbf";
+
+/// With its mark, or plain text whose every other byte is 0.
+bool is_utf_16(std::string_view bytes) {
+  if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff")) return true;
+  constexpr std::size_t sample = 8;
+  if (bytes.size() < sample) return false;
+  const auto is_zero = [&](std::size_t at) { return bytes[at] == '\0'; };
+  bool even = true;
+  bool odd = true;
+  for (std::size_t at = 0; at < sample; ++at) (at % 2 == 0 ? even : odd) &= is_zero(at);
+  return even != odd;
+}
+
+}  // namespace
+
+std::string FileFailure::message(std::string_view path) const {
+  switch (kind) {
+    case Cause::missing: return fmt::format("Config files missing '{}'.", path);
+    case Cause::directory: return fmt::format("Configuration file '{}' is a directory - skipping", path);
+    case Cause::not_regular:
+    case Cause::executable:
+      return fmt::format("Configuration file '{}' is not a regular non-executable file - skipping", path);
+    case Cause::too_large:
+      return fmt::format("Configuration file '{}' is larger than {} MiB - skipping", path, DiskFiles::limit >> 20U);
+    case Cause::unreadable: break;
+  }
+  return fmt::format("Configuration file '{}' cannot be read: {}", path, base::errno_text(error));
+}
+
+std::string FileFailure::advice(std::string_view path) const {
+  if (kind != Cause::executable) return {};
+  return fmt::format("a configuration has no execute bits, which Windows shares set for all files: chmod a-x {}", path);
+}
+
+base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {
+  struct stat status {};
+  // Before it is opened: opening some devices already does something.
+  if (::stat(path.c_str(), &status) == 0)
+    if (const auto failure = unsuitable(status)) return base::unexpected(*failure);
+  const base::UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
+  if (!fd) return base::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
+  if (::fstat(fd.number(), &status) < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
+  if (const auto failure = unsuitable(status)) return base::unexpected(*failure);
+  return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
+}
+
+std::vector<std::string> DiskFiles::glob(const std::string &pattern) {
+  glob_t found{};
+  const std::unique_ptr<glob_t, decltype(&::globfree)> guard{&found, &::globfree};
+  if (::glob(pattern.c_str(), GLOB_BRACE, nullptr, &found) != 0) return {};
+  return {found.gl_pathv, found.gl_pathv + found.gl_pathc};
+}
+
+base::Expected<std::string, FileFailure> MemoryFiles::read(const std::string &path) {
+  const auto found = files_.find(path);
+  if (found == files_.end()) return base::unexpected(FileFailure{Cause::missing, ENOENT});
+  return found->second;
+}
+
+std::vector<std::string> MemoryFiles::glob(const std::string &pattern) {
+  std::vector<std::string> matches;
+  for (const auto &[name, text] : files_)
+    if (::fnmatch(pattern.c_str(), name.c_str(), FNM_PATHNAME) == 0) matches.push_back(name);
+  return matches;
+}
+
+Encoding encoding_of(std::string_view bytes) {
+  if (is_utf_16(bytes)) return {.utf_16 = true};
+  if (!bytes.empty() && bytes.find_first_not_of('\0') == std::string_view::npos) return {.blank = true};
+  const auto first_return = bytes.find('\r');
+  return {.marked = bytes.starts_with(utf_8_mark),
+          .old_line_ends = first_return != std::string_view::npos && bytes.find('\n') == std::string_view::npos};
+}
+
+std::string plain_text(std::string bytes, const Encoding &encoding) {
+  if (encoding.utf_16) return {};
+  if (encoding.marked) bytes.erase(0, utf_8_mark.size());
+  if (encoding.old_line_ends) std::ranges::replace(bytes, '\r', '\n');
+  return bytes;
+}
+
+}  // namespace sempervivum::parser

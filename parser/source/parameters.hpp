@@ -1,0 +1,82 @@
+/// Parameters: `$NAME=TEXT` definitions, the built-ins, and their substitution.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <random>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "parser/findings/diagnostics.hpp"
+#include "parser/source/fragment.hpp"
+
+namespace sempervivum::parser {
+
+/// Reports about text that becomes no logical line: it gets a hidden one.
+struct TextReports {
+  Source &source;
+  Diagnostics &diagnostics;
+
+  Finding &add(FindingId id, const Fragment &where, std::string message) const;
+};
+
+/// Where the values of built-in parameters come from.
+struct BuiltIns {
+  std::string config_id;                                                      // ${_INSTANCE}
+  std::function<std::optional<std::string>(std::string_view)> environment{};  // ${_ENV NAME}
+  std::uint32_t random_seed = 1;                                              // ${_RANDOM}
+};
+
+/// A statement after substitution; `rest` are the further lines of a
+/// multi-line parameter at its end.
+struct Substituted {
+  Fragment line;
+  std::vector<Fragment> rest;
+  bool changed = false;
+};
+
+class Parameters {
+ public:
+  /// No text grows beyond this by substitution.
+  static constexpr std::size_t max_line = 1UL << 20U;
+  /// The closing brace of `${NAME ARGUMENT}` or of a placeholder is looked for within so many bytes.
+  static constexpr std::size_t max_use = 1023;
+  /// A parameter that needs more passes than this refers to itself.
+  static constexpr unsigned max_passes = 64;
+
+  Parameters(BuiltIns built_ins, const TextReports &reports);
+
+  /// The name in `$NAME=TEXT` and what stands behind the `=`, if that is what the line is.
+  struct Definition {
+    std::string_view name;
+    Fragment text;
+  };
+  static std::optional<Definition> definition(const Fragment &line);
+
+  void define(std::string_view name, std::vector<Fragment> lines);
+  /// The directory `${_PWD}` stands for.
+  void set_directory(std::string directory) { directory_ = std::move(directory); }
+
+  /// Replaces all known parameters; nothing when the result would be too large
+  /// or endless, which is reported.
+  std::optional<Substituted> substitute(const Fragment &line);
+
+ private:
+  struct Use;
+  std::optional<Use> use_at(std::string_view text, std::size_t dollar) const;
+  std::optional<std::string> built_in(std::string_view name, std::string_view argument);
+  bool replace(const Fragment &line, std::size_t begin, const Use &use, FragmentBuilder &out,
+               std::vector<Fragment> &rest);
+  std::optional<Substituted> one_pass(const Fragment &line);
+  Fragment placed(const Fragment &part, std::uint32_t expansion) const;
+
+  BuiltIns built_ins_;
+  std::mt19937 random_;
+  std::string directory_;
+  std::map<std::string, std::vector<Fragment>, std::less<>> values_;
+  TextReports reports_;
+};
+
+}  // namespace sempervivum::parser
