@@ -1,7 +1,7 @@
 /// What the checkers' process leaves to its successor (option --handover), beside the kernel's table.
 ///
 /// The successor runs the same configuration, possibly in another version of the program. The names of the
-/// members are the keys of the stored format (daemon/status/record.hpp) and must not change.
+/// members are the keys of the stored format (daemon/api/record.hpp) and must not change.
 #pragma once
 
 #include <boost/describe/class.hpp>

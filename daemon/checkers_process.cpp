@@ -11,6 +11,7 @@
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
+#include "daemon/api/record.hpp"
 #include "daemon/dump/checkers_dump.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
@@ -19,7 +20,6 @@
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/server_orders.hpp"
-#include "daemon/status/record.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -8,8 +8,8 @@
 #include "base/wall_time.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/server_choice.hpp"
+#include "daemon/api/page.hpp"
 #include "daemon/host/ipvs_access.hpp"
-#include "daemon/status/page.hpp"
 #include "netlink/ipvs_reader.hpp"
 
 namespace sempervivum::daemon {

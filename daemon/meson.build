@@ -10,7 +10,7 @@ install_paths = declare_dependency(compile_args: [
 
 subdir('dbus')
 subdir('snmp')
-subdir('status')
+subdir('api')
 
 # The part of host/ that keepalivedctl needs too.
 shared_host_lib = static_library('shared_host',
@@ -30,18 +30,18 @@ if netsnmp.found()
 endif
 
 daemon_lib = static_library('daemon',
-  'log/line_stamp.cpp',
-  'log/stream_sink.cpp',
-  'log/syslog_sink.cpp',
   'options/options.cpp',
   'options/runtime_paths.cpp',
   'options/version.cpp',
+  'log/line_stamp.cpp',
+  'log/stream_sink.cpp',
+  'log/syslog_sink.cpp',
   'host/control_channel.cpp',
   'host/daemonise.cpp',
+  'host/heap.cpp',
   'host/ipvs_access.cpp',
   'host/pid_file.cpp',
   'host/process_tuning.cpp',
-  'host/heap.cpp',
   'host/service_manager.cpp',
   'host/side_process.cpp',
   'host/system_view.cpp',
@@ -70,6 +70,7 @@ daemon_lib = static_library('daemon',
   'status/collector.cpp',
   'status/event_feed.cpp',
   'status/link_json.cpp',
+  'status/status_page.cpp',
   'status/status_server.cpp',
   'process/child_process.cpp',
   'process/child_supervision.cpp',
@@ -108,7 +109,7 @@ daemon_lib = static_library('daemon',
   'vrrp_process.cpp',
   'vrrp_reporter.cpp',
   cpp_args: ['-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"'] + built_in,
-  link_with: [dbus_lib, snmp_lib, status_lib, shared_host_lib],
+  link_with: [dbus_lib, snmp_lib, api_lib, shared_host_lib],
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths])

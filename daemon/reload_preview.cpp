@@ -6,13 +6,13 @@
 #include <set>
 
 #include "checkers/reload_preview.hpp"
+#include "daemon/api/preview.hpp"
 #include "daemon/check_command.hpp"
 #include "daemon/checkers_process.hpp"
 #include "daemon/config/changed_settings.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/log/messages.hpp"
-#include "daemon/status/preview.hpp"
 #include "daemon/vrrp_process.hpp"
 #include "parser/output/dump.hpp"
 #include "vrrp/reload_preview.hpp"

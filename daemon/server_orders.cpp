@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/whole_file.hpp"
-#include "daemon/status/json.hpp"
+#include "daemon/api/json.hpp"
 #include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {

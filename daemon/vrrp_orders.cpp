@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/status/json.hpp"
+#include "daemon/api/json.hpp"
 #include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {

@@ -11,16 +11,16 @@
 #include <cerrno>
 #include <utility>
 
+#include "daemon/api/life_json.hpp"
+#include "daemon/api/order_record.hpp"
+#include "daemon/api/report_names.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/key_file.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "daemon/status/life_json.hpp"
 #include "daemon/status/link_json.hpp"
-#include "daemon/status/order_record.hpp"
-#include "daemon/status/report_names.hpp"
 #include "daemon/vrrp_orders.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/kernel/clean_up.hpp"

@@ -4,8 +4,8 @@
 #include <deque>
 #include <iterator>
 
-#include "daemon/status/record.hpp"
-#include "daemon/status/report_names.hpp"
+#include "daemon/api/record.hpp"
+#include "daemon/api/report_names.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/dump/status.hpp"
 

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "base/host_name.hpp"
+#include "daemon/api/health.hpp"
+#include "daemon/api/report_names.hpp"
+#include "daemon/api/routes.hpp"
 #include "daemon/ctl/client.hpp"
-#include "daemon/status/health.hpp"
-#include "daemon/status/report_names.hpp"
-#include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
 

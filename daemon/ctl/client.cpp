@@ -17,8 +17,8 @@
 
 #include "base/escape.hpp"
 #include "base/text.hpp"
-#include "daemon/status/json.hpp"
-#include "daemon/status/record.hpp"
+#include "daemon/api/json.hpp"
+#include "daemon/api/record.hpp"
 
 namespace sempervivum::ctl {
 namespace {

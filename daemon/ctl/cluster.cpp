@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-#include "daemon/status/routes.hpp"
+#include "daemon/api/routes.hpp"
 
 namespace sempervivum::ctl {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/health.hpp"
 #include "daemon/ctl/tables.hpp"
-#include "daemon/status/health.hpp"
 
 namespace sempervivum::ctl {
 

@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "daemon/api/record.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/config_file.hpp"
 #include "daemon/ctl/doctor_report.hpp"
 #include "daemon/host/key_file.hpp"
 #include "daemon/host/net_namespace.hpp"
-#include "daemon/status/record.hpp"
 #include "netlink/monitor.hpp"
 #include "parser/output/render.hpp"
 #include "vrrp/doctor/examination.hpp"

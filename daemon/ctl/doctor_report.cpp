@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/escape.hpp"
+#include "daemon/api/record.hpp"
 #include "daemon/ctl/tables.hpp"
-#include "daemon/status/record.hpp"
 #include "vrrp/doctor/diagnosis.hpp"
 
 namespace sempervivum::ctl {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "daemon/status/page.hpp"
+#include "daemon/api/page.hpp"
 
 namespace sempervivum::ctl {
 

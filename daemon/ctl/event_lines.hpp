@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <string>
 
+#include "daemon/api/event.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "daemon/status/event.hpp"
 
 namespace sempervivum::ctl {
 

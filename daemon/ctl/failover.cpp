@@ -6,11 +6,11 @@
 #include <cstdio>
 
 #include "base/clock.hpp"
+#include "daemon/api/json.hpp"
+#include "daemon/api/routes.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/stopped_maintenance.hpp"
-#include "daemon/status/json.hpp"
-#include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
 namespace {

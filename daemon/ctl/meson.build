@@ -32,11 +32,11 @@ ctl_lib = static_library('ctl',
   cpp_args: '-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  link_with: [status_lib, shared_host_lib],
+  link_with: [api_lib, shared_host_lib],
   dependencies: [simulation_dep, vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])
 
 ctl_dep = declare_dependency(
-  link_with: [ctl_lib, status_lib],
+  link_with: [ctl_lib, api_lib],
   include_directories: include_roots['daemon'],
   dependencies: [simulation_dep, vrrp_core_dep, parser_dep, base_dep, boost, fmt, threads, install_paths])
 

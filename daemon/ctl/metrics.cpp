@@ -1,4 +1,4 @@
-#include "daemon/status/metrics.hpp"
+#include "daemon/api/metrics.hpp"
 
 #include <fmt/format.h>
 #include <sys/socket.h>
@@ -8,10 +8,10 @@
 #include <cstdio>
 
 #include "base/text.hpp"
+#include "daemon/api/http_server.hpp"
+#include "daemon/api/routes.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
-#include "daemon/status/http_server.hpp"
-#include "daemon/status/routes.hpp"
 
 namespace sempervivum::ctl {
 namespace {

@@ -10,10 +10,10 @@
 
 #include "base/expected.hpp"
 #include "base/process_identity.hpp"
+#include "daemon/api/json.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/reload_preview.hpp"
-#include "daemon/status/json.hpp"
 
 namespace sempervivum::ctl {
 namespace {

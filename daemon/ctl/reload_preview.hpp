@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "daemon/status/page.hpp"
-#include "daemon/status/preview.hpp"
+#include "daemon/api/page.hpp"
+#include "daemon/api/preview.hpp"
 
 namespace sempervivum::ctl {
 

@@ -10,12 +10,12 @@
 #include <optional>
 
 #include "base/expected.hpp"
+#include "daemon/api/json.hpp"
+#include "daemon/api/life_json.hpp"
+#include "daemon/api/report_lines.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/event_lines.hpp"
 #include "daemon/ctl/report.hpp"
-#include "daemon/status/json.hpp"
-#include "daemon/status/life_json.hpp"
-#include "daemon/status/report_lines.hpp"
 
 namespace sempervivum::ctl {
 namespace {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "daemon/api/event.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "daemon/status/event.hpp"
 #include "vrrp/protocol/input_record.hpp"
 
 namespace sempervivum::ctl {

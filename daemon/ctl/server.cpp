@@ -6,10 +6,10 @@
 #include <cstdio>
 #include <thread>
 
+#include "daemon/api/json.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/drain.hpp"
-#include "daemon/status/json.hpp"
 
 namespace sempervivum::ctl {
 namespace {

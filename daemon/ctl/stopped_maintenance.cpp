@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "base/clock.hpp"
+#include "daemon/api/order_record.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/config_file.hpp"
-#include "daemon/status/order_record.hpp"
 
 namespace sempervivum::ctl {
 namespace {

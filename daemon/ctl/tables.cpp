@@ -8,7 +8,7 @@
 #include <map>
 
 #include "base/escape.hpp"
-#include "daemon/status/routes.hpp"
+#include "daemon/api/routes.hpp"
 
 namespace sempervivum::ctl {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/status/page.hpp"
+#include "daemon/api/page.hpp"
 
 namespace sempervivum::ctl {
 

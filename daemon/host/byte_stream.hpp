@@ -1,4 +1,4 @@
-/// The binary encoding of the records that the daemon's processes exchange. Unlike JSON (daemon/status/record.hpp)
+/// The binary encoding of the records that the daemon's processes exchange. Unlike JSON (daemon/api/record.hpp)
 /// it keeps names and paths that are not UTF-8.
 ///
 /// A string or a vector is its size as a 32-bit number, followed by its elements. A struct that BOOST_DESCRIBE_STRUCT

@@ -7,8 +7,8 @@
 #include <fstream>
 #include <utility>
 
+#include "daemon/api/json.hpp"
 #include "daemon/log/messages.hpp"
-#include "daemon/status/json.hpp"
 #include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {

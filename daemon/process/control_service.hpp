@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "daemon/api/http_server.hpp"
+#include "daemon/api/listen.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/process/order.hpp"
-#include "daemon/status/http_server.hpp"
-#include "daemon/status/listen.hpp"
 
 namespace sempervivum::daemon {
 

@@ -14,7 +14,7 @@
 
 #include "base/clock.hpp"
 #include "base/lifeline.hpp"
-#include "daemon/status/event.hpp"
+#include "daemon/api/event.hpp"
 #include "vrrp/protocol/effect.hpp"
 
 namespace sempervivum::daemon {

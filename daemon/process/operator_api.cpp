@@ -6,10 +6,10 @@
 
 #include "base/text.hpp"
 #include "base/wall_time.hpp"
+#include "daemon/api/json.hpp"
+#include "daemon/api/page.hpp"
+#include "daemon/api/report_names.hpp"
 #include "daemon/options/version.hpp"
-#include "daemon/status/json.hpp"
-#include "daemon/status/page.hpp"
-#include "daemon/status/report_names.hpp"
 
 namespace sempervivum::daemon {
 namespace {

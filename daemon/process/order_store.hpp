@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "daemon/api/order_record.hpp"
 #include "daemon/host/side_process.hpp"
-#include "daemon/status/order_record.hpp"
 
 namespace sempervivum::daemon {
 

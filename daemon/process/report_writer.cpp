@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "base/host_name.hpp"
+#include "daemon/api/report_lines.hpp"
+#include "daemon/api/report_names.hpp"
 #include "daemon/options/version.hpp"
-#include "daemon/status/report_lines.hpp"
-#include "daemon/status/report_names.hpp"
 #include "parser/output/dump.hpp"
 
 namespace sempervivum::daemon {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "daemon/api/http_server.hpp"
 #include "daemon/host/side_process.hpp"
 #include "daemon/process/children.hpp"
 #include "daemon/process/events.hpp"
-#include "daemon/status/http_server.hpp"
 
 namespace sempervivum::daemon {
 

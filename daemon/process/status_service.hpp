@@ -20,8 +20,8 @@
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "daemon/api/listen.hpp"
 #include "daemon/host/control_channel.hpp"
-#include "daemon/status/listen.hpp"
 
 namespace sempervivum::daemon {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/status/report_names.hpp"
+#include "daemon/api/report_names.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -22,8 +22,8 @@
 #include "base/clock.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
+#include "daemon/api/page.hpp"
 #include "daemon/host/control_channel.hpp"
-#include "daemon/status/page.hpp"
 
 namespace sempervivum::daemon {
 

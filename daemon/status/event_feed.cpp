@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "daemon/status/event.hpp"
-#include "daemon/status/report_names.hpp"
+#include "daemon/api/event.hpp"
+#include "daemon/api/report_names.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -21,7 +21,7 @@
 
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
-#include "daemon/status/http_server.hpp"
+#include "daemon/api/http_server.hpp"
 
 namespace sempervivum::daemon {
 

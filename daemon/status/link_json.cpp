@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/status/report_lines.hpp"
+#include "daemon/api/report_lines.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemon/status/health.hpp"
+#include "daemon/api/health.hpp"
 
 namespace sempervivum::daemon {
 namespace {

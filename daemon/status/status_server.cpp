@@ -11,11 +11,11 @@
 
 #include "base/host_name.hpp"
 #include "base/text.hpp"
+#include "daemon/api/http_server.hpp"
+#include "daemon/api/report_names.hpp"
+#include "daemon/api/routes.hpp"
 #include "daemon/status/collector.hpp"
 #include "daemon/status/event_feed.hpp"
-#include "daemon/status/http_server.hpp"
-#include "daemon/status/report_names.hpp"
-#include "daemon/status/routes.hpp"
 #include "daemon/status/status_page.hpp"
 #include "event/signals.hpp"
 

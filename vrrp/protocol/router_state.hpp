@@ -31,7 +31,7 @@ struct OwnerConflict {
   base::Instant last_heard;
 };
 
-/// A member that affects decisions also needs a key in daemon/status/life_json.cpp.
+/// A member that affects decisions also needs a key in daemon/api/life_json.cpp.
 struct RouterState {
   RouterConfig config{};
   base::IpAddress own_address{};

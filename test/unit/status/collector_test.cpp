@@ -3,7 +3,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
-#include "daemon/status/report_names.hpp"
+#include "daemon/api/report_names.hpp"
 #include "namespace.hpp"
 
 namespace collector_test {

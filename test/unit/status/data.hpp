@@ -5,7 +5,7 @@
 #include <iterator>
 #include <string>
 
-#include "daemon/status/record.hpp"
+#include "daemon/api/record.hpp"
 
 namespace sempervivum::test {
 

@@ -1,4 +1,4 @@
-#include "daemon/status/http_server.hpp"
+#include "daemon/api/http_server.hpp"
 
 #include <poll.h>
 #include <sys/socket.h>
@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "catch.hpp"
-#include "daemon/status/listen.hpp"
+#include "daemon/api/listen.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "namespace.hpp"
 

@@ -1,4 +1,4 @@
-#include "daemon/status/metrics.hpp"
+#include "daemon/api/metrics.hpp"
 
 #include "catch.hpp"
 #include "status/pages.hpp"

@@ -1,4 +1,4 @@
-#include "daemon/status/order_record.hpp"
+#include "daemon/api/order_record.hpp"
 
 #include <filesystem>
 #include <fstream>

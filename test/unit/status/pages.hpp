@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <string>
 
-#include "daemon/status/page.hpp"
+#include "daemon/api/page.hpp"
 
 namespace sempervivum::test {
 

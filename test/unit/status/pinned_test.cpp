@@ -3,8 +3,8 @@
 #include <sstream>
 
 #include "catch.hpp"
-#include "daemon/status/event.hpp"
-#include "daemon/status/metrics.hpp"
+#include "daemon/api/event.hpp"
+#include "daemon/api/metrics.hpp"
 #include "status/data.hpp"
 
 namespace pinned_test {

@@ -1,4 +1,4 @@
-#include "daemon/status/record.hpp"
+#include "daemon/api/record.hpp"
 
 #include <limits>
 #include <map>

@@ -4,8 +4,8 @@
 #include <sstream>
 
 #include "catch.hpp"
+#include "daemon/api/life_json.hpp"
 #include "daemon/ctl/event_lines.hpp"
-#include "daemon/status/life_json.hpp"
 #include "vrrp/protocol/replay.hpp"
 
 namespace report_test {

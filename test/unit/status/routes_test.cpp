@@ -1,4 +1,4 @@
-#include "daemon/status/routes.hpp"
+#include "daemon/api/routes.hpp"
 
 #include "catch.hpp"
 #include "status/pages.hpp"

@@ -4,10 +4,10 @@
 
 #include "catch.hpp"
 #include "checkers/server_orders.hpp"
+#include "daemon/api/life_json.hpp"
+#include "daemon/api/order_record.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/host/byte_stream.hpp"
-#include "daemon/status/life_json.hpp"
-#include "daemon/status/order_record.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
 #include "vrrp/protocol/handover_state.hpp"

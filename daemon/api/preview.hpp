@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/status/record.hpp"
+#include "daemon/api/record.hpp"
 
 namespace sempervivum::daemon {
 

@@ -5,8 +5,8 @@
 #include <span>
 #include <string_view>
 
-#include "daemon/status/http_server.hpp"
-#include "daemon/status/page.hpp"
+#include "daemon/api/http_server.hpp"
+#include "daemon/api/page.hpp"
 
 namespace sempervivum::daemon {
 

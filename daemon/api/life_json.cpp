@@ -1,11 +1,11 @@
-#include "daemon/status/life_json.hpp"
+#include "daemon/api/life_json.hpp"
 
 #include <algorithm>
 #include <array>
 #include <functional>
 #include <type_traits>
 
-#include "daemon/status/record.hpp"
+#include "daemon/api/record.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,4 +1,4 @@
-#include "daemon/status/order_record.hpp"
+#include "daemon/api/order_record.hpp"
 
 #include <unistd.h>
 
@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "base/whole_file.hpp"
+#include "daemon/api/json.hpp"
 #include "daemon/options/install_paths.hpp"
 #include "daemon/options/socket_paths.hpp"
-#include "daemon/status/json.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/status/record.hpp"
+#include "daemon/api/record.hpp"
 #include "vrrp/dump/instance_status.hpp"
 
 namespace sempervivum::daemon {
@@ -123,7 +123,7 @@ struct StatusPage {
   std::optional<double> answered_ago{};
   ReloadReport reload{};
   std::vector<vrrp::InstanceStatus> instances{};
-  /// See Health in daemon/status/health.hpp.
+  /// See Health in daemon/api/health.hpp.
   bool live = false;
   bool ready = false;
   std::vector<Problem> problems{};

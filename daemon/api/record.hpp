@@ -27,7 +27,7 @@
 
 #include "base/clock.hpp"
 #include "base/describe.hpp"
-#include "daemon/status/json.hpp"
+#include "daemon/api/json.hpp"
 #include "parser/output/json.hpp"
 
 namespace sempervivum::record {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "daemon/status/page.hpp"
+#include "daemon/api/page.hpp"
 
 namespace sempervivum::daemon {
 

@@ -1,4 +1,4 @@
-#include "daemon/status/health.hpp"
+#include "daemon/api/health.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 # Answering operators: what is told, and over which socket; what keepalivedctl shares with the
 # daemon. Boost.Beast and Boost.JSON are headers only.
-status_lib = static_library('status',
+api_lib = static_library('api',
   'health.cpp',
   'http_server.cpp',
   'json.cpp',
@@ -9,7 +9,6 @@ status_lib = static_library('status',
   'metrics.cpp',
   'record.cpp',
   'routes.cpp',
-  'status_page.cpp',
   'order_record.cpp',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,

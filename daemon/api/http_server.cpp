@@ -1,4 +1,4 @@
-#include "daemon/status/http_server.hpp"
+#include "daemon/api/http_server.hpp"
 
 #include <poll.h>
 #include <sys/socket.h>

@@ -1,4 +1,4 @@
-#include "daemon/status/listen.hpp"
+#include "daemon/api/listen.hpp"
 
 #include <fmt/format.h>
 #include <sys/socket.h>

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "daemon/status/record.hpp"
+#include "daemon/api/record.hpp"
 #include "vrrp/dump/instance_status.hpp"
 
 namespace sempervivum::daemon {

@@ -1,4 +1,4 @@
-#include "daemon/status/routes.hpp"
+#include "daemon/api/routes.hpp"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 
 #include "base/escape.hpp"
 #include "base/text.hpp"
-#include "daemon/status/health.hpp"
-#include "daemon/status/metrics.hpp"
+#include "daemon/api/health.hpp"
+#include "daemon/api/metrics.hpp"
 
 namespace sempervivum::daemon {
 namespace {

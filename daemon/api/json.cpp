@@ -1,4 +1,4 @@
-#include "daemon/status/json.hpp"
+#include "daemon/api/json.hpp"
 
 #include <boost/json/src.hpp>
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "daemon/status/event.hpp"
-#include "daemon/status/page.hpp"
+#include "daemon/api/event.hpp"
+#include "daemon/api/page.hpp"
 
 namespace sempervivum::daemon {
 
