@@ -11,7 +11,7 @@
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/server_orders.hpp"
 #include "checkers/status.hpp"
-#include "daemon/process/order.hpp"
+#include "daemon/ipc/order.hpp"
 
 namespace sempervivum::daemon {
 

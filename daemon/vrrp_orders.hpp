@@ -8,7 +8,7 @@
 #pragma once
 
 #include "base/expected.hpp"
-#include "daemon/process/order.hpp"
+#include "daemon/ipc/order.hpp"
 #include "vrrp/orders.hpp"
 
 namespace sempervivum::daemon {

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 
 namespace sempervivum::daemon {
 

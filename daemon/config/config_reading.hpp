@@ -14,7 +14,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/config/configuration.hpp"
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/side_process.hpp"
 
 namespace sempervivum::daemon {
 

@@ -11,7 +11,7 @@
 
 #include "base/clock.hpp"
 #include "daemon/config/configuration.hpp"
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/side_process.hpp"
 
 namespace sempervivum::daemon {
 

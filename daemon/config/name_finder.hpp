@@ -17,7 +17,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "daemon/config/resolved_names.hpp"
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/side_process.hpp"
 #include "parser/model/global.hpp"
 
 namespace sempervivum::daemon {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {

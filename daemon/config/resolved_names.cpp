@@ -11,7 +11,7 @@
 #include <span>
 
 #include "base/host_name.hpp"
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 
 namespace sempervivum::daemon {
 namespace {

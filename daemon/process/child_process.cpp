@@ -5,7 +5,7 @@
 
 #include <cerrno>
 
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "vrrp/plan/stop_hold.hpp"

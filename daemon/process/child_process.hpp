@@ -18,14 +18,14 @@
 #include "base/log.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/dump/dump.hpp"
-#include "daemon/host/control_channel.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/process_tuning.hpp"
+#include "daemon/ipc/control_channel.hpp"
+#include "daemon/ipc/events.hpp"
+#include "daemon/ipc/handover.hpp"
+#include "daemon/ipc/order.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/process/child_role.hpp"
-#include "daemon/process/events.hpp"
-#include "daemon/process/handover.hpp"
-#include "daemon/process/order.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {

@@ -22,7 +22,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "daemon/config/configuration.hpp"
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/process/child_role.hpp"

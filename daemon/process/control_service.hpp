@@ -17,8 +17,8 @@
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/listen.hpp"
 #include "daemon/config/configuration.hpp"
+#include "daemon/ipc/order.hpp"
 #include "daemon/options/child.hpp"
-#include "daemon/process/order.hpp"
 
 namespace sempervivum::daemon {
 

@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "daemon/config/file_comparison.hpp"
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/events.hpp"
+#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/side_process.hpp"
 #include "daemon/process/children.hpp"
 #include "daemon/process/control_service.hpp"
-#include "daemon/process/events.hpp"
-#include "daemon/process/order.hpp"
 #include "daemon/process/order_store.hpp"
 #include "daemon/process/report_writer.hpp"
 #include "daemon/process/status_service.hpp"

@@ -15,7 +15,7 @@
 
 #include "base/log.hpp"
 #include "daemon/api/order_record.hpp"
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/side_process.hpp"
 
 namespace sempervivum::daemon {
 

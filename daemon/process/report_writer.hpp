@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "daemon/api/http_server.hpp"
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/events.hpp"
+#include "daemon/ipc/side_process.hpp"
 #include "daemon/process/children.hpp"
-#include "daemon/process/events.hpp"
 
 namespace sempervivum::daemon {
 

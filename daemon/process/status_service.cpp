@@ -12,7 +12,7 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/process/privileges.hpp"
+#include "daemon/host/privileges.hpp"
 #include "daemon/status/status_server.hpp"
 
 namespace sempervivum::daemon {

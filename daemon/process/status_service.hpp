@@ -21,7 +21,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "daemon/api/listen.hpp"
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 
 namespace sempervivum::daemon {
 

@@ -10,8 +10,8 @@
 #include <cerrno>
 #include <utility>
 
-#include "daemon/host/byte_stream.hpp"
 #include "daemon/host/heap.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"

@@ -23,7 +23,7 @@
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "daemon/api/page.hpp"
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 
 namespace sempervivum::daemon {
 

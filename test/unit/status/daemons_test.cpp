@@ -2,8 +2,8 @@
 
 #include "catch.hpp"
 #include "daemon/ctl/stopped_maintenance.hpp"
+#include "daemon/ipc/order.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "daemon/process/order.hpp"
 
 namespace daemons_test {
 

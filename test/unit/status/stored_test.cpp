@@ -7,7 +7,7 @@
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
 #include "daemon/ctl/report.hpp"
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
 #include "vrrp/protocol/handover_state.hpp"

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "catch.hpp"
-#include "daemon/host/control_channel.hpp"
 #include "daemon/host/service_manager.hpp"
+#include "daemon/ipc/control_channel.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "event/signals.hpp"
 

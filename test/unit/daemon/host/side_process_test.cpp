@@ -1,4 +1,4 @@
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/side_process.hpp"
 
 #include <signal.h>
 #include <unistd.h>

@@ -18,9 +18,9 @@
 #include "base/fd.hpp"
 #include "catch.hpp"
 #include "daemon/log/line_stamp.hpp"
+#include "daemon/log/logging.hpp"
 #include "daemon/log/stream_sink.hpp"
 #include "daemon/log/syslog_sink.hpp"
-#include "daemon/logging.hpp"
 #include "daemon/temporary_directory.hpp"
 
 namespace log_test {

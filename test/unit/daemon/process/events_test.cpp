@@ -1,10 +1,10 @@
 // What happened, from a child to the parent that keeps it.
-#include "daemon/process/events.hpp"
+#include "daemon/ipc/events.hpp"
 
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "namespace.hpp"
 
 namespace events_test {

@@ -1,7 +1,7 @@
-#include "daemon/process/handover_snapshot.hpp"
+#include "daemon/ipc/handover_snapshot.hpp"
 
 #include "catch.hpp"
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 
 namespace handover_snapshot_test {
 

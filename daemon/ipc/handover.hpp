@@ -28,7 +28,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 
 namespace sempervivum::daemon {
 

@@ -1,4 +1,4 @@
-#include "daemon/logging.hpp"
+#include "daemon/log/logging.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "daemon/process/handover.hpp"
+#include "daemon/ipc/handover.hpp"
 
 #include <poll.h>
 #include <sys/socket.h>
@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "daemon/host/pid_file.hpp"
-#include "daemon/process/handover_snapshot.hpp"
+#include "daemon/ipc/handover_snapshot.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 
 #include <fcntl.h>
 #include <sys/mman.h>

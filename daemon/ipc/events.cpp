@@ -1,4 +1,4 @@
-#include "daemon/process/events.hpp"
+#include "daemon/ipc/events.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/wall_time.hpp"
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemon/process/order.hpp"
+#include "daemon/ipc/order.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -14,7 +14,7 @@
 #include "base/clock.hpp"
 #include "base/describe.hpp"
 #include "base/lifeline.hpp"
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 #include "daemon/options/child.hpp"
 
 namespace sempervivum::daemon {

@@ -1,4 +1,4 @@
-#include "daemon/process/privileges.hpp"
+#include "daemon/host/privileges.hpp"
 
 #include <sys/prctl.h>
 #include <sys/syscall.h>

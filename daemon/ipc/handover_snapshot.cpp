@@ -1,9 +1,9 @@
-#include "daemon/process/handover_snapshot.hpp"
+#include "daemon/ipc/handover_snapshot.hpp"
 
 #include <boost/beast/zlib/inflate_stream.hpp>
 #include <cstdint>
 
-#include "daemon/host/byte_stream.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 
 namespace sempervivum::daemon {
 namespace {

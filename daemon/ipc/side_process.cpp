@@ -1,4 +1,4 @@
-#include "daemon/host/side_process.hpp"
+#include "daemon/ipc/side_process.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "base/whole_file.hpp"
-#include "daemon/host/control_channel.hpp"
+#include "daemon/ipc/control_channel.hpp"
 
 namespace sempervivum::daemon {
 namespace {
