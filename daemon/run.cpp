@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/child_main.hpp"
+#include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/dump/global_dump.hpp"

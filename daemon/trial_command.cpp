@@ -15,7 +15,7 @@
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/probes/tls.hpp"
 #include "daemon/check_command.hpp"
-#include "daemon/checkers_process.hpp"
+#include "daemon/children/checkers_process.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/options.hpp"

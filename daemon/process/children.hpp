@@ -21,11 +21,11 @@
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "daemon/children/child_role.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/control_channel.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/process/child_role.hpp"
 #include "daemon/process/child_supervision.hpp"
 
 namespace sempervivum::daemon {

@@ -1,4 +1,4 @@
-#include "daemon/sync_daemon.hpp"
+#include "daemon/children/sync_daemon.hpp"
 
 #include "catch.hpp"
 #include "parser/load.hpp"

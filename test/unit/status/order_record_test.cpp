@@ -4,8 +4,8 @@
 #include <fstream>
 
 #include "catch.hpp"
+#include "daemon/children/vrrp_orders.hpp"
 #include "daemon/temporary_directory.hpp"
-#include "daemon/vrrp_orders.hpp"
 
 namespace order_record_test {
 

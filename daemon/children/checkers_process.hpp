@@ -14,13 +14,13 @@
 #include "base/log.hpp"
 #include "base/script.hpp"
 #include "checkers/engine.hpp"
-#include "daemon/checkers_observer.hpp"
-#include "daemon/checkers_reporter.hpp"
+#include "daemon/children/checkers_observer.hpp"
+#include "daemon/children/checkers_reporter.hpp"
+#include "daemon/children/child_process.hpp"
+#include "daemon/children/server_orders.hpp"
+#include "daemon/children/sync_daemon.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/process/child_process.hpp"
-#include "daemon/server_orders.hpp"
-#include "daemon/sync_daemon.hpp"
 
 namespace sempervivum::daemon {
 

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "base/lifeline.hpp"
-#include "daemon/process/child_process.hpp"
+#include "daemon/children/child_process.hpp"
 #include "event/side_thread.hpp"
 #include "vrrp/dump_view.hpp"
 

@@ -1,11 +1,11 @@
-#include "daemon/checkers_observer.hpp"
+#include "daemon/children/checkers_observer.hpp"
 
 #include <utility>
 
+#include "daemon/children/snmp_site.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/snmp/checker_traps.hpp"
-#include "daemon/snmp_site.hpp"
 
 namespace sempervivum::daemon {
 namespace {

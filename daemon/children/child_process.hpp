@@ -16,6 +16,7 @@
 #include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "daemon/children/child_role.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/host/pid_file.hpp"
@@ -25,7 +26,6 @@
 #include "daemon/ipc/handover.hpp"
 #include "daemon/ipc/order.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/process/child_role.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {

@@ -1,4 +1,4 @@
-#include "daemon/status/link_json.hpp"
+#include "daemon/children/link_json.hpp"
 
 #include <cstdint>
 #include <optional>

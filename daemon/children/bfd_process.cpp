@@ -1,4 +1,4 @@
-#include "daemon/bfd_process.hpp"
+#include "daemon/children/bfd_process.hpp"
 
 #include <unistd.h>
 

@@ -1,13 +1,13 @@
-#include "daemon/vrrp_observer.hpp"
+#include "daemon/children/vrrp_observer.hpp"
 
 #include <net/if.h>
 
 #include <algorithm>
 #include <array>
 
+#include "daemon/children/snmp_site.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "daemon/snmp_site.hpp"
 #include "vrrp/instance.hpp"
 
 namespace sempervivum::daemon {

@@ -10,7 +10,7 @@
 #include <memory>
 
 #include "checkers/status.hpp"
-#include "daemon/process/child_process.hpp"
+#include "daemon/children/child_process.hpp"
 #include "daemon/snmp/ipvs_figures.hpp"
 #include "event/side_thread.hpp"
 #include "parser/model/model.hpp"

@@ -1,4 +1,4 @@
-#include "daemon/checkers_reporter.hpp"
+#include "daemon/children/checkers_reporter.hpp"
 
 #include <fmt/format.h>
 

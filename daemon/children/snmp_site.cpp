@@ -1,4 +1,4 @@
-#include "daemon/snmp_site.hpp"
+#include "daemon/children/snmp_site.hpp"
 
 #include <unistd.h>
 

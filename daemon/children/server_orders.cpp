@@ -1,4 +1,4 @@
-#include "daemon/server_orders.hpp"
+#include "daemon/children/server_orders.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "daemon/process/child_process.hpp"
+#include "daemon/children/child_process.hpp"
 
 #include <signal.h>
 #include <sys/prctl.h>

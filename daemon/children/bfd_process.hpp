@@ -6,10 +6,10 @@
 
 #include "base/log.hpp"
 #include "bfd/engine.hpp"
+#include "daemon/children/child_process.hpp"
 #include "daemon/dump/bfd_dump.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/process/child_process.hpp"
 
 namespace sempervivum::daemon {
 

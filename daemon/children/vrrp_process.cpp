@@ -1,4 +1,4 @@
-#include "daemon/vrrp_process.hpp"
+#include "daemon/children/vrrp_process.hpp"
 
 #include <fmt/format.h>
 #include <net/if.h>
@@ -14,14 +14,14 @@
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
 #include "daemon/api/report_names.hpp"
+#include "daemon/children/link_json.hpp"
+#include "daemon/children/vrrp_orders.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/key_file.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "daemon/status/link_json.hpp"
-#include "daemon/vrrp_orders.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 #include "vrrp/plan/stop_hold.hpp"

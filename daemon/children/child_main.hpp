@@ -1,8 +1,8 @@
 /// A child's whole life: logging, pid file, script runner and its engine on one loop.
 #pragma once
 
+#include "daemon/children/child_role.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/process/child_role.hpp"
 
 namespace sempervivum::daemon {
 

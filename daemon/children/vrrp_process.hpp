@@ -16,14 +16,14 @@
 
 #include "base/log.hpp"
 #include "base/script.hpp"
+#include "daemon/children/child_process.hpp"
+#include "daemon/children/sync_daemon.hpp"
+#include "daemon/children/vrrp_observer.hpp"
+#include "daemon/children/vrrp_reporter.hpp"
 #include "daemon/host/process_tuning.hpp"
 #include "daemon/ipc/handover.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/process/child_process.hpp"
-#include "daemon/sync_daemon.hpp"
-#include "daemon/vrrp_observer.hpp"
-#include "daemon/vrrp_reporter.hpp"
 #include "vrrp/engine.hpp"
 
 namespace sempervivum::daemon {

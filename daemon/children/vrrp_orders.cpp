@@ -1,4 +1,4 @@
-#include "daemon/vrrp_orders.hpp"
+#include "daemon/children/vrrp_orders.hpp"
 
 #include <fmt/format.h>
 

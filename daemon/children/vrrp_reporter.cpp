@@ -1,4 +1,4 @@
-#include "daemon/vrrp_reporter.hpp"
+#include "daemon/children/vrrp_reporter.hpp"
 
 #include <boost/asio/post.hpp>
 #include <deque>

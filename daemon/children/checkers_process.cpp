@@ -1,4 +1,4 @@
-#include "daemon/checkers_process.hpp"
+#include "daemon/children/checkers_process.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -12,6 +12,7 @@
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/children/server_orders.hpp"
 #include "daemon/dump/checkers_dump.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
@@ -19,7 +20,6 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "daemon/server_orders.hpp"
 
 namespace sempervivum::daemon {
 namespace {

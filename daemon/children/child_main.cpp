@@ -1,4 +1,4 @@
-#include "daemon/child_main.hpp"
+#include "daemon/children/child_main.hpp"
 
 #include <unistd.h>
 
@@ -7,8 +7,10 @@
 #include <memory>
 #include <optional>
 
-#include "daemon/bfd_process.hpp"
-#include "daemon/checkers_process.hpp"
+#include "daemon/children/bfd_process.hpp"
+#include "daemon/children/checkers_process.hpp"
+#include "daemon/children/child_process.hpp"
+#include "daemon/children/vrrp_process.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/privileges.hpp"
@@ -19,9 +21,7 @@
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "daemon/process/child_process.hpp"
 #include "daemon/scripts/script_runner.hpp"
-#include "daemon/vrrp_process.hpp"
 #include "event/side_thread.hpp"
 #include "vrrp/track/process_events.hpp"
 
