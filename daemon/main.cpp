@@ -8,16 +8,16 @@
 #include <new>
 #include <span>
 
-#include "daemon/check_command.hpp"
 #include "daemon/ctl/command_names.hpp"
-#include "daemon/genhash.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/run.hpp"
 #include "daemon/status/status_server.hpp"
-#include "daemon/trial_command.hpp"
+#include "daemon/tools/check_command.hpp"
+#include "daemon/tools/genhash.hpp"
+#include "daemon/tools/trial_command.hpp"
 #include "event/side_thread.hpp"
 #include "event/signals.hpp"
 

@@ -7,13 +7,13 @@
 
 #include "checkers/reload_preview.hpp"
 #include "daemon/api/preview.hpp"
-#include "daemon/check_command.hpp"
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/children/vrrp_process.hpp"
 #include "daemon/config/changed_settings.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/log/messages.hpp"
+#include "daemon/tools/check_command.hpp"
 #include "parser/output/dump.hpp"
 #include "vrrp/reload_preview.hpp"
 

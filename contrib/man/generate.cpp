@@ -12,10 +12,10 @@
 
 #include "completions.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "daemon/genhash.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "daemon/tools/genhash.hpp"
 #include "keyword_sections.hpp"
 #include "parser/findings/diagnostics.hpp"
 #include "troff.hpp"

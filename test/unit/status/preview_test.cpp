@@ -3,7 +3,7 @@
 #include "catch.hpp"
 #include "daemon/config/changed_settings.hpp"
 #include "daemon/ctl/reload_preview.hpp"
-#include "daemon/trial_command.hpp"
+#include "daemon/tools/trial_command.hpp"
 #include "pages.hpp"
 
 namespace preview_test {

@@ -1,4 +1,4 @@
-#include "daemon/trial_command.hpp"
+#include "daemon/tools/trial_command.hpp"
 
 #include <fmt/format.h>
 
@@ -14,12 +14,12 @@
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/probes/tls.hpp"
-#include "daemon/check_command.hpp"
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/script_runner.hpp"
+#include "daemon/tools/check_command.hpp"
 #include "parser/output/json.hpp"
 #include "parser/output/render.hpp"
 #include "parser/schema/secrets.hpp"

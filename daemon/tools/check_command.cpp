@@ -1,4 +1,4 @@
-#include "daemon/check_command.hpp"
+#include "daemon/tools/check_command.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

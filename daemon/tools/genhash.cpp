@@ -1,4 +1,4 @@
-#include "daemon/genhash.hpp"
+#include "daemon/tools/genhash.hpp"
 
 #include <fmt/format.h>
 
