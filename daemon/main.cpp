@@ -13,7 +13,7 @@
 #include "daemon/options/options.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
-#include "daemon/run.hpp"
+#include "daemon/parent/run.hpp"
 #include "daemon/status/status_server.hpp"
 #include "daemon/tools/check_command.hpp"
 #include "daemon/tools/genhash.hpp"

@@ -28,7 +28,8 @@ LAYERS = {
              "dump", "simulation"),
     "parser": ("findings", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),
-    "daemon": ("log", "options", "host", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl", "process", ""),
+    "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl",
+               "children", "tools", "parent", ""),
 }
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 UNFINISHED = re.compile(r"(?<!`)\b(TODO|FIXME|XXX|HACK)\b")

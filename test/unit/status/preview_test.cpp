@@ -1,8 +1,8 @@
 #include <boost/json.hpp>
 
 #include "catch.hpp"
-#include "daemon/config/changed_settings.hpp"
 #include "daemon/ctl/reload_preview.hpp"
+#include "daemon/parent/changed_settings.hpp"
 #include "daemon/tools/trial_command.hpp"
 #include "pages.hpp"
 

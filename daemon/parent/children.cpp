@@ -1,0 +1,155 @@
+#include "daemon/parent/children.hpp"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "base/expected.hpp"
+#include "daemon/log/messages.hpp"
+#include "vrrp/plan/stop_hold.hpp"
+
+namespace sempervivum::daemon {
+
+Children::Children(boost::asio::io_context &io, const Options &options, base::Log log,
+                   const Configurations &configurations, OnMessage on_message, std::function<void()> on_fatal)
+    : io_{io},
+      options_{options},
+      log_{log},
+      configurations_{configurations},
+      on_message_{std::move(on_message)},
+      on_fatal_{std::move(on_fatal)},
+      stop_timer_{io} {
+  for (const auto &row : child_table) all_.emplace_back(row.kind, io);
+}
+
+Child &Children::operator[](ChildKind kind) { return *std::ranges::find(all_, kind, &Child::kind); }
+
+bool Children::is_needed(ChildKind kind) const {
+  const auto &config = configurations_.upcoming()->config;
+  if (kind == ChildKind::bfd) return options_.run_bfd && !config.bfd_instances.empty();
+  if (kind == ChildKind::checkers)
+    return options_.run_checkers && (options_.run_all || !config.virtual_servers.empty());
+  const bool has_statics =
+      !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
+  return options_.run_vrrp && (options_.run_all || !config.instances.empty() || has_statics);
+}
+
+void Children::warn_if_idle() const {
+  if (std::ranges::none_of(all_, [this](const Child &child) { return is_needed(child.kind); }))
+    log_.warning(messages::nothing_to_run);
+}
+
+bool Children::any_running() const { return std::ranges::any_of(all_, &Child::running); }
+
+void Children::spawn(Child &child) {
+  auto ends = make_channel();
+  if (!ends) {
+    log_.error(messages::child_not_started, child.facts().name, ends.error().message());
+    return on_fatal_();
+  }
+  const auto parent = getpid();
+  io_.notify_fork(boost::asio::execution_context::fork_prepare);
+  const auto pid = fork();
+  const int error = errno;
+  if (pid == 0) return enter_child(child, std::move(ends->second), parent);
+  io_.notify_fork(boost::asio::execution_context::fork_parent);
+  if (pid > 0) return attach(child, std::move(ends->first), pid);
+  log_.error(messages::child_not_started, child.facts().name, base::errno_text(error));
+  respawn(child, 0);
+}
+
+/// notify_fork gives the child its own epoll instance, so destroying the parent's objects does not affect the parent.
+void Children::enter_child(const Child &child, base::UniqueFd control, pid_t parent) {
+  io_.notify_fork(boost::asio::execution_context::fork_child);
+  prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (getppid() != parent) raise(SIGTERM);
+  role_ = ChildRole{child.kind, std::move(control), configurations_.upcoming()};
+  io_.stop();
+}
+
+void Children::attach(Child &child, base::UniqueFd control, pid_t pid) {
+  child.pid = pid;
+  child.started = false;
+  child.retired = false;
+  child.configuration = configurations_.upcoming();
+  child.heartbeat.answered();
+  child.reports_due.clear();
+  child.channel = std::make_unique<ControlChannel>(
+      io_, std::move(control),
+      ControlChannel::Handlers{[this, &child](ControlMessage message) { on_message_(child, std::move(message)); },
+                               [] {}});
+  log_.info(messages::starting_child, child.facts().name, pid);
+}
+
+void Children::respawn(Child &child, pid_t died) {
+  const auto delay = child.delay.next();
+  if (died != 0) log_.error(messages::child_respawning, child.facts().name, died);
+  log_.info(messages::child_delayed, child.facts().name, delay.count());
+  lifeline_.call_after(child.timer, delay, [this, &child] {
+    if (!stopping_ && !child.running()) spawn(child);
+  });
+}
+
+void Children::retire(Child &child) {
+  child.timer.cancel();
+  if (!child.running() || std::exchange(child.retired, true)) return;
+  kill(child.pid, SIGTERM);
+  lifeline_.call_after(child.timer, stop_timeout(), [this, &child] { kill_if_running(child); });
+}
+
+void Children::check_heartbeat(Child &child, base::Duration limit) {
+  if (!child.running() || !child.started || stopping_) return;
+  switch (child.heartbeat.beat(base::Clock::now(), limit)) {
+    case Heartbeat::Need::nothing: return;
+    case Heartbeat::Need::question: child.channel->send({ControlMessage::Kind::ask}); return;
+    case Heartbeat::Need::end: break;
+  }
+  log_.error(messages::child_hangs, child.facts().name, child.pid, base::in_seconds(limit));
+  kill(child.pid, SIGKILL);
+}
+
+/// VRRP stops first. IPVS must keep balancing while this node still answers for a VIP, and the BFD sessions must stay
+/// up while a peer takes over.
+void Children::stop(bool may_stay, base::Fd service_socket) {
+  stopping_ = true;
+  for (auto &child : all_) child.timer.cancel();
+  lifeline_.call_after(stop_timer_, stop_timeout(), [this] {
+    for (const auto &child : all_) kill_if_running(child);
+  });
+  auto &vrrp = (*this)[ChildKind::vrrp];
+  auto &checkers = (*this)[ChildKind::checkers];
+  if (may_stay) hand_over(vrrp, {}, service_socket);
+  if (may_stay && (vrrp.stays || !vrrp.running()))
+    hand_over(checkers, vrrp.stays ? stops_after_vrrp : "", service_socket);
+  if (!vrrp.running() || vrrp.stays) return stop_others();
+  kill(vrrp.pid, SIGTERM);
+  lifeline_.call_after(checkers.timer, vrrp::time_to_release(configurations_.running().config),
+                       [this] { stop_others(); });
+}
+
+void Children::stop_others() {
+  for (const auto &child : all_)
+    if (child.running() && child.kind != ChildKind::vrrp && !child.stays) kill(child.pid, SIGTERM);
+}
+
+void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {
+  if (!options_.handover || !child.running() || !child.started || child.retired) return;
+  base::UniqueFd copy{fcntl(service_socket.number(), F_DUPFD_CLOEXEC, 0)};
+  child.stays = child.channel->send({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)});
+}
+
+base::Duration Children::stop_timeout() const { return vrrp::child_wait(configurations_.running().config); }
+
+void Children::kill_if_running(const Child &child) {
+  if (!child.running()) return;
+  log_.error("{} child process({}) did not stop within {} s: killed", child.facts().name, child.pid,
+             std::chrono::duration_cast<std::chrono::seconds>(stop_timeout()).count());
+  kill(child.pid, SIGKILL);
+}
+
+}  // namespace sempervivum::daemon

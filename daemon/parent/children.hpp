@@ -1,0 +1,122 @@
+/// The parent's child processes: starting, restarting and stopping them.
+///
+/// A child is forked without exec from inside the parent's event loop. In the child the loop then ends and role()
+/// is set. The caller destroys the parent's objects and becomes that child; pid files and sockets are not touched.
+///
+/// With --handover a stop leaves the VRRP and checker processes running for a successor (handover.hpp).
+#pragma once
+
+#include <sys/types.h>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/fd.hpp"
+#include "base/lifeline.hpp"
+#include "base/log.hpp"
+#include "daemon/children/child_role.hpp"
+#include "daemon/config/configuration.hpp"
+#include "daemon/ipc/control_channel.hpp"
+#include "daemon/options/child.hpp"
+#include "daemon/options/options.hpp"
+#include "daemon/parent/child_supervision.hpp"
+
+namespace sempervivum::daemon {
+
+struct Configurations {
+  std::shared_ptr<Configuration> accepted;
+  /// The configuration that a reload is applying. If a child refuses it, it becomes `accepted` once more.
+  std::shared_ptr<Configuration> candidate = {};
+
+  const Configuration &running() const { return *accepted; }
+  /// Returns the configuration with which a child would be started now.
+  const std::shared_ptr<Configuration> &upcoming() const { return candidate ? candidate : accepted; }
+};
+
+struct Child {
+  Child(ChildKind which, boost::asio::io_context &io) : kind{which}, timer{io} {}
+
+  bool running() const { return pid != 0; }
+  const ChildTraits &facts() const { return traits(kind); }
+
+  ChildKind kind;
+  pid_t pid = 0;
+  /// It has reported that its startup is complete.
+  bool started = false;
+  /// The configuration no longer needs it, and it has been sent SIGTERM.
+  bool retired = false;
+  /// It has been told to wait for a successor.
+  bool stays = false;
+  /// The configuration that it was started with or has reloaded since.
+  std::shared_ptr<Configuration> configuration;
+  std::unique_ptr<ControlChannel> channel;
+  RespawnDelay delay;
+  Heartbeat heartbeat;
+  /// The status reports that were requested and have not arrived.
+  std::set<std::string> reports_due;
+  /// Restarts it if it is not running. Kills it if it does not exit when retired, or does not answer a reload.
+  boost::asio::steady_timer timer;
+};
+
+class Children {
+ public:
+  using OnMessage = std::function<void(Child &child, ControlMessage message)>;
+
+  /// `on_fatal` is called if no channel to a child can be created.
+  Children(boost::asio::io_context &io, const Options &options, base::Log log, const Configurations &configurations,
+           OnMessage on_message, std::function<void()> on_fatal);
+
+  auto begin() { return all_.begin(); }
+  auto end() { return all_.end(); }
+  Child &operator[](ChildKind kind);
+
+  /// Returns whether the upcoming configuration needs this child.
+  bool is_needed(ChildKind kind) const;
+  void warn_if_idle() const;
+  bool any_running() const;
+  bool is_stopping() const { return stopping_; }
+  /// Is set only in a newly forked child, which must then return to the event loop without further action.
+  std::optional<ChildRole> &role() { return role_; }
+
+  void spawn(Child &child);
+  /// Starts the child again after a delay. `died` is its previous pid, or 0.
+  void respawn(Child &child, pid_t died);
+  /// Stops a child that is no longer needed.
+  void retire(Child &child);
+  /// Asks the child whether it is alive, and kills it if it has not answered for `limit`.
+  void check_heartbeat(Child &child, base::Duration limit);
+
+  /// Stops all children, and kills those that remain after child_wait_time. With `may_stay` and --handover they wait
+  /// for a successor instead; `service_socket` tells them whether the service is stopped or restarted.
+  void stop(bool may_stay, base::Fd service_socket);
+  /// Sends SIGTERM to all children except the VRRP process and those that stay.
+  void stop_others();
+
+ private:
+  void enter_child(const Child &child, base::UniqueFd control, pid_t parent);
+  void attach(Child &child, base::UniqueFd control, pid_t pid);
+  void hand_over(Child &child, std::string_view text, base::Fd service_socket) const;
+  base::Duration stop_timeout() const;
+  void kill_if_running(const Child &child);
+
+  boost::asio::io_context &io_;
+  const Options &options_;
+  base::Log log_;
+  const Configurations &configurations_;
+  OnMessage on_message_;
+  std::function<void()> on_fatal_;
+  std::deque<Child> all_;
+  std::optional<ChildRole> role_;
+  bool stopping_ = false;
+  boost::asio::steady_timer stop_timer_;
+  base::Lifeline lifeline_;
+};
+
+}  // namespace sempervivum::daemon

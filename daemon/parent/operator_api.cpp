@@ -1,0 +1,189 @@
+#include "daemon/parent/operator_api.hpp"
+
+#include <unistd.h>
+
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/wall_time.hpp"
+#include "daemon/api/json.hpp"
+#include "daemon/api/page.hpp"
+#include "daemon/api/report_names.hpp"
+#include "daemon/options/version.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+/// This is less than the status process waits between two requests.
+constexpr base::Duration min_request_interval = std::chrono::milliseconds{150};
+/// Limits the wait for a disk or name service that hangs.
+constexpr std::chrono::seconds preview_timeout{30};
+
+}  // namespace
+
+OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
+                         const Configurations &configurations, Children &children, Preview preview,
+                         std::function<void(ReloadRule)> request_reload)
+    : io_{io},
+      sockets_{std::move(sockets)},
+      configurations_{configurations},
+      children_{children},
+      preview_{std::move(preview)},
+      orders_{io},
+      order_store_{io, log, sockets_.control.path},
+      files_{io, options, [this] { send_own_status(); }},
+      report_writer_{io, configurations, events_},
+      status_service_{io, log, [this](const std::string &what) { request_status(what); }},
+      control_service_{io, log,
+                       [this, reload = std::move(request_reload)](ReloadRule rule, ControlService::Reloaded done) {
+                         waiting_for_next_.push_back(std::move(done));
+                         reload(rule);
+                       },
+                       [this](ChildKind kind, ControlOrder order, AnswerTo answer) {
+                         execute(kind, std::move(order), std::move(answer));
+                       }} {
+  control_service_.serve("/v1/reload/dry-run", "", [this](const HttpRequest &request, HttpServer::Respond respond) {
+    this->preview(request, std::move(respond));
+  });
+  control_service_.serve("/v1/report", "Report", [this](const HttpRequest &, HttpServer::Respond respond) {
+    report_writer_.request(children_[ChildKind::vrrp], std::move(respond));
+  });
+}
+
+void OperatorApi::open() {
+  status_service_.open(sockets_.status);
+  control_service_.open(sockets_.control);
+}
+
+void OperatorApi::on_message(Child &child, ControlMessage message) {
+  switch (message.kind) {
+    case ControlMessage::Kind::events:
+      for (auto &event : read_events(message.text)) events_.add(std::move(event));
+      return send_new_events();
+    case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.file));
+    case ControlMessage::Kind::order_answer: return orders_.take(message);
+    case ControlMessage::Kind::standing_orders:
+      // They arrive before the answer to the command that has changed them.
+      if (auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{})
+        order_store_.keep(std::move(*text));
+      return;
+    default: return;
+  }
+}
+
+void OperatorApi::preview(const HttpRequest &request, HttpServer::Respond respond) {
+  const auto body = read_json(request.body);
+  const std::string file{text_of(as_object(body), "file")};
+  auto answer = [respond = std::move(respond)](std::optional<std::string> result) {
+    if (!result) return respond({503, "the file could not be read in time\n"});
+    respond({200, std::move(*result), "application/json"});
+  };
+  const auto number = ++last_preview_;
+  auto begun = SideProcess::begin(
+      io_, [this, file, rule = reload_rule(request)] { return preview_(configurations_.running(), file, rule); },
+      preview_timeout,
+      [this, number, answer](std::optional<std::string> result) {
+        previews_.erase(number);
+        answer(std::move(result));
+      });
+  if (!begun) return answer(std::nullopt);
+  previews_.emplace(number, std::move(*begun));
+}
+
+/// The status process is untrusted, so its requests are validated and rate-limited.
+void OperatorApi::request_status(const std::string &what) {
+  if (what.starts_with(events_name)) return request_events(std::string_view{what}.substr(events_name.size()));
+  if (!what.empty() && what != json_dump_name) return;
+  const auto now = base::Clock::now();
+  if (now - status_requested_at_ < min_request_interval && what.empty()) return;
+  if (what.empty()) {
+    status_requested_at_ = now;
+    files_.update(configurations_.running());
+  }
+  for (auto &child : children_) {
+    if (!child.running() || !child.started) continue;
+    if (!what.empty() && child.kind != ChildKind::vrrp) continue;
+    // Requests must not pile up for a child that hangs.
+    if (!child.reports_due.insert(what).second) continue;
+    child.channel->send({ControlMessage::Kind::report_wanted, what});
+  }
+}
+
+void OperatorApi::on_status(Child &child, const std::string &what, base::UniqueFd report) {
+  child.reports_due.erase(what);
+  if (what == record_name) {
+    auto record = report ? read_memory_file(report.borrow()) : std::string{};
+    return report_writer_.finish(record.value_or(""));
+  }
+  status_service_.pass_on(what.empty() ? child.facts().pid_file : what, std::move(report));
+}
+
+void OperatorApi::send_own_status() {
+  ParentReport report{.daemon = {std::string{own_version()}, getpid(), base::rounded(reloads_.started)},
+                      .reload = {.ok = reloads_.ok,
+                                 .at = base::rounded(reloads_.at),
+                                 .succeeded_at = base::rounded(reloads_.succeeded_at),
+                                 .file_is_newer = files_.differs(),
+                                 .skipped_errors = reloads_.skipped_errors}};
+  for (const auto &child : children_) {
+    if (!children_.is_needed(child.kind) && !child.running()) continue;
+    report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
+  }
+  if (auto file = memory_file("report", record::to_json(report))) status_service_.pass_on("parent", std::move(*file));
+}
+
+void OperatorApi::execute(ChildKind kind, ControlOrder order, AnswerTo answer) {
+  const auto &child = children_[kind];
+  const bool runs = child.running() && child.started && !child.retired && !children_.is_stopping();
+  orders_.give(kind, runs ? child.channel.get() : nullptr, std::move(order),
+               [this, answer = std::move(answer)](const OrderAnswer &told) {
+                 status_service_.pass_on(outdated_name, {});
+                 order_store_.when_written([answer, told](bool written) {
+                   auto result = told;
+                   if (!written && result.status == 200) result.status = not_written;
+                   answer(result);
+                 });
+               });
+}
+
+void OperatorApi::on_reload_begin() {
+  reloads_.read_at = base::seconds_since_1970();
+  waiting_ = std::exchange(waiting_for_next_, {});
+}
+
+void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_errors) {
+  reloads_.ok = result.taken;
+  reloads_.skipped_errors = skipped_errors;
+  reloads_.at = base::seconds_since_1970();
+  if (result.taken) {
+    reloads_.succeeded_at = reloads_.read_at;
+    files_.reset();
+  }
+  // The problems quote the configuration, which other users must not see.
+  add_event(EventKind::reload, {}, result.taken ? "reloaded" : "refused: the log says why");
+  status_service_.pass_on(outdated_name, {});
+  for (const auto &done : std::exchange(waiting_, {})) done(result);
+}
+
+void OperatorApi::add_event(EventKind kind, const std::string &name, const std::string &text) {
+  events_.add({.at = base::Clock::now(), .kind = kind, .name = name, .text = text});
+  send_new_events();
+}
+
+void OperatorApi::request_events(std::string_view after) {
+  awaited_after_ = base::leading_number<EventHistory::Id>(after);
+  // A status process that has just started needs an answer even if there are no events.
+  if (after.empty() && events_.last() == 0) status_service_.pass_on(events_name, {});
+  send_new_events();
+}
+
+/// Sends all new events at once, and no more until the status process asks again.
+void OperatorApi::send_new_events() {
+  if (!awaited_after_ || events_.last() <= *awaited_after_) return;
+  std::string lines;
+  for (const auto &event : events_.after(*std::exchange(awaited_after_, std::nullopt))) lines += record::to_json(event);
+  auto file = memory_file("events", lines);
+  if (file) status_service_.pass_on(events_name, std::move(*file));
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,98 @@
+/// The parent's side of the status and control sockets: status reports, events, commands, dry runs and reports.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/ipc/events.hpp"
+#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/side_process.hpp"
+#include "daemon/parent/children.hpp"
+#include "daemon/parent/control_service.hpp"
+#include "daemon/parent/file_comparison.hpp"
+#include "daemon/parent/order_store.hpp"
+#include "daemon/parent/report_writer.hpp"
+#include "daemon/parent/status_service.hpp"
+
+namespace sempervivum::daemon {
+
+struct OperatorSockets {
+  SocketPlace status;
+  SocketPlace control;
+};
+
+class OperatorApi {
+ public:
+  /// Returns, as JSON, what a reload of `file` would change. It is called in a side process.
+  using Preview = std::function<std::string(const Configuration &running, const std::string &file, ReloadRule rule)>;
+
+  OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
+              const Configurations &configurations, Children &children, Preview preview,
+              std::function<void(ReloadRule)> request_reload);
+
+  void open();
+  /// Ends the dry runs that are in progress.
+  void stop() { previews_.clear(); }
+
+  /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
+  void on_message(Child &child, ControlMessage message);
+  void on_death(const Child &child) { orders_.end(child.kind); }
+  void on_reload_begin();
+  void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
+  void add_event(EventKind kind, const std::string &name, const std::string &text);
+
+  /// Returns the holds and the maintenance that a new VRRP process starts with.
+  const std::string &stored_orders() const { return order_store_.text(); }
+
+ private:
+  /// Times are seconds since 1970.
+  struct ReloadRecord {
+    double started = base::seconds_since_1970();
+    /// When the last reload began to read the files, and when the last successful one did.
+    double read_at = started;
+    double succeeded_at = started;
+    double at = started;
+    bool ok = true;
+    std::size_t skipped_errors = 0;
+  };
+
+  void request_status(const std::string &what);
+  void on_status(Child &child, const std::string &what, base::UniqueFd report);
+  void send_own_status();
+  void execute(ChildKind kind, ControlOrder order, AnswerTo answer);
+  void preview(const HttpRequest &request, HttpServer::Respond respond);
+  /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
+  void request_events(std::string_view after);
+  void send_new_events();
+
+  boost::asio::io_context &io_;
+  OperatorSockets sockets_;
+  const Configurations &configurations_;
+  Children &children_;
+  Preview preview_;
+  std::map<unsigned, std::unique_ptr<SideProcess>> previews_;
+  unsigned last_preview_ = 0;
+  ReloadRecord reloads_;
+  /// The clients that wait for the end of the current reload, and of the next one.
+  std::vector<ControlService::Reloaded> waiting_;
+  std::vector<ControlService::Reloaded> waiting_for_next_;
+  base::Instant status_requested_at_{};
+  PendingOrders orders_;
+  OrderStore order_store_;
+  EventHistory events_;
+  /// The status process waits for the events after this one.
+  std::optional<EventHistory::Id> awaited_after_;
+  FileComparison files_;
+  ReportWriter report_writer_;
+  StatusService status_service_;
+  ControlService control_service_;
+};
+
+}  // namespace sempervivum::daemon

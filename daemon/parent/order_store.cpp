@@ -1,0 +1,61 @@
+#include "daemon/parent/order_store.hpp"
+
+#include <utility>
+
+namespace sempervivum::daemon {
+namespace {
+
+constexpr std::chrono::seconds longest_writing{5};
+
+}  // namespace
+
+OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
+    : io_{io}, log_{log} {
+  if (control_socket.empty()) return;
+  files_ = adopted_order_files(control_socket);
+  const auto record = load_orders(files_);
+  if (!record.damaged.empty())
+    log_.warning("What keepalivedctl was told before is lost: {} is damaged", record.damaged);
+  text_ = written_ = to_json(record.orders);
+}
+
+void OrderStore::keep(std::string text) {
+  text_ = std::move(text);
+  write();
+}
+
+void OrderStore::when_written(std::function<void(bool written)> done) {
+  if (!writing_) return done(!failed_);
+  waiting_.push_back(std::move(done));
+}
+
+void OrderStore::write() {
+  if (writing_ || files_.held.empty() || (text_ == written_ && !failed_)) return;
+  being_written_ = text_;
+  auto begun = SideProcess::begin(
+      io_,
+      [this]() -> std::string {
+        vrrp::StandingOrders orders;
+        read_orders(being_written_, orders);
+        const auto saved = save_orders(files_, orders);
+        return saved ? "" : saved.error().message();
+      },
+      longest_writing, [this](const std::optional<std::string> &trouble) { finish(trouble); });
+  if (begun)
+    writing_ = std::move(*begun);
+  else
+    finish(begun.error().message());
+}
+
+void OrderStore::finish(const std::optional<std::string> &trouble) {
+  writing_.reset();
+  failed_ = !trouble || !trouble->empty();
+  if (failed_)
+    log_.error("What keepalivedctl has been told will be forgotten at a restart: {}",
+               trouble.value_or("the disk does not answer"));
+  written_ = being_written_;
+  if (!failed_ && text_ != written_) return write();
+  for (const auto &done : std::exchange(waiting_, {})) done(!failed_);
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,187 @@
+#include "daemon/parent/reload.hpp"
+
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <cerrno>
+#include <utility>
+
+#include "base/expected.hpp"
+#include "daemon/log/messages.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+/// Limits the wait for a disk or name service that hangs, so that the next reload can try again.
+constexpr std::chrono::minutes reading_timeout{1};
+/// A child that does not answer for this many rounds is killed. A pause of the whole machine counts as one round.
+constexpr std::chrono::seconds answer_round{10};
+constexpr int answer_rounds = 6;
+
+}  // namespace
+
+Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript, const ServiceManager &manager,
+               Configurations &configurations, Children &children, Load load, Callbacks callbacks)
+    : log_{transcript},
+      manager_{manager},
+      configurations_{configurations},
+      children_{children},
+      callbacks_{std::move(callbacks)},
+      clock_{io, log, [this] { request(ReloadRule::tolerant); }},
+      names_{io, log, [this] { distribute_names(); }},
+      reading_{io, [this, read = std::move(load)] { return read(configurations_.running()); },
+               [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); }},
+      first_mistakes_{configurations.running().mistakes} {}
+
+void Reload::start() {
+  const auto &global = configurations_.running().config.global;
+  clock_.follow(global.files);
+  names_.follow(global);
+}
+
+void Reload::request(ReloadRule rule) {
+  if (children_.is_stopping()) return;
+  if (!reading_.busy() && !configurations_.candidate) return begin(rule);
+  // A signal must not be lost because a strict request shares its reload.
+  if (queued_rule_ != ReloadRule::tolerant) queued_rule_ = rule;
+  log_.info("Reload requested while one is in progress: queued");
+}
+
+void Reload::begin(ReloadRule rule) {
+  rule_ = rule;
+  const auto begun = reading_.begin(reading_timeout);
+  log_.info(messages::reloading);
+  manager_.reloading();
+  callbacks_.began();
+  if (begun) return;
+  log_.error(messages::reload_failed, begun.error().message());
+  finish(false);
+}
+
+void Reload::finish(bool succeeded) {
+  manager_.ready();
+  callbacks_.ended(succeeded);
+  if (const auto rule = std::exchange(queued_rule_, std::nullopt)) begin(*rule);
+}
+
+void Reload::on_loaded(ConfigReading::Result loaded) {
+  if (!loaded) {
+    log_.error(messages::reload_failed, loaded.error());
+    return finish(false);
+  }
+  for (const auto &line : loaded->lines) log_.write(line.severity, "{}", line.text);
+  if (const auto reason = reason_to_refuse(configurations_.running(), *loaded, rule_); !reason.empty()) {
+    log_.error("{}", reason);
+    return finish(false);
+  }
+  configurations_.candidate = std::move(loaded->configuration);
+  distribute();
+}
+
+/// Has all children apply the candidate.
+void Reload::distribute() {
+  course_.begin();
+  auto &configuration = *configurations_.candidate;
+  configuration.names.learn(names_.known(configuration.config.global));
+  children_.warn_if_idle();
+  for (auto &child : children_) {
+    update(child);
+    if (children_.role() || children_.is_stopping()) return;
+  }
+  // This forks, so it comes after the children have been notified.
+  names_.follow(configuration.config.global);
+  conclude();
+}
+
+void Reload::update(Child &child) {
+  if (!children_.is_needed(child.kind)) return children_.retire(child);
+  if (child.running() && child.configuration == configurations_.candidate) return;
+  course_.ask(child.kind);
+  // A child that is already exiting is started again when it has exited.
+  if (child.retired && child.running()) return;
+  if (child.running()) return send_candidate(child);
+  child.timer.cancel();
+  children_.spawn(child);
+}
+
+void Reload::send_candidate(Child &child) {
+  const auto &configuration = *configurations_.candidate;
+  auto file = memory_file("keepalived.conf", configuration.snapshot);
+  auto names = names_.known(configuration.config.global).serialise();
+  if (file && child.channel->send({ControlMessage::Kind::reload, std::move(names), std::move(*file)}))
+    return expect_answer(child, answer_rounds);
+  const int error = file ? errno : file.error().code;
+  // The child has died, and SIGCHLD is pending.
+  if (error == EPIPE || error == ECONNRESET) return;
+  log_.error(messages::reload_failed,
+             fmt::format("the {} child process cannot be told: {}", child.facts().name, base::errno_text(error)));
+  course_.answer(child.kind, false);
+}
+
+void Reload::expect_answer(Child &child, int rounds) {
+  lifeline_.call_after(child.timer, answer_round, [this, &child, rounds] {
+    if (!child.running()) return;
+    if (rounds > 1) return expect_answer(child, rounds - 1);
+    log_.error(messages::child_hangs, child.facts().name, child.pid, (answer_rounds * answer_round).count());
+    kill(child.pid, SIGKILL);
+  });
+}
+
+void Reload::on_answer(Child &child, const std::string &failure) {
+  if (!configurations_.candidate) return;
+  if (!child.retired) child.timer.cancel();
+  if (failure.empty())
+    child.configuration = configurations_.candidate;
+  else
+    log_.error(messages::reload_failed, failure);
+  course_.answer(child.kind, failure.empty());
+  conclude();
+}
+
+bool Reload::on_death(Child &child, pid_t died, bool permanent) {
+  if (!configurations_.candidate) return false;
+  if (rolling_back_) {
+    course_.answer(child.kind, false);
+    conclude();
+    return false;
+  }
+  if (course_.survives(child.kind, permanent)) {
+    log_.error(messages::child_respawning, child.facts().name, died);
+    children_.spawn(child);
+    return true;
+  }
+  log_.error(messages::reload_failed,
+             fmt::format("the {} child process ends with the new configuration", child.facts().name));
+  conclude();
+  return true;
+}
+
+void Reload::conclude() {
+  if (children_.is_stopping() || course_.verdict() == ReloadCourse::Verdict::open) return;
+  if (course_.verdict() == ReloadCourse::Verdict::taken || rolling_back_) return accept_candidate();
+  rolling_back_ = true;
+  configurations_.candidate = configurations_.accepted;
+  distribute();
+}
+
+void Reload::accept_candidate() {
+  configurations_.accepted = std::exchange(configurations_.candidate, nullptr);
+  configurations_.accepted->proven = true;
+  callbacks_.settled();
+  const bool succeeded = !std::exchange(rolling_back_, false);
+  if (succeeded) log_.info(messages::reload_complete);
+  clock_.follow(configurations_.running().config.global.files);
+  distribute_names();
+  finish(succeeded);
+}
+
+/// Sends the resolved host names to the children.
+void Reload::distribute_names() {
+  auto &configuration = *configurations_.upcoming();
+  const auto known = names_.known(configuration.config.global);
+  configuration.names.learn(known);
+  for (const auto &child : children_)
+    if (child.running()) child.channel->send({ControlMessage::Kind::names, known.serialise()});
+}
+
+}  // namespace sempervivum::daemon

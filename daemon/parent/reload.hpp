@@ -1,0 +1,83 @@
+/// Carries out a reload in the parent, from the request to the last child's answer.
+///
+/// A side process reads and checks the new configuration, so that the parent never waits for disks and name services.
+/// Unless the ReloadRule refuses it, each running child receives a snapshot and answers (ReloadCourse). If one child
+/// refuses, the others return to the old configuration. A reload that is requested meanwhile is queued.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/host/service_manager.hpp"
+#include "daemon/parent/children.hpp"
+#include "daemon/parent/config_reading.hpp"
+#include "daemon/parent/name_finder.hpp"
+#include "daemon/parent/reload_clock.hpp"
+#include "daemon/parent/reload_course.hpp"
+
+namespace sempervivum::daemon {
+
+class Reload {
+ public:
+  /// Reads the configuration files. It is called in a side process.
+  using Load = std::function<LoadedConfiguration(const Configuration &running)>;
+
+  struct Callbacks {
+    std::function<void()> began;
+    /// All children run the accepted configuration again, which is the new one or the old one.
+    std::function<void()> settled;
+    std::function<void(bool succeeded)> ended;
+  };
+
+  /// What is logged to `transcript` during a reload is also sent to the client that requested it.
+  Reload(boost::asio::io_context &io, base::Log log, base::Log transcript, const ServiceManager &manager,
+         Configurations &configurations, Children &children, Load load, Callbacks callbacks);
+
+  /// Starts watching reload_time_file and resolving the host names of the configuration.
+  void start();
+  void request(ReloadRule rule);
+  void abandon() { reading_.abandon(); }
+
+  /// A child has applied the candidate, or `failure` says why it has not.
+  void on_answer(Child &child, const std::string &failure);
+  /// Handles the death of a child during a reload. Returns false if the caller has to handle it as usual.
+  bool on_death(Child &child, pid_t died, bool permanent);
+
+  /// Returns how many errors of the running configuration came with a reload.
+  std::size_t skipped_errors() const { return new_mistakes(first_mistakes_, configurations_.running().mistakes); }
+
+ private:
+  void begin(ReloadRule rule);
+  void on_loaded(ConfigReading::Result loaded);
+  void distribute();
+  void update(Child &child);
+  void send_candidate(Child &child);
+  void expect_answer(Child &child, int rounds);
+  void conclude();
+  void accept_candidate();
+  void finish(bool succeeded);
+  void distribute_names();
+
+  base::Log log_;
+  const ServiceManager &manager_;
+  Configurations &configurations_;
+  Children &children_;
+  Callbacks callbacks_;
+  ReloadClock clock_;
+  NameFinder names_;
+  ConfigReading reading_;
+  ReloadCourse course_;
+  bool rolling_back_ = false;
+  ReloadRule rule_ = ReloadRule::tolerant;
+  /// The rule of the queued reload, if there is one.
+  std::optional<ReloadRule> queued_rule_;
+  /// The errors of the configuration at startup.
+  std::vector<std::string> first_mistakes_;
+  base::Lifeline lifeline_;
+};
+
+}  // namespace sempervivum::daemon

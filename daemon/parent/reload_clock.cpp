@@ -1,0 +1,111 @@
+#include "daemon/parent/reload_clock.hpp"
+
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+#include "base/expected.hpp"
+#include "base/fd.hpp"
+#include "base/kernel_calls.hpp"
+#include "daemon/log/messages.hpp"
+#include "event/messages.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+WallTime now() { return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()); }
+
+std::string why() { return base::errno_text(errno); }
+
+}  // namespace
+
+ReloadClock::ReloadClock(boost::asio::io_context &io, base::Log log, std::function<void()> due)
+    : log_{log}, due_{std::move(due)}, timer_{io}, file_{io, [this](const std::string &path, const std::string &lost) {
+                                                           if (!lost.empty())
+                                                             log_.error(messages::reload_time_unwatched, path, lost);
+                                                           look();
+                                                         }} {}
+
+void ReloadClock::follow(const parser::FileSettings &files) {
+  repeat_ = files.reload_repeat;
+  const auto wanted = files.reload_time_file.value_or("");
+  if (wanted != path_) {
+    file_.keep_only({});
+    timer_.close();
+    path_ = watch(wanted) ? wanted : std::string{};
+  }
+  look();
+}
+
+bool ReloadClock::watch(const std::string &path) {
+  if (path.empty()) return false;
+  base::UniqueFd clock{timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
+  const auto followed = clock ? file_.follow(path) : base::unexpected(event::FileWatch::Refusal{.why = why()});
+  if (!followed) {
+    log_.error(messages::reload_time_unwatched, path, followed.error().why);
+    return false;
+  }
+  timer_.assign(clock.release());
+  wait_for_time();
+  return true;
+}
+
+/// What the file says now.
+void ReloadClock::look() {
+  const auto text = path_.empty() ? std::string{} : event::beginning_of(path_);
+  const auto time = parse_reload_time(text);
+  if (!time && !text.empty()) log_.error(messages::reload_time_bad, event::printable(text));
+  schedule(time);
+}
+
+void ReloadClock::schedule(const std::optional<ReloadTime> &time) {
+  const auto moment = time ? next_moment(*time, now()) : std::nullopt;
+  if (time && !moment) log_.warning(messages::reload_time_past);
+  time_ = time;
+  arm(moment);
+}
+
+void ReloadClock::arm(std::optional<WallTime> moment) {
+  const auto before = std::exchange(moment_, moment);
+  if (before == moment) return;
+  if (!before)
+    log_.info(messages::reload_scheduled, local_text(*moment));
+  else if (!moment)
+    log_.info(messages::reload_unscheduled, local_text(*before));
+  else
+    log_.info(messages::reload_moved, local_text(*before), local_text(*moment));
+  if (timer_.is_open()) set_timer();
+}
+
+/// Also told when somebody sets the clock.
+void ReloadClock::set_timer() {
+  itimerspec when{};
+  if (moment_) when.it_value.tv_sec = static_cast<std::time_t>(moment_->time_since_epoch().count());
+  timerfd_settime(timer_.native_handle(), TFD_TIMER_ABSTIME | base::kernel::timer_cancel_on_set, &when, nullptr);
+}
+
+void ReloadClock::wait_for_time() {
+  lifeline_.when_readable(timer_, [this] {
+    if (!timer_.is_open()) return;
+    wait_for_time();
+    take_time();
+  });
+}
+
+void ReloadClock::take_time() {
+  std::uint64_t times = 0;
+  const bool reached = read(timer_.native_handle(), &times, sizeof times) == sizeof times;
+  // Somebody has set the clock.
+  if (!reached) return look();
+  moment_.reset();
+  if (repeat_ && time_ && !time_->date)
+    schedule(time_);
+  else if (unlink(path_.c_str()) != 0 && errno != ENOENT)
+    log_.error(messages::reload_time_stays, path_, why());
+  due_();
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,124 @@
+#include "daemon/parent/reload_preview.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <set>
+
+#include "checkers/reload_preview.hpp"
+#include "daemon/api/preview.hpp"
+#include "daemon/children/checkers_process.hpp"
+#include "daemon/children/vrrp_process.hpp"
+#include "daemon/config/configuration.hpp"
+#include "daemon/config/host_facts.hpp"
+#include "daemon/log/messages.hpp"
+#include "daemon/parent/changed_settings.hpp"
+#include "daemon/tools/check_command.hpp"
+#include "parser/output/dump.hpp"
+#include "vrrp/reload_preview.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+template <class Kind>
+Change to_change(Kind kind) {
+  if (kind == Kind::added) return Change::added;
+  if (kind == Kind::removed) return Change::removed;
+  return kind == Kind::changed ? Change::changed : Change::drained;
+}
+
+/// A configuration as --dump-config=json prints it, in which every keyword can be compared.
+struct Dump {
+  explicit Dump(const parser::Config &config) : keywords{as_object(read_json(parser::dump_json(config)))} {}
+
+  boost::json::object keywords;
+  NamedBlocks instances{keywords, "vrrp_instance"};
+};
+
+std::optional<int> priority_of(const vrrp::InstancePlan *instance) {
+  return instance == nullptr ? std::nullopt : std::optional<int>{instance->router.priority.value()};
+}
+
+InstancePreview preview_of(const Dump &before, const Dump &after, const vrrp::InstanceChange &change) {
+  const auto &known = change.after != nullptr ? *change.after : *change.before;
+  InstancePreview preview{.name = known.name,
+                          .change = to_change(change.kind),
+                          .priority = {priority_of(change.before), priority_of(change.after)},
+                          .preempts = !known.router.nopreempt,
+                          .new_addresses = change.new_addresses,
+                          .lost_addresses = change.lost_addresses,
+                          .scripts = change.scripts,
+                          .keeps_peers = change.keeps_peers,
+                          .lost_peers = change.lost_peers};
+  if (change.before != nullptr) preview.was = change.before->name;
+  if (change.replaces != nullptr) preview.replaces = change.replaces->name;
+  const auto *previous = change.before != nullptr ? change.before : change.replaces;
+  if (previous == nullptr || change.after == nullptr) return preview;
+  auto old = before.instances[previous->name];
+  auto fresh = after.instances[change.after->name];
+  for (const auto *listed : {"NAME", "priority", "virtual_ipaddress", "virtual_ipaddress_excluded"}) {
+    old.erase(listed);
+    fresh.erase(listed);
+  }
+  preview.settings = changed_settings(old, fresh);
+  return preview;
+}
+
+ServicePreview preview_of(const Dump &before, const Dump &after, const checkers::ServiceChange &change) {
+  ServicePreview preview{.service = change.service,
+                         .change = to_change(change.kind),
+                         .loses_quorum = change.loses_quorum,
+                         .scripts = change.scripts};
+  for (const auto &server : change.servers)
+    preview.servers.push_back({server.server, to_change(server.kind), {server.weight_before, server.weight}});
+  if (preview.change == Change::changed)
+    preview.settings = changed_settings(block_at(before.keywords, "virtual_server", change.given_before),
+                                        block_at(after.keywords, "virtual_server", change.given));
+  return preview;
+}
+
+/// What the VRRP process would refuse: an interface that is not there, and was not before.
+std::string missing_interface(const parser::Config &running, const parser::Config &config) {
+  if (config.global.dynamic_interfaces != parser::DynamicInterfaces::no) return {};
+  std::set<std::string> known;
+  for (const auto &instance : running.instances)
+    if (instance.interface) known.insert(*instance.interface);
+  const ThisHost host;
+  for (const auto &instance : config.instances)
+    if (instance.interface && !known.contains(*instance.interface) && !host.interface_exists(*instance.interface))
+      return fmt::format(messages::reload_failed,
+                         fmt::format(messages::no_such_interface, *instance.interface, instance.name));
+  return {};
+}
+
+void compare(const Configuration &running, const Configuration &fresh, ReloadPreview &preview) {
+  const Dump before{running.config};
+  const Dump after{fresh.config};
+  const auto vrrp_before = VrrpProcess::plan(running);
+  const auto vrrp_after = VrrpProcess::plan(fresh);
+  const auto checkers_after = checkers_plan(fresh);
+  for (const auto &change : vrrp::preview_reload(vrrp_before, vrrp_after))
+    preview.instances.push_back(preview_of(before, after, change));
+  for (const auto &change : checkers::preview_reload(checkers_plan(running), checkers_after))
+    preview.services.push_back(preview_of(before, after, change));
+  preview.settings = changed_blocks(before.keywords, after.keywords, {"vrrp_instance", "virtual_server"});
+  preview.changes = preview.instances.size() + preview.services.size() + preview.settings.size();
+  preview.instance_count = vrrp_after.instances.size();
+  preview.service_count = checkers_after.services.size();
+}
+
+}  // namespace
+
+std::string reload_preview(const Options &options, const Configuration &running, const std::string &file,
+                           ReloadRule rule) {
+  auto chosen = options;
+  if (!file.empty()) chosen.config_file = file;
+  const auto loaded = load_configuration(chosen, {}, &running);
+  auto why = reason_to_refuse(running, loaded, rule);
+  if (why.empty()) why = missing_interface(running.config, loaded.configuration->config);
+  ReloadPreview preview{.ok = why.empty(), .file = chosen.config_file, .why = why, .findings = findings_of(chosen)};
+  if (preview.ok) compare(running, *loaded.configuration, preview);
+  return record::to_json(preview);
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,77 @@
+#include "daemon/parent/report_writer.hpp"
+
+#include <fmt/format.h>
+#include <sys/utsname.h>
+
+#include <map>
+#include <utility>
+
+#include "base/host_name.hpp"
+#include "daemon/api/report_lines.hpp"
+#include "daemon/api/report_names.hpp"
+#include "daemon/options/version.hpp"
+#include "parser/output/dump.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+constexpr std::chrono::seconds record_timeout{2};
+/// This is enough for thousands of instances.
+constexpr std::chrono::seconds writing_timeout{10};
+
+std::string first_line() {
+  utsname kernel{};
+  uname(&kernel);
+  return record::to_json(ReportHeader{report_version, base::short_host_name(), std::string{own_version()},
+                                      fmt::format("{} {}", kernel.sysname, kernel.release),
+                                      base::seconds_since_1970()});
+}
+
+/// Equal secrets have equal marks, short enough for an auth_pass.
+std::string configuration_line(const parser::Config &config) {
+  std::map<std::string, std::string, std::less<>> marks;
+  const auto conceal = [&](std::string_view secret) {
+    return marks.try_emplace(std::string{secret}, fmt::format("secret{}", marks.size() + 1)).first->second;
+  };
+  return record::to_json(ReportLine{LineKind::config, parser::dump_text(config, conceal)});
+}
+
+}  // namespace
+
+void ReportWriter::request(const Child &vrrp, HttpServer::Respond respond) {
+  clients_.push_back(std::move(respond));
+  if (clients_.size() > 1) return;
+  const bool asked =
+      vrrp.running() && vrrp.started && vrrp.channel->send({ControlMessage::Kind::report_wanted, record_name});
+  if (!asked) return finish({});
+  lifeline_.call_after(timeout_, record_timeout, [this] {
+    finish(record::to_json(ReportLine{LineKind::missing, "the vrrp process does not answer"}));
+  });
+}
+
+/// A side process writes the report, because that takes long with thousands of instances.
+void ReportWriter::finish(const std::string &record) {
+  timeout_.cancel();
+  if (clients_.empty() || writing_) return;
+  const auto write = [this, record] {
+    auto lines = first_line() + configuration_line(configurations_.running().config);
+    for (const auto &event : events_.after(0))
+      lines += record::to_json(ReportLine{.kind = LineKind::event, .event = event});
+    return lines + record;
+  };
+  const auto done = [this](const std::optional<std::string> &report) {
+    const auto respond_to = std::exchange(clients_, {});
+    for (const auto &respond : respond_to) {
+      if (report)
+        respond({200, *report, "application/x-ndjson", {}});
+      else
+        respond({503, "the report cannot be written\n"});
+    }
+    writing_.reset();
+  };
+  auto begun = SideProcess::begin(io_, write, writing_timeout, done);
+  if (!begun) return done(std::nullopt);
+  writing_ = std::move(*begun);
+}
+
+}  // namespace sempervivum::daemon

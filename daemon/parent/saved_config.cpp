@@ -1,0 +1,33 @@
+#include "daemon/parent/saved_config.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemon/dump/dump.hpp"
+#include "daemon/options/runtime_paths.hpp"
+
+namespace sempervivum::daemon {
+
+void SavedConfig::note(LoadedConfiguration &loaded) {
+  if (loaded.configuration) {
+    const auto &config = loaded.configuration->config;
+    const auto &files = config.global.files;
+    if (files.config_save_dir) save(*files.config_save_dir, loaded);
+    reload_file_ = reload_file_path(options_, config);
+  }
+  if (reload_file_) unlink(reload_file_->c_str());
+}
+
+void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded) const {
+  constexpr mode_t own_only = 0700;
+  // The umask takes away what makes a directory usable.
+  if (mkdir(directory.c_str(), own_only) == 0) chmod(directory.c_str(), own_only);
+  auto path = [&, number = 0]() mutable { return fmt::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
+  auto free = path();
+  while (access(free.c_str(), F_OK) == 0) free = path();
+  const auto done = write_dump(free, loaded.text);
+  if (!done) loaded.lines.push_back({base::Severity::error, done.error().message()});
+}
+
+}  // namespace sempervivum::daemon
