@@ -39,7 +39,7 @@ struct ParentLine {
   std::function<void(const std::string &line)> show_status;
   /// What BFD has found out.
   std::function<void(const SessionReport &report)> report_session;
-  /// What operators want, to be remembered (status/order_record.hpp).
+  /// What operators want, to be remembered (api/order_record.hpp).
   std::function<void(const std::string &orders)> keep_orders;
   /// What happens, for operators.
   EventSender::Send send_events;
@@ -73,7 +73,7 @@ class Engine {
     std::ignore = what;
     to({});
   }
-  /// Root wants something done (process/order.hpp).
+  /// Root wants something done (ipc/order.hpp).
   virtual void obey(const ControlOrder &order, const AnswerTo &answer) {
     answer({404, "this process cannot do " + order.path + "\n"});
   }

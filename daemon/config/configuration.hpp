@@ -27,7 +27,7 @@ struct Configuration {
   ResolvedNames names;
   /// What BFD has found out so far; as the names, it comes later than the rest.
   KnownSessions sessions{};
-  /// What operators have told an earlier VRRP process (status/order_record.hpp); as the names.
+  /// What operators have told an earlier VRRP process (api/order_record.hpp); as the names.
   std::string orders{};
   /// The preprocessed source, commands and names as bytes: the input of from_snapshot().
   std::string snapshot;

@@ -10,9 +10,9 @@
 /// report_wanted, answered by report, with a memory file: what operators are told (empty text),
 /// or the dump that the text names; from the process that answers them to the parent, and from
 /// there to the children.
-/// order, from the control socket, and order_answer (process/order.hpp); from the VRRP child
+/// order, from the control socket, and order_answer (ipc/order.hpp); from the VRRP child
 /// standing_orders, in a memory file, whenever they change.
-/// events, from a child: what has happened (process/events.hpp).
+/// events, from a child: what has happened (ipc/events.hpp).
 /// successor -> child: reload, and claim; child -> successor: reloaded, and handover state,
 /// with a memory file.
 /// End of file means that the other side is gone.

@@ -1,5 +1,5 @@
 /// In the parent: what the VRRP process says that operators want of it, for its successors and on
-/// disk (status/order_record.hpp).
+/// disk (api/order_record.hpp).
 ///
 /// A process beside the parent writes, so that nobody waits for a disk. One that is full costs a
 /// line in the log, and who gave the order is told.

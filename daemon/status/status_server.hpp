@@ -1,7 +1,7 @@
 /// The process that answers operators over status.sock.
 ///
 /// It is what strangers' bytes reach: a program of its own start, so that nothing of the
-/// parent's memory is in it, as nobody and without capabilities (process/status_service.hpp).
+/// parent's memory is in it, as nobody and without capabilities (parent/status_service.hpp).
 /// It begins with the first question and ends when nobody has asked for a minute, or with
 /// the parent.
 #pragma once
