@@ -1,7 +1,7 @@
-/// Leaving the caller's world: what a daemon does before it starts to work.
+/// Detaches the daemon from the process that started it.
 ///
-/// We may be started from anywhere, even (the article's case) from inside a
-/// check script of the daemon we replace: nothing of the caller's may stay.
+/// The daemon may be started from anywhere, even from a check script of the daemon that it replaces, so it must inherit
+/// none of its caller's state.
 #pragma once
 
 #include <sys/types.h>
@@ -13,29 +13,26 @@ namespace sempervivum::daemon {
 
 inline constexpr mode_t default_umask = 0177;
 
-/// Undoes what exec passes on: descriptors above the standard ones, blocked and
-/// ignored signals, running interval timers. Signals we handle stay held. Call before
-/// anything is opened.
+/// Resets what survives an exec: descriptors above 2, blocked and ignored signals, and interval timers. The signals
+/// that the daemon handles stay blocked. Call this before opening anything.
 void drop_inherited_state();
 
-/// The launching process waits for this before it returns to its caller, so that
-/// the pid file exists when the start command has ended.
+/// Keeps the launching process waiting, so that the pid file exists when the start command returns.
 class Launcher {
  public:
-  /// For a process that stays in the foreground: nobody waits.
+  /// For a daemon that stays in the foreground, where no process waits.
   Launcher() = default;
   explicit Launcher(base::UniqueFd pipe) : pipe_{std::move(pipe)} {}
 
-  /// Lets the launcher exit with `status`. Destroyed without: with 1.
+  /// Lets the launcher exit with `status`. If this object is destroyed first, the launcher exits with 1.
   void release(int status);
 
  private:
   base::UniqueFd pipe_;
 };
 
-/// Puts the process into the background: a session of its own, no controlling
-/// terminal, cwd /. Returns in the daemon only; standard streams stay until
-/// detach_streams().
+/// Puts the process into the background: a new session, no controlling terminal, and / as working directory. Returns
+/// only in the daemon. The standard streams stay open until detach_streams().
 base::SystemResult<Launcher> go_to_background();
 
 /// Points the standard streams at /dev/null.

@@ -14,14 +14,14 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr const char *setting = "/proc/sys/kernel/modprobe";
-constexpr std::size_t longest_path = 256;
+constexpr const char *modprobe_sysctl = "/proc/sys/kernel/modprobe";
+constexpr std::size_t max_modprobe_path = 256;
 
 std::string modprobe_path() {
-  const base::UniqueFd file{open(setting, O_RDONLY | O_CLOEXEC)};
-  std::array<char, longest_path> room{};
-  const auto size = file ? read(file.number(), room.data(), room.size()) : 0;
-  std::string path{room.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
+  const base::UniqueFd file{open(modprobe_sysctl, O_RDONLY | O_CLOEXEC)};
+  std::array<char, max_modprobe_path> buffer{};
+  const auto size = file ? read(file.number(), buffer.data(), buffer.size()) : 0;
+  std::string path{buffer.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
   while (!path.empty() && path.back() == '\n') path.pop_back();
   return path;
 }

@@ -1,5 +1,4 @@
-/// Opening what speaks to IPVS: in the namespace net_namespace_ipvs names, with
-/// ip_vs loaded first if the kernel does not have it yet.
+/// Opens IPVS sockets in the namespace of net_namespace_ipvs, and loads the ip_vs module if necessary.
 #pragma once
 
 #include <cerrno>
@@ -10,15 +9,14 @@
 
 namespace sempervivum::daemon {
 
-/// Has a kernel module loaded by the program the kernel itself would use: runs modprobe (proc(5),
-/// /proc/sys/kernel/modprobe) and waits for it: for start-up only. Not being able to run it is an error; its own
-/// failure is not (what needs the module will tell).
+/// Runs the program named in /proc/sys/kernel/modprobe and waits for it, so use this only at startup. Fails only if the
+/// program cannot be run. If modprobe itself fails, the code that needs the module reports that.
 base::SystemResult<void> load_module(const char *name);
 
 inline constexpr const char *ipvs_module = "ip_vs";
 
-/// `open` returns a SystemResult; ENOENT is a kernel without ip_vs. Sockets stay in
-/// the namespace they were opened in.
+/// `open` returns a SystemResult, in which ENOENT means that ip_vs is not loaded. A socket stays in the namespace in
+/// which it was opened.
 template <class Open>
 auto open_for_ipvs(const parser::Config &config, Open open) -> decltype(open()) {
   const auto try_twice = [&] {

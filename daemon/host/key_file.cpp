@@ -14,13 +14,13 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// More than any key and its newline.
-constexpr std::size_t limit = 80;
+/// This is larger than the longest key with its newline.
+constexpr std::size_t key_buffer_size = 80;
 
-/// Why the file may not be used, or nothing.
-std::string objection(const struct stat &status) {
-  if (!S_ISREG(status.st_mode)) return "is no regular file";
-  if ((status.st_mode & (S_IRWXG | S_IRWXO)) != 0) return "is accessible to others than its owner";
+/// Returns why the file must not be used, or an empty string.
+std::string key_file_problem(const struct stat &status) {
+  if (!S_ISREG(status.st_mode)) return "is not a regular file";
+  if ((status.st_mode & (S_IRWXG | S_IRWXO)) != 0) return "is accessible to group or others (use chmod 600)";
   return {};
 }
 
@@ -31,11 +31,11 @@ base::Expected<std::string, std::string> read_key_file(const std::string &path) 
   const base::UniqueFd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
   struct stat status {};
   if (!file || ::fstat(file.number(), &status) != 0) return fail(std::strerror(errno));
-  if (const auto why = objection(status); !why.empty()) return fail(why);
-  std::array<char, limit> content{};
+  if (const auto why = key_file_problem(status); !why.empty()) return fail(why);
+  std::array<char, key_buffer_size> content{};
   const auto size = ::read(file.number(), content.data(), content.size());
   if (size < 0) return fail(std::strerror(errno));
-  if (static_cast<std::size_t>(size) == limit) return fail("is too long for a key");
+  if (static_cast<std::size_t>(size) == key_buffer_size) return fail("is too long for a key");
   return std::string{content.data(), static_cast<std::size_t>(size)};
 }
 

@@ -1,4 +1,4 @@
-/// Reading the file that holds a key of auth_hmac.
+/// Reads the key file of auth_hmac.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace sempervivum::daemon {
 
-/// Its content; or why it may not be used: it cannot be read, is no regular file,
-/// is too long for a key, or others than its owner may read it.
+/// Returns the file's content. Fails with a message if the file is unreadable, is not a regular file, is too long for a
+/// key, or is accessible to group or others.
 base::Expected<std::string, std::string> read_key_file(const std::string &path);
 
 }  // namespace sempervivum::daemon

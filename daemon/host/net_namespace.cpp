@@ -8,8 +8,8 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr const char *own_space = "/proc/self/ns/net";
-constexpr const char *first_space = "/proc/1/ns/net";
+constexpr const char *own_namespace_path = "/proc/self/ns/net";
+constexpr const char *init_namespace_path = "/proc/1/ns/net";
 
 }  // namespace
 
@@ -22,8 +22,8 @@ base::SystemResult<void> enter_network_namespace(const std::string &name) {
 }
 
 base::SystemResult<VisitedNamespace> VisitedNamespace::enter(const std::string &name) {
-  const auto path = name.empty() ? std::string{first_space} : "/run/netns/" + name;
-  base::UniqueFd home{open(own_space, O_RDONLY | O_CLOEXEC)};
+  const auto path = name.empty() ? std::string{init_namespace_path} : "/run/netns/" + name;
+  base::UniqueFd home{open(own_namespace_path, O_RDONLY | O_CLOEXEC)};
   const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!home || !space || setns(space.number(), CLONE_NEWNET) != 0)
     return base::unexpected(base::SystemError{errno, "enter network namespace " + path});

@@ -1,4 +1,4 @@
-/// Being in another network namespace: from now on, or for a moment.
+/// Switches to another network namespace, permanently or temporarily.
 #pragma once
 
 #include <string>
@@ -11,16 +11,16 @@ namespace sempervivum::daemon {
 /// Moves into the network namespace `name` of `ip netns`.
 base::SystemResult<void> enter_network_namespace(const std::string &name);
 
-/// To open sockets there.
+/// Switches to a network namespace for the lifetime of this object, so that sockets can be opened there.
 class VisitedNamespace {
  public:
-  /// `name` as `ip netns` has it; empty: the one of process 1.
+  /// `name` is a namespace of `ip netns`. An empty name means the namespace of process 1.
   static base::SystemResult<VisitedNamespace> enter(const std::string &name);
   VisitedNamespace(VisitedNamespace &&) noexcept = default;
   VisitedNamespace &operator=(VisitedNamespace &&) = delete;
   VisitedNamespace(const VisitedNamespace &) = delete;
   VisitedNamespace &operator=(const VisitedNamespace &) = delete;
-  /// Back to where we came from.
+  /// Returns to the original namespace.
   ~VisitedNamespace();
 
  private:

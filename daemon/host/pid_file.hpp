@@ -1,8 +1,7 @@
-/// Pid files: decimal pid and newline, mode 0644 whatever the umask.
+/// Pid files. Each holds a decimal pid and a newline, and has mode 0644 regardless of the umask.
 ///
-/// The file is locked as long as its PidFile lives and removed at its end, but
-/// only by the process that wrote it: a forked child destroys its copy without
-/// effect on the file.
+/// The file is locked while its PidFile exists, and the destructor removes it. Only the process that wrote the file
+/// does so: a forked child can destroy its copy without affecting the file.
 #pragma once
 
 #include <sys/types.h>
@@ -28,7 +27,7 @@ class PidFile {
   /// Writes this process's pid, replacing an older one. Fails with EWOULDBLOCK
   /// if another process holds the lock. Creates missing directories (0755).
   static base::SystemResult<PidFile> write(const std::string &path);
-  /// Where a file should be that cannot be written.
+  /// Returns a PidFile that only records the path, for a file that could not be written.
   static PidFile missing(std::string path) { return PidFile{std::move(path), {}, 0}; }
   const std::string &path() const { return path_; }
 
@@ -41,13 +40,11 @@ class PidFile {
   pid_t writer_ = 0;
 };
 
-/// Waits until the process that holds the lock on the file at `path`, if any, has
-/// ended. One that has not after `limit` hangs, and is killed. Blocks: before the
-/// protocol starts.
+/// Waits until the process that holds the lock on `path`, if any, has exited. After `limit` it counts as hung and is
+/// killed. This blocks, so call it before the protocol starts.
 void wait_for_predecessor(const std::string &path, std::chrono::milliseconds limit);
 
-/// Whether the process named in the file at `path` is alive and a keepalived
-/// (theirs or ours).
+/// Returns whether the pid file at `path` names a running keepalived or Sempervivum process other than this one.
 bool is_running(const std::string &path);
 
 }  // namespace sempervivum::daemon

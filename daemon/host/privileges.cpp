@@ -9,11 +9,11 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// Whose privilege it is: a bit at the place of each ChildKind. Both that run scripts need what these need.
-enum Needy : unsigned { for_checkers = 1, for_vrrp = 2, for_scripts = 3, for_bfd = 4 };
+/// The children that need a capability, with one bit per ChildKind. `for_scripts` is the two that run scripts.
+enum UsedBy : unsigned { for_checkers = 1, for_vrrp = 2, for_scripts = 3, for_bfd = 4 };
 
 struct PrivilegeRow {
-  Needy who;
+  UsedBy used_by;
   Privilege privilege;
 };
 
@@ -39,7 +39,7 @@ constexpr auto privilege_table = std::to_array<PrivilegeRow>({
     {for_bfd, {CAP_IPC_LOCK, "CAP_IPC_LOCK", "bfd_no_swap"}},
 });
 
-/// Of the calling thread, 32 in each half.
+/// The capabilities of the calling thread, 32 in each half.
 struct Capabilities {
   __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
   std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> halves{};
@@ -53,11 +53,11 @@ constexpr std::uint64_t bit(unsigned capability) { return std::uint64_t{1} << ca
 std::vector<Privilege> privileges(ChildKind kind) {
   std::vector<Privilege> all;
   for (const auto &row : privilege_table)
-    if ((row.who >> static_cast<unsigned>(kind) & 1U) != 0) all.push_back(row.privilege);
+    if ((row.used_by >> static_cast<unsigned>(kind) & 1U) != 0) all.push_back(row.privilege);
   return all;
 }
 
-// IPVS may be in another network namespace, for checks and for lvs_sync_daemon, and has to be entered at any time.
+// With net_namespace_ipvs, the checkers and lvs_sync_daemon may have to enter that namespace at any time.
 std::uint64_t privilege_set(ChildKind kind, const parser::ProcessSettings &settings) {
   std::uint64_t set = 0;
   for (const auto &privilege : privileges(kind)) set |= bit(privilege.capability);

@@ -1,9 +1,8 @@
-/// What each process may do: after its start it keeps the capabilities of its table
-/// and gives up all others (capabilities(7)).
+/// The capabilities(7) of each process. At startup a process keeps those that the table lists for it and drops the
+/// rest.
 ///
-/// Scripts that run as root get what the bounding set allows, as ever: they may be
-/// what restarts services or mounts disks. With --no-new-privileges nothing that is
-/// started can gain what its starter does not have, by set-user-ID files or otherwise.
+/// Scripts that run as root still get the whole bounding set, because they may restart services or mount disks. With
+/// --no-new-privileges a script cannot gain privileges that the daemon lacks, through set-user-ID files or otherwise.
 #pragma once
 
 #include <linux/capability.h>
@@ -24,21 +23,21 @@ struct Privilege {
   std::string_view what_for;
 };
 
-/// What a child needs, whatever it is configured to do; the parent needs what either does.
+/// Returns the capabilities that a child needs in any configuration. The parent needs those of all children.
 std::vector<Privilege> privileges(ChildKind kind);
 
-/// The same as a set, bit by bit; `settings` may ask for more.
+/// Returns the same capabilities as a bit mask, plus those that `settings` require.
 std::uint64_t privilege_set(ChildKind kind, const parser::ProcessSettings &settings);
 
-/// For the calling thread and those it will start: gives up what is not in the set.
-/// What it does not have it does not get.
+/// Drops all capabilities outside `set`, for the calling thread and the threads that it starts later. It never adds
+/// any.
 void keep_privileges(std::uint64_t set);
 
-/// The capabilities the daemon cannot work without and does not have, in words:
-/// "CAP_NET_ADMIN and CAP_NET_RAW"; empty: nothing is missing.
+/// Returns the essential capabilities that the daemon lacks, such as "CAP_NET_ADMIN and CAP_NET_RAW", or an empty
+/// string.
 std::string missing_capabilities();
 
-/// For this process and all that it starts.
+/// Sets no_new_privs for this process and all its descendants.
 void forbid_new_privileges();
 
 }  // namespace sempervivum::daemon

@@ -1,9 +1,8 @@
-/// How the kernel treats a process of ours, and what it calls it: nice value, realtime priority, locked
-/// memory, CPUs (keywords *_priority, *_rt_priority, *_rlimit_rttime, *_no_swap,
-/// *_cpu_affinity).
+/// Sets the name, nice value, realtime priority, memory locking and CPU affinity of a process (keywords *_priority,
+/// *_rt_priority, *_rlimit_rttime, *_no_swap and *_cpu_affinity).
 ///
-/// Scripts get none of it: base::Spawner remembers how things were when it was made,
-/// so make it first.
+/// Scripts do not inherit these settings. base::Spawner restores the values that applied when it was created, so create
+/// it first.
 #pragma once
 
 #include "base/clock.hpp"
@@ -14,16 +13,16 @@
 
 namespace sempervivum::daemon {
 
-/// Tunes the calling thread and those it will start; what the kernel refuses is logged.
+/// Tunes the calling thread and the threads that it starts later. A setting that the kernel refuses is logged.
 ///
-/// A realtime thread that runs for longer than rlimit_rttime without a blocking call gets SIGXCPU,
-/// and SIGKILL at twice that, but only if the limit is configured: keepalived's default of 10 ms
-/// would end us in a take-over with many addresses.
+/// A realtime thread that runs for longer than rlimit_rttime without blocking gets SIGXCPU, and SIGKILL at twice that
+/// time. The limit is set only if it is configured, because keepalived's default of 10 ms would kill the process during
+/// a takeover with many VIPs.
 class ProcessTuner {
  public:
   explicit ProcessTuner(base::Log log) : log_{log} {}
 
-  /// At the start and at each reload. A setting that is removed returns to its value at the start.
+  /// Is called at startup and at each reload. A setting that was removed returns to its original value.
   void apply(const parser::ProcessTuning &tuning);
 
  private:
@@ -32,7 +31,7 @@ class ProcessTuner {
   parser::ProcessTuning applied_;
 };
 
-/// The realtime priority alone, of a process that runs.
+/// Changes only the realtime priority of the calling thread.
 void raise_priority(int priority, base::Log log);
 
 /// Renames the parent, if process_name asks for it.
@@ -44,19 +43,19 @@ void allow_many_files();
 /// Lets the kernel write a core file of any size.
 void allow_core_dumps();
 
-/// Realtime priority for a process that is scheduled too late (keywords
-/// max_auto_priority and min_auto_priority_delay).
+/// Raises the realtime priority of a process that is scheduled too late (keywords max_auto_priority and
+/// min_auto_priority_delay).
 ///
-/// Each time a deadline was served later than the configured delay, the priority under
-/// SCHED_RR goes up by one, from none to 1 at first, and not beyond the configured
-/// one. It does not come down again: what was too late once will be so again.
+/// Each time a timer is late by at least the configured delay, the SCHED_RR priority rises by one, up to
+/// max_auto_priority. A process without realtime priority starts at 1. The priority is never lowered, because the delay
+/// is likely to recur.
 class AutoPriority {
  public:
   AutoPriority(const parser::GlobalDefs &global, base::Log log) : log_{log} { configure(global); }
 
   /// A changed vrrp_rt_priority replaces the priority that was reached.
   void configure(const parser::GlobalDefs &global);
-  /// A deadline was served so much too late.
+  /// Handles a timer that fired late by `lag`.
   void note(base::Duration lag);
 
  private:

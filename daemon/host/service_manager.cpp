@@ -19,15 +19,15 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// Far more than anybody means, and little enough to count with.
-constexpr std::chrono::microseconds longest_watchdog = std::chrono::hours{24 * 365};
+/// This is above any real setting, and small enough that arithmetic does not overflow.
+constexpr std::chrono::microseconds max_watchdog_period = std::chrono::hours{24 * 365};
 
 std::int64_t monotonic_microseconds() {
   return std::chrono::duration_cast<std::chrono::microseconds>(base::Clock::now().time_since_epoch()).count();
 }
 
-/// A variable of the environment, which nobody after us shall see.
-std::string taken(const char *name) {
+/// Returns an environment variable and unsets it, so that child processes do not inherit it.
+std::string take_environment_variable(const char *name) {
   const char *value = std::getenv(name);
   std::string text = value == nullptr ? "" : value;
   unsetenv(name);
@@ -37,15 +37,16 @@ std::string taken(const char *name) {
 base::Duration watchdog_time(const std::string &microseconds, const std::string &pid) {
   if (!pid.empty() && pid != std::to_string(getpid())) return base::Duration::zero();
   const auto count = base::leading_number<std::uint64_t>(microseconds);
-  return std::chrono::microseconds{std::min<std::uint64_t>(count, longest_watchdog.count())};
+  return std::chrono::microseconds{std::min<std::uint64_t>(count, max_watchdog_period.count())};
 }
 
 }  // namespace
 
 ServiceManager ServiceManager::from_environment() {
   for (const auto *name : {"LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES"}) unsetenv(name);
-  const auto path = taken("NOTIFY_SOCKET");
-  const auto watchdog = watchdog_time(taken("WATCHDOG_USEC"), taken("WATCHDOG_PID"));
+  const auto path = take_environment_variable("NOTIFY_SOCKET");
+  const auto watchdog =
+      watchdog_time(take_environment_variable("WATCHDOG_USEC"), take_environment_variable("WATCHDOG_PID"));
   if (!path.starts_with('/') && !path.starts_with('@')) return {};
   ServiceManager manager{path};
   manager.watchdog_ = watchdog;

@@ -1,6 +1,6 @@
-/// Telling systemd how we are: the sd_notify protocol in one datagram a message.
+/// Reports the daemon's state to systemd with the sd_notify protocol, one datagram per message.
 ///
-/// libsystemd is not used: loading it would cost a good part of our start-up time.
+/// libsystemd is not used, because loading it would add noticeably to the startup time.
 #pragma once
 
 #include <string>
@@ -13,26 +13,26 @@ namespace sempervivum::daemon {
 
 class ServiceManager {
  public:
-  /// Nobody listens.
+  /// Without a service manager, all notifications are dropped.
   ServiceManager() = default;
 
-  /// Takes NOTIFY_SOCKET and WATCHDOG_USEC from the environment and removes them
-  /// there, so that neither children nor scripts can speak in our name.
+  /// Reads NOTIFY_SOCKET and WATCHDOG_USEC and removes them from the environment, so that children and scripts cannot
+  /// send notifications in the daemon's name.
   static ServiceManager from_environment();
 
-  /// The daemon runs (also: the reload is over).
+  /// Reports that the startup or a reload is complete.
   void ready() const;
   void reloading() const;
   void stopping() const;
-  /// The line `systemctl status` shows.
+  /// Sets the line that `systemctl status` shows.
   void status(std::string_view text) const;
-  /// Why the service ends.
+  /// Reports the errno with which the service fails.
   void failed(int error) const;
-  /// The watchdog: within every such time it wants to hear alive(). Zero: it sleeps.
+  /// Returns the period within which alive() must be called, or zero if the watchdog is off.
   base::Duration watchdog() const { return watchdog_; }
   void alive() const;
-  /// A line of which the service manager keeps the other end until the service is
-  /// stopped, and not when it is restarted (FileDescriptorStoreMax=). Then it is cut.
+  /// Puts one end of a socket pair into systemd's fd store (FileDescriptorStoreMax=) and returns the other. That end
+  /// reaches end of file when the service is stopped, but not when it is restarted.
   base::UniqueFd line() const;
 
  private:

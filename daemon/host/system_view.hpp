@@ -1,6 +1,6 @@
-/// What the script checks ask of the machine: files, users, groups.
+/// The files, users and groups that the security checks of scripts look up.
 ///
-/// An interface, so that the checks are tested on machines that do not exist.
+/// This is an interface so that tests can supply a fake system.
 #pragma once
 
 #include <sys/types.h>
@@ -16,7 +16,7 @@ namespace sempervivum::daemon {
 struct FileFacts {
   uid_t owner = 0;
   gid_t group = 0;
-  /// As in stat: type and permission bits.
+  /// The file type and permission bits, as in st_mode.
   mode_t mode = 0;
 };
 
@@ -34,22 +34,22 @@ class SystemView {
   SystemView &operator=(const SystemView &) = delete;
   virtual ~SystemView() = default;
 
-  /// Of what is at `path`, links not followed.
+  /// Describes the file at `path`, without following a symbolic link.
   virtual std::optional<FileFacts> facts(const std::string &path) const = 0;
-  /// The absolute path without links, "." and ".."; or an errno.
+  /// Returns the absolute path without symbolic links, "." and "..", or an errno.
   virtual base::Expected<std::string, int> real_path(const std::string &path) const = 0;
-  /// What the link at `path` says; nothing if it is none.
+  /// Returns the target of the symbolic link at `path`, or nothing if it is not a link.
   virtual std::optional<std::string> link_target(const std::string &path) const = 0;
-  /// By name or number; the group is the user's primary one.
+  /// Looks up a user by name or number. The result has the user's primary group.
   virtual std::optional<UserFacts> user(const std::string &name) const = 0;
   virtual std::optional<gid_t> group(const std::string &name) const = 0;
-  /// The directories where a name without a slash is looked for.
+  /// Returns the directories that are searched for a command name without a slash.
   virtual std::vector<std::string> search_path() const = 0;
-  /// Who we are.
+  /// Returns the effective user and group of this process.
   virtual UserFacts self() const = 0;
 };
 
-/// The machine we run on. User and group databases may block.
+/// The real system. Lookups of users and groups may block.
 class ThisSystem final : public SystemView {
  public:
   std::optional<FileFacts> facts(const std::string &path) const override;
