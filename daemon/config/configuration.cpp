@@ -35,7 +35,7 @@ std::string current_directory() {
   return std::filesystem::current_path(ignored);
 }
 
-/// A finding that means that a file which had to be there could not be read.
+/// Returns whether the finding is about a required file that could not be read.
 bool is_unreadable(const parser::Finding &finding) {
   return finding.id == parser::FindingId::file_unreadable || finding.id == parser::FindingId::include_unreadable;
 }
@@ -55,7 +55,7 @@ void add_lines(std::vector<ConfigurationLine> &lines, std::string_view text) {
   while (!text.empty()) lines.push_back({base::Severity::warning, std::string{base::take_field(text, '\n')}});
 }
 
-/// Its lines, and before those of each file its name as a comment.
+/// Returns the preprocessed text, with a comment that names the file before the lines of each file.
 std::string consolidated(const parser::Source &source) {
   std::string text;
   auto file = parser::SourceFile::no_file;
@@ -91,7 +91,7 @@ std::string snapshot_of(const parser::Source &source, const ResolvedCommands &co
   return ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise()).take();
 }
 
-std::vector<std::string> mistakes_of(const parser::Diagnostics &diagnostics) {
+std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostics) {
   std::vector<std::string> texts;
   for (const auto &finding : diagnostics.findings())
     if (!finding.implied && finding.kind().severity == parser::Severity::error) texts.push_back(finding.message);
@@ -105,7 +105,7 @@ std::string loss_by_errors(const Configuration &running, const parser::Loaded &f
   return parser::find_reload_loss(parser::load_snapshot(source, {}), fresh).value_or("");
 }
 
-/// What was configured at the start and cannot be changed, if this changes it.
+/// Returns the name of a changed setting that needs a restart, or null.
 const char *fixed_setting(const parser::ProcessSettings &before, const parser::ProcessSettings &after) {
   if (before.net_namespace != after.net_namespace) return "net_namespace";
   if (before.net_namespace_ipvs != after.net_namespace_ipvs) return "net_namespace_ipvs";
@@ -133,7 +133,7 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   loaded.exit_status = exit_status_of(parsed.diagnostics);
   loaded.lines.push_back(first_line(options, loaded.exit_status));
   add_lines(loaded.lines, parser::render_test(parsed.diagnostics, parsed.source, options.all_config).text);
-  // A file that is missing is both the first line and a finding.
+  // A missing file would be reported twice: as the first line and as a finding.
   if (loaded.lines.size() > 1 && loaded.lines[1].text == loaded.lines[0].text)
     loaded.lines.erase(loaded.lines.begin() + 1);
   if (loaded.exit_status != exit_ok) return loaded;
@@ -151,7 +151,7 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
                                                                        {},
                                                                        {},
                                                                        std::move(snapshot),
-                                                                       mistakes_of(parsed.diagnostics)});
+                                                                       error_messages_of(parsed.diagnostics)});
   loaded.configuration->digest = digest_of(parsed.source);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
   return loaded;

@@ -1,5 +1,5 @@
-/// The configuration as the processes pass it around: parsed once by the parent,
-/// handed to children as a value at fork and as a snapshot at a reload.
+/// The configuration that the processes share. The parent reads it; a child inherits it at fork and receives a snapshot
+/// at each reload.
 #pragma once
 
 #include <cstddef>
@@ -22,20 +22,20 @@ namespace sempervivum::daemon {
 
 struct Configuration {
   parser::Config config;
-  /// Which of its commands may be run, and how.
+  /// The scripts that may run, with their paths and users.
   ResolvedCommands commands;
   ResolvedNames names;
-  /// What BFD has found out so far; as the names, it comes later than the rest.
+  /// The known states of the BFD sessions. The parent fills them in when it starts a child.
   KnownSessions sessions{};
-  /// What operators have told an earlier VRRP process (api/order_record.hpp); as the names.
+  /// The holds and the maintenance of an earlier VRRP process (api/order_record.hpp), filled in like `sessions`.
   std::string orders{};
   /// The preprocessed source, commands and names as bytes: the input of from_snapshot().
   std::string snapshot;
-  /// A text for each statement that is wrong, the same wherever it stands; only in the parent.
+  /// One message per erroneous statement, independent of its position in the file. Only the parent has these.
   std::vector<std::string> mistakes;
-  /// It has run here: what is missing now was there once, and may come back.
+  /// The configuration has already run on this node, so an interface that is missing now existed once and may return.
   bool proven = false;
-  /// A hash of its statements, and the seed that ${_RANDOM} had; only in the parent.
+  /// A hash of the statements, and the seed of ${_RANDOM}. Only the parent has these.
   std::uint32_t digest = 0;
   std::uint32_t random_seed = 0;
 };
@@ -46,48 +46,48 @@ struct ConfigurationLine {
 };
 
 struct LoadedConfiguration {
-  /// Null if not even a part of it can be run.
+  /// Null if no part of the configuration can run.
   std::shared_ptr<Configuration> configuration;
-  /// What was read, with all includes, parameters and repetitions put in; only for config_save_dir.
+  /// The text with includes, parameters and repetitions expanded. It is set only with config_save_dir.
   std::string text;
-  /// Everything there is to say about it, in keepalived's words, in order.
+  /// The messages to log, in order and in keepalived's wording.
   std::vector<ConfigurationLine> lines;
-  /// What the daemon has to leave with when there is no configuration.
+  /// The daemon's exit status if `configuration` is null.
   int exit_status = 0;
-  /// What its errors would take away from the running configuration; empty if nothing.
+  /// Describes what the errors would remove from the running configuration. It is empty if nothing would be lost.
   std::string loss;
 };
 
-/// How the parser is to read the files the options name.
+/// Returns the parser's options for the files that the command line names.
 parser::SourceOptions source_options(const Options &options);
 
-/// Reads the files the options name, and looks at the scripts they name. `earlier`: see survey_names().
-/// For a reload, `running` is the configuration that it would replace.
+/// Reads the configuration files and checks their scripts. For `earlier`, see survey_names(). In a reload, `running` is
+/// the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
                                        const Configuration *running = nullptr);
 
 /// Reads the files and returns whether their statements differ from those of `running`. It may wait for a disk.
 bool files_differ(const Options &options, const Configuration &running);
 
-/// What those who track sessions begin with. Without BFD (option -B) all count as up.
+/// Returns the initial session states for the BFD trackers. Without BFD (option -B) all sessions count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);
 
 /// Builds a configuration from the snapshot of another process. It reads no file.
 base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot);
 
-/// How many errors `after` has that `before` has not.
+/// Returns the number of errors that are in `after` but not in `before`.
 std::size_t new_mistakes(std::vector<std::string> before, std::vector<std::string> after);
 
 /// Which new errors make a reload fail.
 enum class ReloadRule : std::uint8_t {
-  /// Any. For an operator who sees the answer and can correct the file.
+  /// Any new error. This suits an operator, who sees the reply and can correct the file.
   strict,
-  /// Only those that would cost something that runs. A program that sends SIGHUP never learns of a
-  /// refusal, so every later change would be lost with it.
+  /// Only errors that would remove something that runs. A program that sends SIGHUP never learns of a refusal, so all
+  /// its later changes would be lost too.
   tolerant,
 };
 
-/// The log line that says why a reload is refused; empty if it is not. Children may still have reasons of their own.
+/// Returns the log line that says why a reload is refused, or an empty string. A child may still refuse the reload.
 std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded, ReloadRule rule);
 
 }  // namespace sempervivum::daemon

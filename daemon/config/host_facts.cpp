@@ -102,7 +102,7 @@ std::string ThisHost::name_in_kernel(const std::string &name) const {
   ifreq request{};
   if (name.size() >= sizeof(request.ifr_name)) return {};
   name.copy(request.ifr_name, name.size());
-  // Finds aliases and alternative names too, so the answer is asked for its own name.
+  // SIOCGIFINDEX also matches aliases and alternative names, so the index is converted back to a name.
   if (ioctl(socket_.number(), SIOCGIFINDEX, &request) != 0) return {};
   return ioctl(socket_.number(), SIOCGIFNAME, &request) == 0 ? std::string{request.ifr_name} : std::string{};
 }

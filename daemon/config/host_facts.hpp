@@ -1,4 +1,4 @@
-/// What --check asks this machine about: interfaces, addresses, names and scripts.
+/// Looks up the interfaces, addresses, names and scripts of this host for --check.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace sempervivum::daemon {
 
 class ThisHost final : public parser::HostFacts {
  public:
-  /// Interfaces and addresses are those of the network namespace we are in now.
+  /// Interfaces and addresses are looked up in the current network namespace.
   ThisHost();
 
   bool user_exists(const std::string &name) const override;
@@ -35,17 +35,17 @@ class ThisHost final : public parser::HostFacts {
                              const parser::GlobalDefs &global) const override;
 
  private:
-  /// What the kernel calls the interface it finds by this name; empty if it finds none.
+  /// Returns the primary name of the interface that the kernel finds under `name`, or an empty string.
   std::string name_in_kernel(const std::string &name) const;
-  /// The name of its driver; empty if it is not known.
+  /// Returns the name of the interface's driver, or an empty string if it is unknown.
   std::string driver_of(const std::string &name) const;
 
   ThisSystem system_;
-  /// Read when a route or rule first asks.
+  /// Read on first use by a route or rule.
   mutable std::optional<netlink::IprouteNames> names_;
-  /// Of the network namespace, which it stays in.
+  /// The socket for ioctls. It stays in the network namespace in which it was opened.
   base::UniqueFd socket_;
-  /// Read when an address is first asked for.
+  /// Read on first use.
   mutable std::optional<std::set<base::IpAddress>> addresses_;
   mutable std::unique_ptr<ThisHost> within_;
 };

@@ -34,74 +34,74 @@ std::optional<base::Command> read_command(std::string_view bytes) {
   return command;
 }
 
-class Surveyor {
+class CommandResolver {
  public:
-  Surveyor(const parser::Config &config, ScriptSecurity &security) : config_{config}, security_{security} {}
+  CommandResolver(const parser::Config &config, ScriptSecurity &security) : config_{config}, security_{security} {}
 
   CommandSurvey run() {
-    for (const auto &script : config_.scripts) survey_script(script);
+    for (const auto &script : config_.scripts) resolve_script(script);
     for (const auto &instance : config_.instances) {
-      survey_notify(instance.notify);
-      if (instance.notify_deleted) survey(instance.notify_deleted->command);
-      survey(instance.notify_master_rx_lower_pri);
+      resolve_notify(instance.notify);
+      if (instance.notify_deleted) resolve(instance.notify_deleted->command);
+      resolve(instance.notify_master_rx_lower_pri);
     }
-    for (const auto &group : config_.sync_groups) survey_notify(group.notify);
+    for (const auto &group : config_.sync_groups) resolve_notify(group.notify);
     const auto &global = config_.global;
     for (const auto *fifo : {&global.notify_fifo, &global.vrrp_notify_fifo, &global.lvs_notify_fifo})
-      survey(fifo->script);
-    for (const auto &server : config_.virtual_servers) survey_service(server);
-    survey(global.startup_script);
-    survey(global.shutdown_script);
+      resolve(fifo->script);
+    for (const auto &server : config_.virtual_servers) resolve_service(server);
+    resolve(global.startup_script);
+    resolve(global.shutdown_script);
     report_violation();
-    return std::move(survey_);
+    return std::move(result_);
   }
 
  private:
-  void survey_script(const parser::Script &script) {
+  void resolve_script(const parser::Script &script) {
     if (!script.script) return;
-    const auto problem = survey(*script.script, script.user);
-    if (problem == ScriptProblem::not_found) say(messages::track_script_not_found, script.name);
-    if (problem == ScriptProblem::no_identity) say(messages::track_script_no_user, script.name);
+    const auto problem = resolve(*script.script, script.user);
+    if (problem == ScriptProblem::not_found) add_message(messages::track_script_not_found, script.name);
+    if (problem == ScriptProblem::no_identity) add_message(messages::track_script_no_user, script.name);
     if (problem == ScriptProblem::insecure && config_.global.enable_script_security)
-      say(messages::track_script_insecure, script.name);
+      add_message(messages::track_script_insecure, script.name);
   }
 
-  void survey_notify(const parser::NotifyScripts &notify) {
+  void resolve_notify(const parser::NotifyScripts &notify) {
     for (const auto *command :
          {&notify.notify_master, &notify.notify_backup, &notify.notify_fault, &notify.notify_stop, &notify.notify})
-      survey(*command);
+      resolve(*command);
   }
 
-  void survey_service(const parser::VirtualServer &service) {
-    survey(service.quorum_up);
-    survey(service.quorum_down);
+  void resolve_service(const parser::VirtualServer &service) {
+    resolve(service.quorum_up);
+    resolve(service.quorum_down);
     for (const auto &server : service.real_server) {
-      survey(server.notify_up);
-      survey(server.notify_down);
-      for (const auto &check : server.misc_check) survey_check(check);
+      resolve(server.notify_up);
+      resolve(server.notify_down);
+      for (const auto &check : server.misc_check) resolve_check(check);
     }
   }
 
-  void survey_check(const parser::MiscCheck &check) {
+  void resolve_check(const parser::MiscCheck &check) {
     if (!check.misc_path) return;
-    const auto problem = survey(*check.misc_path, check.user);
+    const auto problem = resolve(*check.misc_path, check.user);
     const auto &name = check.misc_path->argv.front();
-    if (problem == ScriptProblem::not_found) say(messages::misc_script_not_found, name);
-    if (problem == ScriptProblem::no_identity) say(messages::misc_script_no_user, name);
+    if (problem == ScriptProblem::not_found) add_message(messages::misc_script_not_found, name);
+    if (problem == ScriptProblem::no_identity) add_message(messages::misc_script_no_user, name);
     if (problem == ScriptProblem::insecure && config_.global.enable_script_security)
-      say(messages::misc_script_insecure, name);
+      add_message(messages::misc_script_insecure, name);
   }
 
-  void survey(const parser::OptionalCommand &command) {
-    if (command) survey(*command, std::nullopt);
+  void resolve(const parser::OptionalCommand &command) {
+    if (command) resolve(*command, std::nullopt);
   }
 
-  ScriptProblem survey(const parser::Command &command, const std::optional<parser::Identity> &user) {
+  ScriptProblem resolve(const parser::Command &command, const std::optional<parser::Identity> &user) {
     auto checked = security_.check(command, user);
-    for (auto &line : checked.lines) survey_.lines.push_back(std::move(line));
+    for (auto &line : checked.lines) result_.lines.push_back(std::move(line));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
-    survey_.resolved.add(command, user, std::move(checked.command));
+    result_.resolved.add(command, user, std::move(checked.command));
     return checked.problem;
   }
 
@@ -109,16 +109,16 @@ class Surveyor {
     if (!runs_ || config_.global.enable_script_security) return;
     std::string line{messages::security_violation};
     if (insecure_) line += messages::security_violation_insecure;
-    survey_.lines.push_back(std::move(line));
+    result_.lines.push_back(std::move(line));
   }
 
-  void say(fmt::format_string<const std::string &> text, const std::string &name) {
-    survey_.lines.push_back(fmt::format(text, name));
+  void add_message(fmt::format_string<const std::string &> text, const std::string &name) {
+    result_.lines.push_back(fmt::format(text, name));
   }
 
   const parser::Config &config_;
   ScriptSecurity &security_;
-  CommandSurvey survey_;
+  CommandSurvey result_;
   bool runs_ = false;
   bool insecure_ = false;
 };
@@ -136,7 +136,7 @@ std::optional<base::Command> ResolvedCommands::find(const parser::Command &comma
   return found != entries_.end() ? found->second : std::nullopt;
 }
 
-// An entry is two texts: its key, and its command (empty: must not run).
+// Each entry is two strings: the key and the command. An empty command must not run.
 std::string ResolvedCommands::serialise() const {
   ByteWriter out;
   for (const auto &[key, command] : entries_) out.put(key, command ? bytes_of(*command) : "");
@@ -149,16 +149,16 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
   while (!in.at_end()) {
     std::string key;
     std::string_view value;
-    const bool there = in.read(key, value);
+    const bool complete = in.read(key, value);
     auto command = read_command(value);
-    if (!there || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
+    if (!complete || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
     resolved.entries_[std::move(key)] = std::move(command);
   }
   return resolved;
 }
 
 CommandSurvey survey_commands(const parser::Config &config, ScriptSecurity &security) {
-  return Surveyor{config, security}.run();
+  return CommandResolver{config, security}.run();
 }
 
 }  // namespace sempervivum::daemon

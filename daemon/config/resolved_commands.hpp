@@ -1,7 +1,7 @@
-/// Every command of a configuration as it may be run, found out once by the parent.
+/// The scripts of a configuration with their paths and users, resolved once by the parent.
 ///
-/// Resolving asks the file system and the user database, which may take their
-/// time; the protocol thread only looks up what is written here.
+/// Resolving reads the file system and the user database, which may block. The protocol thread only looks up the
+/// results.
 #pragma once
 
 #include <map>
@@ -20,11 +20,11 @@ namespace sempervivum::daemon {
 
 class ResolvedCommands {
  public:
-  /// `user` is the script's own keyword. Nothing: it must not run.
+  /// `user` is the script's own `user` keyword. An empty `resolved` means that the script must not run.
   void add(const parser::Command &command, const std::optional<parser::Identity> &user,
            std::optional<base::Command> resolved);
 
-  /// Nothing also for a command that was never added.
+  /// Returns nothing if the script must not run or was never added.
   std::optional<base::Command> find(const parser::Command &command, const std::optional<parser::Identity> &user) const;
 
   std::string serialise() const;
@@ -36,10 +36,10 @@ class ResolvedCommands {
   std::map<std::string, std::optional<base::Command>> entries_;
 };
 
-/// Goes over every command of a configuration: finds out which may be run.
+/// The result of checking which scripts of a configuration may run.
 struct CommandSurvey {
   ResolvedCommands resolved;
-  /// What there is to log, in keepalived's words.
+  /// The messages to log, in keepalived's wording.
   std::vector<std::string> lines;
 };
 

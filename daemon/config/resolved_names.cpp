@@ -16,9 +16,9 @@
 namespace sempervivum::daemon {
 namespace {
 
-using Answer = std::unique_ptr<addrinfo, decltype(&freeaddrinfo)>;
+using AddrinfoList = std::unique_ptr<addrinfo, decltype(&freeaddrinfo)>;
 
-Answer ask(const std::string &name, int flags) {
+AddrinfoList get_addrinfo(const std::string &name, int flags) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = flags;
@@ -39,15 +39,15 @@ std::optional<base::IpAddress> address_in(const addrinfo &entry) {
 }
 
 std::optional<base::IpAddress> look_up(const std::string &host) {
-  const auto answer = ask(host, AI_ADDRCONFIG);
+  const auto answer = get_addrinfo(host, AI_ADDRCONFIG);
   for (const auto *entry = answer.get(); entry != nullptr; entry = entry->ai_next)
     if (const auto address = address_in(*entry)) return address;
   return std::nullopt;
 }
 
-/// Empty if nobody knows it.
+/// Returns the canonical name, or an empty string if the lookup fails.
 std::string full_name(const std::string &node) {
-  const auto answer = ask(node, AI_CANONNAME);
+  const auto answer = get_addrinfo(node, AI_CANONNAME);
   return answer && answer->ai_canonname != nullptr ? answer->ai_canonname : "";
 }
 
@@ -56,7 +56,9 @@ std::string own_user() {
   return entry != nullptr ? entry->pw_name : std::to_string(geteuid());
 }
 
-std::string words_of(const std::optional<base::IpAddress> &address) { return address ? address->to_string() : ""; }
+std::string address_or_empty(const std::optional<base::IpAddress> &address) {
+  return address ? address->to_string() : "";
+}
 
 bool needs_own_name(const parser::GlobalDefs &global) {
   return global.smtp_server && (!global.router_id || !global.smtp_helo_name || !global.notification_email_from);
@@ -79,7 +81,7 @@ FoundNames find_names(const NameQuestion &question) {
   return found;
 }
 
-std::string FoundNames::serialise() const { return ByteWriter{}.put(words_of(mail_server), host).take(); }
+std::string FoundNames::serialise() const { return ByteWriter{}.put(address_or_empty(mail_server), host).take(); }
 
 std::optional<FoundNames> FoundNames::deserialise(std::string_view bytes) {
   FoundNames found;
@@ -114,7 +116,7 @@ ResolvedNames survey_names(const parser::Config &config, ScriptSecurity &securit
 
 std::string ResolvedNames::serialise() const {
   ByteWriter out;
-  out.put(host, user, words_of(mail_server), script_user.user, script_user.group);
+  out.put(host, user, address_or_empty(mail_server), script_user.user, script_user.group);
   for (const auto &[path, owner] : fifo_owners) out.put(path, owner.user, owner.group);
   return out.take();
 }

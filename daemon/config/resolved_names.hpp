@@ -1,8 +1,7 @@
-/// What only name services know, found out by the parent: the owners of the
-/// notify FIFOs, the mail server's address, our own name.
+/// The names that the parent resolves: the owners of the notify FIFOs, the mail server's address and this host's name.
 ///
-/// Asking may block (users over LDAP, hosts over DNS); child processes only look
-/// up what is written here. What name servers know comes later, by a NameFinder.
+/// Lookups may block (users in LDAP, hosts in DNS), so the children only read the results. `NameFinder` supplies the
+/// DNS results later.
 #pragma once
 
 #include <map>
@@ -18,51 +17,51 @@
 
 namespace sempervivum::daemon {
 
-/// What name servers are to be asked.
+/// The DNS lookups that a configuration needs.
 struct NameQuestion {
-  /// As configured; empty: there is none, or it is an address.
+  /// The host name in smtp_server. It is empty if smtp_server is not set or is an address.
   std::string mail_server;
-  /// Whether mails need our name with its domain.
+  /// Whether email needs this host's fully qualified name.
   bool own_name = false;
 
   bool empty() const { return mail_server.empty() && !own_name; }
 };
 NameQuestion name_question(const parser::GlobalDefs &global);
 
-/// Their answer; what they do not know is empty.
+/// The results of the DNS lookups. A member is empty if its lookup failed or was not needed.
 struct FoundNames {
   std::optional<base::IpAddress> mail_server;
   std::string host;
 
   std::string serialise() const;
-  /// Nothing if the bytes are damaged.
+  /// Returns nothing if the bytes are damaged.
   static std::optional<FoundNames> deserialise(std::string_view bytes);
 };
 
-/// Asks, and waits for an answer: up to minutes.
+/// Performs the lookups, which may block for minutes.
 FoundNames find_names(const NameQuestion &question);
 
 struct ResolvedNames {
-  /// By the path of the FIFO.
+  /// The key is the path of the FIFO.
   std::map<std::string, UserFacts> fifo_owners;
-  /// None while a name server has still to tell.
+  /// Empty until the name has been resolved.
   std::optional<base::IpAddress> mail_server;
-  /// With its domain, if mails need it, once a name server has told.
+  /// This host's name. If email needs the fully qualified name, that replaces it once it is resolved.
   std::string host;
-  /// Whose name stands before @host in mails by default.
+  /// The user name in the default sender address, user@host.
   std::string user;
-  /// Who scripts without a user of their own run as.
+  /// The user of scripts that do not name their own.
   UserFacts script_user;
 
   void learn(const FoundNames &found);
 
   std::string serialise() const;
-  /// Nothing if the bytes are damaged.
+  /// Returns nothing if the bytes are damaged.
   static std::optional<ResolvedNames> deserialise(std::string_view bytes);
 };
 
-/// Looks up users and groups, and leaves name servers alone; `lines` gets what there is to log.
-/// What only a dump would show is taken from an `earlier` reading.
+/// Looks up users and groups, but no host names, and appends the messages to log to `lines`. Values that only a dump
+/// would show are copied from `earlier`.
 ResolvedNames survey_names(const parser::Config &config, ScriptSecurity &security,
                            const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines);
 

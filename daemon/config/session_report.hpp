@@ -1,4 +1,5 @@
-/// What the BFD process says of a session, on its way through the parent to those who track it.
+/// A state change of a BFD session. The BFD process sends it through the parent to the processes that track the
+/// session.
 #pragma once
 
 #include <map>
@@ -14,7 +15,7 @@ namespace sempervivum::daemon {
 struct SessionReport {
   std::string session;
   base::BfdEvent event = base::BfdEvent::signaled;
-  /// Whom it is for.
+  /// The processes that receive the report.
   bool for_vrrp = true;
   bool for_checkers = true;
   /// The monotonic clock is the same in all processes.
@@ -22,10 +23,10 @@ struct SessionReport {
 };
 BOOST_DESCRIBE_STRUCT(SessionReport, (), (session, event, for_vrrp, for_checkers, at))
 
-/// keepalived's line for it, under -D.
+/// Logs the report in keepalived's wording, if -D is given.
 void log_session(const SessionReport &report, base::Log log);
 
-/// The last of each session, by its name.
+/// The last event of each session, by session name.
 using KnownSessions = std::map<std::string, base::BfdEvent, std::less<>>;
 
 }  // namespace sempervivum::daemon
