@@ -51,7 +51,7 @@ class ByteWriter {
   std::string bytes_;
 };
 
-/// Reads from the front.
+/// Reads values in the order in which ByteWriter wrote them.
 class ByteReader {
  public:
   explicit ByteReader(std::string_view bytes) : rest_{bytes} {}

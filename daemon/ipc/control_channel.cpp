@@ -17,12 +17,12 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::size_t longest_text = 4096;
+constexpr std::size_t max_message_text = 4096;
 
 base::SystemError channel_error(const char *action) { return {errno, action}; }
 
 /// The fallback for kernels without memfd_create (before Linux 3.17).
-base::UniqueFd nameless_file() {
+base::UniqueFd unlinked_temporary_file() {
   std::string path = std::string{run_directory} + "/keepalived.XXXXXX";
   base::UniqueFd file{mkostemp(path.data(), O_CLOEXEC)};
   if (file) unlink(path.c_str());
@@ -45,7 +45,7 @@ ControlChannel::ControlChannel(boost::asio::io_context &io, base::UniqueFd socke
 
 bool send_message(base::Fd socket, const ControlMessage &message) {
   auto kind = message.kind;
-  auto text = message.text.substr(0, longest_text);
+  auto text = message.text.substr(0, max_message_text);
   std::array<iovec, 2> parts{iovec{&kind, sizeof kind}, iovec{text.data(), text.size()}};
   msghdr header{};
   header.msg_iov = parts.data();
@@ -57,8 +57,8 @@ bool send_message(base::Fd socket, const ControlMessage &message) {
 
 base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   ControlMessage message;
-  message.text.resize(longest_text);
-  std::array<iovec, 2> parts{iovec{&message.kind, sizeof message.kind}, iovec{message.text.data(), longest_text}};
+  message.text.resize(max_message_text);
+  std::array<iovec, 2> parts{iovec{&message.kind, sizeof message.kind}, iovec{message.text.data(), max_message_text}};
   msghdr header{};
   header.msg_iov = parts.data();
   header.msg_iovlen = parts.size();
@@ -86,15 +86,15 @@ base::UniqueFd ControlChannel::duplicate() {
 
 void ControlChannel::receive() {
   auto message = receive_message(base::Fd{socket_.native_handle()});
-  const bool early = !message && (message.error().code == EAGAIN || message.error().code == EINTR);
-  if (!message && !early) return handlers_.closed();
+  const bool try_again = !message && (message.error().code == EAGAIN || message.error().code == EINTR);
+  if (!message && !try_again) return handlers_.closed();
   wait();
   if (message) handlers_.message(std::move(*message));
 }
 
 base::SystemResult<base::UniqueFd> memory_file(const char *name, std::string_view contents) {
   base::UniqueFd file{base::kernel::memory_file(name)};
-  if (!file) file = nameless_file();
+  if (!file) file = unlinked_temporary_file();
   if (!file) return base::unexpected(channel_error("create a memory file"));
   if (auto written = write_memory_file(file.borrow(), contents); !written) return base::unexpected(written.error());
   return file;

@@ -1,21 +1,26 @@
-/// The wire between the parent and a child: small messages over a socket pair,
-/// some with a descriptor.
+/// The channel between two of the daemon's processes: small messages over a socket pair, some with a file descriptor.
+/// End of file means that the other process has gone.
 ///
-/// parent -> child: reload, with a memory file that holds the new configuration, and as text
-/// what name servers know (FoundNames); names, with the latter alone; ask; hand over, with a
-/// line that is cut when no successor will come.
-/// child -> parent: started, reloaded (empty text: done; else why not), status, alive
-/// (the answer to ask), handed over; and from the BFD child, and on to the others: session, with
-/// a SessionReport.
-/// report_wanted, answered by report, with a memory file: what operators are told (empty text),
-/// or the dump that the text names; from the process that answers them to the parent, and from
-/// there to the children.
-/// order, from the control socket, and order_answer (ipc/order.hpp); from the VRRP child
-/// standing_orders, in a memory file, whenever they change.
-/// events, from a child: what has happened (ipc/events.hpp).
-/// successor -> child: reload, and claim; child -> successor: reloaded, and handover state,
-/// with a memory file.
-/// End of file means that the other side is gone.
+/// From the parent to a child:
+/// - `reload`: a memory file holds the snapshot of the new configuration, and the text holds `FoundNames`.
+/// - `names`: `FoundNames` alone.
+/// - `ask`: a heartbeat request. The child replies with `alive`.
+/// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
+///   `handed_over`.
+/// - `order`: a command from the control socket. The child replies with `order_answer` (ipc/order.hpp).
+///
+/// From a child to the parent:
+/// - `started`, and `status` with a line for the service manager.
+/// - `reloaded`: the text is empty on success, and otherwise gives the reason.
+/// - `session`: a SessionReport of the BFD process, which the parent forwards to the other children.
+/// - `standing_orders`: the VRRP process's holds and maintenance in a memory file, whenever they change.
+/// - `events`: see ipc/events.hpp.
+///
+/// The status process sends `report_wanted` to the parent, which forwards it to the children. Its text names a dump, or
+/// is empty for the status. The reply is `report`, with a memory file.
+///
+/// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
+/// `handover_state` in a memory file.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -33,7 +38,7 @@
 namespace sempervivum::daemon {
 
 struct ControlMessage {
-  /// Their numbers are what a predecessor of another version reads: new ones go to the end.
+  /// A predecessor of another release reads these numbers, so add new kinds at the end.
   enum class Kind : std::uint8_t {
     started,
     reload,
@@ -59,12 +64,12 @@ struct ControlMessage {
   base::UniqueFd file{};
 };
 
-/// Both ends of a new channel.
+/// Returns both ends of a new channel.
 base::SystemResult<std::pair<base::UniqueFd, base::UniqueFd>> make_channel();
 
-/// Neither blocks. False: the other side is gone or does not read.
+/// Never blocks. Returns false if the other process has gone or is not reading.
 bool send_message(base::Fd socket, const ControlMessage &message);
-/// EAGAIN: nothing has come; ECONNRESET: the other side is gone.
+/// Never blocks. Fails with EAGAIN if no message is waiting, and with ECONNRESET if the other process has gone.
 base::SystemResult<ControlMessage> receive_message(base::Fd socket);
 
 class ControlChannel {
@@ -77,7 +82,7 @@ class ControlChannel {
   ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers);
 
   bool send(const ControlMessage &message);
-  /// Another descriptor of our end, for a thread that sends by itself.
+  /// Duplicates this end's descriptor, so that another thread can send on it.
   base::UniqueFd duplicate();
 
  private:
@@ -89,13 +94,13 @@ class ControlChannel {
   base::Lifeline lifeline_;
 };
 
-/// An anonymous file with these contents, at its beginning.
+/// Creates an anonymous file with these contents.
 base::SystemResult<base::UniqueFd> memory_file(const char *name, std::string_view contents);
 
 /// Appends to a memory file.
 base::SystemResult<void> write_memory_file(base::Fd file, std::string_view contents);
 
-/// The whole of a memory file.
+/// Reads a whole memory file, regardless of its offset.
 base::SystemResult<std::string> read_memory_file(base::Fd file);
 
 }  // namespace sempervivum::daemon

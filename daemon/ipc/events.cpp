@@ -15,13 +15,13 @@ namespace {
 constexpr std::size_t max_event_name = 255;
 constexpr std::size_t max_event_text = 1000;
 
-/// What has just happened asks for more than to be told.
-constexpr base::Duration moment = std::chrono::milliseconds{50};
-/// 100 a second.
+/// Delay before sending, so that a failover finishes first.
+constexpr base::Duration first_send_delay = std::chrono::milliseconds{50};
+/// With max_events_per_message this allows 100 events per second.
 constexpr base::Duration sending_pause = std::chrono::milliseconds{200};
-constexpr std::size_t most_at_once = 20;
-/// With another event a message still has room for them.
-constexpr std::size_t enough = 2500;
+constexpr std::size_t max_events_per_message = 20;
+/// Stop at this many bytes: one more event must fit the 4096-byte message.
+constexpr std::size_t event_bytes_limit = 2500;
 
 EventRecord event_record(EventHistory::Id id, double at, const ChildEvent &event) {
   EventRecord line{.id = id, .at = at, .kind = event.kind, .name = event.name, .text = event.text};
@@ -51,7 +51,7 @@ void EventSender::note(ChildEvent event) {
   event.name.resize(std::min(event.name.size(), max_event_name));
   event.text.resize(std::min(event.text.size(), max_event_text));
   waiting_.push_back(std::move(event));
-  if (!due_) send_later(moment);
+  if (!due_) send_later(first_send_delay);
 }
 
 void EventSender::send_later(base::Duration after) {
@@ -63,9 +63,10 @@ void EventSender::send() {
   due_ = false;
   std::string bytes;
   auto event = waiting_.begin();
-  for (std::size_t count = 0; event != waiting_.end() && count < most_at_once && bytes.size() < enough; ++count)
+  for (std::size_t count = 0;
+       event != waiting_.end() && count < max_events_per_message && bytes.size() < event_bytes_limit; ++count)
     bytes += to_bytes(*event++);
-  // Otherwise the parent is busy.
+  // If the parent is busy, the events stay queued.
   if (send_(bytes)) waiting_.erase(waiting_.begin(), event);
   if (!waiting_.empty()) return send_later(sending_pause);
   if (const auto lost = std::exchange(lost_, 0); lost > 0)

@@ -1,4 +1,4 @@
-/// What happened, from the child that saw it to the parent, which keeps it: plain values first, words later.
+/// Carries events from a child to the parent, which keeps their history. They are formatted only when requested.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -22,21 +22,21 @@ namespace sempervivum::daemon {
 struct ChildEvent {
   base::Instant at{};
   EventKind kind = EventKind::decision;
-  /// Whom it is about.
+  /// The instance, server or other object that the event concerns.
   std::string name{};
   std::string text{};
-  /// Of a decision; has its words.
+  /// Set for a decision, whose text is generated from it.
   std::optional<vrrp::Explain> decision{};
 };
 BOOST_DESCRIBE_STRUCT(ChildEvent, (), (at, kind, name, text, decision))
 
-/// The events of a message from EventSender, up to the first that is cut off.
+/// Decodes a message from EventSender. It stops at a truncated event.
 std::vector<ChildEvent> read_events(std::string_view bytes);
 
-/// In a child: what happened, on its way to the parent, which keeps it.
+/// Sends a child's events to the parent.
 ///
-/// note() writes it down and does nothing else. It leaves a moment later, at most 100 events a
-/// second. Of those that find a thousand others waiting only the number is told.
+/// note() only queues an event. Events are sent shortly afterwards, at most 100 per second. While 1000 are queued,
+/// further events are dropped and only their number is reported.
 ///
 /// Thread: that of the io_context.
 class EventSender {
@@ -46,7 +46,7 @@ class EventSender {
 
   explicit EventSender(boost::asio::io_context &io) : timer_{io} {}
 
-  /// Without it nothing is written down.
+  /// Events are discarded until this has been called.
   void send_with(Send send) { send_ = std::move(send); }
   void note(ChildEvent event);
 
@@ -64,24 +64,23 @@ class EventSender {
   base::Lifeline lifeline_;
 };
 
-/// In the parent: the last thousand things that happened, for whoever asks why. They outlive
-/// the process that told them, and reloads.
+/// The last 1000 events, kept in the parent so that they survive reloads and restarts of children.
 ///
-/// Pure but for the clocks.
+/// Pure, except that it reads the clocks.
 class EventHistory {
  public:
-  /// Microseconds since 1970, and always higher than the last: it goes on over a restart.
+  /// Microseconds since 1970, made strictly increasing. Ids therefore keep rising across a restart of the daemon.
   using Id = std::uint64_t;
   static constexpr std::size_t most = 1000;
 
   void add(ChildEvent event);
-  /// 0: there is none.
+  /// Returns 0 if there are no events.
   Id last() const { return entries_.empty() ? 0 : entries_.back().id; }
-  /// The events with an id above `known`.
+  /// Returns the events with an id above `known`.
   std::vector<EventRecord> after(Id known) const;
 
  private:
-  /// Put into words when somebody asks: mostly nobody does.
+  /// Entries are formatted only on request, because most are never read.
   struct Entry {
     Id id;
     /// Seconds since 1970.

@@ -18,16 +18,16 @@ namespace {
 
 using Kind = ControlMessage::Kind;
 
-constexpr std::chrono::seconds reload_limit{5};
+constexpr std::chrono::seconds handover_reload_timeout{5};
 constexpr std::chrono::seconds pid_file_interval{1};
-constexpr std::chrono::seconds end_limit{6};
+constexpr std::chrono::seconds predecessor_exit_timeout{6};
 
 struct Address {
   sockaddr_un address{};
   socklen_t size = 0;
 };
 
-/// An abstract name, which belongs to the network namespace and needs no file.
+/// Returns an abstract socket address, which is private to the network namespace and needs no file.
 base::SystemResult<Address> address_of(const std::string &pid_file) {
   const auto name = "sempervivum-handover:" + pid_file;
   Address made;
@@ -43,7 +43,7 @@ base::UniqueFd make_socket() {
   return base::UniqueFd{socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
 }
 
-/// The process at the other end, if it is one of our own user's; else 0.
+/// Returns the pid of the peer if it runs as the same user, and otherwise 0.
 pid_t peer(base::Fd socket) {
   ucred who{};
   socklen_t size = sizeof who;
@@ -83,7 +83,7 @@ void HandoverServer::listen() {
   lifeline_.when_readable(listener_, [this] { accept(); });
 }
 
-// One at a time: the next is looked at when this one has gone.
+// Only one successor is served at a time. The next is accepted when this one has disconnected.
 void HandoverServer::accept() {
   base::UniqueFd socket{accept4(listener_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)};
   successor_ = socket ? peer(socket.borrow()) : 0;
@@ -111,13 +111,13 @@ void HandoverServer::hand_over() {
   handlers_.over(successor_);
 }
 
-/// Nothing is ever sent on it: it ends when the service manager lets go of it.
+/// No data is ever sent on this socket, so it becomes readable only when the service manager closes its end.
 void HandoverServer::watch_line() {
   if (!line_) return;
   lifeline_.when_readable(*line_, [this] { give_up(); });
 }
 
-// A successor connects just after it has written the pid file, so the first sight of that file proves nothing.
+// A successor connects just after it has written the pid file, so the file must be found taken twice in a row.
 void HandoverServer::watch_pid_file(std::string path, bool was_taken) {
   lifeline_.call_after(pid_file_timer_, pid_file_interval, [this, path = std::move(path), was_taken] {
     const bool is_taken = successor_ == 0 && is_running(path);
@@ -156,7 +156,7 @@ std::optional<ControlMessage> HandoverClient::await(Kind kind, std::chrono::mill
 bool HandoverClient::agree(const std::string &snapshot) {
   auto file = memory_file("keepalived.conf", encode_handover_snapshot(snapshot));
   if (!file || !send_message(socket_.borrow(), {Kind::reload, {}, std::move(*file)})) return false;
-  const auto answer = await(Kind::reloaded, reload_limit);
+  const auto answer = await(Kind::reloaded, handover_reload_timeout);
   return answer && answer->text.empty();
 }
 
@@ -169,7 +169,7 @@ std::string HandoverClient::claim(std::chrono::seconds timeout) {
 
 void HandoverClient::outlast() {
   pollfd gone{socket_.number(), POLLIN, 0};
-  const auto end = std::chrono::steady_clock::now() + end_limit;
+  const auto end = std::chrono::steady_clock::now() + predecessor_exit_timeout;
   while (std::chrono::steady_clock::now() < end && poll(&gone, 1, 100) >= 0) {
     const auto message = receive_message(socket_.borrow());
     if (!message && message.error().code == ECONNRESET) return;

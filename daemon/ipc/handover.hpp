@@ -1,17 +1,15 @@
-/// A VRRP or checkers' process that outlives its parent for a moment, and the one that takes over
-/// from it (option --handover; behind it are the HandoverState and Engine::hand_over() of each).
+/// Hands a running VRRP or checker process over to its successor (option --handover). Each process defines its own
+/// HandoverState and Engine::hand_over().
 ///
-/// A parent that is to stop leaves these children running: adverts and checks go on. Each
-/// listens on a socket that carries the name of its pid file, so that daemons of
-/// several pid files or network namespaces do not meet. A new process of its kind finds it
-/// there, gives it its configuration, which the old one takes as a reload, and at the
-/// last moment claims the handover state; with the answer the old one ends and leaves
-/// everything where it is. Nobody sees a difference but by the process number.
+/// A stopping parent leaves these children running, so adverts and checks continue. Each listens on a socket that is
+/// named after its pid file, which separates daemons with different pid files or network namespaces. The successor
+/// connects and sends its configuration, which the old process applies as a reload. At the last moment the successor
+/// claims the handover state. The old process replies and exits without cleaning up, so only the pid changes.
 ///
-/// When no successor comes in time, or the line to the service manager is cut, or the
-/// new configuration cannot be run, the old process stops as any other does.
+/// The old process stops normally if no successor connects in time, if the service manager stops the service, or if the
+/// new configuration cannot run.
 ///
-/// Both sides speak only with processes of their own user.
+/// Both sides accept only a peer that runs as the same user.
 #pragma once
 
 #include <sys/types.h>
@@ -32,23 +30,23 @@
 
 namespace sempervivum::daemon {
 
-/// The old side: waits for a successor.
+/// Runs in the old process and waits for a successor.
 class HandoverServer {
  public:
   struct Handlers {
-    /// Gets the snapshot of the successor's configuration; an error text refuses it.
+    /// Applies the snapshot of the successor's configuration. Returns an error message, or an empty string on success.
     std::function<std::string(std::string snapshot)> reload;
-    /// Calls back, at once or later, when the state may be taken.
+    /// Calls `ready`, at once or later, when the state can be handed over.
     std::function<void(std::function<void()> ready)> prepare;
-    /// What is left; the process ends when it is on its way.
+    /// Returns the serialised state. The process exits once that has been sent.
     std::function<std::string()> handover_state;
     std::function<void(pid_t successor)> over;
-    /// Nobody takes it.
+    /// Is called if no successor takes over.
     std::function<void()> unclaimed;
   };
 
-  /// `line` may be none. EADDRINUSE: another process waits there. The wait also ends when a process that does
-  /// not know of handovers has taken the pid file.
+  /// `line` is the socket to the service manager, and may be closed. Fails with EADDRINUSE if another process is
+  /// already waiting. The wait also ends when a process without handover support has taken the pid file.
   static base::SystemResult<std::unique_ptr<HandoverServer>> open(boost::asio::io_context &io,
                                                                   const std::string &pid_file,
                                                                   std::chrono::seconds limit, base::UniqueFd line,
@@ -75,17 +73,17 @@ class HandoverServer {
   base::Lifeline lifeline_;
 };
 
-/// The new side. It waits for answers, for it has nothing to do before them.
+/// Runs in the successor. Its calls block, because the process has nothing else to do yet.
 class HandoverClient {
  public:
-  /// None if nobody waits there.
+  /// Returns nothing if no predecessor is waiting.
   static std::optional<HandoverClient> find(const std::string &pid_file);
 
-  /// Whether the old process runs this configuration now. If it does not, it stops.
+  /// Sends the configuration and returns whether the old process has applied it. If it has not, it stops.
   bool agree(const std::string &snapshot);
-  /// The handover state; empty if the old process has left none. It has ended now, or is about to.
+  /// Returns the handover state, or an empty string if the old process sent none. That process exits afterwards.
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
-  /// Until the old process has ended, or for some seconds.
+  /// Waits until the old process has exited, for at most 6 s.
   void outlast();
   pid_t predecessor() const { return predecessor_; }
 

@@ -24,11 +24,11 @@ std::optional<Record> record_in(const ControlMessage &message) {
 }
 
 constexpr unsigned unavailable = 503;
-constexpr std::chrono::seconds time_to_begin{2};
-/// For the message of a child that has begun at the last moment.
-constexpr std::chrono::milliseconds time_to_tell{500};
+constexpr std::chrono::seconds begin_timeout{2};
+/// Allows for the acknowledgement of a child that began at the last moment.
+constexpr std::chrono::milliseconds begin_grace_period{500};
 
-OrderAnswer absence(ChildKind kind, std::string_view how) {
+OrderAnswer unavailable_reply(ChildKind kind, std::string_view how) {
   return {unavailable, fmt::format("the {} process {}\n", traits(kind).name, how)};
 }
 
@@ -50,23 +50,24 @@ bool is_abandoned(const NumberedOrder &order, base::Instant now) {
 }
 
 void PendingOrders::give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer) {
-  const NumberedOrder numbered{++last_, std::move(order), base::Clock::now() + time_to_begin};
-  if (channel == nullptr || !channel->send(to_message(numbered))) return answer(absence(kind, "does not run"));
+  const NumberedOrder numbered{++last_, std::move(order), base::Clock::now() + begin_timeout};
+  if (channel == nullptr || !channel->send(to_message(numbered)))
+    return answer(unavailable_reply(kind, "is not running"));
   const auto number = numbered.number;
   auto &pending =
       pending_.emplace(number, Pending{kind, std::move(answer), boost::asio::steady_timer{io_}}).first->second;
-  lifeline_.call_after(pending.limit, time_to_begin + time_to_tell, [this, kind, number] {
+  lifeline_.call_after(pending.limit, begin_timeout + begin_grace_period, [this, kind, number] {
     const auto found = pending_.find(number);
     if (found != pending_.end() && !found->second.begun)
-      finish(number, absence(kind, "does not answer, so the command is cancelled"));
+      finish(number, unavailable_reply(kind, "does not answer, so the command is cancelled"));
   });
 }
 
 void PendingOrders::take(const ControlMessage &message) {
-  const auto told = record_in<NumberedAnswer>(message);
-  const auto found = told ? pending_.find(told->number) : pending_.end();
+  const auto reply = record_in<NumberedAnswer>(message);
+  const auto found = reply ? pending_.find(reply->number) : pending_.end();
   if (found == pending_.end()) return;
-  if (told->answer.status != order_begun) return finish(told->number, told->answer);
+  if (reply->answer.status != order_begun) return finish(reply->number, reply->answer);
   found->second.begun = true;
   found->second.limit.cancel();
 }
@@ -80,7 +81,7 @@ void PendingOrders::end(ChildKind kind) {
   for (const auto &[number, one] : pending_)
     if (one.kind == kind) waiting.push_back(one.answer);
   std::erase_if(pending_, [kind](const auto &one) { return one.second.kind == kind; });
-  for (const auto &answer : waiting) answer(absence(kind, "has ended before it was done"));
+  for (const auto &answer : waiting) answer(unavailable_reply(kind, "exited before the command was complete"));
 }
 
 }  // namespace sempervivum::daemon

@@ -1,4 +1,4 @@
-/// What root has a child process do: from the control socket to it, and the answer back.
+/// Carries a command from the control socket to a child process, and the reply back.
 #pragma once
 
 #include <sys/types.h>
@@ -20,32 +20,32 @@
 namespace sempervivum::daemon {
 
 struct ControlOrder {
-  /// As the control socket has it: "/v1/failover".
+  /// The request path, such as "/v1/failover".
   std::string path;
-  /// JSON, as it came; empty: nothing more to say.
+  /// The JSON body of the request, which may be empty.
   std::string body;
-  /// Who gave it: "root (login anna)".
+  /// The user who sent the command, such as "root (login anna)".
   std::string by;
-  /// The client's process; 0: it is not known.
+  /// The client's pid, or 0 if it is unknown.
   pid_t client = 0;
 };
 BOOST_DESCRIBE_STRUCT(ControlOrder, (), (path, body, by, client))
 
 struct OrderAnswer {
-  /// As HTTP has it: 200 done, 400 not understood, 404 nothing is called so, 409 refused.
+  /// An HTTP status: 200 done, 400 malformed, 404 unknown name, 409 refused.
   unsigned status = 200;
-  /// JSON.
+  /// JSON, or an error message in plain text.
   std::string body;
 };
 BOOST_DESCRIBE_STRUCT(OrderAnswer, (), (status, body))
-/// HTTP's Insufficient Storage: done, and it will be forgotten at a restart.
+/// HTTP's Insufficient Storage: the command was executed but not saved, so a restart undoes it.
 inline constexpr unsigned not_written = 507;
-/// HTTP's Processing: the child has begun, and its answer follows.
+/// HTTP's Processing: the child has begun to execute the command, and its reply follows.
 inline constexpr unsigned order_begun = 102;
-/// To be called once, at any time.
+/// Must be called once, at once or later.
 using AnswerTo = std::function<void(const OrderAnswer &answer)>;
 
-/// Both carry the number by which the parent knows its answer; nothing if a message is damaged.
+/// A command and its reply carry the same number, by which the parent matches them.
 struct NumberedOrder {
   std::uint32_t number = 0;
   ControlOrder order;
@@ -60,24 +60,25 @@ struct NumberedAnswer {
 BOOST_DESCRIBE_STRUCT(NumberedAnswer, (), (number, answer))
 
 ControlMessage to_message(const NumberedOrder &order);
+/// Returns nothing if the message is damaged.
 std::optional<NumberedOrder> order_of(const ControlMessage &message);
 ControlMessage to_message(const NumberedAnswer &answer);
 
-/// In a child that gets to an order: whether it is too late for it, or its client has gone. Such an order is dropped.
+/// Returns whether the command has expired or its client has exited. A child drops such a command.
 bool is_abandoned(const NumberedOrder &order, base::Instant now);
 
-/// In the parent: orders that child processes are carrying out. A child that does not begin one within two seconds
-/// never does, and the client is told so.
+/// The commands for which the parent awaits a reply. A command that the child does not begin within two seconds is
+/// cancelled, and the client gets an error.
 ///
 /// Thread: that of the io_context.
 class PendingOrders {
  public:
   explicit PendingOrders(boost::asio::io_context &io) : io_{io} {}
 
-  /// `channel`: null if the process does not run, which is an answer as well.
+  /// Sends a command. `channel` is null if the child is not running, in which case the client gets an error.
   void give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer);
   void take(const ControlMessage &message);
-  /// The process has ended: whoever waits for it is told.
+  /// Fails all pending commands of a child that has exited.
   void end(ChildKind kind);
 
  private:

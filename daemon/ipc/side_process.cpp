@@ -23,14 +23,14 @@ void volunteer_for_oom_kill() {
   if (score) base::write_whole(score.borrow(), "1000");
 }
 
-/// The other process's whole life. Nothing of the parent's is destroyed in it.
-[[noreturn]] void work_and_end(const SideProcess::Work &work, base::Fd word, base::Fd result, pid_t parent) {
+/// The main function of the side process. It runs no destructors of the parent's objects.
+[[noreturn]] void work_and_exit(const SideProcess::Work &work, base::Fd done_pipe, base::Fd result, pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
   volunteer_for_oom_kill();
   try {
     const char done = write_memory_file(result, work()) ? 'y' : 'n';
-    _exit(write(word.number(), &done, 1) == 1 ? 0 : 1);
+    _exit(write(done_pipe.number(), &done, 1) == 1 ? 0 : 1);
   } catch (...) {
     _exit(1);
   }
@@ -43,24 +43,24 @@ base::SystemResult<std::unique_ptr<SideProcess>> SideProcess::begin(boost::asio:
   std::array<int, 2> ends{};
   if (pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0)
     return base::unexpected(base::SystemError{errno, "create a pipe"});
-  base::UniqueFd heard{ends[0]};
-  base::UniqueFd said{ends[1]};
+  base::UniqueFd read_end{ends[0]};
+  base::UniqueFd write_end{ends[1]};
   auto made = memory_file("result", {});
   if (!made) return base::unexpected(made.error());
   auto result = std::move(*made);
   const auto parent = getpid();
   const auto pid = fork();
-  if (pid == 0) work_and_end(work, said.borrow(), result.borrow(), parent);
+  if (pid == 0) work_and_exit(work, write_end.borrow(), result.borrow(), parent);
   if (pid < 0) return base::unexpected(base::SystemError{errno, "fork"});
-  std::unique_ptr<SideProcess> side{new SideProcess{io, std::move(heard), std::move(result), pid, std::move(done)}};
+  std::unique_ptr<SideProcess> side{new SideProcess{io, std::move(read_end), std::move(result), pid, std::move(done)}};
   side->wait(limit);
   return side;
 }
 
-SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd word, base::UniqueFd result, pid_t process,
+SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, base::UniqueFd result, pid_t process,
                          Done done)
     : owner_{getpid()},
-      word_{io, word.release()},
+      word_{io, done_pipe.release()},
       limit_{io},
       result_{std::move(result)},
       process_{process},
@@ -80,9 +80,9 @@ void SideProcess::wait(base::Duration limit) {
 
 void SideProcess::finish(bool in_time) {
   limit_.cancel();
-  char word = 'n';
+  char flag = 'n';
   std::optional<std::string> found;
-  if (in_time && read(word_.native_handle(), &word, 1) == 1 && word == 'y') {
+  if (in_time && read(word_.native_handle(), &flag, 1) == 1 && flag == 'y') {
     auto read = read_memory_file(result_.borrow());
     if (read) found = std::move(*read);
   }

@@ -1,9 +1,7 @@
-/// A process beside the parent's, for work that may wait for others: a disk that
-/// hangs, a name service that is silent.
+/// A helper process for work of the parent that may block, such as on a hung disk or an unresponsive name service.
 ///
-/// It is forked without exec, so it knows all that the parent knows, and what it finds
-/// out comes back as bytes. It ends with the parent, and with this object, whatever it
-/// is waiting for.
+/// It is forked without exec, so it has a copy of the parent's memory, and it returns its result as bytes. It is killed
+/// when the parent exits or this object is destroyed.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -28,7 +26,7 @@ namespace sempervivum::daemon {
 class SideProcess {
  public:
   using Work = std::function<std::string()>;
-  /// Nothing: it ended before its work, or took longer than its limit. May destroy the SideProcess.
+  /// `result` is empty if the process died or timed out. The callback may destroy the SideProcess.
   using Done = std::function<void(std::optional<std::string> result)>;
 
   static base::SystemResult<std::unique_ptr<SideProcess>> begin(boost::asio::io_context &io, const Work &work,
@@ -40,7 +38,7 @@ class SideProcess {
   void wait(base::Duration limit);
   void finish(bool in_time);
 
-  /// Who may end it: a fork of ours may not.
+  /// The process that created this object. A forked copy of it must not kill the side process.
   pid_t owner_;
   boost::asio::posix::stream_descriptor word_;
   boost::asio::steady_timer limit_;
