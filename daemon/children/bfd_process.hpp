@@ -1,4 +1,4 @@
-/// BFD as a child process runs it: daemon::Engine over bfd::Engine.
+/// The BFD child process: adapts bfd::Engine to daemon::Engine.
 #pragma once
 
 #include <boost/asio/io_context.hpp>

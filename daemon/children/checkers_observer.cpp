@@ -10,7 +10,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds usual_age{5};
+constexpr std::chrono::seconds default_stats_interval{5};
 
 const std::vector<CheckerTable> &tables() {
   static const auto all = checker_tables();
@@ -28,7 +28,7 @@ SnmpSettings settings_of(const Configuration &configuration, const Options &opti
 
 CheckerSite site_of(const Configuration &configuration, const Options &options) {
   const auto &snmp = configuration.config.global.snmp;
-  return {process_site(configuration, options), snmp.vs_stats_update_interval.value_or(usual_age),
+  return {process_site(configuration, options), snmp.vs_stats_update_interval.value_or(default_stats_interval),
           snmp.rs_stats_update_interval.value_or(base::Duration::zero())};
 }
 
@@ -51,7 +51,7 @@ void CheckersObserver::learn_names() {
 }
 
 void CheckersObserver::begin(SnmpSettings settings) {
-  // net-snmp cannot be begun anew in the same process.
+  // net-snmp cannot be initialised twice in one process.
   if (std::exchange(begun_, true)) return log_.warning(messages::snmp_needs_restart);
   auto reader = open_for_ipvs(configuration_->config, netlink::IpvsReader::open);
   if (reader) figures_ = std::make_shared<IpvsFigures>(std::move(*reader));

@@ -1,8 +1,8 @@
-/// Load balancing over SNMP, as the configuration asks for it.
+/// Serves the state of virtual and real servers over SNMP.
 ///
-/// Nothing of it is there, not even a thread, unless it is configured.
+/// The agent and its thread exist only if SNMP is enabled.
 ///
-/// Thread: the loop's. Never blocks.
+/// Thread: that of the io_context. It never blocks.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -22,20 +22,20 @@ namespace sempervivum::daemon {
 
 class CheckersObserver {
  public:
-  /// What it asks the engine for, and asks it to do; called from the loop only.
+  /// Callbacks into the engine. They are called only from the event loop.
   struct Handlers {
     std::function<checkers::Status()> status;
-    /// By the places of the plan.
+    /// `service` and `server` are indexes into the plan.
     std::function<void(std::size_t service, std::size_t server, std::int32_t weight)> set_weight;
   };
 
   CheckersObserver(boost::asio::io_context &io, base::Log log, const Options &options, Handlers handlers)
       : io_{io}, log_{log}, options_{options}, handlers_{std::move(handlers)} {}
 
-  /// At the start and at every reload, before the engine's; `configuration` must stay
-  /// until the next.
+  /// Is called at startup and at each reload, before the engine is configured. `configuration` must stay valid until
+  /// the next call.
   void configure(const Configuration &configuration);
-  /// Name servers have told something about it.
+  /// Picks up host names that have been resolved since configure().
   void learn_names();
   void note(const checkers::TellManagers &change);
 
@@ -49,11 +49,11 @@ class CheckersObserver {
   const Options &options_;
   Handlers handlers_;
   const Configuration *configuration_ = nullptr;
-  /// What is there since the last reload; null unless SNMP is on.
+  /// The data that changes only at a reload. It is null unless SNMP is enabled.
   std::shared_ptr<const CheckerSite> site_;
-  /// For SNMP's thread alone; null before SNMP is on, and where IPVS cannot be read.
+  /// Only the SNMP thread uses this. It is null until SNMP is enabled, and if IPVS cannot be read.
   std::shared_ptr<IpvsFigures> figures_;
-  /// Set once SNMP has been on.
+  /// SNMP has been started at some time in this process.
   bool begun_ = false;
   std::optional<SnmpAgent> snmp_;
 };

@@ -24,7 +24,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds first_round{5};
+constexpr std::chrono::seconds first_check_round{5};
 /// The predecessor first brings the kernel's table up to date, which may have thousands of entries.
 constexpr std::chrono::seconds table_claim_timeout{5};
 
@@ -72,7 +72,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentLine parent
   return exit_ok;
 }
 
-/// Returns when the predecessor, if there is one, has ended: only then is the table ours to read.
+/// Waits until the predecessor, if any, has exited. The IPVS table must not be read before that.
 std::optional<checkers::HandoverState> CheckersProcess::take_over(const Configuration &configuration) {
   auto client = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
   if (!client) return std::nullopt;
@@ -81,7 +81,7 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(const Configur
     state = record::from_json<checkers::HandoverState>(client->claim(table_claim_timeout));
   if (state && state->version != checkers::HandoverState::current_version) state.reset();
   if (state)
-    log_.info("Taking over from process {}: {} virtual servers as they are", client->predecessor(),
+    log_.info("Taking over from process {}: {} virtual servers keep their state", client->predecessor(),
               state->services.size());
   else
     log_.warning(messages::not_taken_over, client->predecessor());
@@ -134,11 +134,10 @@ base::Expected<void, std::string> CheckersProcess::reload(const Configuration &c
   return {};
 }
 
-/// What reading and beginning took, and what the first round of checks did: there is a
-/// line for each server.
+/// Frees the memory used by the startup or reload and by the first round of checks, which logs a line per server.
 void CheckersProcess::trim_heap_later() {
   engine_->when_settled([this] {
-    calm_.expires_after(first_round);
+    calm_.expires_after(first_check_round);
     calm_.async_wait([](const boost::system::error_code &error) {
       if (!error) trim_heap();
     });
@@ -165,21 +164,21 @@ void CheckersProcess::report(const std::string &, const ReportTo &to) {
   reporter_.report(configuration_->config, engine_->status(), to);
 }
 
-/// Nothing is lost but the memory of it.
+/// Saves the overrides of real servers. If that fails they still apply, but only until this process exits.
 void CheckersProcess::keep_orders() {
   if (const auto kept = orders_file_.write(engine_->orders()); !kept)
-    log_.warning("What is said of real servers ends with this process: cannot {}", kept.error().message());
+    log_.warning("Overrides of real servers will be lost at a restart: cannot {}", kept.error().message());
 }
 
-/// Answered when the kernel has it.
+/// Replies once the kernel has applied the change.
 void CheckersProcess::obey(const ControlOrder &order, const AnswerTo &answer) {
   const auto request = server_request(order, base::seconds_since_1970());
   if (!request) return answer({400, request.error() + "\n"});
-  const auto obeyed = engine_->obey(request->order, request->forced);
-  if (!obeyed) return answer({obeyed.error().unknown ? 404U : 409U, obeyed.error().why + "\n"});
+  const auto result = engine_->obey(request->order, request->forced);
+  if (!result) return answer({result.error().unknown ? 404U : 409U, result.error().why + "\n"});
   keep_orders();
-  engine_->when_settled([answer, told = answer_to(engine_->status(), obeyed->place, obeyed->changed)] {
-    answer({200, told});
+  engine_->when_settled([answer, reply = answer_to(engine_->status(), result->place, result->changed)] {
+    answer({200, reply});
   });
 }
 

@@ -1,7 +1,6 @@
-/// Load balancing as a child process runs it: daemon::Engine over checkers::Engine.
+/// The checker child process: adapts checkers::Engine to daemon::Engine.
 ///
-/// start() has ip_vs loaded if the kernel does not have it yet, and refuses with one
-/// clear line where there is none.
+/// start() loads the ip_vs module if necessary, and fails with a log message if IPVS is not available.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -24,12 +23,12 @@
 
 namespace sempervivum::daemon {
 
-/// What it has to run.
+/// Builds the plan that the checker process runs for this configuration.
 checkers::Plan checkers_plan(const Configuration &configuration);
 
 class CheckersProcess final : public Engine {
  public:
-  /// The messenger is set up from the configuration.
+  /// This class configures `messenger`.
   CheckersProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
                   const Options &options);
 
@@ -67,7 +66,7 @@ class CheckersProcess final : public Engine {
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
   DumpWriter dumps_{io_, log_};
   ServerOrdersFile orders_file_;
-  /// The child process keeps it as long as it is the one that runs.
+  /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::unique_ptr<checkers::Engine> engine_;
 };

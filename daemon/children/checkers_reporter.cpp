@@ -21,7 +21,7 @@ ServerState server_state(const checkers::ServerStatus &server) {
   return server.order || server.weight == 0 ? ServerState::drain : ServerState::up;
 }
 
-void add_order(ServerReport &report, const checkers::ServerOrder &order) {
+void add_override(ServerReport &report, const checkers::ServerOrder &order) {
   const auto state = order.state == checkers::AdminState::off ? ServerState::off : ServerState::drain;
   report.order = ServerOverride{state, order.by, base::rounded(order.at)};
   report.weight = 0;
@@ -38,7 +38,7 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
                       .title = checkers::written(plan.destination.key.address, plan.destination.key.port),
                       .why = status.why};
   if (status.since) report.since = base::rounded(base::wall_time(*status.since));
-  if (status.order) add_order(report, *status.order);
+  if (status.order) add_override(report, *status.order);
   if (figures == nullptr) return report;
   const auto counted = figures->of(service, plan.destination);
   report.active = counted.active;
@@ -53,7 +53,7 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
   return report;
 }
 
-/// As people write it; of a group or mark its name.
+/// Returns ADDRESS:PORT, or the name of a virtual server that has a group or a firewall mark.
 std::string title(const checkers::ServicePlan &plan) {
   if (plan.is_group || plan.entries.empty() || plan.entries.front().key.fwmark != 0) return plan.name;
   const auto &key = plan.entries.front().key;

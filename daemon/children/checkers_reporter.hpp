@@ -1,10 +1,9 @@
-/// What the checker process tells operators who ask: services, their servers, and how many
-/// connections each has.
+/// Reports the status of the checker process: virtual servers, real servers and their connection counts.
 ///
-/// The loop copies what the checks know; the kernel's figures are read, and JSON is made, in a
-/// thread that ends with it.
+/// The event loop copies the state of the checks. A short-lived thread reads the kernel's statistics and writes the
+/// JSON.
 ///
-/// Thread: the loop's.
+/// Thread: that of the io_context.
 #pragma once
 
 #include <memory>
@@ -22,7 +21,7 @@ class CheckersReporter {
   void report(const parser::Config &config, checkers::Status status, const ReportTo &to);
 
  private:
-  /// Null where IPVS cannot be read.
+  /// Null if IPVS cannot be read.
   std::shared_ptr<IpvsFigures> figures_;
   std::unique_ptr<event::SideThread> writer_;
 };

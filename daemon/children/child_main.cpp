@@ -28,10 +28,10 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// For the last lines to get out to a terminal or disk that hardly moves.
-constexpr std::chrono::milliseconds drain_limit{200};
-/// For a predecessor whose parent was killed to put its addresses away.
-constexpr std::chrono::seconds predecessor_limit{5};
+/// Limits the wait for the last log lines to reach a slow terminal or disk.
+constexpr std::chrono::milliseconds log_drain_timeout{200};
+/// The time that a predecessor whose parent was killed gets to remove its VIPs.
+constexpr std::chrono::seconds predecessor_timeout{5};
 
 std::unique_ptr<Engine> make_engine(ChildKind kind, boost::asio::io_context &io, base::Log log, ScriptRunner &runner,
                                     Messenger &messenger, const Options &options, base::Fd process_events) {
@@ -40,7 +40,7 @@ std::unique_ptr<Engine> make_engine(ChildKind kind, boost::asio::io_context &io,
   return std::make_unique<VrrpProcess>(io, log, runner, messenger, options, process_events);
 }
 
-/// None where the kernel does not let us.
+/// Returns a closed descriptor if the kernel refuses the socket.
 base::UniqueFd open_process_events() {
   auto socket = vrrp::ProcessEvents::open_socket();
   return socket ? std::move(*socket) : base::UniqueFd{};
@@ -50,13 +50,13 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   const auto log = logging.log();
   const auto configuration = role.configuration;
   const auto path = child_pid_path(role.kind, options, configuration->config.process);
-  wait_for_predecessor(path, predecessor_limit);
+  wait_for_predecessor(path, predecessor_timeout);
   auto written = PidFile::write(path);
   if (!written) log.error(messages::pid_file_failed, path, written.error().message());
-  // Somebody is in our place. A full disk, however, must not end those who come back.
+  // Another process holds the pid file. Other errors, such as a full disk, must not prevent a child's restart.
   if (!written && written.error().code == EWOULDBLOCK) return exit_fatal;
   auto pid_file = written ? std::move(*written) : PidFile::missing(path);
-  // Descriptors are this thread's own; other threads only post, or write to an eventfd.
+  // Only this thread uses the descriptors. Other threads only post, or write to an eventfd.
   boost::asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};
   std::optional<SyslogPump> pump;
   if (auto *syslog = logging.syslog()) pump.emplace(io, *syslog);
@@ -81,7 +81,7 @@ int run_child(const Options &options, ChildRole role) {
   {
     Logging logging{options, syslog_ident(traits(role.kind).ident, options, config.process), Delivery::queued};
     status = run_logged(options, std::move(role), logging);
-    if (!logging.drain(drain_limit)) _exit(status);
+    if (!logging.drain(log_drain_timeout)) _exit(status);
   }
   if (event::threads_left_behind()) _exit(status);
   return status;

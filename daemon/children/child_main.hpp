@@ -1,4 +1,4 @@
-/// A child's whole life: logging, pid file, script runner and its engine on one loop.
+/// The main function of a child. It sets up logging, the pid file, the script runner and the engine on one event loop.
 #pragma once
 
 #include "daemon/children/child_role.hpp"
@@ -6,7 +6,7 @@
 
 namespace sempervivum::daemon {
 
-/// Runs as the child that `role` says until stopped; returns the exit status.
+/// Runs the child that `role` describes until it is stopped, and returns the exit status.
 int run_child(const Options &options, ChildRole role);
 
 }  // namespace sempervivum::daemon

@@ -66,7 +66,7 @@ int ChildProcess::run() {
 void ChildProcess::on_signal(const signalfd_siginfo &info) {
   const int number = static_cast<int>(info.ssi_signo);
   if (number == SIGTERM || (number == SIGINT && !options_.ignore_sigint)) return stop();
-  if (number == SIGXCPU) log_.warning("This process ran longer at realtime priority than its limit allows");
+  if (number == SIGXCPU) log_.warning("This process ran at realtime priority for longer than rlimit_rttime allows");
   if (const auto kind = dump_of_signal(number)) engine_.dump(*kind);
 }
 
@@ -113,27 +113,27 @@ void ChildProcess::learn_names(const std::string &text) {
 void ChildProcess::report(const std::string &what) {
   engine_.report(
       what, [line = std::make_shared<const base::UniqueFd>(channel_.duplicate()), what](std::string_view json) {
-        // An answer without contents is one as well: that we do not hang.
+        // Even an empty reply is sent, because it shows that this process does not hang.
         auto file = memory_file("report", json);
         send_message(line->borrow(), {ControlMessage::Kind::report, what, file ? std::move(*file) : base::UniqueFd{}});
       });
 }
 
-/// Who cannot be understood is not answered; nobody but our parent speaks here.
+/// A damaged message gets no reply. Only the parent writes to this channel.
 void ChildProcess::obey(const ControlMessage &message) {
-  const auto given = order_of(message);
-  if (!given) return;
-  const AnswerTo answer = lifeline_.guard([this, number = given->number](const OrderAnswer &told) {
-    channel_.send(to_message(NumberedAnswer{number, told}));
+  const auto numbered = order_of(message);
+  if (!numbered) return;
+  const AnswerTo answer = lifeline_.guard([this, number = numbered->number](const OrderAnswer &reply) {
+    channel_.send(to_message(NumberedAnswer{number, reply}));
   });
-  if (stopping_) return answer({503, "this process is about to end\n"});
-  if (is_abandoned(*given, base::Clock::now()))
+  if (stopping_) return answer({503, "this process is shutting down\n"});
+  if (is_abandoned(*numbered, base::Clock::now()))
     return answer({503, "this process did not answer in time, so the command is cancelled\n"});
-  channel_.send(to_message(NumberedAnswer{given->number, {order_begun, {}}}));
-  engine_.obey(given->order, answer);
+  channel_.send(to_message(NumberedAnswer{numbered->number, {order_begun, {}}}));
+  engine_.obey(numbered->order, answer);
 }
 
-/// The parent goes, we stay for a successor. Our pid file is the successor's to write.
+/// Keeps running for a successor while the parent exits. The pid file is released so that the successor can write it.
 void ChildProcess::hand_over(ControlMessage message) {
   if (stopping_ || handover_server_) return;
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
@@ -156,25 +156,25 @@ void ChildProcess::hand_over(ControlMessage message) {
                                     [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
   auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), std::move(handlers));
   if (!opened) {
-    log_.error("Cannot wait for a process that takes over: {}", opened.error().message());
+    log_.error("Cannot wait for a handover: {}", opened.error().message());
     return stop();
   }
   handover_server_ = std::move(*opened);
   prctl(PR_SET_PDEATHSIG, 0);
   pid_file_ = PidFile{};
-  log_.info("Waiting up to {} s for a process that takes over", limit.count());
+  log_.info("Waiting up to {} s for a new process to take over", limit.count());
   channel_.send({ControlMessage::Kind::handed_over});
 }
 
 void ChildProcess::on_unclaimed(const std::string &pid_path, base::Duration delay) {
-  log_.info("Nobody takes over: stopping");
+  log_.info("No new process took over: stopping");
   if (kind_ != ChildKind::checkers) return stop();
   if (is_running(pid_path)) return release_table(pid_path);
   lifeline_.call_after(release_timer_, delay, [this, pid_path] { release_table(pid_path); });
 }
 
-/// A checkers' process that started without a handover has adopted the table, which must then stay. Otherwise
-/// the lock on the pid file makes the next one wait until the table is empty.
+/// A checker process that started without a handover has adopted the IPVS table, which must then stay. Otherwise the
+/// lock on the pid file makes the next process wait until the table is empty.
 void ChildProcess::release_table(const std::string &pid_path) {
   if (stopping_) return;
   if (!is_running(pid_path)) {

@@ -1,8 +1,7 @@
-/// What every child process has: its signals, its line to the parent, its end.
+/// The code that all child processes share: signals, the channel to the parent, and shutdown.
 ///
-/// The protocol engine of a child is handed in as an `Engine`; the process starts
-/// it, hands it reloads, and stops it on SIGTERM or when the parent is gone; or, when
-/// the parent leaves it behind for a successor, when that has come.
+/// ChildProcess starts an `Engine`, passes reloads to it, and stops it on SIGTERM or when the parent has gone. In a
+/// handover the process outlives its parent, and exits when the successor has taken over.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -30,18 +29,18 @@
 
 namespace sempervivum::daemon {
 
-/// Takes what operators are to be told, as JSON; empty: nothing. From any thread, once.
+/// Receives a status report as JSON, or an empty string if there is none. It is called once, from any thread.
 using ReportTo = std::function<void(std::string_view json)>;
 
-/// What an engine tells the parent, by the process that runs it.
+/// The callbacks through which an engine sends messages to the parent.
 struct ParentLine {
-  /// A line about the state of things, when it changes.
+  /// Sends a one-line status summary whenever it changes.
   std::function<void(const std::string &line)> show_status;
-  /// What BFD has found out.
+  /// Sends a state change of a BFD session.
   std::function<void(const SessionReport &report)> report_session;
-  /// What operators want, to be remembered (api/order_record.hpp).
+  /// Sends the holds and the maintenance, which the parent stores (api/order_record.hpp).
   std::function<void(const std::string &orders)> keep_orders;
-  /// What happens, for operators.
+  /// Sends events for the history.
   EventSender::Send send_events;
 };
 
@@ -52,34 +51,34 @@ class Engine {
   Engine &operator=(const Engine &) = delete;
   virtual ~Engine() = default;
 
-  /// Begins to work. A status other than exit_ok ends the process with it.
+  /// Starts the engine. The process exits with any returned status other than exit_ok.
   virtual int start(const Configuration &configuration, ParentLine parent) = 0;
-  /// Applies the differences to a configuration that was found good.
+  /// Changes to a new configuration that the parent has accepted.
   virtual base::Expected<void, std::string> reload(const Configuration &configuration) = 0;
-  /// Name servers have told something: what it has of `names` is to be read again.
+  /// Is called when DNS lookups have updated `configuration.names`.
   virtual void learn_names(const Configuration &configuration) { std::ignore = configuration; }
-  /// BFD has found something out.
+  /// Handles a state change of a BFD session.
   virtual void hear(const SessionReport &report) { std::ignore = report; }
-  /// Ends the work; `done` is called from the loop once everything is out.
+  /// Stops the engine. `done` is called from the event loop once all pending output has been sent.
   virtual void stop(std::function<void()> done) = 0;
   /// Calls `done`, at once or from the loop, when hand_over() would leave nothing half done.
   virtual void prepare_hand_over(std::function<void()> done) { done(); }
-  /// For the process that takes over from this one: what it needs, and from now on
-  /// everything stays as it is. Empty: there is nothing to leave.
+  /// Returns the state that the successor needs, or an empty string if there is none. The engine changes nothing
+  /// afterwards.
   virtual std::string hand_over() { return {}; }
-  /// Operators ask how it is (`what` is empty), or for the dump of that name. Costs the loop
-  /// no more than a copy at a time; the rest is another thread's.
+  /// Reports the status if `what` is empty, and otherwise the dump of that name. The event loop only copies data;
+  /// another thread does the rest.
   virtual void report(const std::string &what, const ReportTo &to) {
     std::ignore = what;
     to({});
   }
-  /// Root wants something done (ipc/order.hpp).
+  /// Executes a command from the control socket (ipc/order.hpp).
   virtual void obey(const ControlOrder &order, const AnswerTo &answer) {
     answer({404, "this process cannot do " + order.path + "\n"});
   }
-  /// A dump signal; what a process has nothing to say to it ignores.
-  /// Called when the parent process has gone, before the stop that follows.
+  /// Is called when the parent process has gone, before the stop that follows.
   virtual void lose_parent() {}
+  /// Handles a dump signal. An engine ignores the kinds that it does not support.
   virtual void dump(DumpKind) {}
 };
 
@@ -88,7 +87,7 @@ class ChildProcess {
   ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine, PidFile &pid_file,
                const Options &options);
 
-  /// Runs the loop until the end; returns the exit status.
+  /// Runs the event loop until the process stops, and returns the exit status.
   int run();
 
  private:

@@ -1,4 +1,4 @@
-/// Links and their addresses as a report has them, an object a line with "kind":"link".
+/// Writes the interfaces and their addresses for a report: one JSON object per line, with "kind":"link".
 #pragma once
 
 #include <string>

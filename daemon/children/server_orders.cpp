@@ -16,16 +16,17 @@ namespace sempervivum::daemon {
 
 base::Expected<ServerRequest, std::string> server_request(const ControlOrder &order, double now) {
   const auto value = read_json(order.body);
-  const auto &told = as_object(value);
-  const auto word = text_of(told, "state");
+  const auto &body = as_object(value);
+  const auto word = text_of(body, "state");
   const auto state = checkers::admin_state(word);
   if (!state) return base::unexpected(fmt::format("a server can be ready, drain or off, not '{}'", word));
-  const auto service = text_of(told, "service");
-  const auto server = text_of(told, "server");
-  if (service.empty() || server.empty()) return base::unexpected(std::string{"which service and which server?"});
-  if (number_of(told, "until").value_or(now) < now) return base::unexpected(std::string{"it came too late"});
+  const auto service = text_of(body, "service");
+  const auto server = text_of(body, "server");
+  if (service.empty() || server.empty()) return base::unexpected(std::string{"'service' and 'server' are required"});
+  if (number_of(body, "until").value_or(now) < now)
+    return base::unexpected(std::string{"the command expired before it was received"});
   return ServerRequest{{std::string{service}, std::string{server}, *state, order.by, now},
-                       truth_of(told, "force").value_or(false)};
+                       truth_of(body, "force").value_or(false)};
 }
 
 std::string answer_to(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
@@ -46,7 +47,7 @@ checkers::ServerOrders ServerOrdersFile::read() {
   return checkers::ServerOrders{text_};
 }
 
-// Whoever begins meanwhile reads the old file or the new one whole.
+// The file is replaced atomically, so a process that starts meanwhile reads either the old or the new one.
 base::SystemResult<void> ServerOrdersFile::write(const checkers::ServerOrders &orders) {
   auto text = orders.text();
   if (text == text_) return {};

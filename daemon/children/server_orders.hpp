@@ -1,8 +1,8 @@
-/// What operators say of real servers: POST /v1/server and its answer, and the file that remembers it.
+/// Overrides of real servers: the request POST /v1/server, its reply, and the file that stores them.
 ///
 ///     {"state":"drain","service":"10.0.0.100:443","server":"10.0.1.13:443","force":false,"until":1797042845}
 ///
-/// `until`: later nobody waits for it any more, and it does not count.
+/// `until` is the time at which the client stops waiting. A request that arrives later is refused.
 #pragma once
 
 #include <string>
@@ -20,24 +20,23 @@ struct ServerRequest {
   bool forced = false;
 };
 
-/// Or what is wrong with it.
+/// Parses the request, or returns an error message.
 base::Expected<ServerRequest, std::string> server_request(const ControlOrder &order, double now);
 
-/// {"service":"[10.0.0.100]:tcp:443","server":"[10.0.1.13]:tcp:443","state":"drain","changed":true,
-/// "by":"root (login anna)","at":1797042840}
+/// Returns the reply, such as {"service":"[10.0.0.100]:tcp:443","server":"[10.0.1.13]:tcp:443","state":"drain",
+/// "changed":true,"by":"root (login anna)","at":1797042840}
 std::string answer_to(const checkers::Status &status, const checkers::ServerPlace &place, bool changed);
 
-/// Where the checkers process keeps what operators have said of real servers, for the next one:
-/// in /run, which a reboot empties.
+/// Stores the overrides of real servers for the next checker process. The file is in /run, so a reboot clears it.
 ///
-/// Thread: the loop's; the file is small and in memory.
+/// Thread: that of the io_context. The file is small and on a memory file system, so access does not block.
 class ServerOrdersFile {
  public:
   ServerOrdersFile() = default;
   explicit ServerOrdersFile(std::string path) : path_{std::move(path)} {}
 
   checkers::ServerOrders read();
-  /// Only if it has changed; without orders there is no file.
+  /// Writes the file only if the overrides have changed, and removes it if there are none.
   base::SystemResult<void> write(const checkers::ServerOrders &orders);
 
  private:

@@ -10,12 +10,12 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr auto usual_socket = "unix:/var/agentx/master";
+constexpr auto default_agentx_socket = "unix:/var/agentx/master";
 
 std::string host_name(const ResolvedNames &names) {
-  std::array<char, 256> room{};
-  if (!names.host.empty() || gethostname(room.data(), room.size() - 1) != 0) return names.host;
-  return room.data();
+  std::array<char, 256> buffer{};
+  if (!names.host.empty() || gethostname(buffer.data(), buffer.size() - 1) != 0) return names.host;
+  return buffer.data();
 }
 
 std::string mail_from(const parser::GlobalDefs &global, const ResolvedNames &names) {
@@ -48,7 +48,7 @@ ProcessSite process_site(const Configuration &configuration, const Options &opti
 }
 
 std::string snmp_socket(const Configuration &configuration, const Options &options) {
-  return configuration.config.global.snmp.socket.value_or(options.snmp_socket.value_or(usual_socket));
+  return configuration.config.global.snmp.socket.value_or(options.snmp_socket.value_or(default_agentx_socket));
 }
 
 }  // namespace sempervivum::daemon

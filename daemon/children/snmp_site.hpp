@@ -1,4 +1,4 @@
-/// From the configuration to what SNMP needs to know of a process.
+/// Extracts from the configuration what SNMP reports about a process.
 #pragma once
 
 #include <string>
@@ -9,15 +9,15 @@
 
 namespace sempervivum::daemon {
 
-/// What of a site name servers know.
+/// Updates the members of `site` that depend on DNS lookups.
 void show_names(ProcessSite &site, const Configuration &configuration);
 
 ProcessSite process_site(const Configuration &configuration, const Options &options);
 
-/// router_id, or else the host's name.
+/// Returns router_id, or else the host name.
 std::string router_id(const Configuration &configuration);
 
-/// The master agent's address.
+/// Returns the address of the SNMP master agent.
 std::string snmp_socket(const Configuration &configuration, const Options &options);
 
 }  // namespace sempervivum::daemon

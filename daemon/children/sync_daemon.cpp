@@ -13,7 +13,7 @@ namespace {
 
 using Role = netlink::IpvsSyncRole;
 
-constexpr std::array both{Role::backup, Role::master};
+constexpr std::array both_sync_roles{Role::backup, Role::master};
 
 constexpr Role role_of(vrrp::State state) { return state == vrrp::State::master ? Role::master : Role::backup; }
 
@@ -22,8 +22,8 @@ const parser::VrrpInstance *find(const parser::Config &config, std::string_view 
   return found == config.instances.end() ? nullptr : &*found;
 }
 
-/// The old place of the setting: in the instance, with nothing but the interface.
-std::optional<parser::LvsSyncDaemon> old_setting(const parser::Config &config) {
+/// Reads the legacy keyword lvs_sync_daemon_interface of an instance, which sets only the interface.
+std::optional<parser::LvsSyncDaemon> legacy_sync_setting(const parser::Config &config) {
   for (const auto &instance : config.instances) {
     if (!instance.lvs_sync_daemon_interface) continue;
     parser::LvsSyncDaemon setting;
@@ -37,7 +37,7 @@ std::optional<parser::LvsSyncDaemon> old_setting(const parser::Config &config) {
 }  // namespace
 
 std::optional<SyncPlan> sync_plan(const parser::Config &config) {
-  const auto setting = config.global.lvs_sync_daemon ? config.global.lvs_sync_daemon : old_setting(config);
+  const auto setting = config.global.lvs_sync_daemon ? config.global.lvs_sync_daemon : legacy_sync_setting(config);
   if (!setting) return std::nullopt;
   SyncPlan plan{setting->instance, {}};
   plan.daemon.interface = setting->interface;
@@ -63,18 +63,19 @@ std::optional<ChildKind> sync_owner(const parser::Config &config, const Options 
 void SyncDaemon::configure(const parser::Config &config, const StateOf &state_of) {
   auto plan = sync_plan(config);
   if (process_ == ChildKind::vrrp && plan && !plan->instance.empty() && find(config, plan->instance) == nullptr)
-    log_.error("lvs_sync_daemon follows {}, which is no vrrp_instance; it is not run", plan->instance);
+    log_.error("lvs_sync_daemon is not started: there is no vrrp_instance {}", plan->instance);
   const auto owner = sync_owner(config, options_);
   if (owner != process_) return release(owner.has_value());
   if (!kernel_ && !open(config)) return;
-  // Most often there is none, and the kernel says so.
-  if (!plan_ && !inherits_) kernel_->change_daemons(both, std::nullopt, [](std::span<const netlink::RequestError>) {});
+  // Stop any leftover daemons. Usually there are none, so errors are ignored.
+  if (!plan_ && !inherits_)
+    kernel_->change_daemons(both_sync_roles, std::nullopt, [](std::span<const netlink::RequestError>) {});
   plan_ = std::move(plan);
-  if (plan_->instance.empty()) return want({both.begin(), both.end()});
+  if (plan_->instance.empty()) return want({both_sync_roles.begin(), both_sync_roles.end()});
   note(plan_->instance, state_of(plan_->instance).value_or(vrrp::State::init));
 }
 
-/// A process that gets the daemons by a reload ends ours itself. Doing that here could end its new ones.
+/// If a reload moves the daemons to another process, that process stops them. Doing so here could stop its new ones.
 void SyncDaemon::release(bool to_other_process) {
   inherits_ = false;
   if (to_other_process) running_.clear();
@@ -104,7 +105,7 @@ void SyncDaemon::want(const std::vector<Role> &roles) {
 
 void SyncDaemon::change() {
   if (!kernel_ || (wanted_ == running_ && !inherits_)) return;
-  // Of a predecessor's daemons, those in a wanted role go on and the others end.
+  // Inherited daemons keep running if their role is wanted. The others are stopped.
   const bool inherits = std::exchange(inherits_, false);
   const auto has = [](const auto &daemons, Role role) {
     return std::ranges::count(daemons, role, &netlink::IpvsSyncDaemon::role) > 0;
@@ -115,7 +116,7 @@ void SyncDaemon::change() {
         log_.error(messages::sync_failed, error.message());
   });
   std::vector<Role> stopped;
-  for (const auto role : both)
+  for (const auto role : both_sync_roles)
     if (inherits ? !has(wanted_, role) : has(running_, role)) stopped.push_back(role);
   running_ = wanted_;
   if (!stopped.empty()) kernel_->change_daemons(stopped, std::nullopt, log_errors);

@@ -1,13 +1,12 @@
-/// lvs_sync_daemon: the kernel's IPVS connection synchronisation, whose end follows
-/// an instance: this router sends while the instance is master and listens
-/// otherwise. That is the VRRP process's job. Without an instance the checkers'
-/// process runs both daemons, the master and the backup.
+/// lvs_sync_daemon: controls the kernel's synchronisation of IPVS connections. With an instance, the VRRP process runs
+/// the master daemon while that instance is master, and the backup daemon otherwise. Without an instance, the checker
+/// process runs both.
 ///
-/// The daemons are kernel threads. They are changed in the turn of the loop after
-/// the instance's state did, so that adverts and addresses go first. What a process
-/// before us has left running is ended at the start, unless it has handed over.
+/// The daemons are kernel threads. They are switched one loop iteration after the instance's state change, so that
+/// adverts and VIPs come first. Daemons that an earlier process left running are stopped at startup, except after a
+/// handover.
 ///
-/// Thread: that of the io_context. Nothing blocks but configure(), which may open a socket.
+/// Thread: that of the io_context. Only configure() may block, when it opens a socket.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -27,7 +26,7 @@
 
 namespace sempervivum::daemon {
 
-/// What lvs_sync_daemon asks for: the instance (empty: none), and the daemon but for its role.
+/// The settings of lvs_sync_daemon. `instance` may be empty, and the role in `daemon` is not used.
 struct SyncPlan {
   std::string instance;
   netlink::IpvsSyncDaemon daemon;
@@ -35,28 +34,28 @@ struct SyncPlan {
   bool operator==(const SyncPlan &) const = default;
 };
 
-/// Nothing where it is not configured. `id` is the VRID of the instance by default;
-/// an instance that does not exist leaves it at 0.
+/// Returns nothing if lvs_sync_daemon is not configured. `id` defaults to the VRID of the instance, or to 0 if that
+/// does not exist.
 std::optional<SyncPlan> sync_plan(const parser::Config &config);
 
-/// The process that runs the daemons; nothing if none are configured or that process is not started.
+/// Returns the process that runs the daemons, or nothing if none are configured or that process is not started.
 std::optional<ChildKind> sync_owner(const parser::Config &config, const Options &options);
 
 class SyncDaemon {
  public:
-  /// The state of an instance of this name, or nothing.
+  /// Returns the state of the named instance, or nothing if it does not exist.
   using StateOf = std::function<std::optional<vrrp::State>(std::string_view instance)>;
 
   SyncDaemon(boost::asio::io_context &io, base::Log log, ChildKind process, const Options &options)
       : io_{io}, log_{log}, process_{process}, options_{options}, change_later_{io, [this] { change(); }} {}
 
-  /// Before configure(): a predecessor with the same configuration has left its daemons running.
+  /// Call this before configure() if a predecessor with the same configuration has left its daemons running.
   void inherit() { inherits_ = true; }
-  /// At start and at reload; what cannot be had is logged, and there is none.
+  /// Is called at startup and at each reload. If IPVS cannot be opened, that is logged and no daemon runs.
   void configure(const parser::Config &config, const StateOf &state_of);
-  /// An instance has entered a state; at its end nothing changes until stop().
+  /// Handles a state change of an instance. When the instance stops, the daemons keep running until stop().
   void note(std::string_view instance, vrrp::State state);
-  /// Ends it for good.
+  /// Stops the daemons.
   void stop();
 
  private:

@@ -30,7 +30,7 @@ std::vector<BusInstance> bus_instances(const vrrp::Plan &plan, const BusPlace &p
   return all;
 }
 
-/// The number told of an event: a state's, or one of an end's own; none if it is no change.
+/// Returns the state number that D-Bus reports for an event, or nothing if the event is not a state change.
 std::optional<std::uint32_t> status_of(vrrp::Event event) {
   switch (event) {
     case vrrp::Event::backup: return 1;
@@ -56,7 +56,7 @@ std::vector<VrrpTable> global_tables() {
   return {{oid(snmp_roots::global), fill}};
 }
 
-/// A part of the tree with its tables.
+/// A subtree of the MIB with its tables.
 struct Part {
   bool served;
   std::string_view root;
@@ -135,7 +135,7 @@ void VrrpObserver::configure_snmp() {
   const auto tables = tables_of(mibs);
   const auto settings = snmp_settings(*configuration_, options_, mibs, tables);
   if (snmp_ && snmp_->settings() == settings) return;
-  // net-snmp cannot be begun anew in the same process.
+  // net-snmp cannot be initialised twice in one process.
   if (tables_) return log_.warning(messages::snmp_needs_restart);
   mibs_ = mibs;
   tables_ = std::make_shared<const std::vector<VrrpTable>>(tables);

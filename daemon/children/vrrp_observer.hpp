@@ -1,8 +1,8 @@
-/// vrrp::Observer over D-Bus and SNMP, as the configuration asks for them.
+/// Implements vrrp::Observer for D-Bus, SNMP and the event history.
 ///
-/// Nothing of either is there, not even a thread, unless it is configured.
+/// D-Bus and SNMP, and their threads, are set up only if they are enabled.
 ///
-/// Thread: the loop's. Never blocks.
+/// Thread: that of the io_context. It never blocks.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -31,22 +31,22 @@ namespace sempervivum::daemon {
 
 class VrrpObserver final : public vrrp::Observer {
  public:
-  /// What it asks the engine for, and asks it to do.
+  /// Callbacks into the engine.
   struct Handlers {
     Bus::Handlers bus;
-    /// By the places of the plan last met.
+    /// The result is indexed like the plan that was last passed to meet().
     std::function<vrrp::Status()> status;
-    /// Told what happens, for operators; does no more than to write it down.
+    /// Queues an event for the history, and does nothing else.
     std::function<void(ChildEvent)> note_event;
   };
 
   VrrpObserver(boost::asio::io_context &io, base::Log log, const Options &options, Handlers handlers)
       : io_{io}, log_{log}, options_{options}, handlers_{std::move(handlers)} {}
 
-  /// At the start and at every reload, before the engine's; `configuration` must stay
-  /// until the next.
+  /// Is called at startup and at each reload, before the engine is configured. `configuration` must stay valid until
+  /// the next call.
   void configure(const Configuration &configuration);
-  /// Name servers have told something about it.
+  /// Picks up host names that have been resolved since configure().
   void learn_names();
   void meet(const vrrp::Plan &plan) override;
   void note(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
@@ -65,11 +65,11 @@ class VrrpObserver final : public vrrp::Observer {
   Handlers handlers_;
   const Configuration *configuration_ = nullptr;
   VrrpMibs mibs_;
-  /// What is there since the last reload; null unless SNMP is on.
+  /// The data that changes only at a reload. It is null unless SNMP is enabled.
   std::shared_ptr<const VrrpSite> site_;
-  /// From configure() to meet(): what the next one will be.
+  /// The next value of `site_`, between configure() and meet().
   std::unique_ptr<VrrpSite> next_site_;
-  /// Instances with state MASTER.
+  /// The instances that are configured with `state MASTER`.
   std::set<std::string, std::less<>> initial_masters_;
   /// In the order of the tree's tables.
   std::shared_ptr<const std::vector<VrrpTable>> tables_;

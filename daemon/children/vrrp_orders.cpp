@@ -20,12 +20,12 @@ constexpr std::string_view maintenance_path = "/v1/maintenance";
 
 struct Member {
   std::string_view key;
-  /// Of which order; empty: of all.
+  /// The command that accepts this key. It is empty if all commands do.
   std::string_view path;
-  bool (*is_well)(const json::value &value);
+  bool (*is_valid)(const json::value &value);
 };
 
-bool is_truth(const json::value &value) { return value.is_bool(); }
+bool is_boolean(const json::value &value) { return value.is_bool(); }
 bool is_number(const json::value &value) { return value.is_number(); }
 bool is_list_of_names(const json::value &value) {
   return value.is_array() &&
@@ -33,21 +33,21 @@ bool is_list_of_names(const json::value &value) {
 }
 
 constexpr std::array members{
-    Member{"names", "", is_list_of_names},        Member{"force", "", is_truth},
-    Member{"back", "/v1/failover", is_truth},     Member{"on", maintenance_path, is_truth},
+    Member{"names", "", is_list_of_names},        Member{"force", "", is_boolean},
+    Member{"back", "/v1/failover", is_boolean},   Member{"on", maintenance_path, is_boolean},
     Member{"until", maintenance_path, is_number},
 };
 
-/// Empty: everything can be understood.
-std::string mistake_in(const json::object &told, std::string_view path) {
-  for (const auto &[key, value] : told) {
+/// Returns an error message, or an empty string if the body is valid.
+std::string validate_body(const json::object &body, std::string_view path) {
+  for (const auto &[key, value] : body) {
     const std::string_view name{key.data(), key.size()};
     const auto *known = std::ranges::find(members, name, &Member::key);
     if (known == members.end() || (!known->path.empty() && known->path != path))
-      return fmt::format("{} has no '{}'", path, name);
-    if (!known->is_well(value)) return fmt::format("'{}' cannot be {}", name, json::serialize(value));
+      return fmt::format("{} does not accept the key '{}'", path, name);
+    if (!known->is_valid(value)) return fmt::format("'{}' cannot be {}", name, json::serialize(value));
   }
-  if (path == maintenance_path && !told.contains("on")) return "'on' is missing";
+  if (path == maintenance_path && !body.contains("on")) return "'on' is missing";
   return {};
 }
 
@@ -55,20 +55,20 @@ std::string mistake_in(const json::object &told, std::string_view path) {
 
 base::Expected<Order, std::string> read_order(const ControlOrder &order) {
   const auto value = order.body.empty() ? json::value(json::object{}) : read_json(order.body);
-  if (!value.is_object()) return base::unexpected(std::string{"an order is a JSON object"});
-  const auto &told = value.get_object();
-  if (auto mistake = mistake_in(told, order.path); !mistake.empty()) return base::unexpected(std::move(mistake));
+  if (!value.is_object()) return base::unexpected(std::string{"the request body must be a JSON object"});
+  const auto &body = value.get_object();
+  if (auto error = validate_body(body, order.path); !error.empty()) return base::unexpected(std::move(error));
   using Kind = Order::Kind;
-  const bool on = truth_of(told, "on").value_or(false);
-  const auto move = truth_of(told, "back").value_or(false) ? Kind::back : Kind::failover;
+  const bool on = truth_of(body, "on").value_or(false);
+  const auto move = truth_of(body, "back").value_or(false) ? Kind::back : Kind::failover;
   Order read{.kind = order.path != maintenance_path ? move
                      : on                           ? Kind::maintenance
                                                     : Kind::end_maintenance,
              .names = {},
-             .forced = truth_of(told, "force").value_or(false),
+             .forced = truth_of(body, "force").value_or(false),
              .by = order.by,
-             .until = number_of(told, "until").value_or(0)};
-  for (const auto &name : array_of(told, "names")) read.names.emplace_back(name.get_string().c_str());
+             .until = number_of(body, "until").value_or(0)};
+  for (const auto &name : array_of(body, "names")) read.names.emplace_back(name.get_string().c_str());
   return read;
 }
 

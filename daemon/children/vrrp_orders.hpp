@@ -1,10 +1,10 @@
-/// Orders of the control socket that concern virtual routers, between JSON and vrrp::Orders.
+/// Converts the control socket's VRRP commands from JSON to vrrp::Order, and their results to JSON.
 ///
 ///     POST /v1/failover     {"names":["VI_1"],"force":true} or {"back":true}
 ///     POST /v1/maintenance  {"on":true,"names":["VI_1"],"force":true,"until":1797565331}
 ///
-/// Without names all instances are meant. A key that is not known is refused: `{"name":"VI_1"}`
-/// would move everything.
+/// Without `names` a command applies to all instances. Unknown keys are refused, because a typo such as
+/// `{"name":"VI_1"}` would otherwise fail over every instance.
 #pragma once
 
 #include "base/expected.hpp"
@@ -13,7 +13,7 @@
 
 namespace sempervivum::daemon {
 
-/// Or what cannot be understood.
+/// Parses the command, or returns an error message.
 base::Expected<vrrp::Order, std::string> read_order(const ControlOrder &order);
 
 /// {"ok":true,"outcomes":[{"instance":"VI_1","done":true,"text":"..."}]}

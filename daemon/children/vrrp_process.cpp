@@ -39,15 +39,15 @@ std::string_view dump_message(DumpKind kind) {
   return "Clearing VRRP stats for process({}) on signal";
 }
 
-/// Whether the kernel has no link called so: it also finds one by another name of it, and
-/// `eth0:1`, which is an address's label, as eth0.
+/// Returns whether no interface has exactly this name. The kernel also matches alternative names, and takes the address
+/// label `eth0:1` for eth0.
 bool is_missing(const std::string &interface) {
   std::array<char, IF_NAMESIZE> name{};
   const auto index = if_nametoindex(interface.c_str());
   return index == 0 || if_indextoname(index, name.data()) == nullptr || interface != name.data();
 }
 
-/// iproute2's own files and those of this host; read only if a line may name something of them.
+/// Reads the names that iproute2 and this host define, but only if the configuration has routes or rules.
 netlink::IprouteNames route_names(const parser::Config &config) {
   const auto has_lines = [](const parser::VrrpInstance &instance) {
     return !instance.virtual_routes.empty() || !instance.virtual_rules.empty();
@@ -134,7 +134,7 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
   if (!handover_client_) return std::nullopt;
   auto handover_state = vrrp::decode_handover_state(handover_client_->claim());
   if (handover_state)
-    log_.info("Taking over from process {}: {} instances as they are", handover_client_->predecessor(),
+    log_.info("Taking over from process {}: {} instances keep their state", handover_client_->predecessor(),
               handover_state->instances.size());
   else
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
@@ -192,12 +192,12 @@ void VrrpProcess::obey(const ControlOrder &order, const AnswerTo &answer) {
   const auto read = read_order(order);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);
-  if (unknown) return answer({404, fmt::format("no instance and no sync group is called '{}'\n", *unknown)});
+  if (unknown) return answer({404, fmt::format("no such instance or sync group: {}\n", *unknown)});
   engine_->obey(*read, [answer](const std::vector<vrrp::Outcome> &outcomes) { answer(to_answer(outcomes)); });
 }
 
 void VrrpProcess::stop(std::function<void()> done) {
-  // Connections are told of as long as they come here.
+  // Connections must be synchronised for as long as this node receives traffic.
   auto end = [this, done = std::move(done)] {
     sync_.stop();
     done();

@@ -1,10 +1,8 @@
-/// The VRRP engine as a child process runs it: daemon::Engine over vrrp::Engine.
+/// The VRRP child process: adapts vrrp::Engine to daemon::Engine.
 ///
-/// start() opens sockets and refuses, with one clear line, what cannot run here:
-/// missing capabilities (exit_permission), an interface that does not exist while
-/// dynamic_interfaces is not set (exit_config). reload() refuses the latter too,
-/// and the running configuration stays. An interface that was there once is no reason:
-/// it may come back.
+/// start() opens the sockets. It fails with a log message if capabilities are missing (exit_permission), or if an
+/// interface does not exist and dynamic_interfaces is not set (exit_config). reload() refuses a missing interface too,
+/// and keeps the running configuration. An interface that existed earlier is accepted, because it may return.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -30,8 +28,8 @@ namespace sempervivum::daemon {
 
 class VrrpProcess final : public Engine {
  public:
-  /// The messenger is set up from the configuration, and goes to vrrp::Engine, as does the
-  /// socket for `process_events`, which outlives us.
+  /// This class configures `messenger`, and passes it and the socket `process_events` to vrrp::Engine. The socket must
+  /// outlive this object.
   VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
               const Options &options, base::Fd process_events = {});
 
@@ -45,7 +43,7 @@ class VrrpProcess final : public Engine {
   void report(const std::string &what, const ReportTo &to) override;
   void dump(DumpKind kind) override;
 
-  /// What it has to run.
+  /// Builds the plan that the VRRP process runs for this configuration.
   static vrrp::Plan plan(const Configuration &configuration);
 
  private:
@@ -59,7 +57,7 @@ class VrrpProcess final : public Engine {
   void log_configuration() const;
   void set_up_messenger(const Configuration &configuration);
   void set_up_sync(const Configuration &configuration);
-  /// "interface eth7 of VI_1 does not exist", or nothing.
+  /// Returns why the configuration cannot run, such as "interface eth7 of VI_1 does not exist", or an empty string.
   std::string unrunnable(const parser::Config &config) const;
   vrrp::Hold hold_under(const parser::Config &config) const;
   void know_interfaces(const parser::Config &config);
@@ -73,14 +71,14 @@ class VrrpProcess final : public Engine {
   EventSender events_{io_};
   VrrpObserver observer_{io_, log_, options_, observer_handlers()};
   std::optional<AutoPriority> auto_priority_;
-  /// Until the engine has started: the process it takes over from.
+  /// The connection to the predecessor, until the engine has started.
   std::optional<HandoverClient> handover_client_;
   SyncDaemon sync_{io_, log_, ChildKind::vrrp, options_};
   std::unique_ptr<vrrp::Engine> engine_;
-  /// Of the instances that run, or ran before this process.
+  /// The interfaces of the instances that run now, or that ran in an earlier VRRP process.
   std::set<std::string> interfaces_;
   vrrp::Hold hold_ = vrrp::Hold::never;
-  /// The child process keeps it as long as it is the one that runs.
+  /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::optional<vrrp::IndexedConfig> indexed_config_;
   DumpWriter dumps_{io_, log_};

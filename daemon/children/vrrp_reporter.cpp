@@ -12,7 +12,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// Of each turn: some 0.1 ms.
+/// Instances per loop iteration. Each batch takes about 0.1 ms.
 constexpr std::size_t copied_at_once = 32;
 constexpr std::size_t dumped_at_once = 4;
 
@@ -45,7 +45,7 @@ VrrpReporter::Step VrrpReporter::dumping(const ReportTo &to) {
   };
 }
 
-/// Where there can be no other thread ours has to: who says nothing is taken for one that hangs.
+/// If no thread starts, write on the loop: a child that does not reply counts as hung.
 void VrrpReporter::write(const std::function<void()> &work) {
   writer_ = std::make_unique<event::SideThread>();
   if (writer_->begin(work, "status")) return;

@@ -1,10 +1,9 @@
-/// What the VRRP process tells operators who ask.
+/// Reports the status of the VRRP process.
 ///
-/// The protocol thread copies a few instances in each turn of its loop; JSON is made of the
-/// copies in a thread that ends with it. The dump that SIGJSON writes has no copies to be made
-/// of, and is written by a few instances at a time.
+/// The protocol thread copies a few instances per loop iteration, and a short-lived thread converts the copies to JSON.
+/// The dump in the format of SIGJSON cannot be made from copies, so the loop writes it, a few instances at a time.
 ///
-/// Thread: the loop's.
+/// Thread: that of the io_context.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -22,19 +21,19 @@ namespace sempervivum::daemon {
 
 class VrrpReporter {
  public:
-  /// Everything that runs, for one call.
+  /// Returns a view of the running state, which is valid only in the current loop iteration.
   using View = std::function<vrrp::DumpView()>;
 
   VrrpReporter(boost::asio::io_context &io, View view) : io_{io}, view_{std::move(view)} {}
 
   void report(const std::string &what, const ReportTo &to);
-  /// What `make` makes, in the other thread.
+  /// Calls `make` in the writer thread and passes its result to `to`.
   void tell(const std::function<std::string()> &make, const ReportTo &to) {
     write([make, to] { to(make()); });
   }
 
  private:
-  /// Does a part; returns whether it was the last.
+  /// Does one part of the work, and returns whether it was the last.
   using Step = std::function<bool()>;
 
   void take_turns(const std::shared_ptr<const Step> &step);
