@@ -14,9 +14,9 @@ namespace {
 
 namespace json = boost::json;
 
-const json::object nothing;
+const json::object empty_block;
 
-/// Blocks that may be repeated, with a header: its first member.
+/// Returns the list of a repeatable block, or null for any other value. A block's first member is its header.
 const json::array *blocks_of(const json::value &value) {
   const auto *list = value.if_array();
   return list != nullptr && !list->empty() && list->front().is_object() ? list : nullptr;
@@ -27,8 +27,8 @@ std::string header(const json::object &block) {
   return text == nullptr ? std::string{} : std::string{text->data(), text->size()};
 }
 
-/// Numbers, switches and single words; nothing for all else.
-std::string shown(std::string_view keyword, const json::value &value) {
+/// Returns the text of a number, boolean or single word. Returns an empty string for secrets and all other values.
+std::string printable_value(std::string_view keyword, const json::value &value) {
   if (parser::may_hold_secret(keyword)) return {};
   if (value.is_bool() || value.is_number()) return json::serialize(value);
   const auto *text = value.if_string();
@@ -45,8 +45,8 @@ const json::value &member(const json::object &object, json::string_view key) {
 }
 
 std::string difference(std::string_view keyword, const json::value &before, const json::value &after) {
-  const auto old = shown(keyword, before);
-  const auto fresh = shown(keyword, after);
+  const auto old = printable_value(keyword, before);
+  const auto fresh = printable_value(keyword, after);
   if (!old.empty() && !fresh.empty()) return fmt::format("{} {} -> {}", keyword, old, fresh);
   if (after.is_null()) return fmt::format("{} is removed", keyword);
   if (before.is_null()) return fmt::format("{}{}{} is new", keyword, fresh.empty() ? "" : " ", fresh);
@@ -94,7 +94,7 @@ std::vector<std::string> changed_settings(const json::object &before, const json
 
 const json::object &block_at(const json::object &config, std::string_view keyword, std::size_t place) {
   const auto *blocks = blocks_of(member(config, keyword));
-  return blocks != nullptr && place < blocks->size() ? blocks->at(place).as_object() : nothing;
+  return blocks != nullptr && place < blocks->size() ? blocks->at(place).as_object() : empty_block;
 }
 
 NamedBlocks::NamedBlocks(const json::object &config, std::string_view keyword) {
@@ -104,7 +104,7 @@ NamedBlocks::NamedBlocks(const json::object &config, std::string_view keyword) {
 
 const json::object &NamedBlocks::operator[](const std::string &name) const {
   const auto found = blocks_.find(name);
-  return found == blocks_.end() ? nothing : *found->second;
+  return found == blocks_.end() ? empty_block : *found->second;
 }
 
 std::vector<std::string> changed_blocks(const json::object &before, const json::object &after,

@@ -1,7 +1,7 @@
-/// What differs between two configurations, keyword by keyword. Pure.
+/// Compares two configurations keyword by keyword. Pure.
 ///
-/// They are compared as --dump-config=json has them, so that every keyword counts. A keyword that the
-/// schema calls secret is named without its value.
+/// The comparison uses the output of --dump-config=json, so it covers every keyword. A keyword that the schema marks as
+/// secret is listed without its value.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -12,16 +12,16 @@
 
 namespace sempervivum::daemon {
 
-/// "advert_int 1 -> 2", "track_script", "nopreempt true": of two blocks, or of what stands outside any.
-/// Blocks within the outermost object are left out.
+/// Lists the members that differ between two blocks, such as "advert_int 1 -> 2" or "nopreempt true is new". A nested
+/// block or list that has changed is only named, such as "track_script".
 std::vector<std::string> changed_settings(const boost::json::object &before, const boost::json::object &after);
 
-/// "vrrp_script chk: interval 2 -> 3", "vrrp_script chk is new": of all blocks outside others but those of
-/// these keywords, and, as "global_defs: ...", of what stands in none.
+/// Lists the differences of all top-level blocks except those of the keywords in `but`, such as "vrrp_script chk:
+/// interval 2 -> 3" or "vrrp_script chk is new". Other settings are listed as "global_defs: ...".
 std::vector<std::string> changed_blocks(const boost::json::object &before, const boost::json::object &after,
                                         const std::vector<std::string_view> &but);
 
-/// A block of `keyword` by its place in the file; an empty one if there is none.
+/// Returns the block of `keyword` with this index in file order, or an empty block.
 const boost::json::object &block_at(const boost::json::object &config, std::string_view keyword, std::size_t place);
 
 /// The blocks of one keyword by their names. The configuration must outlive it.

@@ -12,9 +12,9 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds longest_delay{60};
+constexpr std::chrono::seconds max_respawn_delay{60};
 
-/// The incumbent's name of a status that no restart cures; empty for others.
+/// Returns keepalived's name for an exit status that a restart cannot fix, or an empty string.
 std::string_view permanent_name(int status) {
   switch (status) {
     case exit_fatal: return "FATAL";
@@ -28,7 +28,7 @@ std::string_view permanent_name(int status) {
 
 std::chrono::seconds RespawnDelay::next() {
   const auto delay = delay_;
-  delay_ = std::clamp(delay_ * 2, std::chrono::seconds{1}, longest_delay);
+  delay_ = std::clamp(delay_ * 2, std::chrono::seconds{1}, max_respawn_delay);
   return delay;
 }
 

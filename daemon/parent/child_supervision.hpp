@@ -18,29 +18,28 @@ class RespawnDelay {
   std::chrono::seconds delay_{0};
 };
 
-/// What the end of a child means.
+/// The meaning of a child's exit status.
 struct ChildDeath {
-  /// The line that tells it; empty for a normal exit.
+  /// The log line. It is empty for a normal exit.
   std::string text;
-  /// The status to leave with when a restart cannot help; else 0.
+  /// The parent's exit status if a restart cannot help, and otherwise 0.
   int permanent = 0;
 };
 
-/// Reads a status as waitpid() gives it.
+/// Interprets a status from waitpid().
 ChildDeath judge_death(int pid, int wait_status);
 
-/// Whether a child still answers. Pure.
+/// Detects a child that hangs. Pure.
 ///
-/// At every beat of the watchdog the parent asks each child; one that has owed an
-/// answer for the whole watchdog time hangs and is to be killed, and then started
-/// anew as any that dies.
+/// The parent sends each child a heartbeat request at every watchdog tick. A child that has not replied for a whole
+/// watchdog period is killed, and then restarted like any child that dies.
 class Heartbeat {
  public:
   enum class Need : unsigned char { nothing, question, end };
 
-  /// One beat: what is to be done with the child.
+  /// Returns what the parent has to do with the child at this tick.
   Need beat(base::Instant now, base::Duration patience);
-  /// The child has answered, or is a new one.
+  /// Is called when the child has replied or has just been started.
   void answered() { asked_.reset(); }
 
  private:

@@ -52,7 +52,7 @@ struct Child {
   bool started = false;
   /// The configuration no longer needs it, and it has been sent SIGTERM.
   bool retired = false;
-  /// It has been told to wait for a successor.
+  /// It has been asked to wait for a successor.
   bool stays = false;
   /// The configuration that it was started with or has reloaded since.
   std::shared_ptr<Configuration> configuration;

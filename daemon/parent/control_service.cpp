@@ -14,33 +14,33 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// A reload may have to wait for disks and name services, and for one before it.
+/// The timeout is long because a reload may wait for disks, name services and an earlier reload.
 constexpr HttpLimits limits{.connections = 8, .per_user = 8, .time = std::chrono::minutes{10}};
 
 constexpr std::string_view reload_path = "/v1/reload";
 
-/// What child processes do.
-struct OrderRoute {
+/// A command that a child process executes.
+struct CommandRoute {
   std::string_view path;
-  /// In the log.
+  /// The command's name in the log.
   std::string_view name;
   ChildKind kind;
 };
-constexpr std::array order_routes{
-    OrderRoute{"/v1/failover", "Failover", ChildKind::vrrp},
-    OrderRoute{"/v1/maintenance", "Maintenance", ChildKind::vrrp},
-    OrderRoute{"/v1/server", "Server", ChildKind::checkers},
+constexpr std::array command_routes{
+    CommandRoute{"/v1/failover", "Failover", ChildKind::vrrp},
+    CommandRoute{"/v1/maintenance", "Maintenance", ChildKind::vrrp},
+    CommandRoute{"/v1/server", "Server", ChildKind::checkers},
 };
 
-/// Who has logged in, whatever he has become since: what sudo hides.
+/// Returns the login uid of a process, which sudo and su do not change, or "none".
 std::string login_of(pid_t process) {
   std::ifstream file{fmt::format("/proc/{}/loginuid", process)};
   std::string user;
-  constexpr std::string_view nobody = "4294967295";
-  return file >> user && user != nobody ? user : "none";
+  constexpr std::string_view unset_loginuid = "4294967295";
+  return file >> user && user != unset_loginuid ? user : "none";
 }
 
-/// The name of a user by the files of this host: no name service is asked. Else the number.
+/// Looks up a uid in /etc/passwd, because a name service could block. Returns the uid if it is not listed.
 std::string name_of(const std::string &user) {
   std::ifstream file{"/etc/passwd"};
   for (std::string line; std::getline(file, line);) {
@@ -52,7 +52,7 @@ std::string name_of(const std::string &user) {
 }
 
 /// "root (login anna)"
-std::string words_for(const HttpRequest &request) {
+std::string describe_client(const HttpRequest &request) {
   const auto login = login_of(request.process);
   const auto user = name_of(std::to_string(request.user));
   return login == "none" || name_of(login) == user ? user : fmt::format("{} (login {})", user, name_of(login));
@@ -79,7 +79,9 @@ ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reloa
 void ControlService::open(const SocketPlace &place) {
   if (place.path.empty()) return;
   auto socket = listen_at(place);
-  if (!socket) return log_.warning("keepalivedctl can only send this daemon signals: {}", socket.error().message());
+  if (!socket)
+    return log_.warning("Cannot open the control socket, so keepalivedctl can only send signals: {}",
+                        socket.error().message());
   file_ = SocketFile{place.path};
   server_.emplace(io_, std::move(*socket), limits, [this](const HttpRequest &request, HttpServer::Respond respond) {
     take(request, std::move(respond));
@@ -93,17 +95,17 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
       log_.info(messages::ordered, other->second.name, request.user, login_of(request.process), request.process);
     return other->second.handler(request, std::move(respond));
   }
-  const auto *route = std::ranges::find(order_routes, request.target, &OrderRoute::path);
+  const auto *route = std::ranges::find(command_routes, request.target, &CommandRoute::path);
   const bool reloads = request.target == reload_path;
-  if (!reloads && route == order_routes.end()) return respond({404, "there is no such order\n"});
+  if (!reloads && route == command_routes.end()) return respond({404, "there is no such order\n"});
   if (request.method != "POST") return respond(method_not_allowed("POST"));
   log_.info(messages::ordered, reloads ? "Reload" : route->name, request.user, login_of(request.process),
             request.process);
   if (!reloads)
-    return obey_(route->kind, {request.target, request.body, words_for(request), request.process},
+    return obey_(route->kind, {request.target, request.body, describe_client(request), request.process},
                  [respond = std::move(respond)](const OrderAnswer &answer) {
-                   const bool told = answer.body.starts_with('{');
-                   respond({answer.status, answer.body, told ? "application/json" : "text/plain; charset=utf-8"});
+                   const bool is_json = answer.body.starts_with('{');
+                   respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});
                  });
   reload_(reload_rule(request), [respond = std::move(respond)](const ReloadResult &result) {
     respond({result.taken ? 200U : 409U, to_json(result), "application/json"});

@@ -1,7 +1,6 @@
-/// The parent's side of control.sock: what root has the daemon do, and how that ended.
+/// Serves control.sock, on which root sends commands to the daemon.
 ///
-/// The socket is root's alone, so the parent answers itself. Each order is logged with who
-/// gave it.
+/// Only root can connect, so the parent serves the socket itself. Each command is logged with the user who sent it.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -23,28 +22,29 @@
 namespace sempervivum::daemon {
 
 struct ReloadResult {
-  /// Whether the new configuration runs.
+  /// The new configuration is running.
   bool taken = false;
-  /// Warnings and errors, as the log has them.
+  /// The warnings and errors that were logged during the reload.
   std::vector<std::string> problems;
 };
 
 class ControlService {
  public:
   using Reloaded = std::function<void(const ReloadResult &)>;
-  /// Begins a reload, or queues one behind that under way, and calls back when it is over.
+  /// Starts a reload, or queues it behind the current one, and calls back when it has finished.
   using Reload = std::function<void(ReloadRule, Reloaded)>;
 
-  /// Has the process that it concerns carry an order out.
+  /// Forwards a command to the child that executes it.
   using Obey = std::function<void(ChildKind kind, ControlOrder order, AnswerTo answer)>;
 
   ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Obey obey);
 
-  /// What else can be had, by its path; `name` is for the log, which has no question that changes nothing (empty).
+  /// Registers a handler for another path. Requests are logged under `name`; leave it empty for those that change
+  /// nothing.
   void serve(std::string path, std::string name, HttpServer::Handler handler) {
     others_[std::move(path)] = {std::move(name), std::move(handler)};
   }
-  /// What cannot be is logged, and the daemon does without.
+  /// If the socket cannot be opened, that is logged and the daemon runs without it.
   void open(const SocketPlace &place);
 
  private:
@@ -63,7 +63,7 @@ class ControlService {
   std::optional<HttpServer> server_;
 };
 
-/// The rule that a request for a reload or a dry run asks for: tolerant with {"force":true}.
+/// Returns the rule for a reload or dry run request, which is tolerant with {"force":true}.
 ReloadRule reload_rule(const HttpRequest &request);
 
 /// {"ok":true,"problems":[]}

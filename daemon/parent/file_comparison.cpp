@@ -7,7 +7,7 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds comparison_lifetime{1};
-/// The status process takes the parent for hung after one second.
+/// The status process considers the parent hung after one second.
 constexpr std::chrono::milliseconds comparison_timeout{500};
 
 }  // namespace

@@ -6,10 +6,10 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// Longer than any resolver waits for all its servers.
-constexpr std::chrono::minutes longest_lookup{3};
-constexpr std::chrono::seconds first_retry{30};
-constexpr std::chrono::hours longest_retry{1};
+/// This is longer than a resolver takes to try all its servers.
+constexpr std::chrono::minutes dns_lookup_timeout{3};
+constexpr std::chrono::seconds first_retry_delay{30};
+constexpr std::chrono::hours max_retry_delay{1};
 
 }  // namespace
 
@@ -17,7 +17,7 @@ void NameFinder::follow(const parser::GlobalDefs &global) {
   question_ = name_question(global);
   asking_.reset();
   retry_.cancel();
-  patience_ = first_retry;
+  patience_ = first_retry_delay;
   if (!question_.empty()) ask_all();
 }
 
@@ -38,7 +38,7 @@ void NameFinder::ask_all() {
 void NameFinder::ask(NameQuestion question) {
   asked_ = std::move(question);
   auto begun = SideProcess::begin(
-      io_, [this] { return find_names(asked_).serialise(); }, longest_lookup,
+      io_, [this] { return find_names(asked_).serialise(); }, dns_lookup_timeout,
       [this](const std::optional<std::string> &answer) {
         take(answer ? FoundNames::deserialise(*answer).value_or(FoundNames{}) : FoundNames{});
       });
@@ -48,7 +48,10 @@ void NameFinder::ask(NameQuestion question) {
 
 void NameFinder::take(const FoundNames &found) {
   const bool about_server = !asked_.own_name;
-  about_server ? take_server(found) : take_name(found);
+  if (about_server)
+    take_server(found);
+  else
+    take_name(found);
   if (about_server && question_.own_name) return ask({.mail_server = {}, .own_name = true});
   if (missing_) ask_later();
 }
@@ -58,7 +61,7 @@ void NameFinder::take_server(const FoundNames &found) {
   if (!found.mail_server) {
     missing_ = known == servers_.end();
     if (missing_ && std::exchange(complained_, asked_.mail_server) != asked_.mail_server)
-      log_.warning("Mails have to wait: the address of smtp_server {} is not known yet", asked_.mail_server);
+      log_.warning("Cannot resolve smtp_server {} yet: email is delayed", asked_.mail_server);
   } else if (known == servers_.end() || known->second != *found.mail_server) {
     servers_.insert_or_assign(asked_.mail_server, *found.mail_server);
     news_();
@@ -74,7 +77,7 @@ void NameFinder::take_name(const FoundNames &found) {
 
 void NameFinder::ask_later() {
   lifeline_.call_after(retry_, patience_, [this] { ask_all(); });
-  patience_ = std::min<std::chrono::seconds>(2 * patience_, longest_retry);
+  patience_ = std::min<std::chrono::seconds>(2 * patience_, max_retry_delay);
 }
 
 }  // namespace sempervivum::daemon

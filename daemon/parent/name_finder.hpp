@@ -1,9 +1,7 @@
-/// Keeps what name servers know and mails need, for the parent: the mail server's
-/// address and our own full name.
+/// Resolves and caches the host names that email needs: the mail server's address and this host's fully qualified name.
 ///
-/// Name servers may be silent for a minute, so they are asked beside the loop, by a
-/// process of its own. Until they answer, the last answer counts; what has none yet is
-/// asked for again and again. Neither a start nor a reload waits for any of it.
+/// A DNS lookup may take a minute, so a side process performs it, and neither startup nor reload waits for it. The last
+/// result applies meanwhile. A name that has never been resolved is retried periodically.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -28,9 +26,9 @@ class NameFinder {
   NameFinder(boost::asio::io_context &io, base::Log log, std::function<void()> news)
       : io_{io}, log_{log}, news_{std::move(news)}, retry_{io} {}
 
-  /// From now on what this configuration needs; asks at once.
+  /// Starts the lookups that this configuration needs, and abandons earlier ones.
   void follow(const parser::GlobalDefs &global);
-  /// The last answers to what a configuration needs.
+  /// Returns the latest results for the names that a configuration needs.
   FoundNames known(const parser::GlobalDefs &global) const;
 
  private:
@@ -45,17 +43,18 @@ class NameFinder {
   base::Log log_;
   std::function<void()> news_;
   NameQuestion question_;
-  /// Of it, what is being asked: one thing at a time, for the answer to one may take a minute.
+  /// The lookup in progress. Names are resolved one at a time, so that a slow lookup does not withhold an earlier
+  /// result.
   NameQuestion asked_;
   bool missing_ = false;
-  /// By the names asked for; never forgotten.
+  /// The addresses of mail servers by name. Entries are never removed.
   std::map<std::string, base::IpAddress> servers_;
   std::string host_;
-  /// Of smtp_server, that it cannot be found.
+  /// The smtp_server for which a failed lookup has already been logged.
   std::string complained_;
   std::unique_ptr<SideProcess> asking_;
   boost::asio::steady_timer retry_;
-  /// Until the next question, twice as long each time.
+  /// The delay before the next retry, which doubles each time.
   std::chrono::seconds patience_{};
   base::Lifeline lifeline_;
 };

@@ -136,10 +136,10 @@ void OperatorApi::execute(ChildKind kind, ControlOrder order, AnswerTo answer) {
   const auto &child = children_[kind];
   const bool runs = child.running() && child.started && !child.retired && !children_.is_stopping();
   orders_.give(kind, runs ? child.channel.get() : nullptr, std::move(order),
-               [this, answer = std::move(answer)](const OrderAnswer &told) {
+               [this, answer = std::move(answer)](const OrderAnswer &reply) {
                  status_service_.pass_on(outdated_name, {});
-                 order_store_.when_written([answer, told](bool written) {
-                   auto result = told;
+                 order_store_.when_written([answer, reply](bool written) {
+                   auto result = reply;
                    if (!written && result.status == 200) result.status = not_written;
                    answer(result);
                  });

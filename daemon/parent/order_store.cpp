@@ -5,7 +5,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds longest_writing{5};
+constexpr std::chrono::seconds store_write_timeout{5};
 
 }  // namespace
 
@@ -14,8 +14,7 @@ OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::st
   if (control_socket.empty()) return;
   files_ = adopted_order_files(control_socket);
   const auto record = load_orders(files_);
-  if (!record.damaged.empty())
-    log_.warning("What keepalivedctl was told before is lost: {} is damaged", record.damaged);
+  if (!record.damaged.empty()) log_.warning("Saved holds or maintenance are lost: {} is damaged", record.damaged);
   text_ = written_ = to_json(record.orders);
 }
 
@@ -40,19 +39,19 @@ void OrderStore::write() {
         const auto saved = save_orders(files_, orders);
         return saved ? "" : saved.error().message();
       },
-      longest_writing, [this](const std::optional<std::string> &trouble) { finish(trouble); });
+      store_write_timeout, [this](const std::optional<std::string> &error) { finish(error); });
   if (begun)
     writing_ = std::move(*begun);
   else
     finish(begun.error().message());
 }
 
-void OrderStore::finish(const std::optional<std::string> &trouble) {
+void OrderStore::finish(const std::optional<std::string> &error) {
   writing_.reset();
-  failed_ = !trouble || !trouble->empty();
+  failed_ = !error || !error->empty();
   if (failed_)
-    log_.error("What keepalivedctl has been told will be forgotten at a restart: {}",
-               trouble.value_or("the disk does not answer"));
+    log_.error("Holds and maintenance cannot be saved and will be forgotten at a restart: {}",
+               error.value_or("the write did not complete within 5 s"));
   written_ = being_written_;
   if (!failed_ && text_ != written_) return write();
   for (const auto &done : std::exchange(waiting_, {})) done(!failed_);

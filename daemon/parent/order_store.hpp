@@ -1,8 +1,8 @@
-/// In the parent: what the VRRP process says that operators want of it, for its successors and on
-/// disk (api/order_record.hpp).
+/// Stores the holds and the maintenance that the VRRP process reports, in the parent's memory for the next VRRP process
+/// and on disk (api/order_record.hpp).
 ///
-/// A process beside the parent writes, so that nobody waits for a disk. One that is full costs a
-/// line in the log, and who gave the order is told.
+/// A side process writes the files, so that the parent never waits for a disk. A failure, such as a full disk, is
+/// logged and reported to the client that sent the command.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -21,15 +21,15 @@ namespace sempervivum::daemon {
 
 class OrderStore {
  public:
-  /// Reads what there is. An empty control socket: there are no files either.
+  /// Loads the stored state. If `control_socket` is empty, no files are used.
   OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket);
   OrderStore(const OrderStore &) = delete;
   OrderStore &operator=(const OrderStore &) = delete;
 
-  /// As JSON, for the next VRRP process.
+  /// Returns the state as JSON, for the next VRRP process.
   const std::string &text() const { return text_; }
   void keep(std::string text);
-  /// Calls back when all of it has been written down, or could not be.
+  /// Calls `done` when the current state has been written, or writing has failed.
   void when_written(std::function<void(bool written)> done);
 
  private:
@@ -40,7 +40,7 @@ class OrderStore {
   base::Log log_;
   OrderFiles files_;
   std::string text_;
-  /// As far as we know, on disk.
+  /// The text of the last write, which is on disk unless `failed_` is set.
   std::string written_;
   std::string being_written_;
   bool failed_ = false;

@@ -113,8 +113,8 @@ void Reload::send_candidate(Child &child) {
   const int error = file ? errno : file.error().code;
   // The child has died, and SIGCHLD is pending.
   if (error == EPIPE || error == ECONNRESET) return;
-  log_.error(messages::reload_failed,
-             fmt::format("the {} child process cannot be told: {}", child.facts().name, base::errno_text(error)));
+  log_.error(messages::reload_failed, fmt::format("cannot send the configuration to the {} child process: {}",
+                                                  child.facts().name, base::errno_text(error)));
   course_.answer(child.kind, false);
 }
 
@@ -151,7 +151,7 @@ bool Reload::on_death(Child &child, pid_t died, bool permanent) {
     return true;
   }
   log_.error(messages::reload_failed,
-             fmt::format("the {} child process ends with the new configuration", child.facts().name));
+             fmt::format("the {} child process exits when it runs the new configuration", child.facts().name));
   conclude();
   return true;
 }

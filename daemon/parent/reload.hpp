@@ -1,7 +1,7 @@
 /// Carries out a reload in the parent, from the request to the last child's answer.
 ///
 /// A side process reads and checks the new configuration, so that the parent never waits for disks and name services.
-/// Unless the ReloadRule refuses it, each running child receives a snapshot and answers (ReloadCourse). If one child
+/// Unless the ReloadRule refuses it, each running child receives a snapshot and answers (`ReloadCourse`). If one child
 /// refuses, the others return to the old configuration. A reload that is requested meanwhile is queued.
 #pragma once
 

@@ -18,7 +18,7 @@ namespace {
 
 WallTime now() { return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()); }
 
-std::string why() { return base::errno_text(errno); }
+std::string last_errno_text() { return base::errno_text(errno); }
 
 }  // namespace
 
@@ -43,7 +43,8 @@ void ReloadClock::follow(const parser::FileSettings &files) {
 bool ReloadClock::watch(const std::string &path) {
   if (path.empty()) return false;
   base::UniqueFd clock{timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
-  const auto followed = clock ? file_.follow(path) : base::unexpected(event::FileWatch::Refusal{.why = why()});
+  const auto followed =
+      clock ? file_.follow(path) : base::unexpected(event::FileWatch::Refusal{.why = last_errno_text()});
   if (!followed) {
     log_.error(messages::reload_time_unwatched, path, followed.error().why);
     return false;
@@ -53,7 +54,7 @@ bool ReloadClock::watch(const std::string &path) {
   return true;
 }
 
-/// What the file says now.
+/// Reads the file and schedules the reload accordingly.
 void ReloadClock::look() {
   const auto text = path_.empty() ? std::string{} : event::beginning_of(path_);
   const auto time = parse_reload_time(text);
@@ -80,7 +81,7 @@ void ReloadClock::arm(std::optional<WallTime> moment) {
   if (timer_.is_open()) set_timer();
 }
 
-/// Also told when somebody sets the clock.
+/// The timer also becomes readable when the system clock is set.
 void ReloadClock::set_timer() {
   itimerspec when{};
   if (moment_) when.it_value.tv_sec = static_cast<std::time_t>(moment_->time_since_epoch().count());
@@ -98,13 +99,13 @@ void ReloadClock::wait_for_time() {
 void ReloadClock::take_time() {
   std::uint64_t times = 0;
   const bool reached = read(timer_.native_handle(), &times, sizeof times) == sizeof times;
-  // Somebody has set the clock.
+  // The system clock has been set.
   if (!reached) return look();
   moment_.reset();
   if (repeat_ && time_ && !time_->date)
     schedule(time_);
   else if (unlink(path_.c_str()) != 0 && errno != ENOENT)
-    log_.error(messages::reload_time_stays, path_, why());
+    log_.error(messages::reload_time_stays, path_, last_errno_text());
   due_();
 }
 

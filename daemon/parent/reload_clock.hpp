@@ -1,10 +1,9 @@
-/// reload_time_file and reload_repeat: a reload at the time that stands in a file.
+/// reload_time_file and reload_repeat: schedules a reload for the time that a file specifies.
 ///
-/// The file is followed by its path (event/file_watch.hpp); the time is the wall clock's, also after
-/// somebody has set that. A file whose time has come is removed, but not with reload_repeat if it
-/// names a time of every day.
+/// The file is watched by its path (event/file_watch.hpp). The timer follows the wall clock, even if that is stepped.
+/// The file is removed when the time is reached, unless reload_repeat is set and the file has no date.
 ///
-/// Thread: one, the parent's.
+/// Thread: that of the io_context.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -27,7 +26,7 @@ class ReloadClock {
   ReloadClock(const ReloadClock &) = delete;
   ReloadClock &operator=(const ReloadClock &) = delete;
 
-  /// From now on the file these name, if they name one.
+  /// Watches the reload_time_file of these settings, if any, in place of the previous one.
   void follow(const parser::FileSettings &files);
 
  private:
@@ -41,7 +40,7 @@ class ReloadClock {
 
   base::Log log_;
   std::function<void()> due_;
-  /// Empty: none is followed.
+  /// Empty if no file is watched.
   std::string path_;
   bool repeat_ = false;
   std::optional<ReloadTime> time_;

@@ -1,9 +1,8 @@
-/// How far a reload is: who of the child processes has taken the new configuration. Pure.
+/// Tracks which children have applied the new configuration during a reload. Pure.
 ///
-/// A child that runs is asked, and answers. One that is started takes the new one by
-/// starting. One that dies meanwhile is started anew with it, unless it looks as if the
-/// configuration were what ends it. Taken by all, it is the one accepted; else whoever
-/// has taken it gets the old one back.
+/// A running child receives the configuration and replies. A new child applies it by starting. A child that dies
+/// meanwhile is restarted with it, unless the configuration appears to be the cause. The configuration is accepted if
+/// all children apply it; otherwise they return to the old one.
 #pragma once
 
 #include <cstdint>
@@ -21,15 +20,15 @@ namespace sempervivum::daemon {
 class ReloadCourse {
  public:
   enum class Verdict : std::uint8_t { open, taken, refused };
-  /// So many in one reload are the configuration's fault, whatever they died of.
+  /// This many deaths in one reload are blamed on the configuration, whatever their cause.
   static constexpr unsigned most_deaths = 3;
 
   void begin();
-  /// The child has been told of the new configuration, or started with it.
+  /// The child has been sent the new configuration, or has been started with it.
   void ask(ChildKind child) { waiting_.insert(child); }
   void answer(ChildKind child, bool taken);
-  /// Whether it shall be started anew with the new configuration. `permanent`: it has ended
-  /// with a status that no restart cures.
+  /// Records a child's death, and returns whether to restart it with the new configuration. `permanent` means that it
+  /// exited with a status that a restart cannot fix.
   bool survives(ChildKind child, bool permanent);
   Verdict verdict() const;
 
@@ -39,19 +38,19 @@ class ReloadCourse {
   bool refused_ = false;
 };
 
-/// What the parent logs, with a copy of what went wrong in a reload for whoever asked for it.
+/// Forwards the parent's log, and copies the warnings and errors of a reload for the client that requested it.
 class ReloadTranscript final : public base::LogSink {
  public:
   explicit ReloadTranscript(base::Log log) : log_{log} {}
 
-  /// Writes to the same log, and here.
+  /// Returns a log that writes through this sink.
   base::Log log() { return base::Log{*this, log_.detailed()}; }
 
   void begin() {
     lines_.clear();
     open_ = true;
   }
-  /// Warnings and errors since begin().
+  /// Returns the warnings and errors since begin().
   std::vector<std::string> end() {
     open_ = false;
     return std::exchange(lines_, {});

@@ -77,7 +77,7 @@ ServicePreview preview_of(const Dump &before, const Dump &after, const checkers:
   return preview;
 }
 
-/// What the VRRP process would refuse: an interface that is not there, and was not before.
+/// Returns the error with which the VRRP process would refuse a newly configured interface that does not exist.
 std::string missing_interface(const parser::Config &running, const parser::Config &config) {
   if (config.global.dynamic_interfaces != parser::DynamicInterfaces::no) return {};
   std::set<std::string> known;

@@ -12,39 +12,40 @@ namespace {
 
 namespace chrono = std::chrono;
 
-/// Three numbers of at most `longest` digits with `between` between them; takes them from `text`.
-struct Three {
+struct NumberTriple {
   int first = 0;
   int second = 0;
   int third = 0;
 };
 
-bool take_number(std::string_view &text, int &number, std::size_t longest) {
+bool take_number(std::string_view &text, int &number, std::size_t max_digits) {
   const auto digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  if (digits == 0 || digits > longest) return false;
+  if (digits == 0 || digits > max_digits) return false;
   number = base::leading_number<int>(text);
   text.remove_prefix(digits);
   return true;
 }
 
-bool take_mark(std::string_view &text, char mark) {
+bool take_character(std::string_view &text, char mark) {
   if (!text.starts_with(mark)) return false;
   text.remove_prefix(1);
   return true;
 }
 
-std::optional<Three> take_three(std::string_view &text, char between, std::size_t longest) {
-  Three all;
-  const bool good = take_number(text, all.first, longest) && take_mark(text, between) &&
-                    take_number(text, all.second, 2) && take_mark(text, between) && take_number(text, all.third, 2);
+/// Consumes three numbers with `separator` between them. The first has at most `max_digits` digits, the others two.
+std::optional<NumberTriple> take_triple(std::string_view &text, char separator, std::size_t max_digits) {
+  NumberTriple all;
+  const bool good = take_number(text, all.first, max_digits) && take_character(text, separator) &&
+                    take_number(text, all.second, 2) && take_character(text, separator) &&
+                    take_number(text, all.third, 2);
   return good ? std::optional{all} : std::nullopt;
 }
 
 std::optional<chrono::year_month_day> take_date(std::string_view &text) {
   constexpr int this_century = 2000;
   constexpr int shortened = 100;
-  const auto numbers = take_three(text, '-', 4);
-  if (!numbers || !take_mark(text, ' ')) return std::nullopt;
+  const auto numbers = take_triple(text, '-', 4);
+  if (!numbers || !take_character(text, ' ')) return std::nullopt;
   const chrono::year_month_day date{
       chrono::year{numbers->first < shortened ? numbers->first + this_century : numbers->first},
       chrono::month{static_cast<unsigned>(numbers->second)}, chrono::day{static_cast<unsigned>(numbers->third)}};
@@ -52,7 +53,7 @@ std::optional<chrono::year_month_day> take_date(std::string_view &text) {
 }
 
 std::optional<chrono::seconds> take_time_of_day(std::string_view &text) {
-  const auto numbers = take_three(text, ':', 2);
+  const auto numbers = take_triple(text, ':', 2);
   if (!numbers || numbers->first > 23 || numbers->second > 59 || numbers->third > 59) return std::nullopt;
   return chrono::hours{numbers->first} + chrono::minutes{numbers->second} + chrono::seconds{numbers->third};
 }
@@ -64,9 +65,9 @@ std::tm broken_down(WallTime moment, bool utc) {
   return parts;
 }
 
-/// At that time of day, `later` days after the day of `parts`; the library knows about summer time.
-WallTime at(std::tm parts, int later, chrono::seconds time_of_day, bool utc) {
-  parts.tm_mday += later;
+/// Returns `time_of_day` on the day that is `days_later` days after `parts`. mktime() handles daylight saving time.
+WallTime at(std::tm parts, int days_later, chrono::seconds time_of_day, bool utc) {
+  parts.tm_mday += days_later;
   const chrono::hh_mm_ss clock{time_of_day};
   parts.tm_hour = static_cast<int>(clock.hours().count());
   parts.tm_min = static_cast<int>(clock.minutes().count());
@@ -95,7 +96,7 @@ std::optional<ReloadTime> parse_reload_time(std::string_view text) {
   const auto time_of_day = take_time_of_day(text);
   if (!time_of_day) return std::nullopt;
   time.time_of_day = *time_of_day;
-  time.utc = take_mark(text, 'Z');
+  time.utc = take_character(text, 'Z');
   return text.empty() ? std::optional{time} : std::nullopt;
 }
 

@@ -1,9 +1,9 @@
-/// What may stand in reload_time_file, and the moment it means.
+/// Parses the content of reload_time_file.
 ///
 ///     HH:MM:SS                   the next such time of day
-///     [CC]YY-MM-DD HH:MM:SS      that moment
+///     [CC]YY-MM-DD HH:MM:SS      that date and time
 ///
-/// in local time, or with a Z behind it in UTC.
+/// The time is local, or UTC if it is followed by Z.
 #pragma once
 
 #include <chrono>
@@ -16,7 +16,7 @@ namespace sempervivum::daemon {
 using WallTime = std::chrono::sys_seconds;
 
 struct ReloadTime {
-  /// Not set: every day.
+  /// Without a date the time applies to every day.
   std::optional<std::chrono::year_month_day> date;
   std::chrono::seconds time_of_day{0};
   bool utc = false;
@@ -24,13 +24,13 @@ struct ReloadTime {
   bool operator==(const ReloadTime &) const = default;
 };
 
-/// Nothing for anything else. White space at the end does no harm.
+/// Returns nothing if the text has neither format. Trailing white space is ignored.
 std::optional<ReloadTime> parse_reload_time(std::string_view text);
 
-/// The first such moment after `now`; nothing if there will be none. Local time is that of the process.
+/// Returns the first matching time after `now`, or nothing if it is past. Local time uses the process's time zone.
 std::optional<WallTime> next_moment(const ReloadTime &time, WallTime now);
 
-/// "2026-11-23 17:22:09", local time.
+/// Formats a time as local time, such as "2026-11-23 17:22:09".
 std::string local_text(WallTime moment);
 
 }  // namespace sempervivum::daemon

@@ -27,7 +27,7 @@ std::string first_line() {
                                       base::seconds_since_1970()});
 }
 
-/// Equal secrets have equal marks, short enough for an auth_pass.
+/// Replaces secrets by placeholders that are short enough for an auth_pass. Equal secrets get equal placeholders.
 std::string configuration_line(const parser::Config &config) {
   std::map<std::string, std::string, std::less<>> marks;
   const auto conceal = [&](std::string_view secret) {

@@ -60,8 +60,8 @@ std::vector<SocketFile> link_former_sockets(const Options &options, const parser
   return links;
 }
 
-/// Who may ask is a matter of the socket's mode.
-SocketPlace status_place(const Options &options, const parser::ProcessSettings &settings, base::Log log) {
+/// The mode and group of the socket control who may query the status.
+SocketPlace status_socket_settings(const Options &options, const parser::ProcessSettings &settings, base::Log log) {
   SocketPlace place{.path = status_socket_path(options, settings)};
   const auto &who = options.status_for;
   if (who == "off") return {};
@@ -69,7 +69,7 @@ SocketPlace status_place(const Options &options, const parser::ProcessSettings &
   if (who == "all" || who == "root") return place;
   const auto *group = getgrnam(who.c_str());
   if (group == nullptr) {
-    log.warning("--status: there is no group {}; only root is answered", who);
+    log.warning("--status: there is no group {}; only root can query the status", who);
     return place;
   }
   place.mode = 0660;
@@ -77,51 +77,50 @@ SocketPlace status_place(const Options &options, const parser::ProcessSettings &
   return place;
 }
 
-/// What the parent has to have, for its children inherit it.
+/// The parent needs the capabilities of all children, because they inherit them.
 std::uint64_t union_of_privileges(const parser::ProcessSettings &settings) {
   std::uint64_t set = 0;
   for (const auto &child : child_table) set |= privilege_set(child.kind, settings);
-  // Each VRRP process enters it once, before it gives up what it does not need.
+  // Each VRRP process enters the network namespace of the process events once, before it drops its capabilities.
   if (vrrp::ProcessEvents::are_elsewhere()) set |= std::uint64_t{1} << CAP_SYS_ADMIN;
   return set;
 }
 
-constexpr std::chrono::seconds usual_script_timeout{10};
+constexpr std::chrono::seconds default_startup_script_timeout{10};
 
-std::string_view ending(const base::RunResult &result) {
+std::string_view describe_script_end(const base::RunResult &result) {
   switch (result.kind) {
     case base::RunResult::Kind::exited: return "exited with status";
     case base::RunResult::Kind::signalled: return "was ended by signal";
-    case base::RunResult::Kind::timed_out: return "was too slow; its end was";
+    case base::RunResult::Kind::timed_out: return "timed out and ended with signal or status";
     case base::RunResult::Kind::not_started: return "could not be started: error";
   }
   return {};
 }
 
-/// startup_script and shutdown_script, while the parent has nothing else to do.
+/// Runs startup_script or shutdown_script and waits for it.
 ///
-/// At the end of its time (10 s by default) the script gets SIGTERM, and SIGKILL two
-/// seconds later. How it ended is logged unless it was well. A SIGTERM to us ends the
-/// waiting, not the script.
+/// At its timeout (10 s by default) the script gets SIGTERM, and SIGKILL two seconds later. A failure is logged. A
+/// SIGTERM to the parent ends the wait, but not the script.
 void run_and_wait(std::string_view what, const parser::OptionalCommand &script,
                   const std::optional<base::Duration> &timeout, const ResolvedCommands &commands, base::Log log) {
   const auto command = script ? commands.find(*script, std::nullopt) : std::nullopt;
   if (!command) return;
   boost::asio::io_context io{1};
   ScriptRunner runner{io};
-  runner.run(*command, timeout.value_or(usual_script_timeout), [&](const base::RunResult &result) {
-    if (!result.ok()) log.warning("{} {} {} {}", what, command->path, ending(result), result.code);
+  runner.run(*command, timeout.value_or(default_startup_script_timeout), [&](const base::RunResult &result) {
+    if (!result.ok()) log.warning("{} {} {} {}", what, command->path, describe_script_end(result), result.code);
     io.stop();
   });
   constexpr std::array end{SIGTERM};
-  const event::SignalWatcher hurry{io, end, [&io](const signalfd_siginfo &) {
-                                     io.stop();
-                                     kill(getpid(), SIGTERM);  // held again, for whoever comes next
-                                   }};
+  const event::SignalWatcher sigterm_watcher{io, end, [&io](const signalfd_siginfo &) {
+                                               io.stop();
+                                               kill(getpid(), SIGTERM);  // stays pending for the next watcher
+                                             }};
   io.run();
 }
 
-/// The children work without threads, each in its own way; the cause is logged once, here.
+/// Each child has fallbacks if threads cannot be created. The cause is logged only once, here.
 void warn_if_threads_fail(base::Log log) {
   event::SideThread probe;
   const auto begun = probe.begin([] {});
@@ -133,7 +132,7 @@ void warn_if_threads_fail(base::Log log) {
 
 constexpr std::string_view parent_ident = "Keepalived";
 
-/// The parent's life, up to its end or to a fork's return in a child.
+/// Runs the parent until it exits, or until a fork returns in a child.
 class Parent {
  public:
   explicit Parent(const Options &options)
@@ -163,7 +162,7 @@ class Parent {
     }
     if (!options_.foreground && !go_to_background()) return exit_fatal;
     auto loaded = load_configuration(options_);
-    // Made after the fork into the background, because it names files after our pid.
+    // This is created after the fork into the background, because its file names contain the pid.
     saved_config_.emplace(options_).note(loaded);
     for (const auto &line : loaded.lines) log_.write(line.severity, "{}", line.text);
     if (loaded.exit_status != 0) {
@@ -180,7 +179,7 @@ class Parent {
     return loaded;
   }
 
-  /// Without a configuration only the options say where the files of a predecessor are.
+  /// Without a configuration, only the options say where a predecessor's files are.
   void clean_up() {
     const auto space = network_namespace(options_, {});
     if (is_running(parent_pid_path(options_, {})) || (!space.empty() && !enter_network_namespace(space))) return;
@@ -228,7 +227,7 @@ class Parent {
     const auto links = link_former_sockets(options_, process);
     Supervisor supervisor{
         options_,
-        {status_place(options_, process, log_), {.path = control_socket_path(options_, process)}},
+        {status_socket_settings(options_, process, log_), {.path = control_socket_path(options_, process)}},
         log_,
         manager_,
         configuration,

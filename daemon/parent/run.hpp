@@ -1,4 +1,4 @@
-/// The daemon from its command line to its end.
+/// The main function of the daemon.
 #pragma once
 
 #include <span>
@@ -7,8 +7,7 @@
 
 namespace sempervivum::daemon {
 
-/// Runs as parent, and in forked children as those; returns the exit status.
-/// `argv` is for the log only.
+/// Runs the parent, and in each forked child that child. Returns the exit status. `argv` is only logged.
 int run_daemon(const Options &options, std::span<char *const> argv);
 
 }  // namespace sempervivum::daemon

@@ -21,7 +21,7 @@ void SavedConfig::note(LoadedConfiguration &loaded) {
 
 void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded) const {
   constexpr mode_t own_only = 0700;
-  // The umask takes away what makes a directory usable.
+  // The umask would remove the directory's search permission.
   if (mkdir(directory.c_str(), own_only) == 0) chmod(directory.c_str(), own_only);
   auto path = [&, number = 0]() mutable { return fmt::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
   auto free = path();

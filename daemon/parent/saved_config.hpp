@@ -1,5 +1,5 @@
-/// What others see of a configuration that has been read: a copy of it under config_save_dir,
-/// and that reload_file is gone, which whoever changed the configuration made before.
+/// The effects of reading a configuration on the file system: a copy is saved in config_save_dir, and reload_file is
+/// removed. The program that changes the configuration creates that file beforehand.
 #pragma once
 
 #include <unistd.h>
@@ -16,15 +16,15 @@ class SavedConfig {
  public:
   explicit SavedConfig(const Options &options) : options_{options} {}
 
-  /// Writes DIRECTORY/keepalived.conf.PID.NUMBER, with the first number that is free; the directory is made if there is
-  /// none. Of a configuration that is refused the reload_file of the one before is removed.
+  /// Writes DIRECTORY/keepalived.conf.PID.NUMBER with the first free number, and creates the directory if necessary. If
+  /// the configuration could not be loaded, the reload_file of the previous one is removed.
   void note(LoadedConfiguration &loaded);
 
  private:
   void save(const std::string &directory, LoadedConfiguration &loaded) const;
 
   const Options &options_;
-  /// The daemon's, also when a side process saves the copy.
+  /// The parent's pid, even when a side process saves the copy.
   pid_t pid_ = getpid();
   std::optional<std::string> reload_file_;
 };

@@ -18,13 +18,13 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// The kernel's own number for users that are nobody; a name service is not asked.
+/// The kernel's overflow uid. A fixed number avoids a name service lookup.
 constexpr uid_t nobody = 65534;
-/// Between a process that ended at once and the next.
+/// The delay before the next start if the status process exited immediately.
 constexpr std::chrono::seconds restart_pause{1};
 
 /// Root without CAP_SETUID, as in a container, cannot change its user. It then stays root, without capabilities.
-void give_up_everything() {
+void drop_all_privileges() {
   if (geteuid() == 0) {
     std::ignore = setgroups(0, nullptr);
     std::ignore = setresgid(nobody, nobody, nobody);
@@ -34,19 +34,19 @@ void give_up_everything() {
   forbid_new_privileges();
 }
 
-/// The other process's life, up to its program's beginning. Nothing of the parent's is destroyed in it.
-[[noreturn]] void become_server(base::Fd listener, base::Fd line, pid_t parent) {
-  give_up_everything();
+/// Runs in the forked process until the exec. It runs no destructors of the parent's objects.
+[[noreturn]] void exec_status_server(base::Fd listener, base::Fd channel, pid_t parent) {
+  drop_all_privileges();
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
   fcntl(listener.number(), F_SETFD, 0);
-  fcntl(line.number(), F_SETFD, 0);
+  fcntl(channel.number(), F_SETFD, 0);
   std::string name{status_server_name};
   auto first = std::to_string(listener.number());
-  auto second = std::to_string(line.number());
-  const std::array<char *, 4> words{name.data(), first.data(), second.data(), nullptr};
+  auto second = std::to_string(channel.number());
+  const std::array<char *, 4> arguments{name.data(), first.data(), second.data(), nullptr};
   const std::array<char *, 1> no_environment{nullptr};
-  execve("/proc/self/exe", words.data(), no_environment.data());
+  execve("/proc/self/exe", arguments.data(), no_environment.data());
   _exit(1);
 }
 
@@ -58,7 +58,9 @@ StatusService::StatusService(boost::asio::io_context &io, base::Log log, Wanted 
 void StatusService::open(const SocketPlace &place) {
   if (place.path.empty()) return;
   auto socket = listen_at(place);
-  if (!socket) return log_.warning("keepalivedctl cannot ask this daemon: {}", socket.error().message());
+  if (!socket)
+    return log_.warning("Cannot open the status socket, so keepalivedctl cannot query this daemon: {}",
+                        socket.error().message());
   file_ = SocketFile{place.path};
   listener_.emplace(io_, socket->release());
   wait();
@@ -72,25 +74,25 @@ void StatusService::start() {
   auto ends = make_channel();
   const auto parent = getpid();
   const auto pid = ends ? fork() : -1;
-  if (pid == 0) become_server(base::Fd{listener_->native_handle()}, ends->second.borrow(), parent);
+  if (pid == 0) exec_status_server(base::Fd{listener_->native_handle()}, ends->second.borrow(), parent);
   started_ = base::Clock::now();
   has_asked_ = false;
   if (pid < 0) return end();
-  const auto hear = [this](const ControlMessage &message) {
+  const auto on_message = [this](const ControlMessage &message) {
     has_asked_ = true;
     if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
   };
-  // Not from within the channel that ends.
+  // The channel must not be destroyed from its own callback.
   const auto close = [this] { boost::asio::post(io_, lifeline_.guard([this] { end(); })); };
-  server_ = std::make_unique<ControlChannel>(io_, std::move(ends->first), ControlChannel::Handlers{hear, close});
+  server_ = std::make_unique<ControlChannel>(io_, std::move(ends->first), ControlChannel::Handlers{on_message, close});
 }
 
-/// Whoever comes next is answered by the next process.
+/// The next connection starts a new status process.
 void StatusService::end() {
   server_.reset();
   const bool at_once = !has_asked_ && base::Clock::now() - started_ < restart_pause;
   if (!at_once) return wait();
-  log_.warning("The process that answers keepalivedctl ended at once; it runs as nobody");
+  log_.warning("The status process exited immediately; check that user nobody may execute this program");
   lifeline_.call_after(pause_, restart_pause, [this] { wait(); });
 }
 

@@ -1,9 +1,8 @@
-/// The parent's side of status.sock: it listens, and has another process answer.
+/// The parent's side of status.sock. The parent listens, and the status process serves the clients.
 ///
-/// Nothing more than the socket is there until somebody asks. Then a process is started that
-/// accepts connections itself, as nobody, without capabilities and without what is in the
-/// parent's memory (status/status_server.hpp). What it wants to know it asks the parent, which
-/// passes the question on and the answers back, unread.
+/// The status process starts at the first connection (status/status_server.hpp). It accepts connections itself and runs
+/// as user nobody, without capabilities and without a copy of the parent's memory. The parent forwards its requests to
+/// the children, and passes their replies back unread.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -27,14 +26,14 @@ namespace sempervivum::daemon {
 
 class StatusService {
  public:
-  /// What is wanted: empty, how all are; or the name of a dump. It comes by pass_on().
+  /// Requests the status if `what` is empty, and otherwise the dump of that name. The replies go to pass_on().
   using Wanted = std::function<void(const std::string &what)>;
 
   StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted);
 
-  /// What cannot be is logged, and the daemon does without.
+  /// If the socket cannot be opened, that is logged and the daemon runs without it.
   void open(const SocketPlace &place);
-  /// What a process says, or a dump.
+  /// Sends the status of a process, or a dump, to the status process.
   void pass_on(std::string_view name, base::UniqueFd report);
 
  private:
@@ -47,7 +46,7 @@ class StatusService {
   Wanted wanted_;
   SocketFile file_;
   std::optional<boost::asio::posix::stream_descriptor> listener_;
-  /// To the process that answers, while there is one.
+  /// The channel to the status process, while that runs.
   std::unique_ptr<ControlChannel> server_;
   base::Instant started_{};
   bool has_asked_ = false;

@@ -92,7 +92,7 @@ void Supervisor::start_children() {
 }
 
 void Supervisor::on_configuration_settled() {
-  // A drain or disable ends with its real server. Without virtual servers no checker process is there to see to that.
+  // An override ends when its real server is removed. Without virtual servers no checker process runs to do that.
   if (options_.run_checkers && !children_.is_needed(ChildKind::checkers))
     unlink(server_orders_path(options_, configurations_.running().config.process).c_str());
   // The delay leaves the CPU to the children while they start.
@@ -168,7 +168,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::alive: return child.heartbeat.answered();
     case ControlMessage::Kind::handed_over:
       if (!children_.is_stopping()) return;
-      log_.info("{} child process({}) stays for a successor", child.facts().name, child.pid);
+      log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid);
       child.pid = 0;
       return exit_if_alone();
     case ControlMessage::Kind::session: return forward_bfd_report(message);
