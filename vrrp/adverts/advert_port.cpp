@@ -10,7 +10,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 using Bytes = std::span<const std::byte>;
-/// Room for any; only what is used of it is ever touched.
+/// Holds the largest advert. It is not initialised, so only the used part is touched.
 using Packet = std::array<std::byte, max_advert_size>;
 
 WallTime wall_time() { return std::chrono::system_clock::now(); }
@@ -40,7 +40,7 @@ void AdvertPort::adopt() {
 
 SocketKey AdvertPort::key(const Place &place) const {
   const auto &plan = owner_.plan;
-  // Link-local addresses mean nothing without their link.
+  // A link-local source address needs a socket that is bound to its link.
   const auto *link = place.bound || source_.is_link_local() ? place.link : place.vrf;
   const auto group = plan.unicast() ? std::nullopt : std::optional{plan.multicast_group};
   return {.family = plan.family,
@@ -53,10 +53,10 @@ bool AdvertPort::take_place(const Place &place) {
   const auto *link = place.link;
   if (place.source) source_ = *place.source;
   const bool was_mute = std::exchange(mute_, link == nullptr ? place.bound : !link->is_up());
-  const bool falls_silent = mute_ && !was_mute;
-  if (falls_silent && endpoint_) endpoint_->forget();
+  const bool just_muted = mute_ && !was_mute;
+  if (just_muted && endpoint_) endpoint_->forget();
   take_endpoint(place);
-  return falls_silent && link != nullptr;
+  return just_muted && link != nullptr;
 }
 
 void AdvertPort::take_endpoint(const Place &place) {
@@ -65,13 +65,13 @@ void AdvertPort::take_endpoint(const Place &place) {
     return trouble_.reset();
   }
   const auto wanted = key(place);
-  const bool is_there = endpoint_ && endpoint_->key() == wanted && endpoint_->vrid() == owner_.plan.router.vrid;
-  if (is_there && endpoint_->hears_group()) return;
+  const bool is_current = endpoint_ && endpoint_->key() == wanted && endpoint_->vrid() == owner_.plan.router.vrid;
+  if (is_current && endpoint_->hears_group()) return;
   endpoint_ = find_endpoint(place);
   if (endpoint_) endpoint_->widen(receive_buffer(place.link));
 }
 
-/// Null, and said why, if there is none to be had.
+/// Returns null, and logs the reason, if no socket can be opened.
 std::unique_ptr<Endpoint> AdvertPort::find_endpoint(const Place &place) {
   const auto mtu = place.link == nullptr ? 0 : place.link->mtu;
   if (owner_.plan.family == base::Family::ipv6 && mtu != 0 && mtu < smallest_ipv6_mtu) {
@@ -139,14 +139,14 @@ void AdvertPort::send_to(const base::IpAddress &destination, const Advert &adver
   endpoint_->send(Bytes{packet}.first(size), {source_, destination, plan.ttl}, header_.get());
 }
 
-/// Whose address goes into the checksum's pseudo header.
+/// Returns the destination address for the checksum's pseudo header.
 const base::IpAddress &AdvertPort::checksum_destination(const base::IpAddress &destination) const {
   return old_checksum_ && owner_.plan.unicast() ? owner_.plan.multicast_group : destination;
 }
 
 void AdvertPort::report(const base::SystemResult<void> &sent) {
   if (sent) {
-    if (send_trouble_) owner_.log.info("({}) adverts leave again", owner_.plan.name);
+    if (send_trouble_) owner_.log.info("({}) adverts are being sent again", owner_.plan.name);
     return send_trouble_.reset();
   }
   ++owner_.counters.send_errors;
@@ -169,7 +169,7 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   owner_.listener.hear(advert, arrival.at);
 }
 
-/// Takes the packet out of its authentication header, if it has one, and reads it.
+/// Verifies and removes the authentication header, if there is one, and decodes the advert.
 base::Expected<AdvertPort::Opened, RejectReason> AdvertPort::open(Bytes packet, const Arrival &arrival) {
   Opened opened{.advert = {}, .message = packet, .arrival = arrival};
   if (header_) {
@@ -196,7 +196,7 @@ base::Expected<Advert, RejectReason> AdvertPort::read(Bytes message, const Arriv
   auto old = decode(message, as_old, trailer);
   if (!old) return advert;
   if (!std::exchange(old_checksum_, true))
-    owner_.log.info("({}) {} makes its checksums as keepalived before 1.3.6: doing so as well", plan.name,
+    owner_.log.info("({}) {} uses the checksum of keepalived before 1.3.6; switching to that checksum", plan.name,
                     arrival.source.to_string());
   return old;
 }
@@ -226,7 +226,8 @@ void AdvertPort::reject(RejectReason reason, const Arrival &arrival) {
   if (!suppressed) return;
   const auto &words = describe(reason).words;
   const auto &name = owner_.plan.name;
-  if (*suppressed > 0) owner_.log.warning("({}) dropped {} more adverts since: {}", name, *suppressed, words);
+  if (*suppressed > 0)
+    owner_.log.warning("({}) dropped {} more adverts since the last message: {}", name, *suppressed, words);
   owner_.log.warning("({}) dropped an advert from {}: {}", name, arrival.source.to_string(), words);
 }
 
@@ -240,12 +241,13 @@ void AdvertPort::remark(const Mismatch &found, const Opened &opened) {
   if (found.addresses) {
     owner_.counters.count(*found.addresses);
     if (admit(*found.addresses, arrival))
-      owner_.log.warning("({}) the address list of the adverts from {} is not ours", owner_.plan.name,
+      owner_.log.warning("({}) the VIPs in the adverts from {} differ from ours", owner_.plan.name,
                          arrival.source.to_string());
   }
   if (found.interval_differs && admit(RejectReason::interval, arrival))
-    owner_.log.warning("({}) {} advertises each {} s, we each {} s", owner_.plan.name, arrival.source.to_string(),
-                       base::in_seconds(opened.advert.interval), base::in_seconds(owner_.plan.router.advert_interval));
+    owner_.log.warning("({}) {} advertises every {} s, but our advert_int is {} s", owner_.plan.name,
+                       arrival.source.to_string(), base::in_seconds(opened.advert.interval),
+                       base::in_seconds(owner_.plan.router.advert_interval));
 }
 
 }  // namespace sempervivum::vrrp

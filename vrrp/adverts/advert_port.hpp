@@ -1,17 +1,16 @@
-/// One instance's adverts, in and out: encoding, authentication, judging, counting.
+/// Sends and receives the adverts of one instance: encoding, authentication, validation and counters.
 ///
-/// What is heard and passes all checks goes to the owner. A rejected advert is
-/// counted, and logged once a minute for each reason.
+/// An advert that passes all checks goes to the listener. A rejected advert is counted, and logged once a minute for
+/// each reason.
 ///
-/// While its interface is down a port is mute. What is sent to a unicast peer then
-/// waits in the kernel for an address resolution that cannot come, and leaves when
-/// the link is back: adverts, even resignations, of a time long past. So nothing is
-/// sent, and what was under way is taken back (the owner forgets the neighbours).
+/// The port is muted while its interface is down. The kernel would queue unicast adverts for address resolution and
+/// send them when the link is back, so peers would get stale adverts and even stale resignations. The port therefore
+/// sends nothing and discards its queued adverts, and the instance flushes the peers' neighbour entries.
 ///
-/// v3 unicast over IPv4 had its checksum made with the multicast group before
-/// keepalived 1.3.6; such a peer is recognised and answered alike.
+/// keepalived before 1.3.6 computed the checksum of v3 unicast adverts over IPv4 with the multicast group. The port
+/// detects such a peer and then uses the same checksum.
 ///
-/// Thread: the protocol thread only. Allocates nothing per packet.
+/// Thread: the protocol thread only. Nothing is allocated per packet.
 #pragma once
 
 #include <memory>
@@ -44,10 +43,10 @@ class AdvertPort final : private Endpoint::Subscriber {
     virtual ~Listener() = default;
 
     virtual void hear(const HeardAdvert &advert, base::Instant at) = 0;
-    /// Told of each advert that is not used.
+    /// Called for each rejected advert.
     virtual void note_refused(RejectReason reason, const Arrival &arrival) = 0;
   };
-  /// What it is about; all outlive it.
+  /// The parts of the instance that the port uses. All of them outlive the port.
   struct Owner {
     const InstancePlan &plan;
     const Router &router;
@@ -61,19 +60,17 @@ class AdvertPort final : private Endpoint::Subscriber {
   AdvertPort(const AdvertPort &) = delete;
   AdvertPort &operator=(const AdvertPort &) = delete;
 
-  /// The owner has another plan. Sequence numbers and replay marks stay where
-  /// authentication stays.
+  /// Applies the instance's new plan. Sequence numbers and replay state are kept if the authentication is unchanged.
   void adopt();
-  /// Takes its place on the socket of its interface, or gives it up when that has
-  /// gone. Without a source address the last one stays, to resign with. Returns whether
-  /// it has just become mute.
+  /// Joins the socket of the interface, or leaves it if the interface is gone. If there is no source address, the port
+  /// keeps the last one so that it can resign. Returns whether the port has just been muted.
   bool take_place(const Place &place);
-  /// "eth0: join multicast group: No buffer space available": why it has no socket there;
-  /// empty if it has one, or no interface.
+  /// Returns why the socket could not be opened, such as "eth0: join multicast group: No buffer space available". The
+  /// text is empty if the port has a socket or has no interface.
   std::string trouble() const { return trouble_.value_or({}); }
-  /// The advert leaves at the end of the loop's turn.
+  /// Queues an advert, which is sent at the end of this turn of the event loop.
   void send(base::Priority priority);
-  /// The last sequence number of an authentication header; 0 without them.
+  /// Returns the last AH sequence number, or 0 without AH.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
   void resume(std::uint32_t sequence) {
     if (header_) header_->resume(sequence);
@@ -83,17 +80,17 @@ class AdvertPort final : private Endpoint::Subscriber {
     if (endpoint_) endpoint_->receive_backlog(now);
   }
   const base::IpAddress &source() const { return source_; }
-  /// "send an advert: Operation not permitted": why the last one did not leave; empty if it did.
+  /// Returns why the last advert was not sent, such as "send advert: Operation not permitted"; empty if it was sent.
   std::string send_trouble() const { return send_trouble_.value_or({}); }
-  /// Other routers with our VRID, whether what they say is used or not.
+  /// Returns the other routers with our VRID, including those whose adverts are rejected.
   const HeardRouters &heard() const { return heard_; }
-  /// Of its socket; -1 without one.
+  /// Returns the socket's file descriptor, or -1 without a socket.
   int descriptor() const { return endpoint_ ? endpoint_->socket().fd().number() : -1; }
 
  private:
   struct Opened {
     Advert advert;
-    /// Without its trailer.
+    /// The advert without its HMAC trailer.
     std::span<const std::byte> message;
     Arrival arrival;
   };
@@ -124,18 +121,18 @@ class AdvertPort final : private Endpoint::Subscriber {
   std::unique_ptr<HmacAuth> trailer_;
   AuthData password_{};
   base::IpAddress source_;
-  /// A peer makes its checksums as keepalived did long ago.
+  /// A peer uses the checksum of keepalived before 1.3.6.
   bool old_checksum_ = false;
   bool mute_ = false;
-  /// The advertised addresses as they stand in a packet.
+  /// The VIPs in wire format.
   std::vector<std::byte> packed_addresses_;
-  /// Made when the first packet is rejected.
+  /// Allocated when the first packet is rejected.
   std::unique_ptr<RejectLog> reject_log_;
-  /// Said once, until one leaves again.
+  /// The last send error. It is logged once, until a send succeeds again.
   base::Rare<std::string> send_trouble_;
   HeardRouters heard_;
   base::Rare<std::string> trouble_;
-  /// Last, for its end sends what waits.
+  /// Declared last, because its destructor sends the queued adverts.
   std::unique_ptr<Endpoint> endpoint_;
 };
 

@@ -15,18 +15,17 @@ namespace {
 using base::Family;
 using base::SystemError;
 using base::SystemResult;
-/// Of the loop itself: an executor of any kind costs as much as the rest of a wake-up.
+/// Uses the concrete executor, because a type-erased one doubles the cost of a wake-up.
 using Descriptor = boost::asio::posix::basic_stream_descriptor<boost::asio::io_context::executor_type>;
 
 constexpr std::size_t packets_at_once = 8;
-/// Rounds of packets_at_once before other work gets its turn.
+/// The number of batches that are read before other work runs.
 constexpr int rounds_per_turn = 4;
 /// Enough rounds to empty a full receive buffer. The limit keeps a flood from holding up the loop.
 constexpr int backlog_rounds = 512;
-/// Two packets with less than this between them are of a burst.
-constexpr std::chrono::microseconds together{200};
-/// The longest IPv4 header, the longest advert and some more, for what may be
-/// around it (authentication header 24, trailer 28).
+/// Packets that arrive closer together than this belong to a burst.
+constexpr std::chrono::microseconds burst_gap{200};
+/// The longest IPv4 header, the longest advert, and a margin for the authentication header (24) and the trailer (28).
 constexpr std::size_t packet_size = 60 + max_advert_size + 64;
 using Batch = IncomingBatch<packets_at_once, packet_size>;
 
@@ -48,26 +47,26 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
   const Config config;
 
  private:
-  /// Held for the time of the call; the receiver may have destroyed the socket meanwhile.
-  using Held = std::shared_ptr<Impl>;
-  static bool is_wanted(const Held &self) { return self.use_count() > 1; }
-  static void on_readable(const Held &self);
-  static bool deliver_some(const Held &self, Batch &batch);
+  /// Keeps the object alive during a call, because the receiver may destroy the socket.
+  using KeepAlive = std::shared_ptr<Impl>;
+  static bool is_still_open(const KeepAlive &self) { return self.use_count() > 1; }
+  static void on_readable(const KeepAlive &self);
+  static bool deliver_some(const KeepAlive &self, Batch &batch);
   void deliver(Batch &batch, std::size_t index, const ArrivalClock &clock);
 
-  struct Found {
+  struct ReadResult {
     std::size_t count;
     bool may_be_more;
     ArrivalClock clock;
   };
-  Found take(Batch &batch);
+  ReadResult take(Batch &batch);
 
   base::UniqueFd fd_;
   Descriptor waiter_;
   Receiver receiver_;
   std::uint16_t identification_ = 0;
-  /// For as many packets as will probably have come.
-  std::size_t room_ = packets_at_once;
+  /// The number of packets that the next read asks for.
+  std::size_t read_count_ = packets_at_once;
   base::Instant last_read_{};
   base::Instant backlog_read_{};
 };
@@ -80,7 +79,7 @@ SystemResult<void> AdvertSocket::Impl::make(OutgoingPacket &packet, std::span<co
     packet.make_ipv6(message, way, config.link);
     return {};
   }
-  // The kernel would replace 0 by a number of its own.
+  // The kernel would replace an identification of 0 with its own.
   if (++identification_ == 0) ++identification_;
   packet.make_ipv4(message, way, identification_, seal);
   return {};
@@ -92,10 +91,10 @@ void AdvertSocket::Impl::wait() {
   });
 }
 
-void AdvertSocket::Impl::on_readable(const Held &self) {
+void AdvertSocket::Impl::on_readable(const KeepAlive &self) {
   Batch batch;
   for (int round = 0; round < rounds_per_turn && deliver_some(self, batch); ++round) continue;
-  if (is_wanted(self)) self->wait();
+  if (is_still_open(self)) self->wait();
 }
 
 // All timers of one wake-up get the same `now`, so the queue is read once for all of them.
@@ -103,26 +102,26 @@ void AdvertSocket::Impl::receive_backlog(base::Instant now) {
   if (std::exchange(backlog_read_, now) == now) return;
   const auto self = shared_from_this();
   Batch batch;
-  room_ = packets_at_once;
+  read_count_ = packets_at_once;
   for (int round = 0; round < backlog_rounds && deliver_some(self, batch); ++round) continue;
 }
 
-/// Whether there may be more.
-bool AdvertSocket::Impl::deliver_some(const Held &self, Batch &batch) {
+/// Returns whether more packets may be queued.
+bool AdvertSocket::Impl::deliver_some(const KeepAlive &self, Batch &batch) {
   const auto found = self->take(batch);
-  for (std::size_t i = 0; i < found.count && is_wanted(self); ++i) self->deliver(batch, i, found.clock);
-  return found.may_be_more && is_wanted(self);
+  for (std::size_t i = 0; i < found.count && is_still_open(self); ++i) self->deliver(batch, i, found.clock);
+  return found.may_be_more && is_still_open(self);
 }
 
 // Outside bursts one packet is read at a time, because recvmmsg would look for a second in vain.
 // If there is a second one, the next wait ends at once.
-AdvertSocket::Impl::Found AdvertSocket::Impl::take(Batch &batch) {
-  const auto room = room_;
-  const auto count = batch.take(fd_.borrow(), room);
+AdvertSocket::Impl::ReadResult AdvertSocket::Impl::take(Batch &batch) {
+  const auto wanted = read_count_;
+  const auto count = batch.take(fd_.borrow(), wanted);
   const auto clock = ArrivalClock::read();
-  const bool at_once = clock.present - std::exchange(last_read_, clock.present) < together;
-  room_ = count > 1 || at_once ? packets_at_once : 1;
-  return {count, count == room && room > 1, clock};
+  const bool at_once = clock.present - std::exchange(last_read_, clock.present) < burst_gap;
+  read_count_ = count > 1 || at_once ? packets_at_once : 1;
+  return {count, count == wanted && wanted > 1, clock};
 }
 
 void AdvertSocket::Impl::deliver(Batch &batch, std::size_t index, const ArrivalClock &clock) {

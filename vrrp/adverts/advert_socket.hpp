@@ -1,14 +1,13 @@
-/// Adverts on the wire: one raw socket of IP protocol 112, or of 51 (AH), per
-/// interface and family, which sends and receives.
+/// A raw socket of IP protocol 112, or 51 (AH), that sends and receives the adverts of one interface and family.
 ///
-/// IPv4 goes with a header of our own making, whose identification counts adverts;
-/// IPv6 with source and hop limit beside the packet; for the rest see raw_socket.hpp.
-/// The VRRP checksum is the codec's, not the kernel's.
-/// A packet counts as arrived when the kernel took it in, not when we woke up for it.
-/// The socket survives its interface going down and up; when the interface is
-/// gone, sending fails (ENODEV, ENXIO) and a new socket has to be opened.
+/// For IPv4 we build the IP header, whose identification field counts the adverts. For IPv6 the source and the hop
+/// limit are ancillary data. raw_socket.hpp describes the socket options. The codec computes the VRRP checksum, not the
+/// kernel. A packet's arrival time is the kernel's time stamp, not the time of our wake-up.
 ///
-/// Runs on the thread of its io_context; nothing is allocated per packet.
+/// The socket survives when its interface goes down and up. Once the interface is deleted, sending fails (ENODEV,
+/// ENXIO) and the caller must open a new socket.
+///
+/// Thread: that of its io_context. Nothing is allocated per packet.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -33,8 +32,7 @@ class OutgoingPacket;
 class AdvertSocket {
  public:
   using Config = RawSocketPlan;
-  /// `message` is the IP payload, an authentication header included, a view that is
-  /// valid during the call.
+  /// `message` is the IP payload, including any authentication header. The view is valid only during the call.
   using Receiver = std::function<void(std::span<const std::byte> message, const Arrival &arrival)>;
 
   static base::SystemResult<AdvertSocket> open(boost::asio::io_context &loop, const Config &config, Receiver receiver);
@@ -44,9 +42,8 @@ class AdvertSocket {
   AdvertSocket &operator=(const AdvertSocket &) = delete;
   ~AdvertSocket();
 
-  /// Makes the packet of one message, to be sent with others (outbox.hpp).
-  /// Both addresses are of the socket's family; the source need not be
-  /// configured on the host. `seal`: AH, or null.
+  /// Builds the packet for one message, to be sent in a batch (outbox.hpp). Both addresses must be of the socket's
+  /// family; the source need not be configured on the host. `seal` is null without AH.
   base::SystemResult<void> make(OutgoingPacket &packet, std::span<const std::byte> message, const Arrival &way,
                                 AhAuth *seal);
   base::Fd fd() const;

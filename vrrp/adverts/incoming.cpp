@@ -16,20 +16,19 @@ using base::IpAddress;
 
 IpAddress from_raw(const in6_addr &raw) { return IpAddress{Family::ipv6, std::as_bytes(std::span{&raw, 1})}; }
 
-/// Destination and hop limit, which IPv6 sockets hand over beside the packet.
-/// Without both there is no telling whether the packet may be used.
+/// Reads the destination and the hop limit from the IPv6 ancillary data. A packet cannot be validated without both.
 std::optional<Arrival> read_arrival(msghdr &header, const sockaddr_in6 &sender) {
   std::optional<IpAddress> destination;
   std::optional<std::uint8_t> hop_limit;
-  for (auto *beside = CMSG_FIRSTHDR(&header); beside != nullptr; beside = CMSG_NXTHDR(&header, beside)) {
-    if (beside->cmsg_level != IPPROTO_IPV6) continue;
-    if (beside->cmsg_type == IPV6_PKTINFO) {
+  for (auto *cmsg = CMSG_FIRSTHDR(&header); cmsg != nullptr; cmsg = CMSG_NXTHDR(&header, cmsg)) {
+    if (cmsg->cmsg_level != IPPROTO_IPV6) continue;
+    if (cmsg->cmsg_type == IPV6_PKTINFO) {
       in6_pktinfo info;
-      std::memcpy(&info, CMSG_DATA(beside), sizeof info);
+      std::memcpy(&info, CMSG_DATA(cmsg), sizeof info);
       destination = from_raw(info.ipi6_addr);
-    } else if (beside->cmsg_type == IPV6_HOPLIMIT) {
+    } else if (cmsg->cmsg_type == IPV6_HOPLIMIT) {
       int value = 0;
-      std::memcpy(&value, CMSG_DATA(beside), sizeof value);
+      std::memcpy(&value, CMSG_DATA(cmsg), sizeof value);
       hop_limit = static_cast<std::uint8_t>(value);
     }
   }
@@ -44,10 +43,10 @@ bool receive_one(base::Fd fd, mmsghdr &packet) {
 }
 
 std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header) {
-  for (auto *beside = CMSG_FIRSTHDR(&header); beside != nullptr; beside = CMSG_NXTHDR(&header, beside)) {
-    if (beside->cmsg_level != SOL_SOCKET || beside->cmsg_type != SCM_TIMESTAMPNS) continue;
+  for (auto *cmsg = CMSG_FIRSTHDR(&header); cmsg != nullptr; cmsg = CMSG_NXTHDR(&header, cmsg)) {
+    if (cmsg->cmsg_level != SOL_SOCKET || cmsg->cmsg_type != SCM_TIMESTAMPNS) continue;
     timespec time{};
-    std::memcpy(&time, CMSG_DATA(beside), sizeof time);
+    std::memcpy(&time, CMSG_DATA(cmsg), sizeof time);
     return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
   }
   return std::nullopt;

@@ -1,4 +1,4 @@
-/// Packets as recvmmsg(2) hands them over, what of them is the advert, and when it came.
+/// Receives packets with recvmmsg(2), and extracts the advert and its arrival time.
 #pragma once
 
 #include <netinet/in.h>
@@ -17,25 +17,25 @@
 
 namespace sempervivum::vrrp {
 
-/// The IP payload, an authentication header included, as a view; and how it came.
+/// A view of the IP payload, including any authentication header, and the packet's metadata.
 struct Delivery {
   std::span<const std::byte> message;
   Arrival arrival;
 };
 
-/// An IPv6 socket that is bound to no address hears every group that anybody on the host
-/// has joined, IPV6_MULTICAST_ALL or not.
+/// Returns whether the socket should accept this destination. An unbound IPv6 socket receives every group that any
+/// socket on the host has joined, regardless of IPV6_MULTICAST_ALL.
 inline bool is_for(const RawSocketPlan &plan, const base::IpAddress &destination) {
   return !destination.is_multicast() || destination == plan.group;
 }
 
-/// One packet and what stands beside it; its arrival's time is not set.
+/// One received packet with its ancillary data. read() does not set the arrival time.
 struct Incoming {
   alignas(cmsghdr) std::array<std::byte, 128> control;
   sockaddr_in6 sender;
   iovec room;
 
-  /// The kernel replaces the lengths by what it used.
+  /// Must be called before each read, because the kernel overwrites the lengths.
   void make_ready(msghdr &header) {
     header = {};
     header.msg_name = &sender;
@@ -45,22 +45,21 @@ struct Incoming {
     header.msg_control = control.data();
     header.msg_controllen = control.size();
   }
-  /// Nothing where there is no readable IP header, or the packet was too long for its room.
+  /// Returns nothing if the IP header is malformed or the packet was truncated.
   std::optional<Delivery> read(mmsghdr &header, const RawSocketPlan &plan) const;
 };
 
-/// As many as have come, up to the number of `headers`; none if that fails. Does not wait.
+/// Reads at most one packet for each of `headers`, without blocking. Returns their number, or 0 on an error.
 std::size_t receive(base::Fd fd, std::span<mmsghdr> headers);
 
-/// Room for several, on the stack of the one who receives. What is written each time
-/// is close together, the long room for the packets apart; what is not made ready is
-/// not touched.
+/// Buffers for several packets, on the receiver's stack. The headers, which every read writes, are adjacent in memory
+/// and separate from the large packet buffers. Unused entries are not touched.
 template <std::size_t Count, std::size_t Size>
 class IncomingBatch {
  public:
   static constexpr std::size_t size = Count;
 
-  IncomingBatch() {}  // NOLINT: nothing is to be set
+  IncomingBatch() {}  // NOLINT: the members stay uninitialised
   IncomingBatch(const IncomingBatch &) = delete;
   IncomingBatch &operator=(const IncomingBatch &) = delete;
 
@@ -74,7 +73,7 @@ class IncomingBatch {
   std::optional<Delivery> read(std::size_t index, const RawSocketPlan &plan) {
     return packets_[index].read(headers_[index], plan);
   }
-  /// With what the kernel put beside the packet.
+  /// Returns the packet's header, which has its ancillary data.
   msghdr &header(std::size_t index) { return headers_[index].msg_hdr; }
 
  private:
@@ -83,22 +82,20 @@ class IncomingBatch {
   std::array<std::array<std::byte, Size>, Count> rooms_;
 };
 
-/// When a packet reached the host, from the kernel's time stamp beside it: both clocks at one
-/// moment, and what they make of a stamp. Pure.
+/// Converts the kernel's time stamp of a packet to the monotonic clock, from one reading of both clocks. Pure.
 ///
-/// The stamp (SO_TIMESTAMPNS, see socket(7)) counts from 1970 and stands in a clock
-/// that people set; the protocol counts on the monotonic one. What is taken from the
-/// stamp is therefore the packet's age only, and an age that cannot be right means
-/// that the packet has just come: nobody takes over too early because of it.
+/// The stamp (SO_TIMESTAMPNS, see socket(7)) is wall-clock time, which can be stepped. Therefore only the packet's age
+/// is taken from it, and a packet with an implausible age counts as just arrived. A clock step thus never causes an
+/// early takeover.
 struct ArrivalClock {
   base::Instant present{};
   std::chrono::nanoseconds wall{};
-  /// An age below nothing or beyond this is the wall clock's doing. Who reads as soon as there
-  /// is something finds nothing older than 10 ms.
+  /// A negative age, or one above this limit, is attributed to a clock step. A reader that keeps up with its socket
+  /// finds no packet older than 10 ms.
   static constexpr base::Duration oldest = std::chrono::milliseconds{10};
 
   base::Instant arrival(std::chrono::nanoseconds stamp) const;
-  /// Dates an arrival by what the kernel put beside the packet.
+  /// Sets the times of `arrival` from the stamp in the ancillary data.
   void date(Arrival &arrival, msghdr &header) const;
 
   static ArrivalClock read();

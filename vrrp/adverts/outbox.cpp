@@ -29,7 +29,7 @@ std::span<const std::byte> Outbox::keep(std::span<const std::byte> message) {
   return place;
 }
 
-// Sorted by socket; among those of one socket the order stays.
+// The adverts are grouped by socket, and keep their order within a socket.
 void Outbox::flush() {
   count_ = static_cast<std::size_t>(std::remove_if(waiting_.begin(), waiting_.begin() + count_, is_forgotten) -
                                     waiting_.begin());
@@ -41,7 +41,7 @@ void Outbox::flush() {
   used_ = 0;
 }
 
-/// How many from `first` on go by the same socket.
+/// Fills headers_ with the adverts from `first` on that use the same socket, and returns their number.
 std::size_t Outbox::line_up(std::size_t first) {
   std::size_t count = 0;
   for (auto at = first; at < count_ && waiting_[at]->socket == waiting_[first]->socket; ++at)
@@ -49,7 +49,7 @@ std::size_t Outbox::line_up(std::size_t first) {
   return count;
 }
 
-/// How many are dealt with: those sent, or the one that could not be.
+/// Returns how many adverts are finished: the number sent, or 1 if the first one failed.
 std::size_t Outbox::transmit(std::size_t first, std::size_t count) {
   auto &socket = *waiting_[first]->socket;
   const auto sent = sendmmsg(socket.fd().number(), headers_.data(), static_cast<unsigned>(count), MSG_DONTWAIT);

@@ -1,8 +1,6 @@
-/// Adverts that wait for the end of the loop's turn, so that those that are due
-/// together leave together: one sendmmsg(2) a socket.
+/// Queues adverts until the end of the event loop's turn, and then sends them with one sendmmsg(2) per socket.
 ///
-/// Whoever must not wait flushes. Nothing is allocated per packet: what is full is
-/// flushed first.
+/// A caller that cannot wait calls flush(). Nothing is allocated per packet: a full queue is flushed first.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -22,7 +20,7 @@ namespace sempervivum::vrrp {
 
 class Outbox {
  public:
-  /// Whose an advert is; told what became of it.
+  /// Receives the result of sending each of its adverts.
   class Sender {
    public:
     Sender() = default;
@@ -38,11 +36,11 @@ class Outbox {
   Outbox &operator=(const Outbox &) = delete;
   ~Outbox();
 
-  /// Takes a copy of `message`. The socket and the sender must outlive the turn, or
-  /// forget() comes before their end. `seal`: AH, or null.
+  /// Copies `message`. The socket and the sender must outlive the turn, unless forget() is called first. `seal` is null
+  /// without AH.
   void add(AdvertSocket &socket, std::span<const std::byte> message, const Arrival &way, AhAuth *seal, Sender &sender);
   void flush();
-  /// What this one has not yet sent is not sent any more.
+  /// Discards the queued adverts of this sender.
   void forget(const Sender &sender);
 
  private:

@@ -52,10 +52,10 @@ void OutgoingPacket::point_at(socklen_t target_size, std::size_t parts) {
 
 template <class T>
 void OutgoingPacket::append_control(int type, const T &value) {
-  auto *beside = control_.data() + header_.msg_controllen;
+  auto *cmsg = control_.data() + header_.msg_controllen;
   const cmsghdr head{CMSG_LEN(sizeof value), IPPROTO_IPV6, type};
-  std::memcpy(beside, &head, sizeof head);
-  std::memcpy(beside + CMSG_LEN(0), &value, sizeof value);
+  std::memcpy(cmsg, &head, sizeof head);
+  std::memcpy(cmsg + CMSG_LEN(0), &value, sizeof value);
   header_.msg_controllen += CMSG_SPACE(sizeof value);
 }
 

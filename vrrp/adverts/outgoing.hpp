@@ -1,7 +1,7 @@
-/// One advert as sendmsg(2) and sendmmsg(2) take it: headers, where to, in parts.
+/// One advert in the form that sendmsg(2) and sendmmsg(2) take: a destination and a vector of headers and payload.
 ///
-/// IPv4 goes with an IP header of our own making, and behind an authentication
-/// header where there is one; IPv6 with source and hop limit beside the packet.
+/// An IPv4 packet has an IP header that we build, and an optional authentication header. An IPv6 packet has its source
+/// and hop limit in ancillary data.
 #pragma once
 
 #include <netinet/in.h>
@@ -19,16 +19,16 @@
 
 namespace sempervivum::vrrp {
 
-/// Reused from packet to packet. It points into itself and therefore stays where it is.
+/// The object is reused for many packets. It points into itself, so it cannot be moved.
 class OutgoingPacket {
  public:
   OutgoingPacket() = default;
   OutgoingPacket(const OutgoingPacket &) = delete;
   OutgoingPacket &operator=(const OutgoingPacket &) = delete;
 
-  /// `message` must stay until the packet is sent. `seal`: AH, or null.
+  /// `message` must stay valid until the packet is sent. `seal` is null without AH.
   void make_ipv4(std::span<const std::byte> message, const Arrival &way, std::uint16_t identification, AhAuth *seal);
-  /// A `ttl` of 0: the kernel's own hop limit.
+  /// A `ttl` of 0 selects the kernel's default hop limit.
   void make_ipv6(std::span<const std::byte> message, const Arrival &way, base::InterfaceIndex link);
 
   const msghdr &header() const { return header_; }

@@ -16,10 +16,10 @@ namespace {
 
 using Bytes = std::span<const std::byte>;
 
-/// An owner has sent two adverts by then.
+/// The time to listen, in advert intervals. An owner sends at least two adverts within it.
 constexpr int adverts_to_wait_for = 3;
 
-/// VRRP's third byte is the priority.
+/// The third byte of an advert is the priority.
 constexpr std::array<sock_filter, 7> owners_only{{
     BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(iphdr, protocol)),
     BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ip_protocol, 0, 4),
@@ -46,7 +46,7 @@ OwnerWatch::OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, Soc
 
 OwnerWatch::~OwnerWatch() = default;
 
-// Instances with a virtual MAC hear whoever has their address, for accept_local is set there.
+// An instance with a VMAC receives adverts from its own VIPs anyway, because accept_local is set on the VMAC.
 void OwnerWatch::adopt(const Plan &plan) {
   interval_ = {};
   for (const auto &instance : plan.instances)
@@ -66,16 +66,16 @@ void OwnerWatch::note_announcement(base::InterfaceIndex link, const base::IpAddr
 }
 
 void OwnerWatch::listen(base::InterfaceIndex link) {
-  auto &place = links_[link];
-  if (!place) {
+  auto &listening = links_[link];
+  if (!listening) {
     auto socket = PacketSocket::open(loop_, ETHERTYPE_IP, link, owners_only,
                                      [this](base::InterfaceIndex from, Bytes packet) { note_packet(from, packet); });
-    // The link has just gone, and the address with it.
+    // The link has just been deleted, and the address with it.
     if (!socket) return void(links_.erase(link));
-    place =
+    listening =
         std::make_unique<Listening>(std::move(*socket), timers_, [this, link](base::Instant) { links_.erase(link); });
   }
-  place->end.arm(base::Clock::now() + adverts_to_wait_for * interval_);
+  listening->end.arm(base::Clock::now() + adverts_to_wait_for * interval_);
 }
 
 void OwnerWatch::note_packet(base::InterfaceIndex link, Bytes bytes) {

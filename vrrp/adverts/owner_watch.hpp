@@ -1,12 +1,11 @@
-/// Hears that the owner of an address is back while we stand in for it.
+/// Detects that the address owner (priority 255) is back while this node has its address as a VIP.
 ///
-/// Who stands in has the address that the owner's adverts come from, and a kernel drops
-/// what comes from its own addresses: there would be two masters for good. Gratuitous ARP
-/// gets through. So whoever announces an IPv4 address that is ours for the time being is
-/// listened to at the link itself, past the kernel's check, until a few of its adverts must
-/// have come. Only an owner's are taken (priority 255); all else is heard by the usual sockets.
+/// The owner's adverts come from that address, and the kernel drops packets from local addresses, so the split brain
+/// would be permanent. GARPs do get through. When another host announces one of our IPv4 VIPs, a packet socket, which
+/// bypasses the kernel's check, is therefore opened for a few advert intervals. It accepts only adverts with priority
+/// 255; all others arrive on the normal sockets.
 ///
-/// Listening at a link costs a little for each packet, whoever it is for: hence not always.
+/// The packet socket is not always open, because it adds a small cost to every packet on the link.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -26,16 +25,16 @@ namespace sempervivum::vrrp {
 
 class OwnerWatch {
  public:
-  /// All outlive it. Owners' adverts go to the instances at `sockets`.
+  /// All arguments outlive the watch. An owner's adverts are passed to the instances through `sockets`.
   OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets, const netlink::Picture &picture,
              const OwnAddresses &own);
   OwnerWatch(const OwnerWatch &) = delete;
   OwnerWatch &operator=(const OwnerWatch &) = delete;
   ~OwnerWatch();
 
-  /// Watches as long as an instance of the plan may stand in for somebody.
+  /// Enables the watch if the plan has an IPv4 instance that is not an owner.
   void adopt(const Plan &plan);
-  /// Takes an announcement of another host.
+  /// Handles a GARP from another host.
   void note_announcement(base::InterfaceIndex link, const base::IpAddress &address);
 
  private:
@@ -50,7 +49,7 @@ class OwnerWatch {
   SocketPool &sockets_;
   const netlink::Picture &picture_;
   const OwnAddresses &own_;
-  /// How long an owner may take between two adverts.
+  /// The longest advert interval of the watched instances; 0 if there are none.
   base::Duration interval_{};
   std::map<base::InterfaceIndex, std::unique_ptr<Listening>> links_;
 };

@@ -1,9 +1,8 @@
-/// The raw sockets adverts travel by: of IP protocol 112, or of 51 (AH), bound to an
-/// interface and member of a multicast group where there is one.
+/// Opens the raw sockets for adverts: IP protocol 112 or 51 (AH), optionally bound to an interface and joined to a
+/// multicast group.
 ///
-/// Everything leaves with TOS or traffic class 0xC0 and network control priority, and
-/// is never looped back to the host; beside what arrives stand its time and, for IPv6,
-/// its destination and hop limit.
+/// Packets are sent with TOS or traffic class 0xC0 and network control priority, and are never looped back to the host.
+/// Received packets carry a time stamp and, for IPv6, their destination and hop limit as ancillary data.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +19,15 @@ namespace sempervivum::vrrp {
 
 struct RawSocketPlan {
   base::Family family = base::Family::ipv4;
-  /// Bound to this interface; 0: to none, for unicast only.
+  /// The interface to bind to. 0 leaves the socket unbound, which is only for unicast.
   base::InterfaceIndex link;
-  /// The multicast group to join; none: unicast only.
+  /// The multicast group to join; empty for unicast.
   std::optional<base::IpAddress> group;
-  /// ip_protocol, or ah_protocol for adverts behind authentication headers.
+  /// ip_protocol, or ah_protocol for adverts with an authentication header.
   std::uint8_t protocol = ip_protocol;
 };
 
-/// As in_addr or in6_addr.
+/// Converts the address to in_addr or in6_addr.
 template <class Raw>
 Raw to_raw(const base::IpAddress &address) {
   Raw raw{};
@@ -36,11 +35,11 @@ Raw to_raw(const base::IpAddress &address) {
   return raw;
 }
 
-/// Does not block. What came before it was bound is gone.
+/// Returns a non-blocking socket. Packets that arrived before it was bound are discarded.
 base::SystemResult<base::UniqueFd> open_raw_socket(const RawSocketPlan &plan);
 
-/// Joins its group again, if it has one: with the interface's IPv6 the kernel forgets who is
-/// in it, but not which sockets will leave it when they close.
+/// Leaves and rejoins the socket's group, if it has one. When an interface loses IPv6, the kernel drops the interface's
+/// memberships but keeps the socket's record of them.
 base::SystemResult<void> rejoin_group(base::Fd socket, const RawSocketPlan &plan);
 
 }  // namespace sempervivum::vrrp

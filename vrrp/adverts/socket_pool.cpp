@@ -13,7 +13,7 @@ namespace {
 /// In bytes. It holds several adverts of each of 255 instances; the kernel's default holds hardly one.
 constexpr std::size_t default_receive_buffer = std::size_t{1} << 20;
 
-/// Behind an authentication header where there is one.
+/// Skips the authentication header, if there is one.
 base::Vrid vrid_of(const SocketKey &key, std::span<const std::byte> message) {
   const auto before = key.protocol == ah_protocol ? ah_header_size : 0;
   return claimed_vrid(message.subspan(std::min(before, message.size())));
@@ -27,11 +27,11 @@ struct Endpoint::SharedSocket {
 
   SocketKey key;
   std::optional<AdvertSocket> socket;
-  /// What its subscribers have asked for, in bytes.
+  /// The receive buffer size that the subscribers have requested, in bytes.
   std::size_t buffer = 0;
-  /// The kernel may have forgotten its group.
+  /// The kernel may have dropped the multicast membership.
   bool outdated = false;
-  /// By VRID, as far as the highest there is.
+  /// The first endpoint of each VRID, indexed by VRID up to the highest in use.
   std::vector<Endpoint *> first;
 
   base::SystemResult<void> renew() {
@@ -43,14 +43,14 @@ struct Endpoint::SharedSocket {
   Endpoint *at(base::Vrid vrid) const { return vrid.value() < first.size() ? first[vrid.value()] : nullptr; }
   void add(Endpoint &endpoint) {
     if (endpoint.vrid_.value() >= first.size()) first.resize(endpoint.vrid_.value() + std::size_t{1});
-    auto **place = &first[endpoint.vrid_.value()];
-    while (*place != nullptr) place = &(*place)->next_;
-    *place = &endpoint;
+    auto **slot = &first[endpoint.vrid_.value()];
+    while (*slot != nullptr) slot = &(*slot)->next_;
+    *slot = &endpoint;
   }
   void remove(const Endpoint &endpoint) {
-    auto **place = &first[endpoint.vrid_.value()];
-    while (*place != &endpoint) place = &(*place)->next_;
-    *place = endpoint.next_;
+    auto **slot = &first[endpoint.vrid_.value()];
+    while (*slot != &endpoint) slot = &(*slot)->next_;
+    *slot = endpoint.next_;
   }
 };
 

@@ -1,10 +1,8 @@
-/// The advert sockets of the process, and which instance a packet is for.
+/// Owns the advert sockets of the process, and dispatches packets to instances.
 ///
-/// Instances on the same interface and family share one socket; it closes with
-/// the last of them. A packet goes to the instances that registered its VRID on
-/// the socket it came by (unicast ones may share a VRID; the one
-/// whose peer sent it gets it). Unknown VRIDs are none of our
-/// business, but may be told (log_unknown_vrids).
+/// Instances with the same interface and family share one socket, which closes with the last of them. A packet goes to
+/// the instance that has registered its VRID on that socket. Unicast instances may share a VRID; then the instance
+/// whose peer sent the packet gets it. Unknown VRIDs are ignored, but can be logged (log_unknown_vrids).
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -38,16 +36,16 @@ struct SocketKey {
 
 class SocketPool;
 
-/// A place on a socket: sends, and receives until it is destroyed.
+/// An instance's registration on a shared socket. It sends adverts, and receives them until it is destroyed.
 class Endpoint {
  public:
-  /// Whose it is; outlives the endpoint.
+  /// The user of an endpoint, which must outlive it.
   class Subscriber : public Outbox::Sender {
    public:
     virtual void receive(std::span<const std::byte> message, const Arrival &arrival) = 0;
-    /// Where several have the same VRID on one socket (unicast only): whether the sender is its.
+    /// Returns whether `sender` is one of its peers. Used when unicast instances share a VRID and a socket.
     virtual bool knows(const base::IpAddress &sender) const = 0;
-    /// Where several of those know the sender: whether the advert is addressed to its source address.
+    /// Returns whether `address` is its source address. Used when several such instances have the sender as a peer.
     virtual bool sends_from(const base::IpAddress &address) const = 0;
   };
 
@@ -55,18 +53,17 @@ class Endpoint {
   Endpoint &operator=(const Endpoint &) = delete;
   ~Endpoint();
 
-  /// At the end of the loop's turn or when flush() says so, whichever is first.
+  /// Queues the advert until the end of the event loop's turn or until flush(), whichever comes first.
   void send(std::span<const std::byte> message, const Arrival &way, AhAuth *seal);
   void flush();
-  /// Nothing that is not yet sent is sent any more.
+  /// Discards the queued adverts of this endpoint.
   void forget();
-  /// Makes room for as many more bytes that have arrived and are not yet read; for
-  /// as long as the socket lives.
+  /// Adds `bytes` to the receive buffer size requested for the socket. The size is never reduced again.
   void widen(std::size_t bytes);
   /// See AdvertSocket::receive_backlog.
   void receive_backlog(base::Instant now);
   const SocketKey &key() const;
-  /// Whether its socket hears its group: joined again where the kernel has forgotten it.
+  /// Rejoins the multicast group if the kernel may have dropped it. Returns false if that fails.
   bool hears_group();
   base::Vrid vrid() const { return vrid_; }
   const AdvertSocket &socket() const;
@@ -80,28 +77,28 @@ class Endpoint {
   base::Vrid vrid_;
   Subscriber &subscriber_;
   std::shared_ptr<SharedSocket> shared_;
-  /// Of the same VRID.
+  /// The next endpoint with the same VRID.
   Endpoint *next_ = nullptr;
 };
 
 class SocketPool {
  public:
-  /// Told once of each VRID heard on a socket where nobody has it.
+  /// Called once for each socket and VRID that has adverts but no instance.
   using Unknown = std::function<void(base::Vrid vrid, const Arrival &arrival)>;
 
   SocketPool(boost::asio::io_context &io, Unknown unknown) : io_{io}, unknown_{std::move(unknown)}, outbox_{io} {}
   SocketPool(const SocketPool &) = delete;
   SocketPool &operator=(const SocketPool &) = delete;
 
-  /// What waits to be sent leaves now.
+  /// Sends all queued adverts now.
   void flush() { outbox_.flush(); }
   base::SystemResult<std::unique_ptr<Endpoint>> join(const SocketKey &key, base::Vrid vrid,
                                                      Endpoint::Subscriber &subscriber);
-  /// An advert over IPv4 that the kernel kept from the sockets on this link.
+  /// Dispatches an IPv4 advert that the kernel dropped before it reached the sockets on this link (owner_watch.hpp).
   void hear_owner(base::InterfaceIndex link, std::span<const std::byte> message, const Arrival &arrival);
-  /// The kernel has forgotten which groups the sockets on this link have joined.
+  /// Records that the kernel has dropped the multicast memberships of the sockets on this link.
   void renew(base::InterfaceIndex link, base::Family family);
-  /// What was refused once is refused to all who ask for the same, until this is called.
+  /// Clears the cached errors. Until then, join() does not retry a socket that could not be opened.
   void try_again() { refused_.clear(); }
 
  private:
