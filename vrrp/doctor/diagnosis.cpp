@@ -28,14 +28,14 @@ bool keeps_advertising(const SeenRouter &router) {
          router.silent_for < 2 * router.interval + std::chrono::milliseconds{300};
 }
 
-/// The first of the instance's VIPs that the router advertises.
+/// Returns the first of the instance's VIPs that the router advertises.
 std::optional<IpAddress> shared_vip(const InstancePlan &plan, const SeenRouter &router) {
   for (const auto &vip : plan.addresses)
     if (std::ranges::find(router.addresses, vip.address.address) != router.addresses.end()) return vip.address.address;
   return std::nullopt;
 }
 
-/// Why the daemon would drop the router's last advert.
+/// Returns why the daemon would drop the router's last advert, or nothing if it would accept it.
 std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRouter &router) {
   if (router.protocol != advert_protocol(plan)) return RejectReason::auth_type_mismatch;
   std::span<const std::byte> message = router.payload;
@@ -58,7 +58,7 @@ std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRoute
                                                        advert->trailer, arrival.source, at);
 }
 
-/// The command that lets the router's adverts in. It goes by the names of tables and chains, and reads no rules.
+/// Returns the commands that allow the router's adverts. They are derived from table and chain names, not from rules.
 std::string filter_help(const std::vector<FilterChain> &chains, const SeenRouter &router) {
   const auto &source = router.arrival.source;
   const auto &destination = router.arrival.destination;
@@ -88,10 +88,10 @@ class Diagnostician {
 
   Diagnosis run() {
     for (const auto &router : seen_.routers)
-      if (is_on_link(instance_, router)) judge_router(router);
-    judge_sending();
-    if (!hears_master()) judge_holders();
-    if (instance_.has_vip || sent_ >= 2) judge_listeners();
+      if (is_on_link(instance_, router)) check_router(router);
+    check_sending();
+    if (!sees_master()) check_holders();
+    if (instance_.has_vip || sent_ >= 2) check_listeners();
     if (instance_.probes.empty() && !plan_.addresses.empty())
       result_.notes.emplace_back("no probes were sent: its VIPs are on no interface with ARP or neighbour discovery");
     if (seen_.answer_flood) result_.notes.emplace_back("a flood of ARP may hide another host that has its VIPs");
@@ -111,26 +111,26 @@ class Diagnostician {
                         : std::ranges::find(instance_.own_addresses, address) != instance_.own_addresses.end();
   }
 
-  /// Whether the instance's socket would get its adverts if nothing filtered them.
+  /// Returns whether the instance's socket would receive the router's adverts if nothing filtered them.
   bool is_addressed_to_us(const SeenRouter &router) const {
     const auto &destination = router.arrival.destination;
     return plan_.unicast() ? is_own_address(destination) : destination == plan_.multicast_group;
   }
 
   /// One advert is enough to explain why another host answers for a VIP.
-  bool hears_master() const {
+  bool sees_master() const {
     const auto explains = [this](const SeenRouter &router) {
       return is_on_link(instance_, router) && !is_own_address(router.arrival.source) &&
              (shared_vip(plan_, router) || (router.vrid == plan_.router.vrid && is_addressed_to_us(router)));
     };
-    // Adverts that come through a tunnel are seen only behind the filter.
+    // Adverts that arrive through a tunnel are seen only after the packet filter.
     const auto delivered = [this](const Peer &peer) {
       return seen_.delivered.contains({instance_.link, peer.address, plan_.router.vrid});
     };
     return std::ranges::any_of(seen_.routers, explains) || std::ranges::any_of(plan_.peers, delivered);
   }
 
-  void judge_router(const SeenRouter &router) {
+  void check_router(const SeenRouter &router) {
     if (!keeps_advertising(router) || is_own_address(router.arrival.source)) return;
     const auto sender = router.arrival.source.to_string();
     const auto vip = shared_vip(plan_, router);
@@ -151,7 +151,7 @@ class Diagnostician {
                               router.addresses.front().to_string()),
                   {},
                   free_vrid_help()});
-    if (!judge_delivery(router, sender)) judge_peer(router, sender);
+    if (!check_delivery(router, sender)) check_peer(router, sender);
   }
 
   std::string free_vrid_help() const {
@@ -166,7 +166,7 @@ class Diagnostician {
   }
 
   /// Returns whether this host drops the router's adverts before any socket gets them.
-  bool judge_delivery(const SeenRouter &router, const std::string &sender) {
+  bool check_delivery(const SeenRouter &router, const std::string &sender) {
     if (!is_addressed_to_us(router) || router.protocol != advert_protocol(plan_) ||
         seen_.delivered.contains({instance_.link, router.arrival.source, router.vrid}))
       return false;
@@ -176,11 +176,11 @@ class Diagnostician {
            sender,
            fmt::format("adverts of {} come from a VIP that this host has, so the kernel drops them", sender),
            {},
-           "the owner of the address is back: restart the daemon here, or use a VIP that is no node's own address"});
+           "the address owner is back: restart the daemon here, or use a VIP that is not a node's own address"});
       return true;
     }
     if (seen_.not_listened_for.contains(plan_.name)) {
-      result_.notes.push_back(fmt::format("whether adverts of {} pass the packet filter could not be seen", sender));
+      result_.notes.push_back(fmt::format("cannot check whether adverts from {} pass the packet filter", sender));
       return true;
     }
     const bool by_route = plan_.family == base::Family::ipv4 && seen_.reverse_path_drops + 1 >= router.count &&
@@ -197,7 +197,7 @@ class Diagnostician {
     return true;
   }
 
-  void judge_peer(const SeenRouter &router, const std::string &sender) {
+  void check_peer(const SeenRouter &router, const std::string &sender) {
     const auto &destination = router.arrival.destination;
     std::string refused;
     if (const auto reason = refusal_of(plan_, router))
@@ -211,22 +211,23 @@ class Diagnostician {
                   fmt::format("adverts of {} are refused: {}", sender, refused),
                   {},
                   fmt::format("{}; compare the nodes' files with keepalived --check FILE FILE", refused)});
-    // If our adverts do not leave, that is the cause, and judge_sending() names it.
+    // If our adverts are not sent, that is the cause, and check_sending() reports it.
     if (sent_ >= 2)
       add({FindingKind::not_heard_there,
            true,
            sender,
-           fmt::format("this host is master, and {} goes on advertising with priority {}", sender,
+           fmt::format("this host is master, and {} keeps advertising with priority {}", sender,
                        router.priority.value()),
            {},
-           fmt::format("it does not hear us: run keepalivedctl doctor on {}", sender)});
+           fmt::format("it does not receive our adverts: run keepalivedctl doctor on {}", sender)});
   }
 
-  void judge_sending() {
+  void check_sending() {
     if (!instance_.has_vip || sent_ > 0) return;
-    // A unicast advert waits for ARP, so none leaves for a peer that is down.
-    if (plan_.unicast() && seen_.daemon_runs && !hears_master())
-      return result_.notes.push_back("no advert leaves: the unicast peers are down, or an output filter drops adverts");
+    // A unicast advert needs address resolution, so none is sent to a peer that is down.
+    if (plan_.unicast() && seen_.daemon_runs && !sees_master())
+      return result_.notes.push_back(
+          "no advert is sent: the unicast peers are down, or an output filter drops adverts");
     add({FindingKind::adverts_do_not_leave,
          true,
          {},
@@ -239,7 +240,7 @@ class Diagnostician {
              : "no VRRP daemon runs here: start it, or remove the address that it has left behind"});
   }
 
-  void judge_holders() {
+  void check_holders() {
     for (const auto &probe : instance_.probes)
       for (const auto &[address, link, hardware] : seen_.holders) {
         if (address != probe.address || link != probe.link) continue;
@@ -250,7 +251,7 @@ class Diagnostician {
                          address.to_string(), instance_.has_vip ? " as well" : "", probe.link_name),
              {},
              fmt::format(
-                 "if that is a peer, {}\notherwise look for a real server without arp_ignore, a stranger with that "
+                 "if that is a peer, {}\notherwise look for a real server without arp_ignore, another host with that "
                  "address, or an address that a killed daemon has left behind",
                  plan_.unicast() ? "its unicast_peer lacks this host, or the network drops its adverts"
                                  : "a switch may drop multicast: use unicast_peer")});
@@ -258,14 +259,14 @@ class Diagnostician {
   }
 
   bool is_open(const IpAddress &address, std::uint16_t port) const {
-    // A listener on :: takes IPv4 too, unless it says otherwise.
+    // A listener on :: accepts IPv4 too, unless it sets IPV6_V6ONLY.
     return std::ranges::any_of(std::array{address, IpAddress::any(plan_.family), IpAddress::any(base::Family::ipv6)},
                                [&](const IpAddress &one) {
                                  return seen_.listeners.contains({one, port});
                                });
   }
 
-  void judge_listeners() {
+  void check_listeners() {
     if (plan_.addresses.empty()) return;
     std::set<std::uint16_t> ports;
     IpAddress own;
@@ -302,9 +303,9 @@ bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router) {
 }
 
 Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen) {
-  if (instance.changed) return {.notes = {"changed meanwhile, ask again"}};
+  if (instance.changed) return {.notes = {"a VIP was added or removed during the examination; run doctor again"}};
   if (!instance.link_is_up) return {.notes = {fmt::format("not examined: {} is down or missing", instance.link_name)}};
-  if (seen.advert_flood) return {.notes = {"not judged: more adverts came than are read in one examination"}};
+  if (seen.advert_flood) return {.notes = {"not examined: too many adverts arrived to read them all"}};
   return Diagnostician{instance, seen}.run();
 }
 

@@ -1,4 +1,4 @@
-/// Turns what an examination has seen into findings. Pure.
+/// Turns the observations of an examination into findings. Pure.
 ///
 /// A finding about another router needs two of its adverts, and the router must still be advertising at the end.
 #pragma once
@@ -13,13 +13,13 @@ namespace sempervivum::vrrp {
 
 struct Diagnosis {
   std::vector<DoctorFinding> findings{};
-  /// What could not be judged, and why.
+  /// What could not be checked, and why.
   std::vector<std::string> notes{};
 };
 
 Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen);
 
-/// Whether the router has the instance's VRID, on its interface and in its family.
+/// Returns whether the router has the instance's VRID, interface and family.
 bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router);
 
 }  // namespace sempervivum::vrrp

@@ -29,18 +29,18 @@ namespace {
 using base::InterfaceIndex;
 using std::chrono::milliseconds;
 
-/// It is longer than a stopped master holds its addresses without adverts.
-constexpr milliseconds shortest_examination{1200};
+/// This exceeds the time for which a stopping master keeps its VIPs without sending adverts.
+constexpr milliseconds min_examination_time{1200};
 constexpr milliseconds probe_spacing{5};
-constexpr milliseconds time_to_answer{500};
+constexpr milliseconds answer_timeout{500};
 constexpr int probe_rounds = 3;
-// For each interface. 255 instances at ten adverts a second, read at the link and behind the filter, stay below it.
-constexpr std::size_t most_adverts = 25000;
-constexpr std::size_t most_answers = 1000;
-constexpr std::size_t most_strangers = 64;
-// For each VIP, and for each instance.
-constexpr std::size_t most_holders = 8;
-constexpr std::size_t most_rivals = 8;
+// Limits per interface. 255 instances at ten adverts a second, read before and after the filter, stay below them.
+constexpr std::size_t max_adverts_per_link = 25000;
+constexpr std::size_t max_answers_per_link = 1000;
+constexpr std::size_t max_unrelated_routers = 64;
+// Limits per VIP and per instance, respectively.
+constexpr std::size_t max_holders_per_vip = 8;
+constexpr std::size_t max_related_routers = 8;
 constexpr std::size_t tapped_per_turn = 64;
 constexpr std::size_t largest_frame = 60 + ah_header_size + max_advert_size;
 
@@ -50,8 +50,8 @@ base::SystemResult<base::UniqueFd> open_tap(const std::vector<sock_filter> &filt
   return fd;
 }
 
-/// A raw socket behind the packet filter, and the interface that it stands for.
-struct FilterWitness {
+/// A raw socket, which receives only what passes the packet filter, and the interface that it reports for.
+struct PostFilterSocket {
   RawSocketPlan plan;
   InterfaceIndex link;
   base::UniqueFd fd;
@@ -62,16 +62,16 @@ class Examination {
   Examination(std::span<const ExaminedInstance> instances, const std::vector<base::HardwareAddress> &own_hardware)
       : own_hardware_{own_hardware} {
     seen_.daemon_runs = somebody_speaks_vrrp();
-    seen_.duration = shortest_examination;
+    seen_.duration = min_examination_time;
     for (const auto &instance : instances)
       if (instance.link_is_up) admit(instance);
     const auto round = probe_spacing * static_cast<int>(probes_.size());
-    seen_.duration = std::max<base::Duration>(seen_.duration, round + time_to_answer);
+    seen_.duration = std::max<base::Duration>(seen_.duration, round + answer_timeout);
     round_ = std::max<base::Duration>(round, std::chrono::seconds{1});
-    rivals_left_ = most_strangers + most_rivals * instances.size();
-    adverts_left_ = most_adverts * links_.size();
-    answers_left_ = most_answers * probed_links_.size() + probe_rounds * probes_.size();
-    strangers_left_ = most_strangers * links_.size();
+    related_left_ = max_unrelated_routers + max_related_routers * instances.size();
+    adverts_left_ = max_adverts_per_link * links_.size();
+    answers_left_ = max_answers_per_link * probed_links_.size() + probe_rounds * probes_.size();
+    unrelated_left_ = max_unrelated_routers * links_.size();
   }
 
   base::SystemResult<Observation> run(base::Fd cancel) {
@@ -82,7 +82,7 @@ class Examination {
     const auto drops_before = reverse_path_drops();
     std::vector<pollfd> waits{
         {cancel.number(), POLLIN, 0}, {adverts->number(), POLLIN, 0}, {answers->number(), POLLIN, 0}};
-    for (const auto &witness : witnesses_) waits.push_back({witness.fd.number(), POLLIN, 0});
+    for (const auto &raw : post_filter_sockets_) waits.push_back({raw.fd.number(), POLLIN, 0});
     begin_ = base::Clock::now();
     const auto end = begin_ + seen_.duration;
     for (auto now = begin_; now < end && !seen_.advert_flood; now = base::Clock::now()) {
@@ -92,11 +92,11 @@ class Examination {
       if (waits[1].revents != 0) read_tap(adverts->borrow(), &Examination::take_advert);
       if (waits[2].revents != 0) read_tap(answers->borrow(), &Examination::take_answer);
       if (seen_.answer_flood) waits[2].fd = -1;
-      for (std::size_t at = 0; at < witnesses_.size(); ++at)
-        if (waits[3 + at].revents != 0) read_witness(witnesses_[at]);
+      for (std::size_t at = 0; at < post_filter_sockets_.size(); ++at)
+        if (waits[3 + at].revents != 0) read_post_filter(post_filter_sockets_[at]);
     }
-    // An advert that the tap has just shown must not count as dropped.
-    for (const auto &witness : witnesses_) read_witness(witness);
+    // An advert that the packet socket has just captured must not count as dropped.
+    for (const auto &raw : post_filter_sockets_) read_post_filter(raw);
     conclude(end, reverse_path_drops() - drops_before);
     return std::move(seen_);
   }
@@ -118,7 +118,7 @@ class Examination {
     }
     const auto group = plan.unicast() ? std::nullopt : std::optional{plan.multicast_group};
     bool listens = listen({plan.family, instance.link, group, advert_protocol(plan)}, instance.link);
-    // Joining on a virtual MAC would teach switches that it is here, so only a daemon's membership is used there.
+    // Joining on a VMAC would make switches learn its MAC here, so a VMAC relies on the daemon's membership.
     for (const auto link : instance.virtual_links)
       listens = listen({plan.family, link, std::nullopt, advert_protocol(plan)}, instance.link) && listens &&
                 seen_.daemon_runs;
@@ -127,7 +127,8 @@ class Examination {
 
   bool listen(const RawSocketPlan &plan, InterfaceIndex link) {
     const auto key = [](const RawSocketPlan &one) { return std::tie(one.family, one.link, one.group, one.protocol); };
-    if (std::ranges::any_of(witnesses_, [&](const FilterWitness &one) { return key(one.plan) == key(plan); }))
+    if (std::ranges::any_of(post_filter_sockets_,
+                            [&](const PostFilterSocket &one) { return key(one.plan) == key(plan); }))
       return true;
     auto fd = open_raw_socket(plan);
     if (!fd) return false;
@@ -138,31 +139,31 @@ class Examination {
     else
       setsockopt(fd->number(), IPPROTO_IPV6, base::kernel::ipv6_multicast_all, &on, sizeof on);
     base::set_receive_buffer(fd->borrow(), 1U << 20U);
-    witnesses_.push_back({plan, link, std::move(*fd)});
+    post_filter_sockets_.push_back({plan, link, std::move(*fd)});
     return true;
   }
 
-  /// Sends the next probe if it is due. Returns when to look again; nothing: all have been sent.
+  /// Sends the next probe if it is due. Returns when to call again, or nothing if all probes have been sent.
   std::optional<base::Instant> send_probes(base::Fd socket, base::Instant now) {
     if (probes_sent_ == probe_rounds * probes_.size()) return std::nullopt;
     const auto due = begin_ + round_ * static_cast<int>(probes_sent_ / probes_.size()) +
                      probe_spacing * static_cast<int>(probes_sent_ % probes_.size());
-    if (std::max(due, now) + time_to_answer > begin_ + seen_.duration && probes_sent_ >= probes_.size())
+    if (std::max(due, now) + answer_timeout > begin_ + seen_.duration && probes_sent_ >= probes_.size())
       return std::nullopt;
     if (due > now) return due;
     const auto &probe = probes_[probes_sent_++ % probes_.size()];
-    // A host that has given the address up meanwhile is no holder.
+    // A host that has released the address since the last probe must not be reported.
     std::erase_if(seen_.holders,
                   [&](const AddressHolder &one) { return one.address == probe.address && one.link == probe.link; });
     const auto frame = build_probe(probe);
-    sockaddr_ll place{};
-    place.sll_family = AF_PACKET;
-    place.sll_protocol = htons(frame.ether_type);
-    place.sll_ifindex = static_cast<int>(probe.link.value());
-    place.sll_halen = ETH_ALEN;
-    std::memcpy(place.sll_addr, frame.destination.bytes().data(), ETH_ALEN);
-    sendto(socket.number(), frame.packet.data(), frame.packet.size(), 0, reinterpret_cast<const sockaddr *>(&place),
-           sizeof place);
+    sockaddr_ll target{};
+    target.sll_family = AF_PACKET;
+    target.sll_protocol = htons(frame.ether_type);
+    target.sll_ifindex = static_cast<int>(probe.link.value());
+    target.sll_halen = ETH_ALEN;
+    std::memcpy(target.sll_addr, frame.destination.bytes().data(), ETH_ALEN);
+    sendto(socket.number(), frame.packet.data(), frame.packet.size(), 0, reinterpret_cast<const sockaddr *>(&target),
+           sizeof target);
     return now;
   }
 
@@ -189,7 +190,7 @@ class Examination {
     return from.sll_pkttype != PACKET_OUTGOING && from.sll_pkttype != PACKET_OTHERHOST &&
            std::ranges::find(own_hardware_, sender_of(from)) == own_hardware_.end();
   }
-  /// Returns false, and notes a flood, when nothing is left.
+  /// Takes one from the budget `left`. Returns false, and sets `flood`, if the budget is used up.
   static bool spend(std::size_t &left, bool &flood) {
     flood = flood || left == 0;
     left -= flood ? 0 : 1;
@@ -214,12 +215,12 @@ class Examination {
     routers_[key] = std::move(*router);
   }
 
-  /// Strangers only fill the table, so they do not take the room of routers that concern an instance.
+  /// Unrelated routers have a separate budget, so that they cannot displace routers with one of our VRIDs or VIPs.
   bool has_room_for(const SeenRouter &router) {
     const auto is_vip = [this](const base::IpAddress &address) { return vips_.contains(address); };
     if (vrids_.contains(router.vrid) || std::ranges::any_of(router.addresses, is_vip))
-      return spend(rivals_left_, seen_.advert_flood);
-    return spend(strangers_left_, table_is_full_);
+      return spend(related_left_, seen_.advert_flood);
+    return spend(unrelated_left_, table_is_full_);
   }
 
   void take_answer(const sockaddr_ll &from, std::span<const std::byte> packet) {
@@ -229,16 +230,16 @@ class Examination {
     const AddressHolder holder{*address, link_of(from), sender_of(from)};
     auto &holders = seen_.holders;
     if (std::ranges::find(holders, holder) == holders.end() &&
-        std::cmp_less(std::ranges::count(holders, *address, &AddressHolder::address), most_holders))
+        std::cmp_less(std::ranges::count(holders, *address, &AddressHolder::address), max_holders_per_vip))
       holders.push_back(holder);
   }
 
-  void read_witness(const FilterWitness &witness) {
+  void read_post_filter(const PostFilterSocket &raw) {
     IncomingBatch<1, largest_frame> batch;
-    while (batch.take(witness.fd.borrow()) == 1 && spend(adverts_left_, seen_.advert_flood))
-      if (const auto delivery = batch.read(0, witness.plan))
-        seen_.delivered.emplace(witness.link, delivery->arrival.source,
-                                claimed_vrid(advert_in(delivery->message, witness.plan.protocol)));
+    while (batch.take(raw.fd.borrow()) == 1 && spend(adverts_left_, seen_.advert_flood))
+      if (const auto delivery = batch.read(0, raw.plan))
+        seen_.delivered.emplace(raw.link, delivery->arrival.source,
+                                claimed_vrid(advert_in(delivery->message, raw.plan.protocol)));
   }
 
   void conclude(base::Instant end, std::uint64_t drops) {
@@ -257,7 +258,7 @@ class Examination {
   std::set<InterfaceIndex> links_;
   std::set<base::Vrid> vrids_;
   std::set<base::IpAddress> vips_;
-  std::vector<FilterWitness> witnesses_;
+  std::vector<PostFilterSocket> post_filter_sockets_;
   std::vector<AddressProbe> probes_;
   std::set<InterfaceIndex> probed_links_;
   std::set<std::pair<InterfaceIndex, base::IpAddress>> probed_;
@@ -267,8 +268,8 @@ class Examination {
   base::Instant begin_{};
   std::size_t adverts_left_ = 0;
   std::size_t answers_left_ = 0;
-  std::size_t rivals_left_ = 0;
-  std::size_t strangers_left_ = 0;
+  std::size_t related_left_ = 0;
+  std::size_t unrelated_left_ = 0;
   bool table_is_full_ = false;
   std::map<RouterKey, SeenRouter> routers_;
   Observation seen_;

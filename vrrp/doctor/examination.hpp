@@ -1,4 +1,4 @@
-/// Listens for adverts before and behind the packet filter, and asks who has the VIPs.
+/// Captures adverts before and after the packet filter, and probes for other hosts that have the VIPs.
 ///
 /// It joins the multicast groups and sends probes; it never sends an advert and changes nothing on the host.
 ///
@@ -14,8 +14,9 @@
 
 namespace sempervivum::vrrp {
 
-/// Lasts three of the longest advert intervals and 0.3 s, and at least 1.2 s. Frames from `own_hardware` are this
-/// host's. It ends early with ECANCELED when `cancel` becomes readable, and fails without CAP_NET_RAW.
+/// The examination lasts three times the longest advert interval plus 0.3 s, and at least 1.2 s. Frames from
+/// `own_hardware` count as this host's. It ends early with ECANCELED when `cancel` becomes readable, and fails without
+/// CAP_NET_RAW.
 base::SystemResult<Observation> examine(std::span<const ExaminedInstance> instances,
                                         const std::vector<base::HardwareAddress> &own_hardware, base::Fd cancel = {});
 

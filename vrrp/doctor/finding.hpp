@@ -1,4 +1,4 @@
-/// What the doctor can find.
+/// The findings of `keepalivedctl doctor`.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@ enum class FindingKind : std::uint8_t {
 };
 inline constexpr std::size_t finding_kind_count = static_cast<std::size_t>(FindingKind::listens_elsewhere) + 1;
 
-/// The name in the output, which scripts rely on.
+/// Returns the name in the output, which scripts rely on.
 constexpr std::string_view to_words(FindingKind kind) {
   constexpr std::array<std::string_view, finding_kind_count> names{
       "filtered-here", "rp-filter",      "adverts-do-not-leave", "not-heard-there",  "other-vrid",
@@ -32,15 +32,15 @@ constexpr std::string_view to_words(FindingKind kind) {
 
 struct DoctorFinding {
   FindingKind kind = FindingKind::filtered_here;
-  /// Otherwise it is a warning.
+  /// False for a warning.
   bool is_error = true;
-  /// The other host, by its IP or hardware address; empty: there is none.
+  /// The IP or hardware address of the other host; empty if there is none.
   std::string other{};
   /// "adverts of 10.0.0.7 reach eth0, and this host's packet filter drops them"
   std::string text{};
-  /// If the finding proves that `other` is master: the cause, as it stands in brackets in the log's split brain line.
+  /// If the finding proves that `other` is master: the cause, which the split brain log line shows in brackets.
   std::string split_brain{};
-  /// One or more lines.
+  /// The remedy, in one or more lines.
   std::string help{};
 
   bool operator==(const DoctorFinding &) const = default;

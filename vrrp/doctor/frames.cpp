@@ -27,7 +27,7 @@ constexpr std::size_t advert_header_bytes = 8;
 constexpr std::size_t arp_sender_field = sizeof(arphdr) + ETH_ALEN;
 constexpr std::size_t nd_target_field = ipv6_header_bytes + 8;
 
-constexpr sock_filter load_fact(int fact) {
+constexpr sock_filter load_ancillary(int fact) {
   return BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<std::uint32_t>(SKF_AD_OFF + fact));
 }
 constexpr sock_filter load_byte(std::uint32_t offset) { return BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offset); }
@@ -39,12 +39,13 @@ constexpr sock_filter drop_frame = BPF_STMT(BPF_RET | BPF_K, 0);
 
 std::vector<sock_filter> filter_on(const std::set<base::InterfaceIndex> &links, std::vector<sock_filter> tests) {
   // A VLAN's frames pass its parent interface too, and do not belong to the parent's network.
-  std::vector<sock_filter> program{load_fact(SKF_AD_VLAN_TAG_PRESENT), skip_if(0, 3, 0), load_fact(SKF_AD_VLAN_TAG),
-                                   BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 0xfff, 0, 1), drop_frame};
+  std::vector<sock_filter> program{load_ancillary(SKF_AD_VLAN_TAG_PRESENT), skip_if(0, 3, 0),
+                                   load_ancillary(SKF_AD_VLAN_TAG), BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 0xfff, 0, 1),
+                                   drop_frame};
   // The kernel limits the size of a program.
-  constexpr std::size_t most_links = 256;
-  if (!links.contains({}) && links.size() <= most_links) {
-    program.push_back(load_fact(SKF_AD_IFINDEX));
+  constexpr std::size_t max_links = 256;
+  if (!links.contains({}) && links.size() <= max_links) {
+    program.push_back(load_ancillary(SKF_AD_IFINDEX));
     auto left = static_cast<std::uint32_t>(links.size());
     for (const auto link : links) {
       program.push_back(skip_if(link.value(), 0, 1));
@@ -62,7 +63,7 @@ unsigned word_at(FrameBytes bytes, std::size_t index) {
   return unsigned{byte_at(bytes, index)} << 8U | byte_at(bytes, index + 1);
 }
 
-/// What the header tells is the same in both families.
+/// Returns an Ipv4Packet for IPv6 too, because both headers have the fields that are needed.
 std::optional<Ipv4Packet> parse_either_family(FrameBytes packet) {
   if (packet.size() < ipv6_header_bytes || byte_at(packet, 0) >> 4 != 6) return parse_ipv4(packet);
   const auto length = word_at(packet, 4);
@@ -75,9 +76,9 @@ std::optional<Ipv4Packet> parse_either_family(FrameBytes packet) {
 }
 
 ProbeFrame build_arp_probe(const AddressProbe &probe) {
-  std::array<std::byte, ETH_ALEN> everybody{};
-  everybody.fill(std::byte{0xff});
-  ProbeFrame frame{ETHERTYPE_ARP, base::HardwareAddress{everybody}, std::vector<std::byte>(28)};
+  std::array<std::byte, ETH_ALEN> broadcast{};
+  broadcast.fill(std::byte{0xff});
+  ProbeFrame frame{ETHERTYPE_ARP, base::HardwareAddress{broadcast}, std::vector<std::byte>(28)};
   ByteWriter writer{frame.packet};
   writer.put16(ARPHRD_ETHER);
   writer.put16(ETHERTYPE_IP);
@@ -124,7 +125,7 @@ ProbeFrame build_solicitation(const AddressProbe &probe) {
 }  // namespace
 
 std::vector<sock_filter> advert_frame_filter(const std::set<base::InterfaceIndex> &links) {
-  return filter_on(links, {load_fact(SKF_AD_PROTOCOL),
+  return filter_on(links, {load_ancillary(SKF_AD_PROTOCOL),
                            // IPv6
                            skip_if(ETHERTYPE_IPV6, 0, 2), load_byte(ipv6_next_header), skip_if(ip_protocol, 7, 8),
                            // IPv4
@@ -135,7 +136,7 @@ std::vector<sock_filter> advert_frame_filter(const std::set<base::InterfaceIndex
 }
 
 std::vector<sock_filter> answer_frame_filter(const std::set<base::InterfaceIndex> &links) {
-  return filter_on(links, {load_fact(SKF_AD_PROTOCOL),
+  return filter_on(links, {load_ancillary(SKF_AD_PROTOCOL),
                            // ARP
                            skip_if(ETHERTYPE_ARP, 0, 2), BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(arphdr, ar_op)),
                            skip_if(ARPOP_REPLY, 5, 6),

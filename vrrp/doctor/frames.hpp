@@ -1,4 +1,4 @@
-/// The packets that the doctor reads and sends, as they follow the link-layer header. Pure.
+/// Parses and builds the doctor's packets, without their link-layer header. Pure.
 #pragma once
 
 #include <linux/filter.h>
@@ -14,18 +14,18 @@
 
 namespace sempervivum::vrrp {
 
-/// Socket filters for packet sockets. They pass adverts, or ARP replies and neighbour advertisements, of these
-/// interfaces; link 0 stands for all.
+/// Return filters for packet sockets that accept adverts, or ARP replies and neighbour advertisements, on `links`. Link
+/// 0 stands for all interfaces.
 std::vector<sock_filter> advert_frame_filter(const std::set<base::InterfaceIndex> &links);
 std::vector<sock_filter> answer_frame_filter(const std::set<base::InterfaceIndex> &links);
 
-/// The advert in an IP payload of this protocol, behind the authentication header if there is one.
+/// Returns the advert in an IP payload of this protocol, without any authentication header.
 std::span<const std::byte> advert_in(std::span<const std::byte> payload, std::uint8_t protocol);
 
-/// Reads what an IPv4 or IPv6 packet claims as an advert, also if a router would refuse it.
+/// Parses an IPv4 or IPv6 packet as an advert without validating it.
 std::optional<SeenRouter> read_advert_frame(std::span<const std::byte> packet);
 
-/// The address for which an ARP reply or a neighbour advertisement speaks.
+/// Returns the IP address that an ARP reply or a neighbour advertisement resolves.
 std::optional<base::IpAddress> answered_address(std::uint16_t ether_type, std::span<const std::byte> packet);
 
 struct ProbeFrame {
@@ -33,7 +33,8 @@ struct ProbeFrame {
   base::HardwareAddress destination;
   std::vector<std::byte> packet;
 };
-/// An ARP probe (RFC 5227 section 2.1.1), which changes no cache, or a neighbour solicitation (RFC 4861 section 4.3).
+/// Builds an ARP probe (RFC 5227 section 2.1.1), which changes no cache, or a neighbour solicitation (RFC 4861 section
+/// 4.3).
 ProbeFrame build_probe(const AddressProbe &probe);
 
 }  // namespace sempervivum::vrrp

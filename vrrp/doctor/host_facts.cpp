@@ -37,7 +37,7 @@ netlink::Parsed<void> take_chain_attribute(const netlink::Attribute &attribute, 
   });
 }
 
-/// Reads "0100007F:0050". The address is in words of 32 bits, each printed as a number of this host.
+/// Parses "0100007F:0050". The address consists of 32-bit words in host byte order.
 TcpListener listener_at(std::string_view text) {
   const auto digits = text.substr(0, text.find(':'));
   std::array<std::uint32_t, 4> words{};

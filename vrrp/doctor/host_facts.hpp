@@ -1,4 +1,4 @@
-/// What the doctor reads of the host besides packets. What cannot be read is empty. All of these may block briefly.
+/// Reads the host's state for the doctor. Each function may block briefly, and returns an empty value on an error.
 #pragma once
 
 #include <cstdint>
@@ -10,16 +10,16 @@
 
 namespace sempervivum::vrrp {
 
-/// How many packets rp_filter has dropped in this network namespace.
+/// Returns how many packets rp_filter has dropped in this network namespace.
 std::uint64_t reverse_path_drops();
 
-/// Empty: there is no such interface.
+/// Returns an empty name if there is no such interface.
 std::string name_of_link(base::InterfaceIndex link);
 
-/// The interface of the route to an IPv4 address.
+/// Returns the outgoing interface of the route to an IPv4 address.
 std::string route_to(const base::IpAddress &address);
 
-/// The chains of nftables, except those of `own_table`.
+/// Returns the nftables chains, except those of `own_table`.
 std::vector<FilterChain> filter_chains(const std::string &own_table);
 
 std::set<TcpListener> tcp_listeners();

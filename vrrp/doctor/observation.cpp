@@ -12,10 +12,10 @@ using netlink::Link;
 using netlink::LinkFlag;
 using netlink::Picture;
 
-constexpr std::size_t most_probed_addresses = 4;
+constexpr std::size_t max_probed_addresses = 4;
 
-/// The interface below a virtual link, which need not exist yet, or the named interface itself. Null: it is missing.
-/// Nothing may be sent from a virtual MAC, because switches would learn it at a backup's port.
+/// Returns the interface below a virtual link, which need not exist yet, or else the named interface; null if missing.
+/// Nothing may be sent from a VMAC, because switches would learn its MAC at a backup's port.
 const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const Picture &picture) {
   const auto planned = std::ranges::find(links, name, &VirtualLinkPlan::name);
   const auto *link = picture.link(planned == links.end() ? name : std::string_view{planned->base});
@@ -39,7 +39,7 @@ std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link
   return probe;
 }
 
-/// A VIP that is the host's own address is there in every state, so it says nothing about being master.
+/// A VIP that is the host's own address is present in every state, so it does not show that the host is master.
 bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Picture &picture) {
   const auto *link = picture.link(vip.interface);
   const auto &address = vip.address.address;
@@ -69,12 +69,11 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
   std::size_t looked_at = 0;
   for (const auto *list : {&plan.addresses, &plan.excluded})
     for (const auto &vip : *list) {
-      if (++looked_at > most_probed_addresses) break;
+      if (++looked_at > max_probed_addresses) break;
       note_virtual_link(vip.interface);
       examined.has_vip = examined.has_vip || has_as_master(plan, vip, picture);
-      const auto *place = real_link(vip.interface.view(), links, picture);
-      if (auto probe = probe_for(vip.address.address, place, picture, own))
-        examined.probes.push_back(std::move(*probe));
+      const auto *real = real_link(vip.interface.view(), links, picture);
+      if (auto probe = probe_for(vip.address.address, real, picture, own)) examined.probes.push_back(std::move(*probe));
     }
   if (link == nullptr) return examined;
   examined.link = link->index;

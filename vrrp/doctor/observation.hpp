@@ -1,4 +1,4 @@
-/// What the doctor examines, and what it has seen: plain values between examination.hpp and diagnosis.hpp.
+/// The plain values that pass between examination.hpp and diagnosis.hpp: the instances and the observations.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@
 
 namespace sempervivum::vrrp {
 
-/// A VIP to ask for by ARP or neighbour solicitation, on an Ethernet interface that has no virtual MAC.
+/// A VIP to probe for by ARP or neighbour solicitation, on an Ethernet interface that is not a VMAC.
 struct AddressProbe {
   base::IpAddress address;
   base::InterfaceIndex link;
@@ -31,18 +31,18 @@ struct AddressProbe {
 
 struct ExaminedInstance {
   InstancePlan plan;
-  /// The interface below any virtual MAC. It is 0 if it is missing, or if a unicast instance has none.
+  /// The interface below any VMAC. It is 0 if it is missing, or if a unicast instance has none.
   base::InterfaceIndex link{};
   std::string link_name{};
   bool link_is_up = true;
   /// The VMACs and ipvlans on `link` at which its adverts may arrive.
   std::set<base::InterfaceIndex> virtual_links{};
-  /// The host's addresses on `link` that are no VIPs.
+  /// The host's addresses on `link` that are not VIPs.
   std::vector<base::IpAddress> own_addresses{};
-  /// The host has a VIP that only a master has: not one on lo, and not an owner's.
+  /// The host has a VIP that only a master would have. VIPs on lo and those of an address owner do not count.
   bool has_vip = false;
   std::vector<AddressProbe> probes{};
-  /// A VIP came or went during the examination.
+  /// A VIP was added or removed during the examination.
   bool changed = false;
 
   bool operator==(const ExaminedInstance &) const = default;
@@ -52,15 +52,15 @@ struct ExaminedInstance {
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
                                    const netlink::Picture &picture, const OwnAddresses &own);
 
-/// The hardware addresses that only this host has, which excludes virtual MACs.
+/// Returns the hardware addresses that are unique to this host, which excludes virtual MACs.
 std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::Picture &picture);
 
-/// Another router, by the last of its adverts that reached an interface. Nothing in it has been validated.
+/// Another router, described by its last advert that reached an interface. The values are not validated.
 struct SeenRouter {
   base::InterfaceIndex link{};
   std::string link_name{};
   Arrival arrival{};
-  /// 112, or 51 behind an authentication header.
+  /// 112, or 51 with an authentication header.
   std::uint8_t protocol = ip_protocol;
   /// The IP payload.
   std::vector<std::byte> payload{};
@@ -70,9 +70,9 @@ struct SeenRouter {
   base::Duration interval{};
   std::vector<base::IpAddress> addresses{};
   unsigned count = 0;
-  /// From its last advert to the end of the examination.
+  /// The time from its last advert to the end of the examination.
   base::Duration silent_for{};
-  /// The interface of the route to it; empty: there is none. Looked up only if rp_filter has dropped packets.
+  /// The interface of the route to it; empty if there is none. It is looked up only if rp_filter has dropped packets.
   std::string route_back{};
 };
 
@@ -106,19 +106,19 @@ struct Observation {
   std::vector<SeenRouter> routers{};
   /// The senders whose adverts got through the packet filter, by ExaminedInstance::link.
   std::set<std::tuple<base::InterfaceIndex, base::IpAddress, base::Vrid>> delivered{};
-  /// The instances for which `delivered` says nothing, because no raw socket could listen.
+  /// The instances for which `delivered` is incomplete, because a raw socket could not be opened.
   std::set<std::string> not_listened_for{};
-  /// How many adverts have left. Link 0 has those of all interfaces.
+  /// The number of adverts that this host sent. Link 0 has the total of all interfaces.
   std::map<std::tuple<base::InterfaceIndex, base::Family, base::Vrid>, unsigned> sent{};
   std::vector<AddressHolder> holders{};
-  /// By how much IPReversePathFilter has risen.
+  /// The increase of the kernel's counter IPReversePathFilter.
   std::uint64_t reverse_path_drops = 0;
-  /// More came than was read.
+  /// More packets arrived than one examination reads.
   bool advert_flood = false;
   bool answer_flood = false;
   /// Some process of this host has a VRRP socket.
   bool daemon_runs = true;
-  /// Only the command fills these.
+  /// Only keepalivedctl fills these; the daemon leaves them empty.
   std::vector<FilterChain> chains{};
   std::set<TcpListener> listeners{};
 };
