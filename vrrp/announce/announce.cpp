@@ -21,8 +21,7 @@ namespace {
 
 using boost::asio::posix::stream_descriptor;
 
-/// Hardware addresses longer than sockaddr_ll's eight bytes simply go beyond it;
-/// the kernel takes them so.
+/// The kernel accepts a hardware address that extends beyond the eight bytes of sockaddr_ll.
 constexpr socklen_t destination_size = offsetof(sockaddr_ll, sll_addr) + max_hardware_size;
 constexpr int send_buffer = 1 << 20;
 
@@ -53,7 +52,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
  private:
   static constexpr std::size_t slots_at_once = 64;
 
-  /// A frame with its destination, ready to go.
+  /// A frame that is ready to send, with its destination.
   struct Slot {
     std::weak_ptr<Job> owner;
     AnnouncementFrame frame;
@@ -61,7 +60,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
     iovec room;
   };
   using Queue = std::deque<std::weak_ptr<Job>>;
-  /// What the rest waits for: nothing, the next turn, room in the socket.
+  /// What the unsent frames wait for: nothing, the next turn, or space in the send buffer.
   enum class Pause : std::uint8_t { none, turn, full };
 
   void pump(bool further_rounds);
@@ -69,9 +68,9 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   bool fill(Queue &queue);
   void prepare(const std::shared_ptr<Job> &job, const Announcement &announcement);
   bool transmit();
-  std::size_t line_up();
+  std::size_t collect_headers();
   static msghdr header_of(Slot &slot);
-  void go_on();
+  void resume();
   void pause();
   void wait_until_writable();
 
@@ -83,14 +82,13 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   Queue further_rounds_;
   std::array<Slot, slots_at_once> slots_{};
   std::array<mmsghdr, slots_at_once> headers_{};
-  std::size_t first_ = 0;  // of the filled slots, what is not yet sent
+  std::size_t first_ = 0;  // the first filled slot that is not sent yet
   std::size_t filled_ = 0;
   std::size_t used_ = 0;  // frames in this turn
   Pause pause_ = Pause::none;
 };
 
-// Only first rounds, so that bursts which begin in the same turn all have theirs
-// before any has its second.
+// Only first rounds are sent here, so that all bursts of one turn send their first round before any sends its second.
 void Announcer::Impl::add(const std::shared_ptr<Job> &job) {
   first_rounds_.push_back(job);
   if (pause_ == Pause::full) return;
@@ -105,7 +103,7 @@ void Announcer::Impl::pump(bool further_rounds) {
     if (!transmit()) return;
 }
 
-/// Fills the slots; whether there is anything to send.
+/// Fills the slots. Returns whether there is anything to send.
 bool Announcer::Impl::gather(bool further_rounds) {
   if (filled_ != 0) return true;
   const auto limit = std::min(slots_at_once, slice_ - used_);
@@ -113,8 +111,7 @@ bool Announcer::Impl::gather(bool further_rounds) {
   return filled_ != 0;
 }
 
-/// One slot from the queue's first job; the job leaves the queue with its
-/// round's last address.
+/// Fills one slot from the first job of the queue. The job leaves the queue after the last address of a round.
 bool Announcer::Impl::fill(Queue &queue) {
   while (!queue.empty() && queue.front().expired()) queue.pop_front();
   if (queue.empty()) return false;
@@ -146,15 +143,15 @@ void Announcer::Impl::prepare(const std::shared_ptr<Job> &job, const Announcemen
   std::ranges::copy(hardware.bytes(), target);
 }
 
-/// Whether the socket took, or refused for good, all that was prepared.
+/// Sends the filled slots. Returns false if the send buffer is full; a frame with any other error is dropped.
 bool Announcer::Impl::transmit() {
   while (first_ < filled_) {
-    const auto count = line_up();
+    const auto count = collect_headers();
     if (count == 0) continue;
     const auto sent = sendmmsg(fd_.number(), headers_.data(), static_cast<unsigned>(count), 0);
     if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return false;
     if (sent < 0) counters.last_error = errno;
-    // A failure is that of the first in the line alone.
+    // An error applies only to the first frame of the batch.
     (sent < 0 ? counters.failed : counters.sent) += static_cast<std::uint64_t>(std::max(sent, 1));
     const auto gone = static_cast<std::size_t>(std::max(sent, 1));
     first_ += gone;
@@ -164,9 +161,9 @@ bool Announcer::Impl::transmit() {
   return true;
 }
 
-/// Headers for the run of slots from the first on whose bursts are still wanted;
-/// an unwanted first slot is skipped.
-std::size_t Announcer::Impl::line_up() {
+/// Fills headers_ with the slots from first_ up to the next cancelled one, and returns their number. If the first slot
+/// is cancelled, it is skipped.
+std::size_t Announcer::Impl::collect_headers() {
   std::size_t count = 0;
   for (auto at = first_; at < filled_ && !slots_[at].owner.expired(); ++at)
     headers_[count++].msg_hdr = header_of(slots_[at]);
@@ -183,7 +180,7 @@ msghdr Announcer::Impl::header_of(Slot &slot) {
   return header;
 }
 
-void Announcer::Impl::go_on() {
+void Announcer::Impl::resume() {
   pause_ = Pause::none;
   used_ = 0;
   pump(true);
@@ -196,7 +193,7 @@ void Announcer::Impl::pause() {
   if (first_rounds_.empty() && further_rounds_.empty()) return;
   pause_ = Pause::turn;
   boost::asio::post(loop_, [weak = weak_from_this()] {
-    if (const auto self = weak.lock(); self && self->pause_ == Pause::turn) self->go_on();
+    if (const auto self = weak.lock(); self && self->pause_ == Pause::turn) self->resume();
   });
 }
 
@@ -204,7 +201,7 @@ void Announcer::Impl::wait_until_writable() {
   pause_ = Pause::full;
   waiter_.async_wait(stream_descriptor::wait_write, [weak = weak_from_this()](const boost::system::error_code &error) {
     const auto self = weak.lock();
-    if (self && !error) self->go_on();
+    if (self && !error) self->resume();
   });
 }
 

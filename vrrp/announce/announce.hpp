@@ -1,8 +1,8 @@
-/// Sending announcements of addresses (announcement_frame.hpp), in bursts.
+/// Sends GARPs and unsolicited neighbour advertisements (announcement_frame.hpp) in bursts.
 ///
-/// Nothing blocks and nothing is allocated per packet: first rounds go at once,
-/// further rounds and what exceeds a slice in the following turns of the event
-/// loop, every address of every burst once before any is announced again.
+/// Nothing blocks, and nothing is allocated per packet. First rounds are sent at once. Further rounds, and frames
+/// beyond the limit per turn, are sent in the following turns of the event loop. Every address of every burst is
+/// announced once before any is repeated.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -20,19 +20,18 @@ namespace sempervivum::vrrp {
 class Announcer {
  public:
   struct Options {
-    /// Frames sent in one turn of the event loop.
+    /// The maximum number of frames in one turn of the event loop.
     std::size_t slice = 128;
   };
   struct Counters {
     std::uint64_t sent = 0;
     std::uint64_t failed = 0;
-    /// errno of the last failure
+    /// The errno of the last failure.
     int last_error = 0;
   };
   using Addresses = std::shared_ptr<const std::vector<Announcement>>;
 
-  /// The right to a burst: what has not been sent when it is destroyed or
-  /// replaced is not sent any more.
+  /// A handle to a burst. Destroying or replacing it cancels the frames that have not been sent.
   class Burst {
    public:
     Burst() = default;
@@ -42,7 +41,7 @@ class Announcer {
     Burst &operator=(const Burst &) = delete;
     ~Burst() = default;
 
-    /// Whether everything has been handed to the kernel (or nothing was asked for).
+    /// Returns whether all frames have been passed to the kernel, which is also true of an empty burst.
     bool done() const { return !job_ || rounds_left() == 0; }
 
    private:
@@ -62,9 +61,8 @@ class Announcer {
   Announcer &operator=(const Announcer &) = delete;
   ~Announcer();
 
-  /// Announces all of `addresses`, `rounds` times, the first within this call
-  /// unless the turn's slice is used up. A frame that cannot be sent (interface gone or down) is
-  /// counted and the rest goes on.
+  /// Announces all `addresses`, `rounds` times. The first round is sent within this call, unless the turn's limit is
+  /// reached. A frame that cannot be sent (interface deleted or down) is counted and skipped.
   [[nodiscard]] Burst announce(Addresses addresses, unsigned rounds);
 
   const Counters &counters() const;

@@ -1,5 +1,4 @@
-/// Which addresses are announced where: an instance's plan seen through the
-/// links as they are now.
+/// Works out which addresses of an instance are announced on which interfaces, from its plan and the current links.
 #pragma once
 
 #include <functional>
@@ -20,34 +19,32 @@ namespace sempervivum::vrrp {
 /// Returns whether the link uses ARP and neighbour discovery.
 bool has_hardware_address(const netlink::Link &link);
 
-/// Every advertised and excluded address whose interface exists and has a
-/// hardware address, in the plan's order.
+/// Returns the advertised and excluded VIPs whose interface exists and has a hardware address, in the plan's order.
 Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture);
 
-/// The source address of the adverts, if it is configured on the instance's base interface.
+/// Returns the source address of the adverts, if it is configured on the instance's base interface.
 Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
                                          const netlink::Picture &picture);
 
-/// Of all that could be announced, the first of each of `interfaces`.
+/// Returns the first announcement of `all` on each of `interfaces`.
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
                                    const netlink::Picture &picture);
 
-/// Makes the kernel forget how to reach peers, and with that what waits for them: a packet for a
-/// neighbour whose hardware address is not known waits in the kernel until it is, and leaves then,
-/// however old (arp(7), unres_qlen). Peers that are not on the link have no entry there: nothing happens.
+/// Deletes the neighbour entries of the peers, and with them the packets that wait for address resolution. The kernel
+/// would otherwise send those packets however old they are (arp(7), unres_qlen). Peers that are not on the link have no
+/// entry, and are not affected.
 void forget_neighbours(netlink::Socket &socket, base::InterfaceIndex link, std::span<const Peer> peers);
 
-/// Announcements now and then for interfaces that send no adverts, so that switches
-/// remember where their hardware addresses are (keyword garp_extra_if): once after each
-/// `interval` as long as it lives.
+/// Implements garp_extra_if: sends an announcement every `interval` on interfaces that carry no adverts, so that
+/// switches do not age out their MAC addresses.
 ///
-/// What counts is any interface with virtual addresses that is not the instance's own,
-/// but without the word `all` only virtual MACs; one address of each is enough.
+/// It covers the VMACs that have VIPs, or with `all` every interface that has VIPs, except the instance's own. One
+/// address is announced on each.
 ///
 /// Thread: the protocol thread only.
 class ExtraAnnouncements {
  public:
-  /// Asked each time anew.
+  /// Called before each announcement.
   using Source = std::function<Announcer::Addresses()>;
 
   ExtraAnnouncements(event::Timers &timers, Pacer &pacer, base::Duration interval, Source source);

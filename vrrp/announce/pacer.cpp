@@ -5,11 +5,11 @@
 
 namespace sempervivum::vrrp {
 
-/// The part of a burst that goes by one lane.
+/// The part of a burst that uses one lane.
 struct Pacer::Job {
   Announcer::Addresses addresses;
-  /// Which of them.
-  std::vector<std::size_t> mine;
+  /// Indices into `addresses`.
+  std::vector<std::size_t> indices;
   unsigned rounds = 0;
   std::size_t next = 0;
 };
@@ -25,7 +25,7 @@ class Pacer::Lane {
   }
 
  private:
-  /// Sends one if its time has come, and waits for the next one's.
+  /// Sends one announcement if it is due, and arms the timer for the next.
   void serve(base::Instant now) {
     if (now >= free_at_ && send_one()) free_at_ = now + spacing_;
     if (!queue_.empty()) turn_.arm(free_at_);
@@ -35,9 +35,9 @@ class Pacer::Lane {
     while (!queue_.empty() && queue_.front().expired()) queue_.pop_front();
     if (queue_.empty()) return false;
     const auto job = queue_.front().lock();
-    one_->front() = (*job->addresses)[job->mine[job->next]];
+    one_->front() = (*job->addresses)[job->indices[job->next]];
     sent_ = announcer_.announce(one_, 1);
-    if (++job->next < job->mine.size()) return true;
+    if (++job->next < job->indices.size()) return true;
     queue_.pop_front();
     job->next = 0;
     if (--job->rounds > 0) queue_.push_back(job);
@@ -48,7 +48,7 @@ class Pacer::Lane {
   base::Duration spacing_;
   base::Instant free_at_{};
   std::deque<std::weak_ptr<Job>> queue_;
-  /// Whatever is sent, so that nothing is allocated for it.
+  /// Reused for every announcement, to avoid allocating a list.
   std::shared_ptr<std::vector<Announcement>> one_ = std::make_shared<std::vector<Announcement>>(1);
   Announcer::Burst sent_;
   event::Alarm turn_;
@@ -65,7 +65,7 @@ void Pacer::set(std::vector<Pace> paces) {
   lanes_.clear();
 }
 
-/// The one that names the interface, or else the one for all others.
+/// Returns the garp_group that names the interface, or else the global intervals, or null.
 const Pace *Pacer::pace_of(const std::string &interface) const {
   const auto names = [&](const Pace &pace) {
     return std::ranges::find(pace.interfaces, interface) != pace.interfaces.end();
@@ -83,8 +83,8 @@ Pacer::Lane *Pacer::lane_of(const Announcement &announcement) {
   const auto family = announcement.address.family();
   const auto spacing = family == base::Family::ipv4 ? pace->ipv4 : pace->ipv6;
   if (spacing.count() == 0) return nullptr;
-  const auto place = static_cast<std::size_t>(pace - paces_.data());
-  auto &lane = lanes_[{place, pace->interfaces.empty() ? link->name : std::string{}, family}];
+  const auto index = static_cast<std::size_t>(pace - paces_.data());
+  auto &lane = lanes_[{index, pace->interfaces.empty() ? link->name : std::string{}, family}];
   if (!lane) lane = std::make_unique<Lane>(timers_, announcer_, spacing);
   return lane.get();
 }
@@ -98,8 +98,8 @@ Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rou
   Burst burst{.now = announcer_.announce(std::move(unpaced), rounds), .later = {}};
   by_lane.erase(nullptr);
   const auto now = base::Clock::now();
-  for (auto &[lane, mine] : by_lane) {
-    const auto job = std::make_shared<Job>(Job{addresses, std::move(mine), rounds, 0});
+  for (auto &[lane, indices] : by_lane) {
+    const auto job = std::make_shared<Job>(Job{addresses, std::move(indices), rounds, 0});
     burst.later.push_back(job);
     lane->add(job, now);
   }

@@ -1,10 +1,9 @@
-/// Announcements one at a time where they must not come at once: keywords
-/// garp_interval and gna_interval, globally (for each interface) or in a garp_group
-/// (for its interfaces together).
+/// Spaces announcements according to garp_interval and gna_interval. The global keywords apply to each interface
+/// separately, and those of a garp_group to its interfaces together.
 ///
-/// A lane is what shares one spacing: IPv4 and IPv6 have their own. In a lane every
-/// address that waits is announced once before any is announced again. What has no
-/// lane goes at once (announce.hpp).
+/// A lane is a queue of announcements that share one interval; IPv4 and IPv6 have separate lanes. Within a lane every
+/// queued address is announced once before any is repeated. Announcements without a lane are sent at once
+/// (announce.hpp).
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -27,8 +26,7 @@ class Pacer {
   struct Job;
 
  public:
-  /// The right to a burst, as Announcer::Burst: what has not been sent when it ends
-  /// is not sent any more.
+  /// A handle like Announcer::Burst. Destroying it cancels the announcements that have not been sent.
   struct Burst {
     Announcer::Burst now;
     std::vector<std::shared_ptr<Job>> later;
@@ -39,13 +37,13 @@ class Pacer {
   Pacer &operator=(const Pacer &) = delete;
   ~Pacer();
 
-  /// From now on. What waits goes on waiting only if nothing changes.
+  /// Sets the intervals. If they differ from the current ones, queued announcements are discarded.
   void set(std::vector<Pace> paces);
   [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds);
 
  private:
   class Lane;
-  /// Of a pace's place and the interface, where each has its own, and the family.
+  /// Identifies a lane by the index into `paces_`, the interface (only for the global intervals) and the family.
   struct Key {
     std::size_t pace;
     std::string interface;

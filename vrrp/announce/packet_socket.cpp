@@ -84,11 +84,11 @@ bool PacketSocket::read() {
   std::array<std::byte, 60 + max_advert_size> packet;
   alignas(cmsghdr) std::array<std::byte, CMSG_SPACE(sizeof(in6_pktinfo))> control;
   sockaddr_storage sender{};
-  iovec room{packet.data(), packet.size()};
+  iovec buffer{packet.data(), packet.size()};
   msghdr header{};
   header.msg_name = &sender;
   header.msg_namelen = sizeof sender;
-  header.msg_iov = &room;
+  header.msg_iov = &buffer;
   header.msg_iovlen = 1;
   header.msg_control = control.data();
   header.msg_controllen = control.size();

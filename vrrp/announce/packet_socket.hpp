@@ -20,8 +20,7 @@
 
 namespace sempervivum::vrrp {
 
-/// A packet socket that does not block, for one who reads it without a loop. The arguments are those of
-/// PacketSocket::open.
+/// Opens a non-blocking packet socket for use without an event loop. The arguments are those of PacketSocket::open.
 base::SystemResult<base::UniqueFd> open_packet_socket(std::uint16_t ethertype, base::InterfaceIndex link,
                                                       std::span<const sock_filter> filter);
 
