@@ -90,7 +90,7 @@ class InstancePage {
     return router_.master() ? router_.master()->interval : router_.config().advert_interval;
   }
 
-  /// Whom a backup follows.
+  /// Writes the master that a backup follows.
   void write_master() {
     const auto &master = router_.master();
     page_.line("   Master router = {}", master ? master->sender.to_string() : "(null)");
@@ -163,7 +163,7 @@ class InstancePage {
     if (plan_.extra.interfaces.empty() || plan_.extra.interval == base::Duration::zero()) return;
     page_.line("   Gratuitous ARP for each secondary {} = {}",
                extra_interfaces() && extra_interfaces()->all ? "i/f" : "VMAC", whole(plan_.extra.interval));
-    // They are sent at this interval from the transition on.
+    // The GARPs are sent at this interval, counted from the last transition.
     const auto interval = base::in_seconds(plan_.extra.interval);
     const auto rounds = std::ceil((time_of_day(base::Clock::now()) - instance_.last_transition()) / interval);
     const bool sends = page_.shows_state() && router_.state() == State::master;
@@ -264,7 +264,7 @@ class InstancePage {
   const Instance &instance_;
   const InstancePlan &plan_;
   const parser::VrrpInstance &settings_;
-  /// Its virtual interface, or null.
+  /// The instance's VMAC or ipvlan, or null.
   const VirtualLinkPlan *link_;
   const Router &router_;
 };

@@ -1,4 +1,4 @@
-// The host's interfaces in keepalived.data, and the spacing of announcements on them.
+// Writes the host's interfaces and their GARP intervals for keepalived.data.
 #include <net/if_arp.h>
 
 #include <algorithm>
@@ -24,7 +24,7 @@ using netlink::LinkFlag;
 /// The weight by which keepalived marks the interface of an instance with dont_track_primary.
 constexpr int untracked_weight = 255;
 
-/// The interface below a virtual one, or else the interface itself.
+/// Returns the interface below a macvlan or ipvlan, or else the interface itself.
 std::string physical_interface(const DumpView &view, std::string_view interface) {
   const auto *lower = lower_link(view, interface);
   return lower != nullptr ? lower->name : std::string{interface};
@@ -102,16 +102,16 @@ std::string_view ipvlan_mode_word(std::uint32_t mode) {
   return mode == IPVLAN_MODE_L3 ? "L3" : "L3S";
 }
 
-/// What the instances have to do with an interface.
+/// How the instances use an interface.
 struct InterfaceUse {
-  /// Instances that track it; `name` is the instance's.
+  /// The instances that track the interface; `name` is the instance's name.
   std::vector<TrackedScript> users;
   const VirtualLinkPlan *ours = nullptr;
-  /// One of our virtual interfaces sits on it.
+  /// The interface is the base of one of our virtual links.
   bool is_base = false;
   unsigned ipv4_vmacs = 0;
   unsigned promoters = 0;
-  /// When an IPv6 address was announced on it last, in seconds since 1970; 0: never.
+  /// The time of the last IPv6 announcement on the interface, in seconds since 1970; 0 means never.
   double announced = 0;
 };
 
@@ -168,7 +168,7 @@ class InterfacePages {
     uses_[track.name].users.push_back({instance.plan().name, track.weight, track.reverse});
   }
 
-  /// What only its sync group tracks is left for later, because keepalived lists that last.
+  /// Interfaces that only the sync group tracks are added later, because keepalived lists them last.
   void note_instance(const Instance &instance) {
     const auto &plan = instance.plan();
     const auto *group = group_settings(view_, instance.group());
@@ -185,7 +185,7 @@ class InterfacePages {
     }
   }
 
-  /// The host's own; of IPv6 only those that adverts may come from.
+  /// Writes the host's own addresses. For IPv6 these are only the link-local ones, which adverts may come from.
   void write_addresses(const netlink::Link &link, base::Family family, std::string_view title) {
     const auto is_own = [&](const netlink::Address &one) {
       return one.address.family() == family && (family == base::Family::ipv4 || one.address.is_link_local()) &&
@@ -237,7 +237,7 @@ class InterfacePages {
     if (delay->group != 0) page_.line("   Gratuitous ARP aggregation group {}", delay->group);
   }
 
-  /// The present value of an IPv4 sysctl.
+  /// Returns the current value of an IPv4 sysctl.
   std::int64_t present(std::string_view interface, std::string_view setting) {
     const auto path = netlink::interface_setting(base::Family::ipv4, interface, setting);
     const auto [known, is_new] = read_.try_emplace(path, 0);
@@ -245,15 +245,15 @@ class InterfacePages {
     return known->second;
   }
 
-  /// Its value before we changed it.
+  /// Returns the value of an IPv4 sysctl before we changed it.
   std::int64_t original(std::string_view interface, std::string_view setting) {
     const auto known = originals_.find(netlink::interface_setting(base::Family::ipv4, interface, setting));
     return known != originals_.end() ? known->second : present(interface, setting);
   }
 
-  /// keepalived's "original" values are those of the last message about the link, which follows its own changes.
+  /// keepalived takes its "original" values from the last netlink message for the link, so they include its changes.
   void write_sysctls(const netlink::Link &link, const InterfaceUse &use) {
-    // Our interfaces of one family are alike, so one is read for all of them.
+    // Our virtual links of one family have the same settings, so only one of them is read.
     const auto &name =
         use.ours == nullptr ? link.name : samples_.try_emplace(use.ours->family, link.name).first->second;
     const bool was_ready = original(name, "arp_ignore") == 1 && original(name, "arp_filter") == 1;
@@ -275,7 +275,7 @@ class InterfacePages {
   DumpPage &page_;
   const DumpView &view_;
   std::vector<GarpDelay> delays_;
-  /// By path: what the sysctls were that we have changed, and what was read for this dump.
+  /// Sysctl values by path: the originals of those that we changed, and those read for this dump.
   std::map<std::string, std::int64_t> originals_;
   std::map<std::string, std::int64_t> read_;
   std::map<base::Family, std::string> samples_;
@@ -292,7 +292,7 @@ void write_garp_delays(DumpPage &page, const DumpView &view) {
   const auto write = [&](std::string_view kind, base::Duration interval) {
     if (interval.count() == 0) return;
     page.line(" {} interval = {:g}", kind, base::in_seconds(interval));
-    // The pacer holds nothing back for longer than one interval.
+    // The pacer's next slot is at most one interval away.
     page.line(" {} next time {}", kind,
               stamp_words(time_of_day(base::Clock::now() + interval), StampForm::without_year));
   };

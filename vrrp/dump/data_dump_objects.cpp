@@ -26,8 +26,8 @@ std::string weight_words(const parser::Weight &weight) {
   return fmt::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
 }
 
-/// Which instances track an object, with which weight. What they track themselves comes before what
-/// their sync groups track.
+/// The instances that track each object, with their weights. Instances that track it directly come before those that
+/// track it through their sync group.
 class TrackUsers {
  public:
   TrackUsers(const DumpView &view, std::vector<TrackedScript> InstancePlan::*planned,
@@ -179,8 +179,8 @@ void write_track_sessions(DumpPage &page, const DumpView &view) {
   }
 }
 
-/// The plan has static lines by track_group, and the dump has them in the order of the file. `words` gives
-/// the texts of one group from its plan and its lines.
+/// The plan groups static lines by track_group, but the dump lists them in file order. `words` returns the texts of one
+/// group from its plan and its lines.
 template <class Line>
 void write_static(DumpPage &page, std::string_view title, const DumpView &view, const std::vector<Line> &lines,
                   const auto &words) {

@@ -1,4 +1,4 @@
-// The socket pool as keepalived would have it for these instances.
+// Writes the socket pool that keepalived would have for these instances.
 #include <algorithm>
 #include <cstddef>
 #include <map>
@@ -14,7 +14,7 @@ namespace {
 
 using SocketUsers = std::vector<const Instance *>;
 
-/// In the order of their first instances.
+/// The sockets are in the order of their first instances.
 std::vector<SocketUsers> users_by_socket(const DumpView &view) {
   std::map<std::tuple<std::string, bool, bool, base::IpAddress>, std::size_t> places;
   std::vector<SocketUsers> sockets;
@@ -29,7 +29,7 @@ std::vector<SocketUsers> users_by_socket(const DumpView &view) {
   return sockets;
 }
 
-/// With the IPv4 header, and without that of IPv6.
+/// As in keepalived, the size includes the IP header for IPv4 but not for IPv6.
 std::size_t shown_advert_size(const InstancePlan &plan) {
   constexpr std::size_t vrrp_header = 8;
   constexpr std::size_t ipv4_header = 20;

@@ -1,4 +1,4 @@
-/// Lines of a dump: `NAME = value`, indented by what they belong to.
+/// Builds the text of a dump from indented `NAME = value` lines.
 #pragma once
 
 #include <fmt/format.h>
@@ -26,7 +26,7 @@ class DumpPage {
     fmt::format_to(std::back_inserter(text_), format, std::forward<Args>(args)...);
     text_ += '\n';
   }
-  /// A line only if there is something to say.
+  /// Writes a line only if the optional has a value.
   template <class Value>
   void given(std::string_view name, const Value &value) {
     if (value) line("{} = {}", name, *value);

@@ -1,4 +1,4 @@
-// Routes and rules as keepalived's dumps have them.
+// Formats routes and rules as keepalived's dumps do.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <linux/icmpv6.h>
@@ -18,8 +18,8 @@ namespace {
 
 using netlink::Metric;
 
-/// Words with a blank between them.
-class Sentence {
+/// Joins words with blanks.
+class WordJoiner {
  public:
   template <class... Args>
   void add(fmt::format_string<Args...> format, Args &&...args) {
@@ -51,7 +51,7 @@ std::string_view type_word(netlink::RouteType type) {
   return place < words.size() ? words[place] : "";
 }
 
-void add_encapsulation(Sentence &words, const netlink::Encap &encap,
+void add_encapsulation(WordJoiner &words, const netlink::Encap &encap,
                        const std::optional<parser::Encapsulation> &given) {
   if (const auto *mpls = std::get_if<netlink::MplsEncap>(&encap)) {
     // The entries of the label stack (RFC 3032); the last one has the bottom-of-stack bit.
@@ -73,18 +73,18 @@ void add_encapsulation(Sentence &words, const netlink::Encap &encap,
   if (given->flags) words.add("flags 0x{:x}", ip->flags);
 }
 
-void add_way(Sentence &words, const netlink::NextHop &hop, const std::string &interface) {
+void add_via_and_dev(WordJoiner &words, const netlink::NextHop &hop, const std::string &interface) {
   if (hop.gateway)
     words.add("via {} {}", hop.gateway->family() == base::Family::ipv4 ? "inet" : "inet6", hop.gateway->to_string());
   if (!interface.empty()) words.add("dev {}", interface);
 }
 
-void add_realms(Sentence &words, std::uint32_t realms) {
+void add_realms(WordJoiner &words, std::uint32_t realms) {
   if (realms > 0xffff) return words.add("realms {}/{}", realms >> 16, realms & 0xffff);
   if (realms != 0) words.add("realm {}", realms);
 }
 
-void add_metrics(Sentence &words, const netlink::Metrics &metrics, const parser::Route &line) {
+void add_metrics(WordJoiner &words, const netlink::Metrics &metrics, const parser::Route &line) {
   const auto lock = [&](Metric metric) { return metrics.is_locked(metric) ? " lock" : ""; };
   const auto number = [&](std::string_view word, Metric metric, const auto &given) {
     if (given) words.add("{}{} {}", word, lock(metric), metrics.get(metric));
@@ -116,7 +116,7 @@ std::string_view preference_word(std::uint8_t preference) {
   return preference == ICMPV6_ROUTER_PREF_HIGH ? "high" : "low";
 }
 
-void add_options(Sentence &words, const PlannedRoute &planned, const parser::Route &line) {
+void add_options(WordJoiner &words, const PlannedRoute &planned, const parser::Route &line) {
   const auto &route = planned.route;
   if (!planned.vrf.empty()) words.add("vrf {}", planned.vrf);
   if (planned.vrf.empty() && route.table != RT_TABLE_MAIN) words.add("table {}", route.table);
@@ -132,12 +132,12 @@ void add_options(Sentence &words, const PlannedRoute &planned, const parser::Rou
   if (line.ttl_propagate) words.add("ttl-propagate {}", *line.ttl_propagate ? "enabled" : "disabled");
 }
 
-void add_next_hops(Sentence &words, const PlannedRoute &planned, const parser::Route &line) {
+void add_next_hops(WordJoiner &words, const PlannedRoute &planned, const parser::Route &line) {
   for (std::size_t at = 0; at < planned.route.hops.size(); ++at) {
     const auto &hop = planned.route.hops[at];
     const auto given = at < line.nexthop.size() ? line.nexthop[at] : parser::NextHop{};
     words.add("nexthop");
-    add_way(words, hop, given.dev.value_or(""));
+    add_via_and_dev(words, hop, given.dev.value_or(""));
     if (given.weight) words.add("weight {}", hop.weight);
     if (given.onlink) words.add("onlink");
     if (given.realms) add_realms(words, hop.realms);
@@ -148,7 +148,7 @@ void add_next_hops(Sentence &words, const PlannedRoute &planned, const parser::R
 std::string route_words(const PlannedRoute &planned, const parser::Route &line) {
   const auto &route = planned.route;
   const bool has_next_hops = !line.nexthop.empty() || line.or_via;
-  Sentence words;
+  WordJoiner words;
   words.add("{}", insert_word(planned.insert));
   if (const auto type = type_word(route.type); !type.empty()) words.add("{}", type);
   words.add("{}", dump_words(route.destination));
@@ -157,7 +157,7 @@ std::string route_words(const PlannedRoute &planned, const parser::Route &line) 
   if (line.tos) words.add("tos {}", route.tos);
   const auto hop = has_next_hops || route.hops.empty() ? netlink::NextHop{} : route.hops.front();
   add_encapsulation(words, hop.encap, line.encap);
-  add_way(words, hop, line.dev.value_or(""));
+  add_via_and_dev(words, hop, line.dev.value_or(""));
   add_options(words, planned, line);
   if (has_next_hops) add_next_hops(words, planned, line);
   // A route that names no interface cannot be tracked by one.
@@ -166,7 +166,7 @@ std::string route_words(const PlannedRoute &planned, const parser::Route &line) 
   return words.take();
 }
 
-void add_conditions(Sentence &words, const netlink::Rule &rule) {
+void add_conditions(WordJoiner &words, const netlink::Rule &rule) {
   if (rule.mark && rule.mark->mask == netlink::Mark{}.mask) words.add("fwmark 0x{:x}", rule.mark->value);
   if (rule.mark && rule.mark->mask != netlink::Mark{}.mask)
     words.add("fwmark 0x{:x}/0x{:x}", rule.mark->value, rule.mark->mask);
@@ -179,7 +179,7 @@ void add_conditions(Sentence &words, const netlink::Rule &rule) {
   if (rule.l3mdev) words.add("l3mdev");
 }
 
-void add_action(Sentence &words, const netlink::Rule &rule) {
+void add_action(WordJoiner &words, const netlink::Rule &rule) {
   using enum netlink::RuleAction;
   switch (rule.action) {
     case lookup: return words.add("lookup {}", rule.table);
@@ -193,7 +193,7 @@ void add_action(Sentence &words, const netlink::Rule &rule) {
 
 std::string rule_words(const PlannedRule &planned, const parser::Rule &line) {
   const auto &rule = planned.rule;
-  Sentence words;
+  WordJoiner words;
   if (!rule.source && !rule.destination && rule.family == base::Family::ipv6) words.add("inet6");
   if (rule.inverted) words.add("not");
   words.add("from {}", rule.source ? dump_words(*rule.source) : "all");

@@ -1,4 +1,4 @@
-/// Words that several dumps use, as keepalived writes them.
+/// Formatting that several dumps share. The formats are keepalived's.
 #pragma once
 
 #include <cstdint>
@@ -15,39 +15,39 @@
 
 namespace sempervivum::vrrp {
 
-/// What is said of an address beside what is planned.
+/// What a dump shows about an address in addition to its plan.
 struct AddressMarks {
-  /// The interface below the virtual one it is on; empty if there is none.
+  /// The base interface, if the address is on a virtual link; otherwise empty.
   std::string_view base{};
-  /// Its line says use_vmac.
+  /// The address line has use_vmac.
   bool own_vmac = false;
   std::string_view track_group{};
-  /// We have it.
+  /// This node has the address set.
   bool held = false;
   /// Packets to it are dropped (no_accept).
   bool filtered = false;
 };
-/// `10.0.0.1/24 dev eth0 scope global label eth0:1 set`
+/// Returns a text such as `10.0.0.1/24 dev eth0 scope global label eth0:1 set`.
 std::string dump_words(const PlannedAddress &planned, const AddressMarks &marks);
-/// One text for each planned route or rule. keepalived shows an option only if the line gives it, so
-/// `lines` are those that were planned, in order; a line that was left out is skipped.
+/// Returns one text for each planned route or rule. keepalived shows an option only if it is configured, so `lines` are
+/// the configuration lines, in order. Lines that the plan left out are skipped.
 std::vector<std::string> dump_words(const std::vector<PlannedRoute> &planned, const std::vector<parser::Route> &lines);
 std::vector<std::string> dump_words(const std::vector<PlannedRule> &planned, const std::vector<parser::Rule> &lines);
-/// A single address is written without the length of its prefix.
+/// A host address is written without its prefix length.
 std::string dump_words(const netlink::Prefix &prefix);
-/// bridge, private or vepa.
+/// Returns bridge, private or vepa.
 std::string_view dump_words(const netlink::Ipvlan &ipvlan);
 
-/// Every word in single quotes.
+/// Puts each argument in single quotes.
 std::string dump_words(const base::Command &command);
 
-/// Those of a tracked process, with blanks between them.
+/// Returns the parameters of a tracked process, separated by blanks.
 std::string parameters(const ProcessPlan &plan);
 
-/// 1, 0.5, 0.01 …
+/// Returns the seconds in their shortest form: 1, 0.5, 0.01.
 std::string seconds_in_words(base::Duration duration);
 
-/// The forms of a time of day: 1795433003.141847, followed in parentheses by
+/// The formats of a time stamp. Each starts with seconds, such as 1795433003.141847, and has this in parentheses:
 enum class StampForm : std::uint8_t {
   fraction_in_time,     ///< Mon Nov 23 11:23:23.141847 2026
   fraction_after_year,  ///< Mon Nov 23 11:23:23 2026.141847
@@ -55,7 +55,7 @@ enum class StampForm : std::uint8_t {
 };
 /// `when` is in seconds since 1970.
 std::string stamp_words(double when, StampForm form);
-/// An instant of our clock in seconds since 1970.
+/// Converts an instant of the monotonic clock to seconds since 1970.
 double time_of_day(base::Instant instant);
 
 /// Passwords are never shown.

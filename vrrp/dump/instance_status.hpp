@@ -71,7 +71,7 @@ struct MasterStatus {
 };
 BOOST_DESCRIBE_STRUCT(MasterStatus, (), (address, priority))
 
-/// A hold or a maintenance that an operator has ordered.
+/// A hold or a maintenance that an operator has set.
 struct OverrideStatus {
   std::string by{};
   std::optional<double> since{};

@@ -89,7 +89,7 @@ void write_notification(JsonWriter &json, const NotifyPlan &notify, Commands com
   script("script_master_rx_lower_pri", notify.of(Event::master_rx_lower_priority));
 }
 
-/// An array that is there only if it is not empty.
+/// Writes the array only if it is not empty.
 template <class Items, class Words = std::identity>
 void write_list(JsonWriter &json, std::string_view key, const Items &items, Words words = {}) {
   if (items.empty()) return;

@@ -1,4 +1,4 @@
-/// The files that the dump signals write, as text.
+/// Builds the contents of the files that the dump signals write.
 #pragma once
 
 #include <cstddef>
@@ -11,18 +11,18 @@
 
 namespace sempervivum::vrrp {
 
-/// keepalived.stats: every instance's counters.
+/// Returns keepalived.stats, which has the counters of every instance.
 std::string statistics_dump(const DumpView &view);
-/// keepalived.json in the version of json_version; empty if there is no instance.
+/// Returns keepalived.json in the format that json_version selects, or an empty text if there is no instance.
 std::string json_dump(const DumpView &view);
-/// The same a few instances at a time, for a loop that has other things to do.
+/// Builds keepalived.json a few instances at a time, so that the event loop is not held up.
 class JsonDump {
  public:
   /// Whether commands are shown with their arguments, which may be secrets.
   enum class Commands : std::uint8_t { whole, names };
 
   explicit JsonDump(Commands commands) : commands_{commands} {}
-  /// The next `count` instances. Returns whether they were the last.
+  /// Adds the next `count` instances. Returns whether the dump is complete.
   bool add(const DumpView &view, std::size_t count);
   std::string take() { return json_.take(); }
 
@@ -30,13 +30,13 @@ class JsonDump {
   void begin(const DumpView &view);
   void end(const DumpView &view);
 
-  /// Monitoring reads the first line only, or greps for "state":2.
+  /// The output is one line, because monitoring scripts read only the first line or grep for "state":2.
   parser::JsonWriter json_{parser::JsonWriter::Layout::one_line};
   Commands commands_;
   std::size_t next_ = 0;
   bool second_version_ = false;
 };
-/// keepalived.data behind the global definitions.
+/// Returns the part of keepalived.data that follows the global definitions.
 std::string data_dump(const DumpView &view, DumpTarget target);
 
 }  // namespace sempervivum::vrrp

@@ -1,4 +1,4 @@
-/// What several dumps say of an instance beyond what it knows itself.
+/// Derives the properties of an instance that several dumps show and that the instance does not store.
 #pragma once
 
 #include <string>
@@ -9,31 +9,31 @@
 
 namespace sempervivum::vrrp {
 
-/// What an instance runs by; all defaults for one that a reload is about to remove.
+/// Returns the instance's configuration, or the defaults if a reload is about to remove the instance.
 const parser::VrrpInstance &settings_of(const DumpView &view, const InstanceDriver &instance);
-/// Its virtual interface, if it has one; null if not.
+/// Returns the instance's VMAC or ipvlan, or null.
 const VirtualLinkPlan *own_link(const DumpView &view, const Instance &instance);
-/// The interface that its adverts use: its virtual one, or else the configured one. Empty if it has none.
+/// Returns the instance's virtual link, or else its configured interface. The name is empty if it has neither.
 std::string shown_interface(const DumpView &view, const Instance &instance);
-/// The interface that a macvlan or ipvlan interface sits on; null for any other.
+/// Returns the base of a macvlan or ipvlan interface, or null for any other interface.
 const netlink::Link *lower_link(const DumpView &view, std::string_view interface);
-/// Whether it is configured to accept packets for its addresses.
+/// Returns whether the instance is configured to accept packets for its VIPs.
 bool accepts(const parser::VrrpInstance &settings);
-/// keepalived's wantstate: the configured state until the first election, then the actual one.
+/// Returns keepalived's wantstate: the configured state until the first election, then the actual one.
 State wanted_state(const DumpView &view, const Instance &instance);
-/// The state that it is configured to start in. In a sync group that is MASTER only if all members are owners.
+/// Returns the configured initial state. In a sync group it is MASTER only if all members are address owners.
 State configured_state(const DumpView &view, const Instance &instance);
-/// Some of its addresses, as all dumps have them. `with_state`: also whether they are set.
+/// Formats VIPs of the instance. With `with_state` the texts also show whether they are set.
 std::vector<std::string> address_words(const DumpView &view, const Instance &instance,
                                        const std::vector<PlannedAddress> &addresses, bool with_state);
-/// Its virtual routes, likewise.
+/// Formats the virtual routes of the instance in the same way.
 std::vector<std::string> virtual_route_words(const DumpView &view, const Instance &instance, bool with_state);
-/// The lines of its own track_interface that count.
+/// Returns the lines of the instance's own track_interface block that have an effect.
 std::vector<TrackedInterface> tracked_interfaces(const DumpView &view, const Instance &instance);
-/// Those of `planned` that `lines` name: an instance's own, without those of its sync group.
+/// Returns the trackers of `planned` that `lines` name, such as an instance's own without those of its sync group.
 std::vector<TrackedScript> own_tracks(const std::vector<TrackedScript> &planned,
                                       const std::vector<parser::Track> &lines);
-/// Null for an instance outside any sync group.
+/// Returns null for an instance that is in no sync group.
 const parser::SyncGroup *group_settings(const DumpView &view, const GroupDriver *group);
 
 }  // namespace sempervivum::vrrp

@@ -1,5 +1,4 @@
-/// An instance's counters under keepalived's names and in keepalived's orders
-/// (SIGUSR2's keepalived.stats, and the stats of keepalived.json).
+/// An instance's counters with keepalived's names and order, for keepalived.stats (SIGUSR2) and keepalived.json.
 #pragma once
 
 #include <string>
@@ -13,10 +12,10 @@ namespace sempervivum::vrrp {
 
 Statistics statistics_of(const Counters &counters);
 
-/// The lines of one instance, its headline first.
+/// Returns the lines of one instance, starting with its heading.
 std::string statistics_text(std::string_view instance, const Counters &counters);
 
-/// The same as an object.
+/// Writes the same counters as a JSON object.
 void write_statistics(parser::JsonWriter &json, const Counters &counters);
 
 }  // namespace sempervivum::vrrp

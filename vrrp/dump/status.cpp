@@ -72,7 +72,7 @@ CounterStatus counter_status(const Counters &counters) {
   return status;
 }
 
-/// The members that SNMP serves.
+/// Fills the members that SNMP serves.
 InstanceStatus basic_status(const Instance &instance) {
   const auto &plan = instance.plan();
   const auto &router = instance.router();

@@ -1,5 +1,4 @@
-/// What of everything that runs changes from moment to moment, as plain values for
-/// other threads; what does not is the Plan's and the configuration's.
+/// Copies the run-time state into plain values for other threads. Static data is in the Plan and the configuration.
 #pragma once
 
 #include <cstddef>
@@ -31,7 +30,7 @@ struct LinkStatus {
 };
 
 struct Status {
-  /// By the places of the plan.
+  /// In the order of the plan's instances.
   std::vector<InstanceStatus> instances;
   std::map<std::string, State> groups;
   std::map<std::string, ScriptStatus> scripts;
