@@ -1,8 +1,7 @@
-/// What a daemon that was killed has left on this host.
+/// Finds and removes the VIPs and virtual links that a killed daemon has left on this host.
 ///
-/// It is known by its marks: the hardware address of virtual links, the protocol of
-/// addresses. Another daemon that runs beside this one makes the same; as long as anybody
-/// speaks VRRP in this network namespace, nothing counts as left.
+/// Virtual links are recognised by their MAC, and addresses by their protocol (IFA_PROTO). Another running daemon uses
+/// the same marks, so nothing counts as stale while any process has a VRRP socket in this network namespace.
 #pragma once
 
 #include <set>
@@ -18,32 +17,32 @@ namespace sempervivum::vrrp {
 
 struct LeftOvers {
   std::set<base::InterfaceIndex> links;
-  /// On other interfaces than those.
+  /// The addresses that are not on one of `links`.
   std::vector<netlink::Address> addresses;
 
   bool empty() const { return links.empty() && addresses.empty(); }
 };
 
-/// By their marks alone: macvlans with a standard's virtual MAC, virtual links with a
-/// marked address, marked addresses.
+/// Returns the macvlans with a standard virtual MAC, the virtual links with a marked address, and the marked addresses.
+/// It does not check whether they are in use.
 LeftOvers marked_as_virtual(const netlink::Picture &picture);
 
-/// Marks a raw socket that only listens, so that a daemon that starts meanwhile does not take it for another daemon's.
-/// The mark is an owner that no user has, because /proc shows that. Without CAP_CHOWN the socket stays unmarked.
+/// Marks a raw socket as listen-only, so that a starting daemon does not mistake it for another daemon's socket. The
+/// mark is an unused owner uid, because /proc shows the owner. Without CAP_CHOWN the socket stays unmarked.
 void mark_as_onlooker(base::Fd raw_socket);
 
-/// Whether /proc/net/raw (or raw6) has a socket for VRRP or its authentication header.
+/// Returns whether the text of /proc/net/raw or raw6 lists a VRRP or AH socket that is not listen-only.
 bool has_vrrp_socket(std::string_view raw_sockets);
 
-/// In this network namespace, as far as /proc tells.
+/// Returns whether /proc shows such a socket in this network namespace.
 bool somebody_speaks_vrrp();
 
-/// What is marked, if nobody speaks VRRP here: to be asked before we do.
+/// Returns the marked links and addresses, unless a VRRP daemon runs here. Call it before opening our own sockets.
 LeftOvers left_overs(const netlink::Picture &picture);
 
-/// For a start that is refused while such a daemon has left its addresses here: another router
-/// has them by now, and nobody comes to take these away. Removes what is left, and puts back the settings that
-/// `settings_memory` remembers. Blocks for as long as the kernel needs.
+/// Removes the stale VIPs, links, routes and rules, and restores the sysctls recorded in the file `settings_memory`. It
+/// is for a start that fails: another node has the VIPs by now, and nothing else would remove them here. Blocks until
+/// the kernel has finished.
 void clean_up(base::Log log, const std::string &settings_memory);
 
 }  // namespace sempervivum::vrrp

@@ -1,7 +1,7 @@
-/// The removals that are our own doing and that the kernel has not reported yet. Pure.
+/// The removals that we have requested and that the kernel has not reported yet. Pure.
 ///
-/// The report can come many turns of the loop after the request, when a reload has put the same
-/// address back into a claim. It must not count as somebody else's removal then.
+/// The report can arrive many turns of the event loop later, after a reload has added the same address again. It must
+/// not count as an external removal then.
 #pragma once
 
 #include <set>
@@ -12,9 +12,9 @@ namespace sempervivum::vrrp {
 
 class ExpectedRemovals {
  public:
-  /// We have asked the kernel to remove these.
+  /// Records that we have asked the kernel to remove these.
   void expect(const Resources &removed);
-  /// The kernel has refused to remove these, so it will not report them.
+  /// Records that the kernel has refused to remove these, so it will not report them.
   void cancel(const Resources &refused);
 
   /// Each returns whether a reported removal was expected, and expects it no longer. The kernel

@@ -1,7 +1,7 @@
-/// Keeps the kernel's packet filter as the plan wants it.
+/// Keeps our nftables tables in line with the plan.
 ///
-/// Each change replaces our tables in one transaction, so no packet sees a state in between. That happens at a start,
-/// at a reload and when an interface of the plan appears, never at a take-over.
+/// Each change replaces the tables in one transaction, so no packet sees an intermediate state. That happens at start,
+/// at a reload and when an interface of the plan appears, but never during a failover.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -40,7 +40,7 @@ class Firewall {
   base::Log log_;
   netlink::FilterSocket socket_;
   FirewallPlan plan_;
-  /// The name of the tables that the kernel has from us; empty if there are none.
+  /// The name of the tables that we have installed; empty if there are none.
   std::string installed_table_;
   /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
   std::optional<std::uint32_t> generation_;

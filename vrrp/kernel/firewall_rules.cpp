@@ -34,7 +34,7 @@ constexpr std::uint8_t listener_report = 143;
 constexpr PacketField ipv4_protocol{NFT_PAYLOAD_NETWORK_HEADER, 9, 1};
 constexpr PacketField icmpv6_type{NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1};
 
-/// What differs between packets to a VIP and packets from it.
+/// The parameters that differ between packets to a VIP and packets from it.
 struct FilterDirection {
   const char *chain;
   const char *link_local_chain;

@@ -11,7 +11,7 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-/// Whether an instance or the configuration itself has the address there.
+/// Returns whether the plan has the address on this interface, as a VIP or as a static address.
 bool has_address(const Plan &plan, const netlink::Address &address, std::string_view interface) {
   const auto is_it = [&](const PlannedAddress &planned) {
     return planned.interface == interface && planned.address.address == address.address &&
@@ -38,7 +38,7 @@ std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlin
   return found;
 }
 
-/// Names them in the log.
+/// The owner of static resources in log messages.
 const std::string owner = "static";
 
 }  // namespace
@@ -71,7 +71,7 @@ void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   static_resources_.want(plan.static_resources);
   if (first && plan.firewall.empty() && !somebody_speaks_vrrp()) firewall_.remove_stale(plan.firewall.table);
   firewall_.want(plan.firewall);
-  // Joining a group is told the network, and from a virtual MAC that would draw the master's traffic here.
+  // The filter must be ready before a VMAC joins a group, or its report would attract the master's traffic.
   const auto end = [this, ready = std::move(ready)] {
     firewall_.flush();
     reconciler_.end_change();
@@ -91,7 +91,7 @@ void HostSetup::clear_up(const LeftOvers &left, const Plan &plan) {
   remove(left.addresses, plan);
 }
 
-// The host's own addresses of the same network are not to go with them.
+// promote_secondaries is set during each removal, so that the host's own addresses in the same network survive.
 void HostSetup::remove(const std::vector<netlink::Address> &left, const Plan &plan) {
   netlink::Batch batch;
   for (const auto &address : left) {
@@ -111,8 +111,8 @@ void HostSetup::remove(const std::vector<netlink::Address> &left, const Plan &pl
   if (!batch.empty()) socket_.send(std::move(batch), {});
 }
 
-/// A router of priority 255 is the owner of its addresses: those that the host had before. They
-/// stay when a reload takes them, or the router, out of the file.
+/// Protects the VIPs of an address owner (priority 255) that the host had before. They stay even when a reload removes
+/// them or their instance.
 void HostSetup::spare_own_addresses(const Plan &plan) {
   auto own = reconciler_.spared();
   for (const auto &instance : plan.instances) {
@@ -128,13 +128,13 @@ void HostSetup::spare_own_addresses(const Plan &plan) {
       const auto *there = monitor_.picture().address(key);
       if (there == nullptr || !is_hosts_own(*there, monitor_.picture()) || reconciler_.holds(key)) continue;
       if (own.insert(one).second)
-        log_.info("({}) {} is the host's own address: it stays whatever the state", instance.name, describe(planned));
+        log_.info("({}) {} is the host's own address: it is kept in every state", instance.name, describe(planned));
     }
   }
   reconciler_.spare(std::move(own));
 }
 
-/// Those with virtual MACs of another daemon's.
+/// Returns the interfaces that carry VMACs of another daemon.
 std::set<std::string> HostSetup::shared_interfaces() const {
   std::set<std::string> names;
   monitor_.picture().for_each_link([&](const netlink::Link &link) {

@@ -1,6 +1,5 @@
-/// What instances need around them and do not bring about themselves: virtual
-/// links, the packet filter, kernel settings of interfaces, and what is there whoever
-/// is master.
+/// Sets up what the instances need on the host in any state: virtual links, the packet filter, sysctls and static
+/// resources.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -25,21 +24,19 @@
 
 namespace sempervivum::vrrp {
 
-/// Addresses, routes and rules that are there as long as the daemon is, whoever is
-/// master: static_ipaddress, static_routes, static_rules.
+/// Maintains static_ipaddress, static_routes and static_rules for as long as the daemon runs.
 ///
-/// What somebody else removes is put back at once, but if that happens too often
-/// (restore_limit.hpp) only after a while. What names a track_group is not put back
-/// while every instance of that group is in fault.
+/// A resource that is removed externally is restored at once, or after a delay if that happens too often
+/// (restore_limit.hpp). A resource with a track_group is not restored while all instances of that group are in fault.
 ///
 /// Thread: the protocol thread only.
 class StaticResources {
  public:
   StaticResources(Reconciler &reconciler, event::Timers &timers) : reconciler_{reconciler}, timers_{timers} {}
 
-  /// From now on these, and no others.
+  /// Replaces the set of static resources.
   void want(std::vector<StaticPlan> plans);
-  /// An instance's state may have changed.
+  /// Re-evaluates the track groups. Call it when an instance's state may have changed.
   void look(const std::function<bool(const std::string &instance)> &is_faulted);
   void release();
 
@@ -62,21 +59,19 @@ class HostSetup {
   HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler,
             event::Timers &timers, base::Log log, std::string memory_file = {});
 
-  /// Brings about what `plan` needs, then calls `ready`, at once if there is nothing
-  /// to wait for; a later call replaces one that waits. The plan is made to fit the host:
-  /// a virtual link whose name is taken gets another one. The first call removes what a
-  /// daemon that was killed has left, if the plan does not have it.
+  /// Sets up what `plan` needs and then calls `ready`, at once if there is nothing to wait for. A later call replaces a
+  /// pending one. A virtual link whose name is taken is renamed in `plan`. The first call also removes what a killed
+  /// daemon has left, unless the plan has it.
   void prepare(Plan &plan, std::function<void()> ready);
-  /// The instances are those of the plan: removes what only others needed, and sets what
-  /// is missing.
+  /// Call it once the instances match the plan. It removes unused virtual links and sets missing resources.
   void settle();
-  /// To be told of every change, before the instances are.
+  /// Must be called for every change, before the instances are notified.
   void note(const netlink::Change &change);
-  /// An instance's state may have changed.
+  /// Call it when an instance's state may have changed.
   void look(const std::function<bool(const std::string &instance)> &is_faulted) { static_resources_.look(is_faulted); }
   InterfaceSettings &settings() { return settings_; }
   const InterfaceSettings &settings() const { return settings_; }
-  /// The daemon stops; with `keep` everything stays where it is.
+  /// Undoes the setup when the daemon stops. With `keep` everything stays in the kernel.
   void release(bool keep);
 
  private:

@@ -1,4 +1,4 @@
-/// Kernel settings of interfaces that hold as long as an instance wants them.
+/// Sets the sysctls that the instances need, and restores them afterwards.
 #pragma once
 
 #include <cstdint>
@@ -13,47 +13,48 @@
 
 namespace sempervivum::vrrp {
 
-/// By path below /proc/sys/net.
+/// Values by path below /proc/sys/net.
 using WantedSettings = std::map<std::string, std::int64_t>;
 
-/// promote_secondaries on each interface with IPv4 addresses of ours that share a network,
-/// and on that of each instance that says so: the others of the network, the host's own
-/// among them, survive the removal of the first. On an interface with virtual MACs, that it answers for its own
-/// addresses only. With disable_local_igmp, that nobody is told of the groups 224.0.0.x we listen to.
+/// Returns the sysctls that the plan needs.
+///
+/// promote_secondaries is set on each interface with an IPv4 address of ours that is not a /32, and where an instance
+/// configures it. Other addresses in that network, including the host's own, then survive the removal of the primary.
+/// The base of an IPv4 VMAC gets arp_ignore and arp_filter, so that it answers only for its own addresses.
+/// disable_local_igmp turns off IGMP reports for the groups 224.0.0.x.
 WantedSettings wanted_settings(const Plan &plan);
-/// Whether one of its virtual links must be without reverse path filter.
+/// Returns whether the plan has an IPv4 VMAC, which needs rp_filter off.
 bool needs_no_path_filter(const Plan &plan);
 
-/// Sets them, and puts back what was before when nobody wants them any more or the
-/// process ends. What cannot be set is said once.
+/// Sets sysctls, and restores their original values when they are no longer needed or the process ends. A failure is
+/// logged once.
 class InterfaceSettings {
  public:
-  /// `memory_file` survives us if we are killed, and says what the settings were; empty: none.
+  /// `memory_file` records the original values in case the process is killed. If it is empty, none are recorded.
   explicit InterfaceSettings(base::Log log, std::string memory_file = {})
       : log_{log}, memory_file_{std::move(memory_file)} {}
   InterfaceSettings(const InterfaceSettings &) = delete;
   InterfaceSettings &operator=(const InterfaceSettings &) = delete;
   ~InterfaceSettings();
 
-  /// From now on these, and no others.
+  /// Replaces the set of wanted sysctls.
   void want(WantedSettings wanted);
-  /// While it is needed, no reverse path filter on all interfaces, but the same on
-  /// each of them: a virtual MAC can be without only so.
+  /// While `needed`, sets all/rp_filter to 0 and moves its value to each interface. The kernel uses the higher of the
+  /// two values, so this is the only way to turn the filter off on a VMAC.
   void spread_path_filter(bool needed);
-  /// Somebody else's virtual MACs are on these interfaces: what they need there stays when we
-  /// do not want it any more.
+  /// Sets the interfaces that carry another daemon's VMACs. The sysctls that those VMACs need are never restored.
   void share(std::set<std::string> interfaces) { shared_ = std::move(interfaces); }
-  /// Takes back what a process that was killed had set: to be called once, after want().
+  /// Reads the file of a killed process, and restores or inherits its original values. Call it once, after want().
   void recall();
-  /// Writes down what has to be put back.
+  /// Writes the original values to the file.
   void remember();
-  /// An interface has come to be, perhaps again, with settings of its own.
+  /// Sets the sysctls of an interface that has been created or recreated.
   void renew(const std::string &interface);
-  /// What they were before anybody of us set them; for another process.
+  /// Returns the values from before any of our processes changed them, for a handover.
   std::map<std::string, std::int64_t> originals() const { return overrides_.originals(); }
-  /// Puts these back at the end, as the process before would have.
+  /// Takes over the original values of the previous process, and restores them at the end.
   void inherit(const std::map<std::string, std::int64_t> &originals);
-  /// Another process puts them back.
+  /// Leaves the restoring to another process.
   void forget();
 
  private:

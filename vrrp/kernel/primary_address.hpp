@@ -1,9 +1,8 @@
-/// Which of an interface's IPv4 addresses is the first of its network, the "primary" one:
-/// what leaves the host by that network has it as source. The others are "secondary", in
-/// the order in which they came. Pure.
+/// Tells primary from secondary IPv4 addresses. The first address of a network on an interface is the primary one, and
+/// is the source of outgoing packets. The others are secondary, in the order in which they were added. Pure.
 ///
-/// The host's own address has to be the first. A virtual one is before it when it was there
-/// earlier: left by a daemon that was killed, or while the own one was renewed.
+/// The host's own address must be the primary one. A VIP can take that position if a killed daemon left it behind, or
+/// if the host's address was removed and added again.
 #pragma once
 
 #include <set>
@@ -13,22 +12,22 @@
 
 namespace sempervivum::vrrp {
 
-/// 10.9.0.0/24 of 10.9.0.7/24.
+/// Returns 10.9.0.0/24 for 10.9.0.7/24.
 netlink::Prefix network_of(const netlink::Address &address);
 
-/// Whether a daemon like this one has set it, as far as the kernel tells (since Linux 5.18).
+/// Returns whether the address has keepalived's protocol. The kernel records that since Linux 5.18.
 bool is_marked_virtual(const netlink::Address &address);
 
-/// Whether it stands behind another and none of our kind has set it.
+/// Returns whether the address is a secondary IPv4 address without keepalived's protocol.
 bool is_foreign_follower(const netlink::Address &address);
 
-/// Networks of `link` in which one of `ours` is before the host's own address.
+/// Returns the networks on `link` in which one of `ours` is primary although the host has an address of its own.
 std::set<netlink::Prefix> usurped_networks(base::InterfaceIndex link, const std::set<netlink::AddressKey> &ours,
                                            const netlink::Picture &picture);
 
-/// Whether an address that a router of priority 255, its owner, has as a virtual one was
-/// the host's before any daemon came: then it is not to be removed. A left-over of a daemon
-/// that did not mark its addresses is behind another one, or a single address beside others.
+/// Returns whether a VIP of an address owner (priority 255) was the host's before any daemon ran, and so must not be
+/// removed. An unmarked address counts as a stale VIP if it is secondary, or if it has a full-length prefix and the
+/// interface has other addresses.
 bool is_hosts_own(const netlink::Address &address, const netlink::Picture &picture);
 
 }  // namespace sempervivum::vrrp

@@ -10,7 +10,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// In the order in which they are set.
+/// Appends `more` to `all`, keeping the order in which resources are set.
 void append(Resources &all, const Resources &more) {
   std::ranges::copy(more.addresses, std::back_inserter(all.addresses));
   std::ranges::copy(more.routes, std::back_inserter(all.routes));
@@ -21,7 +21,7 @@ void append(Resources &all, const Resources &more) {
 
 // Claim.
 
-/// A request that the kernel may still be at.
+/// A request that the kernel may not have finished yet.
 struct Claim::Asked {
   Asked(Claim &who, const std::string &name, ResourceBatch::Subjects what, Reconciler::Extent how_much)
       : claim{&who}, asker{&who}, owner{name}, subjects{std::move(what)}, extent{how_much} {
@@ -37,9 +37,9 @@ struct Claim::Asked {
     if (claim != nullptr) claim->asked_ = nullptr;
   }
 
-  /// Null when it has ended, or has asked for something else since.
+  /// Null once the claim is destroyed or has sent a newer request.
   Claim *claim;
-  /// Only to be compared with claims there are.
+  /// May dangle: it is used only after a look-up among the existing claims.
   Claim *asker;
   std::string owner;
   ResourceBatch::Subjects subjects;
@@ -97,7 +97,7 @@ std::vector<std::string> Claim::refusals() const {
   return all;
 }
 
-/// What is not tracked, once somebody has `removed` it.
+/// Returns whether a no_track resource must stay absent, which it must once it has been `removed` externally.
 bool Claim::leaves_alone(const std::string &what, bool removed) {
   if (removed) absent_.made().left_alone.insert(what);
   return absent_ && absent_->left_alone.contains(what);
@@ -115,8 +115,8 @@ bool Claim::hold(const Resources &wanted, const std::string &owner) {
   return new_address;
 }
 
-/// Names lead to other interfaces now, or to none. Who is not told of it looks after
-/// that himself.
+/// Resolves the interface names again after they have changed. The owner of a master's claim without a `Completed`
+/// callback does that itself.
 void Claim::follow_names() {
   if (kind_ == Kind::resource && !completed_) return;
   if (!waits() && reconciler_.is_in_place(held())) return;
@@ -136,8 +136,8 @@ void Claim::shed(const Resources &wanted, const std::string &owner) {
 
 bool Claim::is_outdated() const { return !reconciler_.changes_ && generation_ != reconciler_.generation(); }
 
-// Left-over routes and rules are known only once they have been read: until then
-// their removal is asked for and may fail.
+// Stale routes and rules are known only once the monitor has read them. Until then their removal is requested anyway,
+// and may fail.
 void Claim::release(const Resources &resources, const std::string &owner) {
   auto removed = contents(reconciler_.resolve(resources, owner).held);
   const auto absent = [this](const auto &planned) { return !reconciler_.is_there(planned); };
@@ -209,7 +209,8 @@ void Reconciler::follow_routes() {
   const bool failed = !following;
   follows_routes_ = !failed;
   if (failed && !std::exchange(follow_failed_, failed))
-    log_.warning("Routes and rules that somebody else removes will not come back: {}", following.error().message());
+    log_.warning("Cannot monitor routes and rules, so deleted ones will not be restored: {}",
+                 following.error().message());
 }
 
 void Reconciler::send(Claim &claim, ResourceBatch request, const std::string &owner, Extent extent) {
@@ -224,7 +225,7 @@ void Reconciler::send(Claim &claim, ResourceBatch request, const std::string &ow
   asked->carried_out = socket_.send(std::move(request.batch), done);
 }
 
-/// What the kernel refuses to set is tried again, and logged when it is refused anew.
+/// Handles the kernel's reply. A refused resource is retried, and is logged only if its error is new.
 void Reconciler::learn(const Claim::Asked &asked, std::span<const netlink::RequestError> errors) {
   auto *claim = claims_.contains(asked.asker) ? asked.asker : nullptr;
   std::map<std::string, int> refused;
@@ -244,7 +245,7 @@ void Reconciler::learn(const Claim::Asked &asked, std::span<const netlink::Reque
   try_after(later);
 }
 
-/// After all that was missing has been asked for: what is not refused is there.
+/// Handles the reply to a request for all missing resources: each one that was not refused is now present.
 void Reconciler::note_success(Claim &claim, const Claim::Asked &asked, const std::map<std::string, int> &refused) {
   bool new_address = false;
   const auto look = [&](const auto &planned) {
@@ -269,14 +270,14 @@ void Reconciler::log_failure(const std::string &owner, const ResourceBatch::Subj
              subject.text, reason);
 }
 
-// What there is, and what there could be.
+// Whether a resource is present, and whether it can be set.
 
 bool Reconciler::is_there(const PlannedAddress &planned) const {
   return monitor_.picture().address(planned.address.key()) != nullptr;
 }
 
-// Until they are known they count as there; those of another protocol never are, and
-// setting one twice does no harm.
+// Routes and rules count as present until the monitor has read them. Those of another protocol are never found, but
+// setting one twice is harmless.
 bool Reconciler::is_there(const PlannedRoute &planned) const {
   return !monitor_.knows_routes() || monitor_.routes().find(planned.route) != nullptr;
 }
@@ -301,7 +302,7 @@ bool Reconciler::is_named(base::InterfaceIndex index, std::string_view name) con
   return link != nullptr && link->name == name;
 }
 
-/// Whether each is on the interface that has the name now.
+/// Returns whether each resource is on the link that currently has its interface name.
 bool Reconciler::is_in_place(const Resources &held) const {
   const auto is_there = [this](const PlannedAddress &planned) {
     return is_named(planned.address.link, planned.interface.view());

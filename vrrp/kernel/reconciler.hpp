@@ -1,23 +1,22 @@
-/// What our masters hold in the kernel, and putting back what others take away.
+/// Keeps the addresses, routes and rules of our masters in the kernel.
 ///
-/// Each instance has a Claim. While it holds addresses, routes and rules, one that
-/// somebody else deletes (a network manager, a person) is set again at once, without
-/// an election; when that happens too often (restore_limit.hpp) the claim's owner is
-/// told to step down. keepalived steps down the first time. What is not tracked is
-/// left alone until the next reload; what went because its interface was set down
-/// comes back with the interface. Our own removals, and routes that go with an address, do not count.
+/// Each instance has a claim (`Claim`). If a network manager or an operator deletes a resource that it holds, the
+/// resource is restored at once, without an election. If that happens too often (restore_limit.hpp), the instance is
+/// told to step down; keepalived steps down the first time. A no_track resource is not restored until the next reload.
+/// A resource that disappeared because its interface went down is restored when the interface comes up. Our own
+/// removals, and routes that disappear with an address, do not count.
 ///
-/// What the kernel refuses, or what has no interface yet, stays wanted: it is tried
-/// again when the host has changed, and every few seconds, for not every change is told
-/// (somebody else's route to a gateway). A refusal is logged once, not at each try.
+/// A resource that the kernel refuses, or whose interface is missing, is retried when the host changes. Refused ones
+/// are also retried every few seconds, because not every change is reported (such as another program's route to a
+/// gateway). A refusal is logged once, not at each retry.
 ///
-/// The host's own addresses stay what they were: first of their network, so that what
-/// leaves the host has them as source, even if ours were there before them.
+/// The host's own addresses are kept primary in their networks, even if a VIP was added first, so that they remain the
+/// source of outgoing packets.
 ///
-/// All changes of one call leave in one netlink batch. The kernel has carried out
-/// a batch of ordinary size when the call returns; failures are logged later.
+/// All changes of one call are sent in one netlink batch. The kernel has applied a batch of ordinary size when the call
+/// returns; failures are logged later.
 ///
-/// Thread: the protocol thread only. A Claim must not outlive its reconciler.
+/// Thread: the protocol thread only. A claim must not outlive its reconciler.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -48,22 +47,22 @@ namespace sempervivum::vrrp {
 
 class Reconciler;
 
-/// Resources as they meet the interfaces there are.
+/// Resources after their interface names have been resolved.
 struct Placed {
   Holdings held;
-  /// For want of an interface.
+  /// The resources whose interface is missing.
   Resources unplaced;
 };
 
 class Claim {
  public:
-  /// Somebody removes what is ours faster than it makes sense to put it back.
+  /// Called when a resource is removed externally too often to keep restoring it.
   using GiveUp = std::function<void(base::Instant now)>;
 
-  /// Whether what is held follows a master or is always there: for the words of the log.
+  /// Whether the resources belong to a master or are static. It selects the log messages.
   enum class Kind : std::uint8_t { resource, static_resource };
 
-  /// Addresses that had been missing are there at last: nobody knows yet where.
+  /// Called when missing addresses have been added at last, so that they can be announced.
   using Completed = std::function<void()>;
 
   Claim(Reconciler &reconciler, GiveUp give_up, Kind kind = Kind::resource, Completed completed = {});
@@ -71,37 +70,36 @@ class Claim {
   Claim &operator=(const Claim &) = delete;
   ~Claim();
 
-  /// From now on these are held, and no others: sets what is missing, removes
-  /// what is held and no longer named. `owner` names us in the log, and outlives
-  /// the claim. Returns whether an address was added.
+  /// Sets the missing resources of `wanted`, and removes the held ones that it does not have. `owner` is the name in
+  /// log messages, and must outlive this object. Returns whether an address was added.
   bool hold(const Resources &wanted, const std::string &owner);
-  /// Removes what is held and not among `wanted`; the first half of hold().
+  /// Removes the held resources that `wanted` does not have. This is the first half of hold().
   void shed(const Resources &wanted, const std::string &owner);
-  /// Whether an interface has changed since hold(): it may be another one of the same
-  /// name, and then hold() sets again what went with the old one. Not while plans change.
+  /// Returns whether an interface has changed since hold(). If it was recreated, hold() sets its resources again. The
+  /// result is false while a new plan is being applied.
   bool is_outdated() const;
-  /// Removes what is held, and those of `resources` that an earlier life left.
+  /// Removes the held resources, and those of `resources` that an earlier run has left.
   void release(const Resources &resources, const std::string &owner);
-  /// Sets again what is held, tracked and missing, however often it was removed.
+  /// Restores the held and tracked resources that are missing, regardless of the restore limit.
   void complete();
-  /// Calls `then` when the kernel has carried out what was asked for: at once if it has.
-  /// Only the last one given is called, and none after release() or the claim's end.
+  /// Calls `then` once the kernel has applied the last request, or at once if it has already. Only the latest callback
+  /// is called, and none after release() or destruction.
   void when_carried_out(std::function<void()> then);
-  /// What is wanted and cannot be had, each with the kernel's words for it.
+  /// Returns the wanted resources that cannot be set, each with its error text.
   std::vector<std::string> refusals() const;
-  /// Whether what others remove is put back; once it is again, all that is missing.
+  /// Sets whether externally removed resources are restored. Turning it on restores all missing ones.
   void set_insistent(bool insistent);
 
  private:
   friend class Reconciler;
   struct Asked;
-  /// What is wanted and not there, but for what somebody has just removed. Seldom any.
+  /// The wanted resources that are missing, except those about to be restored. There are rarely any.
   struct Absent {
-    /// Waits for an interface.
+    /// The resources that wait for an interface.
     Resources unplaced;
-    /// By describe(): what the kernel refused when it was asked last, and its errno.
+    /// The errno of each resource that the kernel refused in the last request, keyed by describe().
     std::map<std::string, int> refused;
-    /// By describe(): not tracked, and removed by somebody else.
+    /// The describe() texts of the no_track resources that were removed externally.
     std::set<std::string> left_alone;
   };
   void take(Placed placed);
@@ -122,9 +120,9 @@ class Claim {
   Holdings held_;
   base::Rare<Absent> absent_;
   std::uint64_t generation_ = 0;
-  /// The last one; null when the answer has come.
+  /// The last request; null once the kernel has replied.
   Asked *asked_ = nullptr;
-  /// By describe().
+  /// Keyed by describe().
   base::Rare<std::map<std::string, RestoreLimit>> limits_;
 };
 
@@ -134,27 +132,27 @@ class Reconciler {
   Reconciler(const Reconciler &) = delete;
   Reconciler &operator=(const Reconciler &) = delete;
 
-  /// Whether the kernel has answered for everything asked of it.
+  /// Returns whether the kernel has replied to all requests.
   bool idle() const { return socket_.idle(); }
-  /// Another number after each change of an interface.
+  /// Returns a number that increases with each change of an interface.
   std::uint64_t generation() const { return generation_; }
-  /// Sets soon whatever is wanted and not there, also what is not tracked: for a reload.
+  /// Schedules setting all missing resources, including no_track ones, for a reload.
   void compare();
-  /// Between the two calls names lead to interfaces of the next plan already, which the
-  /// claims of this one do not follow.
+  /// Between these two calls interface names may already refer to links of the next plan, so held resources are not
+  /// moved to follow them.
   void begin_change();
   void end_change();
-  /// These are the host's own: they are never removed, whoever holds them, and set without our mark.
+  /// Sets the host's own addresses. They are never removed, and are added without keepalived's protocol.
   void spare(std::set<OwnAddress> own) { spared_ = std::move(own); }
   const std::set<OwnAddress> &spared() const { return spared_; }
   bool spares(const PlannedAddress &address) const { return spared_.contains(OwnAddress{address}); }
-  /// Whether a claim has it.
+  /// Returns whether any claim holds the address.
   bool holds(const netlink::AddressKey &address) const;
 
  private:
   friend class Claim;
 
-  /// The least time between two tries because of news, and the time to the next without.
+  /// The retry delay after a netlink notification, and the retry interval without one.
   static constexpr base::Duration soon = std::chrono::milliseconds{50};
   static constexpr base::Duration later = std::chrono::seconds{2};
 
@@ -167,24 +165,24 @@ class Reconciler {
     bool has(const PlannedRoute &planned) const { return routes.contains(planned.route.key()); }
     bool has(const PlannedRule &planned) const { return rules.contains(planned.rule); }
   };
-  /// What has happened since the loop's last turn.
+  /// The changes since the last turn of the event loop.
   struct Gone {
     Removed all{};
     /// The part of `all` that we have not caused.
     Removed by_others{};
-    /// An interface has come up, or it is time: anything may be missing.
+    /// An interface has come up, or a retry is due, so any resource may be missing.
     bool everything = false;
-    /// Names lead to other interfaces now.
+    /// Interface names now refer to other links.
     bool names = false;
-    /// Interfaces on which an address of somebody else's came behind another.
+    /// The interfaces on which an address that is not ours was added as a secondary one.
     std::set<base::InterfaceIndex> overtaken{};
 
-    /// Whether it went with something else, not by somebody's will.
+    /// Returns whether the resource disappeared with an address, and was not deleted explicitly.
     bool explains(const PlannedRoute &planned) const;
     static bool explains(const PlannedAddress &) { return false; }
     static bool explains(const PlannedRule &) { return false; }
   };
-  /// Whether a request has all that a claim misses.
+  /// Whether a request covers all missing resources of a claim.
   enum class Extent : std::uint8_t { some, all_missing };
 
   Placed resolve(const Resources &wanted, const std::string &owner);
@@ -220,7 +218,7 @@ class Reconciler {
   netlink::Socket &socket_;
   netlink::Monitor &monitor_;
   base::Log log_;
-  /// Those that hold something.
+  /// The claims that hold a resource or wait for an interface.
   std::set<Claim *> claims_;
   std::uint64_t generation_ = 1;
   Gone gone_;
@@ -231,13 +229,14 @@ class Reconciler {
   /// Held routes that the kernel has dropped with an address. It does not report that; the monitor
   /// finds it out later by reading all routes.
   std::set<netlink::RouteKey> dropped_routes_;
-  /// Claims of which the kernel has refused something.
+  /// The claims with a resource that the kernel has refused.
   std::set<Claim *> refused_;
-  /// All claims are to be looked at, not only those.
-  bool changes_ = false;  // between begin_change() and end_change()
+  /// True between begin_change() and end_change().
+  bool changes_ = false;
+  /// The next retry covers all claims, not only the refused ones.
   bool compares_ = false;
   boost::asio::steady_timer again_;
-  /// When that is due.
+  /// The time of the next retry.
   std::optional<base::Instant> again_at_;
   event::OncePerTurn look_soon_;
   base::Lifeline lifeline_;

@@ -1,4 +1,4 @@
-// What becomes of a claim's resources when the host changes: see reconciler.hpp.
+// Restores resources when the host changes; see reconciler.hpp.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -16,13 +16,13 @@ bool has_come_up(const netlink::Change &change) {
   return changed != nullptr && !changed->before.is_up() && changed->after.is_up();
 }
 
-/// An address of somebody else's that came behind another of its network.
+/// Returns the address if the change adds a secondary address that is not ours, or else null.
 const netlink::Address *overtaken(const netlink::Change &change) {
   const auto *added = std::get_if<netlink::AddressAdded>(&change);
   return added != nullptr && is_foreign_follower(added->address) ? &added->address : nullptr;
 }
 
-/// The descriptions of the tracked resources that are among `removed`.
+/// Returns the descriptions of the tracked resources that are among `removed`.
 std::vector<std::string> tracked_among(const Resources &missing, const auto &removed) {
   std::vector<std::string> found;
   const auto add = [&](const auto &planned) {
@@ -34,7 +34,7 @@ std::vector<std::string> tracked_among(const Resources &missing, const auto &rem
   return found;
 }
 
-/// Whether addresses stay when the first of their network goes.
+/// Returns whether secondary addresses survive the removal of their primary.
 bool promotes_secondaries(const std::string &interface) {
   const auto is_set = [](const std::string &name) {
     const auto path = netlink::interface_setting(base::Family::ipv4, name, "promote_secondaries");
@@ -90,8 +90,8 @@ void Reconciler::note_dropped_routes(const Gone &gone) {
         dropped_routes_.insert(planned.route.key());
 }
 
-// Whether something has gone because somebody removed it or because its interface
-// went down is known only after the news that arrived together.
+// This runs after all notifications of a turn, because only they together show whether a resource was deleted or its
+// interface went down.
 void Reconciler::restore_all() {
   const auto now = base::Clock::now();
   auto gone = std::exchange(gone_, {});
@@ -128,7 +128,7 @@ void Reconciler::gather(Claim &claim, const std::vector<Planned> &held, const Go
   }
 }
 
-/// Of what the claim holds.
+/// Returns the held resources of the claim that must be restored.
 Resources Reconciler::missing(Claim &claim, const Gone &gone) const {
   Resources lost;
   gather(claim, claim.held().addresses, gone, lost.addresses);
@@ -138,27 +138,29 @@ Resources Reconciler::missing(Claim &claim, const Gone &gone) const {
 }
 
 void Reconciler::restore(Claim &claim, Resources missing, const Gone &gone, base::Instant now) {
-  const auto insists = [&](const std::string &what) { return insist(claim, what, now); };
-  if (!gone.everything && !std::ranges::all_of(tracked_among(missing, gone.by_others), insists))
+  const auto may_put_back = [&](const std::string &what) { return insist(claim, what, now); };
+  if (!gone.everything && !std::ranges::all_of(tracked_among(missing, gone.by_others), may_put_back))
     return claim.give_up_(now);
   send(claim, {nullptr, share(std::move(missing))}, *claim.owner_,
        gone.everything ? Extent::all_missing : Extent::some);
 }
 
-/// Whether this removal is answered by putting it back.
+/// Counts and logs an external removal. Returns whether the resource is to be restored now.
 bool Reconciler::insist(Claim &claim, const std::string &what, base::Instant now) {
   const bool static_resource = claim.kind_ == Claim::Kind::static_resource;
   if (claim.limit(what).removed(now) == Restore::put_back) {
-    static_resource ? log_.warning(messages::static_restored, what)
-                    : log_.warning("({}) {} was removed by somebody else: put back", *claim.owner_, what);
+    if (static_resource)
+      log_.warning(messages::static_restored, what);
+    else
+      log_.warning("({}) {} was removed by another process: restoring it", *claim.owner_, what);
     return true;
   }
   const auto window = std::chrono::duration_cast<std::chrono::seconds>(RestoreLimit::window).count();
   if (static_resource)
-    log_.warning("Static {} was removed by somebody else {} times within {} s: put back after that time", what,
-                 RestoreLimit::limit, window);
+    log_.warning("Static {} was removed by another process {} times within {} s: delaying its restore by that time",
+                 what, RestoreLimit::limit, window);
   else
-    log_.warning("({}) {} was removed by somebody else {} times within {} s: stepping down", *claim.owner_, what,
+    log_.warning("({}) {} was removed by another process {} times within {} s: stepping down", *claim.owner_, what,
                  RestoreLimit::limit, window);
   return false;
 }
@@ -170,7 +172,7 @@ void Reconciler::end_change() {
   if (gone_.names) look_soon_.ask();
 }
 
-// Trying again.
+// Retries.
 
 void Reconciler::compare() {
   compares_ = true;
@@ -189,7 +191,7 @@ void Reconciler::try_after(base::Duration pause) {
   }));
 }
 
-// What has just been asked for is not known to be there before the kernel has said so.
+// A retry waits for the kernel's pending replies, because until then a requested resource would seem to be missing.
 void Reconciler::try_again() {
   again_at_.reset();
   if (!socket_.idle() || (follows_routes_ && !monitor_.knows_routes())) return try_after(soon);
@@ -208,7 +210,7 @@ std::set<netlink::AddressKey> Reconciler::held_on(base::InterfaceIndex link) con
   return found;
 }
 
-/// Ours go behind the host's own: removed and set again in one request.
+/// Makes the host's own address primary again, by removing and re-adding our addresses in one request.
 void Reconciler::give_way(base::InterfaceIndex index) {
   const auto *link = monitor_.link(index);
   const auto networks = usurped_networks(index, held_on(index), monitor_.picture());
@@ -219,7 +221,8 @@ void Reconciler::give_way(base::InterfaceIndex index) {
       return planned.address.link == index && networks.contains(network_of(planned.address)) && is_there(planned);
     });
     for (const auto &planned : moved.addresses)
-      log_.info("({}) {} set again behind the host's own address of that network", *claim->owner_, describe(planned));
+      log_.info("({}) {} re-added, so that the host's own address is primary in that network", *claim->owner_,
+                describe(planned));
     const auto both = share(std::move(moved));
     if (both) send(*claim, {both, both}, *claim->owner_);
   }

@@ -21,8 +21,7 @@ bool contains(const std::array<int, Size> &codes, int code) {
   return std::ranges::find(codes, code) != codes.end();
 }
 
-// A route that the kernel did not take is not there to be removed either, and it
-// says so in as many ways as it has for refusing one.
+// Removing a route that the kernel never accepted fails with any of the errors with which it refuses to add one.
 constexpr std::array gone_address{EADDRNOTAVAIL, ENODEV};
 constexpr std::array gone_route{ESRCH, ENODEV, ENETUNREACH, EHOSTUNREACH, EINVAL, EOPNOTSUPP};
 constexpr std::array gone_rule{ENOENT, EINVAL};

@@ -1,8 +1,6 @@
-/// The netlink batch that changes what is held, and what each of its requests is
-/// about, so that a failure can be named.
+/// A netlink batch that removes and adds resources. It can map a failed request back to its resource.
 ///
-/// Removed first, in keepalived's order: rules, routes, addresses; then set:
-/// addresses, routes, rules.
+/// Removals come first, in keepalived's order: rules, routes, addresses. Additions follow: addresses, routes, rules.
 #pragma once
 
 #include <string>
@@ -21,19 +19,19 @@ class ResourceBatch {
 
   struct Subject {
     bool adding = false;
-    /// describe() of it.
+    /// The describe() text of the resource.
     std::string text;
-    /// RTM_NEWADDR …
+    /// The netlink message type, such as RTM_NEWADDR.
     std::string message;
-    /// What was asked for is so already: adding what exists, removing what is not there.
+    /// The error means that there was nothing to do: the added resource exists, or the removed one does not.
     bool harmless = false;
   };
-  /// Of request `index`, which the kernel refused with errno `code`. Outlives the batch.
+  /// Describes the requests, and outlives the batch. at() describes request `index`, which failed with errno `code`.
   class Subjects {
    public:
     Subjects(Holdings removed, Holdings added) : removed_{std::move(removed)}, added_{std::move(added)} {}
     Subject at(std::size_t index, int code) const;
-    /// What request `index` removes; nothing if it sets something.
+    /// Returns the resource that request `index` removes, or none if the request adds one.
     Resources removed_by(std::size_t index) const;
     const Resources &removed() const { return contents(removed_); }
     const Resources &added() const { return contents(added_); }

@@ -15,27 +15,27 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// How long instances wait for their links at start.
-constexpr auto patience = std::chrono::seconds{1};
+constexpr auto link_ready_timeout = std::chrono::seconds{1};
 
-/// What a virtual link on `base` hangs on: the kernel puts one over another on what is
-/// below both.
-base::InterfaceIndex wire_of(const netlink::Link &base) {
+/// Returns the lower link that a virtual link on `base` gets. The kernel does not stack macvlans and ipvlans, but uses
+/// the link below both.
+base::InterfaceIndex lowest_link_index(const netlink::Link &base) {
   return base.kind == "macvlan" || base.kind == "ipvlan" ? base.lower : base.index;
 }
 
-/// Whether it is as daemons of our kind make it, not an administrator for another one.
-bool is_usual(const netlink::Link &link) {
+/// Returns whether the link has the mode that keepalived uses. One with another mode was made by an administrator.
+bool has_keepalived_mode(const netlink::Link &link) {
   return link.kind == netlink::Ipvlan::name || link.detail == netlink::Macvlan{}.mode;
 }
 
-/// Whether the link there is the one that is wanted.
+/// Returns whether the existing link matches the plan.
 bool fits(const VirtualLinkPlan &plan, const netlink::Link &link, const netlink::Link &base) {
   const auto same_kind = [&link](const auto &kind) { return link.kind == kind.name && link.detail == kind.mode; };
   const bool same_hardware = plan.hardware.bytes().empty() || plan.hardware == link.address;
-  return std::visit(same_kind, plan.kind) && link.lower == wire_of(base) && same_hardware;
+  return std::visit(same_kind, plan.kind) && link.lower == lowest_link_index(base) && same_hardware;
 }
 
-/// The base's link-local address as the source of adverts; nothing else chooses it.
+/// Returns a copy of the base's link-local address for adverts. It is deprecated, so no other traffic selects it.
 PlannedAddress link_local_copy(const std::string &interface, const base::IpAddress &address) {
   constexpr std::uint8_t length = 64;
   auto copy = netlink::plain_address({}, address, length);
@@ -56,7 +56,7 @@ bool is_copied(const netlink::Address &address) {
 
 }  // namespace
 
-/// A link that is wanted, and what has been done about it.
+/// A planned link and its state.
 struct VirtualLinks::Holding {
   Holding(VirtualLinks &links, VirtualLinkPlan its_plan)
       : plan{std::move(its_plan)},
@@ -64,13 +64,13 @@ struct VirtualLinks::Holding {
         addresses{links.reconciler_, [](base::Instant) {}, Claim::Kind::static_resource} {}
 
   VirtualLinkPlan plan;
-  /// The base's link-local address as it last was, if the link has a copy.
+  /// The last known link-local address of the base, if the link has a copy of it.
   std::optional<base::IpAddress> copied;
   bool wanted = true;
-  /// The kernel has been asked for it and it is not there yet.
+  /// The link has been requested and is not up yet.
   bool asked = false;
   bool failed = false;
-  /// Of the link that has been made or taken over; 0: none.
+  /// The index of the created or reused link; 0 if there is none.
   base::InterfaceIndex index;
   RestoreLimit limit;
   event::Alarm again;
@@ -100,7 +100,7 @@ bool VirtualLinks::can_take(const VirtualLinkPlan &plan, const std::string &name
   return link == nullptr || is_ours(*link) || (base != nullptr && fits(plan, *link, *base));
 }
 
-/// The other name it has had since the wished one was taken: it keeps that.
+/// Returns the substitute name that the link already has because its configured name was taken. The link keeps it.
 std::optional<std::string> VirtualLinks::name_before(const VirtualLinkPlan &plan) const {
   for (const auto &[name, holding] : links_)
     if (!holding->plan.wished.empty() && holding->plan.wished == plan.name && holding->plan.owner == plan.owner)
@@ -133,7 +133,7 @@ void VirtualLinks::settle_names(Plan &plan) {
 void VirtualLinks::clear_up(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans) {
   for (const auto index : left) {
     const auto *link = monitor_.link(index);
-    if (link == nullptr || !is_usual(*link)) continue;
+    if (link == nullptr || !has_keepalived_mode(*link)) continue;
     if (std::ranges::find(plans, link->name, &VirtualLinkPlan::name) != plans.end()) continue;
     log_.info(messages::left_removed, "interface " + link->name);
     netlink::Batch batch;
@@ -150,24 +150,23 @@ void VirtualLinks::want(std::vector<VirtualLinkPlan> plans, std::function<void()
   for (auto &plan : plans) {
     auto &holding = links_[plan.name];
     if (!holding && !plan.wished.empty())
-      log_.warning("({}) there is another interface {}: the virtual one is called {}", plan.owner, plan.wished,
+      log_.warning("({}) interface {} already exists: naming the virtual interface {} instead", plan.owner, plan.wished,
                    plan.name);
     if (!holding)
       holding = std::make_unique<Holding>(*this, std::move(plan));
     else if (holding->plan != plan)
       adapt(*holding, std::move(plan));
     holding->wanted = true;
-    // One that somebody else has set down stays so.
+    // A link that was set down externally stays down, so it is not waited for.
     const bool was_there = monitor_.link(holding->index) != nullptr;
     look(*holding);
     if (!was_there && !is_settled(*holding)) awaited_.insert(holding->plan.name);
   }
-  if (ready_) impatience_.arm(base::Clock::now() + patience);
+  if (ready_) impatience_.arm(base::Clock::now() + link_ready_timeout);
   tell_if_ready();
 }
 
-// The kernel lets no two of them have one hardware address, so what must go for
-// another's sake cannot wait for drop_others().
+// The kernel refuses two links with the same MAC on a base, so conflicting links cannot wait for drop_others().
 void VirtualLinks::make_room(const std::vector<VirtualLinkPlan> &plans) {
   std::erase_if(links_, [&](const auto &entry) {
     const bool in_the_way = stands_in_the_way(entry.second->plan, plans);
@@ -176,7 +175,7 @@ void VirtualLinks::make_room(const std::vector<VirtualLinkPlan> &plans) {
   });
 }
 
-/// The same link, but otherwise set: as one that an earlier life left.
+/// Applies new settings to a link, which look() then treats like one from an earlier run.
 void VirtualLinks::adapt(Holding &holding, VirtualLinkPlan plan) {
   holding.plan = std::move(plan);
   holding.copied.reset();
@@ -206,9 +205,9 @@ void VirtualLinks::remove(const Holding &holding) {
   });
 }
 
-// Making.
+// Creating links.
 
-/// What there is to be done now.
+/// Creates, replaces or configures the link, as its current state requires.
 void VirtualLinks::look(Holding &holding) {
   const auto *base = monitor_.link(holding.plan.base);
   if (base == nullptr || holding.asked || !holding.wanted) return;
@@ -223,11 +222,11 @@ void VirtualLinks::look(Holding &holding) {
   finish(holding, *link);
 }
 
-// Somebody may have made it since names were settled.
+// A foreign interface may have taken the name since settle_names().
 void VirtualLinks::replace(Holding &holding, const netlink::Link &link) {
   if (!is_ours(link)) {
     if (!std::exchange(holding.failed, true))
-      log_.error("({}): Error creating VMAC interface: there is another interface {}", holding.plan.owner, link.name);
+      log_.error("({}): Error creating VMAC interface: interface {} already exists", holding.plan.owner, link.name);
     return;
   }
   netlink::Batch batch;
@@ -265,14 +264,13 @@ void VirtualLinks::set_up(const std::string &name, std::span<const netlink::Requ
   netlink::Batch batch;
   netlink::set_link_up(batch, name, true);
   const auto *base = plan.announces_base ? monitor_.link(plan.base) : nullptr;
-  // Its group is what can be set again without a change. Some lower links, bridges among
-  // them, become promiscuous by the virtual one without any message.
+  // Setting the base's group again changes nothing but triggers a notification. Some bases, such as bridges, become
+  // promiscuous for the virtual link without one.
   if (base != nullptr) netlink::set_link(batch, base->index, {.group = base->group});
   socket_.send(std::move(batch), {});
 }
 
-// Before the link comes up: then it would make an address, join groups and listen
-// to routers.
+// This must run before the link comes up, or it would generate an address, join groups and accept router adverts.
 void VirtualLinks::settle_ipv6(const VirtualLinkPlan &plan) {
   const auto set = [&](const char *setting, std::int64_t value) {
     const auto done = netlink::write_sysctl(netlink::interface_setting(base::Family::ipv6, plan.name, setting), value);
@@ -282,7 +280,7 @@ void VirtualLinks::settle_ipv6(const VirtualLinkPlan &plan) {
   if (plan.copies_link_local) set("accept_ra", 0);
 }
 
-/// It is there: made by us, or left by an earlier life.
+/// Completes the setup of a link that we have created or that an earlier run has left.
 void VirtualLinks::finish(Holding &holding, const netlink::Link &link) {
   holding.index = link.index;
   ours_.insert(link.index);
@@ -316,15 +314,14 @@ void VirtualLinks::hold_addresses(Holding &holding, const netlink::Link &link) {
   const auto *source =
       plan.copies_link_local && base != nullptr ? monitor_.picture().first_address(base->index, is_copied) : nullptr;
   if (source != nullptr) holding.copied = source->address;
-  // It stays when the base is without: adverts leave by the virtual link all the same.
+  // The copy stays if the base loses its address, because adverts are still sent on the virtual link.
   if (holding.copied) wanted.addresses.push_back(link_local_copy(link.name, *holding.copied));
   holding.addresses.hold(wanted, plan.owner);
 }
 
-// News.
+// Netlink notifications.
 
-// There may be a thousand links and a thousand news of each: what does not concern
-// a link costs it a comparison.
+// There may be a thousand links with many notifications each, so an unrelated one must cost a link only a comparison.
 void VirtualLinks::note(const netlink::Change &change) {
   if (links_.empty()) return;
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) note_link(added->link, false);
@@ -369,7 +366,7 @@ void VirtualLinks::lost(Holding &holding) {
   const auto now = base::Clock::now();
   holding.index = {};
   if (!holding.wanted || monitor_.link(holding.plan.base) == nullptr) return;
-  log_.warning("({}) VMAC interface {} was removed by somebody else", holding.plan.owner, holding.plan.name);
+  log_.warning("({}) VMAC interface {} was removed by another process", holding.plan.owner, holding.plan.name);
   if (holding.limit.removed(now) == Restore::put_back)
     look(holding);
   else

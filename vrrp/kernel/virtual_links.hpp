@@ -1,10 +1,10 @@
-/// The virtual MACs and ipvlans of our instances: made before the instances run,
-/// made again when they disappear, removed when nobody needs them.
+/// Manages the VMACs and ipvlans of the instances. It creates them before the instances start, recreates them when they
+/// disappear, and removes them when they are no longer needed.
 ///
-/// One that an earlier life left behind is taken over if it is what is wanted, and
-/// replaced or removed if it is not. Another's interface is never touched. A link that somebody else deletes comes back
-/// at once, but after a while only if that happens too often (restore_limit.hpp); it comes back too when its base
-/// interface does. Each link follows its base interface into and out of a VRF and an interface group.
+/// A link from an earlier run is reused if it matches the plan, and otherwise replaced or removed. Other interfaces are
+/// never touched. A link that is deleted externally is recreated at once, or after a delay if that happens too often
+/// (restore_limit.hpp). It is also recreated when its base interface reappears. Each link follows its base interface
+/// into and out of a VRF and an interface group.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -37,24 +37,23 @@ class VirtualLinks {
   VirtualLinks &operator=(const VirtualLinks &) = delete;
   ~VirtualLinks();
 
-  /// Gives those links another name whose own is that of somebody else's interface: an
-  /// address would be on that one, without virtual MAC.
+  /// Renames each planned link whose name belongs to a foreign interface. Otherwise the VIPs would be put on that
+  /// interface, without a virtual MAC.
   void settle_names(Plan &plan);
-  /// An earlier run has left these: whoever wants their names may have them.
+  /// Records the links that an earlier run has left as ours, so that their names can be reused.
   void recognise(const std::set<base::InterfaceIndex> &left) { ours_.insert(left.begin(), left.end()); }
-  /// Those of them that `plans` do not name are removed; the others may be taken over or replaced.
+  /// Removes the links of `left` that `plans` do not name. The others are reused or replaced later.
   void clear_up(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans);
-  /// Whether we made it, or an earlier run did.
+  /// Returns whether this run or an earlier one created the link.
   bool is_ours(const netlink::Link &link) const { return ours_.contains(link.index); }
-  /// Makes those of `plans` that are missing; others stay until drop_others(), if they
-  /// can be beside these.
-  /// `ready` is called once all are there, or cannot be, or a second has passed;
-  /// within the call if nothing has to be waited for. It replaces an earlier one.
+  /// Creates the missing links of `plans`. Other links stay until drop_others(), unless they conflict with these.
+  /// `ready` is called once every link is up or has failed, or after one second; it is called at once if there is
+  /// nothing to wait for. It replaces an earlier callback.
   void want(std::vector<VirtualLinkPlan> plans, std::function<void()> ready);
   void drop_others();
-  /// To be told of every change.
+  /// Must be called for every change.
   void note(const netlink::Change &change);
-  /// Removes them; with `keep` only forgets them.
+  /// Removes all links. With `keep` they stay in the kernel.
   void release(bool keep);
 
  private:
@@ -86,11 +85,11 @@ class VirtualLinks {
   Reconciler &reconciler_;
   event::Timers &timers_;
   base::Log log_;
-  /// By name.
+  /// Keyed by interface name.
   std::map<std::string, std::unique_ptr<Holding>> links_;
   std::set<base::InterfaceIndex> ours_;
   std::function<void()> ready_;
-  /// Names of those that `ready_` waits for.
+  /// The names of the links that `ready_` waits for.
   std::set<std::string> awaited_;
   event::Alarm impatience_;
   base::Lifeline lifeline_;
