@@ -10,15 +10,14 @@ namespace {
 
 constexpr auto default_table = "keepalived";
 
-/// Strict mode is RFC 9568's: a master that is not the owner accepts nothing, in
-/// version 3 unless it is told to.
+/// Strict mode follows RFC 9568: a master that is not the owner accepts nothing, unless version 3 has `accept`.
 bool accepts(const parser::VrrpInstance &instance) {
   if (parser::is_owner(instance)) return true;
   if (!instance.strict_mode.value_or(false)) return !instance.no_accept;
   return instance.version == parser::VrrpVersion::v3 && instance.accept && !instance.no_accept;
 }
 
-/// An interface that may come and go is matched by its name, unless that is not wanted.
+/// With dont_track_primary the interface may be recreated, so it is matched by name unless nftables_ifindex is set.
 void add_addresses(const InstancePlan &instance, bool prefers_index, FirewallPlan &firewall) {
   const bool by_name = !instance.track_primary && !prefers_index;
   for (const auto &planned : instance.resources().addresses) {

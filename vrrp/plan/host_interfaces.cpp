@@ -16,7 +16,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// Fills in the request's answer; returns 0 or the error.
+/// Runs an interface ioctl, which fills `request`. Returns 0 or the errno.
 int ask_kernel(const base::InterfaceName &interface, unsigned long question, ifreq &request) {
   const base::UniqueFd socket{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
   std::ranges::copy(interface.view().substr(0, IFNAMSIZ - 1), std::begin(request.ifr_name));
@@ -41,7 +41,7 @@ bool is_real_interface(const base::InterfaceName &interface) {
 
 }  // namespace
 
-// A thousand instances may share an interface.
+// The MTU is cached, because a thousand instances may share an interface.
 HostInterfaces this_host() {
   return {.mtu =
               [known = std::map<base::InterfaceName, std::size_t>{}](const auto &interface) mutable {

@@ -1,4 +1,4 @@
-/// What planning asks of the host's interfaces.
+/// The properties of the host's interfaces that planning needs.
 #pragma once
 
 #include <cstddef>
@@ -8,18 +8,18 @@
 
 namespace sempervivum::vrrp {
 
-/// Ethernet's, and what is assumed of interfaces that are not there yet.
+/// Ethernet's MTU, which is assumed for an interface that does not exist yet.
 inline constexpr std::size_t usual_mtu = 1500;
 
-/// By default those of no host at all.
+/// The defaults describe a host without interfaces.
 struct HostInterfaces {
-  /// How large a packet an interface takes, in bytes: that limits the addresses an advert lists.
+  /// Returns the MTU in bytes, which limits the number of VIPs in an advert.
   std::function<std::size_t(const base::InterfaceName &)> mtu = [](const auto &) { return usual_mtu; };
-  /// Whether there is one that is no virtual link such as we make: its name is taken.
+  /// Returns whether the name is taken by an interface that is neither a macvlan nor an ipvlan.
   std::function<bool(const base::InterfaceName &)> is_real = [](const auto &) { return false; };
 };
 
-/// As this host's kernel has them now, for one planning. Asking does not block.
+/// Returns functions that query this host's kernel without blocking. They cache, so use them for one plan only.
 HostInterfaces this_host();
 
 }  // namespace sempervivum::vrrp

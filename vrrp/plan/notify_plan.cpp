@@ -6,7 +6,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// Resolves commands into the places of a plan.
+/// Resolves commands and stores them in a plan.
 struct Filler {
   NotifyPlan &plan;
   const CommandResolver &resolve;
@@ -26,13 +26,13 @@ struct Filler {
   }
 };
 
-bool has_post_office(const parser::GlobalDefs &global) {
+bool can_send_mail(const parser::GlobalDefs &global) {
   return global.smtp_server && !global.notification_email.empty();
 }
 
 void set_mail(NotifyPlan &plan, const std::optional<bool> &own, const parser::GlobalDefs &global) {
   const bool wanted = own.value_or(global.smtp_alert_vrrp.value_or(global.smtp_alert.value_or(false)));
-  plan.mails = wanted && has_post_office(global);
+  plan.mails = wanted && can_send_mail(global);
   plan.mails_faults = !global.no_email_faults;
 }
 

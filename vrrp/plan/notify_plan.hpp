@@ -1,6 +1,6 @@
-/// Who is told of an instance's or a sync group's changes, and how: pure.
+/// Plans the notifications of an instance or a sync group. Pure.
 ///
-/// Keywords notify, notify_*, smtp_alert, notify_priority_changes.
+/// The keywords are notify, notify_*, smtp_alert and notify_priority_changes.
 #pragma once
 
 #include <array>
@@ -14,13 +14,13 @@
 
 namespace sempervivum::vrrp {
 
-/// Turns a configured command into one that may be run, or into nothing when it
-/// is missing or unsafe (the resolver has said why). `user` is the script's own
-/// keyword; a user on the command line itself outweighs it. Lives in daemon/.
+/// Turns a configured command into one that may run. If it is missing or insecure, the resolver logs why and returns
+/// nothing. `user` is the script's user keyword, which a user on the command's own line overrides. daemon/ implements
+/// it.
 using CommandResolver =
     std::function<std::optional<base::Command>(const parser::Command &, const std::optional<parser::Identity> &user)>;
 
-/// Commands by what happened; `any` (keyword notify) gets four more arguments.
+/// The script of each event. `any` is the keyword notify, and gets four more arguments.
 struct NotifyScriptsPlan {
   std::array<std::optional<base::Command>, event_count> by_event;
   std::optional<base::Command> any;
@@ -29,11 +29,11 @@ struct NotifyScriptsPlan {
 };
 
 struct NotifyPlan {
-  /// There if there is at least one: of thousands of instances few have any.
+  /// Allocated only if there is a script, to save memory with thousands of instances.
   base::Rare<NotifyScriptsPlan> scripts;
-  /// A deleted instance says DELETED rather than FAULT.
+  /// A deleted instance reports DELETED instead of FAULT.
   bool reports_deleted = false;
-  /// smtp_alert, and there is a server and somebody to write to.
+  /// smtp_alert is set, and there are a server and a recipient.
   bool mails = false;
   /// no_email_faults clears it.
   bool mails_faults = true;
@@ -41,9 +41,9 @@ struct NotifyPlan {
   bool tells_priority = false;
 
   const base::Command *of(Event event) const;
-  /// Of any event.
+  /// Returns the script for all events (keyword notify), or null.
   const base::Command *any() const;
-  /// Whether a script is run when it stops.
+  /// Returns whether a script runs at stop.
   bool tells_stop() const { return of(Event::stop) != nullptr || any() != nullptr; }
   void set(Event event, std::optional<base::Command> command);
   void set_any(std::optional<base::Command> command);

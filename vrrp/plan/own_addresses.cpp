@@ -16,7 +16,7 @@ bool is_of_kind(const Address &address, base::Family family) {
   return family == base::Family::ipv4 || address.address.is_link_local();
 }
 
-/// To the kernel an IPv6 address with this flag is a temporary one.
+/// For an IPv6 address the same flag means temporary.
 bool is_secondary(const Address &address) {
   return address.address.family() == base::Family::ipv4 && address.has(AddressFlag::secondary);
 }
@@ -82,7 +82,7 @@ std::optional<base::IpAddress> OwnAddresses::source(base::InterfaceIndex link, b
   return at == sources_.end() ? std::nullopt : std::optional{at->second};
 }
 
-// An own address that was set again may be secondary, behind a virtual one of its network.
+// An own address that was removed and added again may be secondary to a VIP in its network.
 const Address *OwnAddresses::primary(const Place &place) const {
   const auto link = place.first;
   const auto family = place.second;

@@ -1,12 +1,11 @@
-/// Which addresses of this host are its own, and not virtual ones: of any instance, or static.
+/// Tells the host's own addresses from virtual ones, which are the VIPs and the static addresses.
 ///
-/// Adverts come from an own address only (RFC 9568 sections 5.1.1.1 and 5.1.2.1). Which one
-/// that is, is looked up once for each interface, not once for each instance: there may be a
-/// thousand of them, with as many virtual addresses, on one interface.
+/// Adverts must come from an own address (RFC 9568 sections 5.1.1.1 and 5.1.2.1). That address is looked up once per
+/// interface and not per instance, because one interface may have a thousand instances and as many VIPs.
 ///
-/// An owner (priority 255) advertises the host's own address. What we have set ourselves is
-/// marked (IFA_PROTO, Linux 5.18) and is none. Where the kernel marks, an address without our
-/// mark is own even if a virtual one is the same, but another is preferred; older kernels do not tell.
+/// An address owner (priority 255) advertises the host's own address. Addresses that we have set carry our mark
+/// (IFA_PROTO, Linux 5.18) and are never own addresses. On such a kernel an unmarked address is an own address even if
+/// it equals a VIP, but other addresses are preferred as the source. Older kernels cannot make that distinction.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -25,24 +24,24 @@ namespace sempervivum::vrrp {
 
 class OwnAddresses {
  public:
-  /// `picture` outlives it.
+  /// `picture` must outlive this object.
   explicit OwnAddresses(const netlink::Picture &picture) : picture_{picture} {}
   OwnAddresses(const OwnAddresses &) = delete;
   OwnAddresses &operator=(const OwnAddresses &) = delete;
 
-  /// From now on the addresses of this plan are the virtual ones.
+  /// Takes the virtual addresses from a new plan.
   void adopt(const Plan &plan);
-  /// To be told of each change.
+  /// Must be called for every change.
   void note(const netlink::Change &change);
-  /// Looks again where something has changed; before anybody asks for a source. Returns whether one is another.
+  /// Recomputes the sources of changed interfaces; call it before source(). Returns whether any source has changed.
   bool update();
 
-  /// Whether somebody's adverts may depend on it: it is own, or configured as a source.
+  /// Returns whether adverts may depend on the address, because it is an own address or a configured source.
   bool matters(const netlink::Address &address) const;
   bool is_virtual(const netlink::Address &address) const;
   /// Returns whether the plan has it as a VIP or as a static address, on any interface.
   bool is_planned(const base::IpAddress &address) const;
-  /// The interface's own address: of IPv6 its link-local one. Nothing while it has none.
+  /// Returns the interface's own address, which for IPv6 is a link-local one, or nothing if it has none.
   std::optional<base::IpAddress> source(base::InterfaceIndex link, base::Family family) const;
 
  private:
@@ -51,11 +50,11 @@ class OwnAddresses {
   const netlink::Address *primary(const Place &place) const;
 
   const netlink::Picture &picture_;
-  /// The kernel tells who has set an address.
+  /// The kernel supports IFA_PROTO.
   bool marks_ = false;
-  /// Both sorted.
+  /// This vector and the next are sorted.
   std::vector<base::IpAddress> virtual_;
-  /// Of instances with priority 255.
+  /// The VIPs of instances with priority 255.
   std::vector<base::IpAddress> owned_;
   std::set<base::IpAddress> configured_;
   std::map<Place, base::IpAddress> sources_;

@@ -18,7 +18,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// Where the tracked objects of each kind are.
+/// The list of trackers for each TrackKind.
 constexpr std::array<std::vector<TrackedScript> InstancePlan::*, track_kind_count> tracked_lists{
     &InstancePlan::interfaces, &InstancePlan::scripts, &InstancePlan::files, &InstancePlan::processes,
     &InstancePlan::bfds};
@@ -62,7 +62,7 @@ Peer planned_peer(const parser::UnicastPeer &peer) {
 
 bool limits_ttl(const parser::UnicastPeer &peer) { return peer.min_ttl || peer.max_ttl; }
 
-/// The groups', then the global one.
+/// Returns the intervals of the garp_groups, followed by the global ones.
 std::vector<Pace> paces(const parser::Config &config) {
   const base::Duration none{0};
   std::vector<Pace> paces;
@@ -81,16 +81,16 @@ ReceiveBufferPlan receive_buffer(const parser::VrrpInstance &instance, const par
   using enum ReceiveBufferPlan::Unit;
   if (instance.kernel_rx_buf_size) return {bytes, *instance.kernel_rx_buf_size};
   if (!global.vrrp_rx_bufs_policy) return {};
-  constexpr std::uint32_t usual_multiplier = 3;
+  constexpr std::uint32_t default_multiplier = 3;
   const auto &policy = *global.vrrp_rx_bufs_policy;
   if (policy.bytes) return {bytes, *policy.bytes};
-  return {policy.mtu ? mtu : advert, global.vrrp_rx_bufs_multiplier.value_or(usual_multiplier)};
+  return {policy.mtu ? mtu : advert, global.vrrp_rx_bufs_multiplier.value_or(default_multiplier)};
 }
 
-/// keepalived leaves the hop limit of IPv6 to the kernel, whose default this is.
-std::uint8_t usual_unicast_ttl(base::Family family) { return family == base::Family::ipv4 ? required_ttl : 64; }
+/// keepalived leaves the IPv6 hop limit to the kernel, whose default is 64.
+std::uint8_t default_unicast_ttl(base::Family family) { return family == base::Family::ipv4 ? required_ttl : 64; }
 
-/// How the instance's adverts go and come, but for authentication.
+/// Plans how the instance sends and receives adverts, except for authentication.
 void plan_wire(const parser::VrrpInstance &instance, const parser::GlobalDefs &global, InstancePlan &plan) {
   plan.multicast_group = multicast_group(instance, global);
   const bool unicast = !instance.unicast_peer.empty();
@@ -98,7 +98,7 @@ void plan_wire(const parser::VrrpInstance &instance, const parser::GlobalDefs &g
   plan.track_source = instance.track_src_ip;
   for (const auto &peer : instance.unicast_peer) plan.peers.push_back(planned_peer(peer));
   plan.fault_without_peer = instance.unicast_fault_no_peer;
-  if (plan.unicast()) plan.ttl = instance.unicast_ttl.value_or(usual_unicast_ttl(instance.family));
+  if (plan.unicast()) plan.ttl = instance.unicast_ttl.value_or(default_unicast_ttl(instance.family));
   plan.check_unicast_source = instance.check_unicast_src || global.vrrp_check_unicast_src ||
                               std::ranges::any_of(instance.unicast_peer, limits_ttl);
   plan.checksum = *instance.v3_checksum_as_v2 ? ChecksumScope::message_only : ChecksumScope::with_pseudo_header;
@@ -107,7 +107,7 @@ void plan_wire(const parser::VrrpInstance &instance, const parser::GlobalDefs &g
   plan.skip_check_addresses = *instance.skip_check_adv_addr;
 }
 
-/// What authentication adds to an advert.
+/// Returns the bytes that authentication adds to an advert.
 std::size_t authentication_size(const InstancePlan &plan) {
   if (plan.hmac) return hmac_trailer_size;
   return plan.auth == AuthType::ah ? ah_header_size : 0;
@@ -200,17 +200,17 @@ class Planner {
 
   void limit_addresses(InstancePlan &plan) {
     const auto count = plan.addresses.size();
-    const auto room =
+    const auto capacity =
         address_room(host_.mtu(plan.base_interface), plan.router.version, plan.family, authentication_size(plan));
-    if (count <= room) return;
+    if (count <= capacity) return;
     remarks_.push_back(fmt::format(
         "({}) Number of VIPs ({}) exceeds maximum/space available in packet (max {} addresses) - excess moved to eVIPs",
-        plan.name, count, room));  // [k]
-    for (auto at = room; at < count; ++at) plan.excluded.push_back(plan.addresses[at]);
-    plan.addresses.resize(room);
+        plan.name, count, capacity));  // [k]
+    for (auto at = capacity; at < count; ++at) plan.excluded.push_back(plan.addresses[at]);
+    plan.addresses.resize(capacity);
   }
 
-  /// `own` needs none: its hardware address is seen with every advert.
+  /// The interface `own` needs no extra GARPs, because switches see its MAC in every advert.
   void plan_extra(const parser::VrrpInstance &instance, const std::string &own, InstancePlan &plan) const {
     const auto &given = instance.garp_extra_if ? instance.garp_extra_if : config_.global.vrrp_garp_extra_if;
     plan.extra.interval = given ? given->interval.value_or(base::Duration::zero()) : base::Duration::zero();

@@ -1,8 +1,8 @@
-/// What the VRRP process has to run: the configuration reduced to decisions.
+/// The plan that the VRRP process runs.
 ///
-/// make_plan() turns the parsed file into plain values in which every default is
-/// filled in, every script resolved and every name that refers to another object
-/// looked up. The engine runs a Plan; a reload is the difference between two.
+/// make_plan() turns the parsed configuration into plain values, with every default filled in, every script resolved
+/// and every reference to another object looked up. The engine runs a Plan, and a reload applies the difference between
+/// two.
 #pragma once
 
 #include <compare>
@@ -34,7 +34,7 @@ namespace sempervivum::vrrp {
 
 struct TrackedScript {
   std::string name;
-  /// 0: a failure is a fault.
+  /// With weight 0 a failure is a fault.
   int weight = 0;
   bool reverse = false;
 
@@ -43,39 +43,39 @@ struct TrackedScript {
 
 using TrackedInterface = TrackedScript;
 
-/// What makes two instances the same across a reload: not the name.
+/// Identifies an instance across a reload. The name is not part of it.
 struct InstanceKey {
   base::Vrid vrid;
   base::Family family = base::Family::ipv4;
-  /// As configured, below any virtual link.
+  /// The configured interface, below any virtual link.
   base::InterfaceName interface;
   std::optional<base::IpAddress> unicast_source;
   bool unicast = false;
-  /// Whether adverts go out of a virtual link.
+  /// Adverts are sent on a virtual link.
   bool virtual_link = false;
 
   auto operator<=>(const InstanceKey &) const = default;
 };
 
-/// old_unicast_checksum: v3 unicast checksums over IPv4 as keepalived before 1.3.6
-/// made them, never, or once a peer is heard that does.
+/// old_unicast_checksum: whether v3 unicast adverts over IPv4 use the checksum of keepalived before 1.3.6 always,
+/// never, or once a peer is seen to use it.
 using OldChecksum = parser::OldUnicastChecksum;
 
-/// garp_extra_if: who is announced besides, and how often.
+/// garp_extra_if: the other interfaces that get periodic GARPs, and their interval.
 struct ExtraPlan {
   base::Duration interval{0};
-  /// Those with addresses that are meant; none: nobody.
+  /// The selected interfaces that have VIPs; may be empty.
   std::vector<std::string> interfaces;
 
   bool operator==(const ExtraPlan &) const = default;
 };
 
-/// How large the receive buffer of adverts is to be for this instance's sake
-/// (vrrp_rx_bufs_policy, vrrp_rx_bufs_multiplier, kernel_rx_buf_size).
+/// The receive buffer size that an instance requests for its advert socket (vrrp_rx_bufs_policy,
+/// vrrp_rx_bufs_multiplier, kernel_rx_buf_size).
 struct ReceiveBufferPlan {
   enum class Unit : std::uint8_t { none, bytes, mtu, advert };
   Unit unit = Unit::none;
-  /// Of units.
+  /// The size, in `unit`.
   std::uint32_t count = 0;
 
   bool operator==(const ReceiveBufferPlan &) const = default;
@@ -83,40 +83,40 @@ struct ReceiveBufferPlan {
 
 struct InstancePlan {
   std::string name;
-  /// Where adverts come and go: as configured, or a virtual link on it.
+  /// The interface for adverts: the configured one, or a virtual link on it.
   base::InterfaceName interface;
-  /// As configured; source addresses are read from it.
+  /// The configured interface, which provides the source address.
   base::InterfaceName base_interface;
-  /// The VRF in which unicast adverts travel that no interface is configured for; mostly empty.
+  /// The VRF of a unicast instance without an interface; usually empty.
   base::InterfaceName vrf;
   base::Family family = base::Family::ipv4;
   RouterConfig router;
-  /// mcast_src_ip or unicast_src_ip; else the interface's own address.
+  /// mcast_src_ip or unicast_src_ip. If it is empty, the interface's own address is used.
   std::optional<base::IpAddress> source;
-  /// track_src_ip: fault while the configured source is not on the interface.
+  /// track_src_ip: the instance is in fault while the configured source address is missing.
   bool track_source = false;
   base::IpAddress multicast_group;
-  /// Unicast if there is any.
+  /// The instance uses unicast if it has any peer.
   std::vector<Peer> peers;
   std::uint8_t ttl = required_ttl;
   ReceiveBufferPlan receive_buffer;
-  /// Set by check_unicast_src and by any peer's limits.
+  /// Set by check_unicast_src, and by the TTL limits of any peer.
   bool check_unicast_source = false;
-  /// unicast_fault_no_peer: without peers a fault instead of multicast.
+  /// unicast_fault_no_peer: without peers the instance is in fault instead of using multicast.
   bool fault_without_peer = false;
   ChecksumScope checksum = ChecksumScope::with_pseudo_header;
   OldChecksum old_checksum = OldChecksum::automatic;
   AuthType auth = AuthType::none;
-  /// The password, of PASS as of AH.
+  /// The password, for both PASS and AH.
   AuthData auth_data{};
   base::Rare<HmacConfig> hmac{};
   bool skip_check_addresses = false;
   /// dont_track_primary clears it.
   bool track_primary = true;
-  /// What adverts list; never more than they have room for.
+  /// The VIPs in the adverts. Those that do not fit into an advert are in `excluded`.
   std::vector<PlannedAddress> addresses;
   std::vector<PlannedAddress> excluded;
-  /// Other addresses stay when the first of their prefix is removed.
+  /// Secondary addresses stay when the primary address of their network is removed.
   bool promote_secondaries = false;
   ExtraPlan extra;
   std::vector<PlannedRoute> routes;
@@ -128,7 +128,7 @@ struct InstancePlan {
   std::vector<TrackedScript> bfds;
   /// The trackers that the configuration names and that have no effect, such as a script that must not run.
   std::vector<std::string> dropped_trackers;
-  /// fast_takeover: the end of a BFD session with the master is the master's.
+  /// fast_takeover: the master counts as down when the BFD session with it goes down.
   bool fast_takeover = false;
   /// The option --await-link, whether or not it applies to this instance.
   AwaitLink await_link = AwaitLink::off;
@@ -139,7 +139,7 @@ struct InstancePlan {
   bool awaits_link() const;
   bool unicast() const { return !peers.empty(); }
   bool tracks(TrackKind kind, std::string_view object) const;
-  /// Advertised and excluded addresses, routes and rules.
+  /// Returns the advertised and excluded VIPs, the routes and the rules.
   Resources resources() const;
   bool operator==(const InstancePlan &) const = default;
 };
@@ -167,11 +167,11 @@ struct GroupPlan {
   bool operator==(const GroupPlan &) const = default;
 };
 
-/// The spacing of announcements (garp_interval, gna_interval) on some interfaces; 0: none.
+/// The minimum time between announcements (garp_interval, gna_interval) on some interfaces; 0 means no limit.
 struct Pace {
   base::Duration ipv4{0};
   base::Duration ipv6{0};
-  /// Together; empty: on each interface that no other pace names.
+  /// The interfaces that share the intervals. If empty, they apply separately to each interface in no garp_group.
   std::vector<std::string> interfaces;
 
   bool operator==(const Pace &) const = default;
@@ -181,38 +181,38 @@ struct Plan {
   std::vector<ScriptPlan> scripts;
   std::vector<InstancePlan> instances;
   TrackerPlan trackers;
-  /// Somebody reads what happens from a FIFO.
+  /// A notify FIFO is configured.
   bool tells_fifos = false;
   /// fifo_write_vrrp_states_on_reload
   bool repeats_states_at_reload = false;
   std::vector<VirtualLinkPlan> links{};
   FirewallPlan firewall{};
-  /// What is there whoever is master.
+  /// The static addresses, routes and rules, which are set in every state.
   std::vector<StaticPlan> static_resources{};
-  /// How long after the start, and after the host's, nothing is sent or heard; 0: not.
+  /// No adverts are sent or received for this long after the daemon's start and the host's boot, respectively.
   base::Duration startup_delay{0};
   base::Duration delay_after_boot{0};
   bool logs_unknown_vrids = false;
   /// disable_local_igmp
   bool reports_no_local_groups = false;
-  /// Spacing of announcements; at most one without interfaces, for all the others.
+  /// The GARP intervals. At most one entry has no interfaces, and applies to all others.
   std::vector<Pace> paces{};
-  /// What cannot be run and why, for the log; it is left out.
+  /// Log messages for the parts of the configuration that cannot be used and are left out.
   std::vector<std::string> left_out{};
   std::vector<GroupPlan> groups{};
-  /// What cannot be as it is configured, each one log line.
+  /// Log messages for the settings that had to be adjusted.
   std::vector<std::string> remarks{};
 
   bool operator==(const Plan &) const = default;
 };
 
-/// What follows the master is of no use on an interface that is down, whatever weight
-/// that has elsewhere. `own_link` is the instance's virtual link, or empty.
+/// Tracks the interfaces of the instance's VIPs, routes and rules with weight 0, replacing any configured weight,
+/// because those resources are useless on an interface that is down. `own_link` is the instance's virtual link, or
+/// empty.
 void track_resources(InstancePlan &instance, std::string_view own_link);
 
-/// Scripts nobody tracks, and trackers whose script is disabled, are left out.
-/// `names` are those that lines of routes and rules may use. Addresses that an advert has
-/// no room for become excluded ones, as with keepalived.
+/// Untracked scripts, and trackers whose script is disabled, are left out. `names` are the iproute2 names that routes
+/// and rules may use. VIPs that do not fit into an advert become excluded VIPs, as in keepalived.
 Plan make_plan(const parser::Config &config, const CommandResolver &resolve,
                const netlink::IprouteNames &names = netlink::IprouteNames{}, const KeyReader &read_key = no_key_files,
                const HostInterfaces &host = {});

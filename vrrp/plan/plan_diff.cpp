@@ -15,7 +15,7 @@ Index index_by_key(const std::vector<InstanceKey> &keys) {
   return index;
 }
 
-/// Pairs what is on both sides; the rest is removed or added.
+/// Pairs the instances in order. Unpaired ones are removed or added.
 void match(const std::vector<std::size_t> &before, const std::vector<std::size_t> &after, PlanDiff &result) {
   const auto kept = std::min(before.size(), after.size());
   for (std::size_t at = 0; at < kept; ++at) result.kept.emplace_back(before[at], after[at]);

@@ -1,7 +1,7 @@
-/// A reload as the difference between the instances of two plans: pure.
+/// Computes which instances a reload removes, adds and keeps. Pure.
 ///
-/// Instances are matched by InstanceKey (VRID, family, interface, unicast or
-/// not), never by name, so renaming one moves nothing.
+/// Instances are matched by InstanceKey (VRID, family, interface, unicast or not) and never by name, so renaming an
+/// instance causes no failover.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@ struct PlanDiff {
   std::vector<std::size_t> removed;
   /// Indices into the new plan.
   std::vector<std::size_t> added;
-  /// (old, new) of instances that go on, changed or not.
+  /// The old and the new index of each instance that stays, whether or not it has changed.
   std::vector<std::pair<std::size_t, std::size_t>> kept;
 };
 

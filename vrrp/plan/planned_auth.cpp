@@ -77,7 +77,7 @@ OrProblem<std::vector<HmacKey>> keys_of(const parser::AuthHmac &hmac, const KeyR
       return base::unexpected(
           fmt::format("key {} has {} bytes, not {} to {}", key.id, secret->size(), shortest_key, longest_key));
     if (std::ranges::find(keys, key.id, &HmacKey::id) != keys.end())
-      return base::unexpected(fmt::format("key {} is there twice", key.id));
+      return base::unexpected(fmt::format("key {} is defined twice", key.id));
     keys.push_back({key.id, std::move(*secret)});
   }
   return keys;

@@ -1,4 +1,4 @@
-/// How an instance's adverts are authenticated, from the parsed file.
+/// Plans the authentication of an instance's adverts.
 #pragma once
 
 #include <functional>
@@ -12,10 +12,10 @@
 
 namespace sempervivum::vrrp {
 
-/// The content of the file a key is in, or why it may not be used. Lives in daemon/.
+/// Returns the content of a key file, or why it must not be used. daemon/ implements it.
 using KeyReader = std::function<base::Expected<std::string, std::string>(const std::string &path)>;
 
-/// Where there are no files to read from.
+/// A KeyReader for callers that cannot read files.
 inline base::Expected<std::string, std::string> no_key_files(const std::string &path) {
   return base::unexpected(path + " cannot be read here");
 }
@@ -28,8 +28,8 @@ struct PlannedAuth {
   std::optional<std::string> problem;
 };
 
-/// auth_hmac replaces authentication. A key that is not 32 to 64 bytes long, a key
-/// number that is there twice and an active_key that is not there turn it off.
+/// auth_hmac replaces the authentication block. It is disabled if a key is not 32 to 64 bytes long, if a key id is
+/// defined twice, or if active_key is not defined.
 PlannedAuth planned_auth(const parser::VrrpInstance &instance, const KeyReader &read);
 
 }  // namespace sempervivum::vrrp

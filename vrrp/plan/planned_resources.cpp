@@ -14,9 +14,9 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-constexpr auto usual_interface = "eth0";
+constexpr auto default_static_interface = "eth0";
 
-/// In the order of their first mention; the empty one first.
+/// Returns the track groups in the order of their first use, after the empty name.
 std::vector<std::string> groups(const parser::Config &config) {
   std::vector<std::string> names{""};
   const auto add = [&names](const auto &lines) {
@@ -95,7 +95,7 @@ PlannedAddress planned_address(const parser::VirtualAddress &line, const std::st
 }  // namespace
 
 std::vector<StaticPlan> static_plans(const parser::Config &config, RoutePlanner &routes) {
-  const auto interface = config.global.default_interface.value_or(usual_interface);
+  const auto interface = config.global.default_interface.value_or(default_static_interface);
   const auto place = [&interface](const parser::VirtualAddress &line) { return line.dev.value_or(interface); };
   std::vector<StaticPlan> plans;
   for (const auto &group : groups(config)) {

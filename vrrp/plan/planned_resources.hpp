@@ -1,5 +1,4 @@
-/// From the lines of virtual_ipaddress, virtual_routes and virtual_rules, and of static_ipaddress,
-/// static_routes and static_rules, to what the kernel is asked for.
+/// Turns virtual_ipaddress, virtual_routes, virtual_rules and their static counterparts into kernel resources.
 #pragma once
 
 #include <functional>
@@ -13,16 +12,15 @@
 
 namespace sempervivum::vrrp {
 
-/// The interface a line's address is put on.
+/// Returns the interface for the address of a line.
 using Placing = std::function<std::string(const parser::VirtualAddress &line)>;
 
-/// keepalived's choices for what a line leaves open: scope global, no broadcast
-/// address, the instance's interface; IPv6 without duplicate detection, and a
-/// /128 deprecated so that nothing chooses it as source. The kernel is told the
-/// address is keepalived's (IFA_PROTO 18, since 2.3.2).
+/// The defaults are keepalived's: scope global, no broadcast address and the instance's interface. IPv6 addresses skip
+/// duplicate address detection, and a /128 is deprecated so that it is not selected as a source. Each address is marked
+/// as keepalived's (IFA_PROTO 18, as in keepalived since 2.3.2).
 std::vector<PlannedAddress> planned_addresses(const std::vector<parser::VirtualAddress> &lines, const Placing &place);
 
-/// Plans routes and rules, one owner's after the other, and gathers what has to be left out.
+/// Plans the routes and rules of one owner after another, and collects the errors of the lines that are left out.
 class RoutePlanner {
  public:
   explicit RoutePlanner(const netlink::IprouteNames &names) : names_{names} {}
@@ -30,7 +28,7 @@ class RoutePlanner {
   /// `owner` is the instance's name, or "static".
   std::vector<PlannedRoute> routes(const std::string &owner, const std::vector<parser::Route> &lines);
   std::vector<PlannedRule> rules(const std::string &owner, const std::vector<parser::Rule> &lines);
-  /// "(VI_1) route 10.20.0.0/16: there is no routing table nonsense"
+  /// Returns texts such as "(VI_1) route 10.20.0.0/16: there is no routing table nonsense".
   const std::vector<std::string> &left_out() const { return left_out_; }
 
  private:
@@ -39,19 +37,19 @@ class RoutePlanner {
   std::vector<std::string> left_out_;
 };
 
-/// What is restored under the same conditions.
+/// The static resources of one track_group, which are restored under the same conditions.
 struct StaticPlan {
-  /// Its track_group; empty for what names none.
+  /// The track_group; empty for the resources without one.
   std::string group;
-  /// The group's instances; none: it is restored always.
+  /// The instances of the group. If there are none, the resources are always restored.
   std::vector<std::string> members;
   Resources resources;
 
   bool operator==(const StaticPlan &) const = default;
 };
 
-/// One for what names no group, then one for each group that is named. An address
-/// without an interface is on default_interface, else on eth0.
+/// Returns a plan for the resources without a track_group, then one for each group in use. An address without an
+/// interface goes on default_interface, or else on eth0.
 std::vector<StaticPlan> static_plans(const parser::Config &config, RoutePlanner &routes);
 
 }  // namespace sempervivum::vrrp

@@ -25,12 +25,12 @@ constexpr std::array<std::string_view, 6> kind_words{
     "routing table", "routing protocol", "scope", "realm", "value of the DS field", "interface group",
 };
 
-/// Reads the names in a line: turns them into numbers and remembers the first that means nothing.
-class RouteWords {
+/// Converts the names in a line to numbers, and keeps the first error.
+class RouteNameResolver {
  public:
-  explicit RouteWords(const netlink::IprouteNames &names) : names_{names} {}
+  explicit RouteNameResolver(const netlink::IprouteNames &names) : names_{names} {}
 
-  /// `otherwise` if it is not given.
+  /// Returns `otherwise` if there is no text.
   std::uint32_t number(Kind kind, const std::optional<std::string> &text, std::uint32_t otherwise = 0) {
     if (!text) return otherwise;
     const auto found = names_.find(kind, *text);
@@ -38,7 +38,7 @@ class RouteWords {
     return found.value_or(otherwise);
   }
 
-  /// The same for what is one byte long.
+  /// Like number(), for a value of one byte.
   std::uint8_t octet(Kind kind, const std::optional<std::string> &text, std::uint8_t otherwise = 0) {
     const auto found = number(kind, text, otherwise);
     if (found > std::numeric_limits<std::uint8_t>::max())
@@ -46,7 +46,7 @@ class RouteWords {
     return static_cast<std::uint8_t>(found);
   }
 
-  /// "[SOURCE/]REALM" as NextHop::realms has it.
+  /// Parses "[SOURCE/]REALM" into the format of NextHop::realms.
   std::uint32_t realms(const std::optional<std::string> &text) {
     constexpr std::uint32_t largest = 0xffff;
     if (!text) return 0;
@@ -58,12 +58,12 @@ class RouteWords {
     return source << 16 | destination;
   }
 
-  /// Notes why the line cannot be used; the first reason counts.
+  /// Records why the line cannot be used. Only the first reason is kept.
   void refuse(std::string why) {
     if (problem_.empty()) problem_ = std::move(why);
   }
 
-  /// What was planned, if nothing was refused.
+  /// Returns `planned`, or the recorded error.
   template <class Planned>
   base::Expected<Planned, std::string> finish(const Planned &planned) const {
     if (problem_.empty()) return planned;
@@ -80,8 +80,8 @@ netlink::Prefix to_prefix(const parser::Prefix &prefix) { return {prefix.address
 
 // Routes.
 
-constexpr base::Duration least_rtt = std::chrono::milliseconds{200};
-/// How many of the kernel's units a millisecond has.
+constexpr base::Duration min_route_rtt = std::chrono::milliseconds{200};
+/// The kernel's units per millisecond.
 constexpr std::uint32_t rtt_units = 8;
 constexpr std::uint32_t rttvar_units = 4;
 constexpr std::uint32_t rto_units = 1;
@@ -107,7 +107,7 @@ constexpr std::array route_types{
     netlink::RouteType::nat,         netlink::RouteType::xresolve,
 };
 
-std::uint8_t usual_scope(netlink::RouteType type) {
+std::uint8_t default_route_scope(netlink::RouteType type) {
   using enum netlink::RouteType;
   if (type == local || type == nat) return RT_SCOPE_HOST;
   return type == broadcast || type == multicast || type == anycast ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
@@ -121,7 +121,7 @@ netlink::RouteInsert insertion(const parser::Route &line, netlink::RouteType typ
 
 // Encapsulation.
 
-/// Numbers between separators; nothing if one of them is none or greater than `limit`.
+/// Parses numbers between separators. Returns nothing if one is malformed or greater than `limit`.
 std::optional<std::vector<std::uint32_t>> numbers_between(std::string_view text, char separator, int base,
                                                           std::uint32_t limit) {
   std::vector<std::uint32_t> numbers;
@@ -135,17 +135,17 @@ std::optional<std::vector<std::uint32_t>> numbers_between(std::string_view text,
   }
 }
 
-netlink::Encap mpls(const parser::Encapsulation &given, RouteWords &words) {
+netlink::Encap mpls(const parser::Encapsulation &given, RouteNameResolver &resolver) {
   constexpr std::uint32_t largest_label = (1U << 20) - 1;
   auto labels = numbers_between(given.label.value_or(""), '/', 10, largest_label);
-  if (!labels) words.refuse("encap mpls wants labels up to 1048575 with / between them");
+  if (!labels) resolver.refuse("encap mpls needs labels up to 1048575, separated by /");
   return netlink::MplsEncap{labels.value_or(std::vector<std::uint32_t>{}), given.ttl.value_or(0)};
 }
 
-netlink::Encap ila(const parser::Encapsulation &given, RouteWords &words) {
+netlink::Encap ila(const parser::Encapsulation &given, RouteNameResolver &resolver) {
   const auto parts = numbers_between(given.label.value_or(""), ':', 16, 0xffff);
   if (!parts || parts->size() != 4) {
-    words.refuse("encap ila wants a locator of four hexadecimal numbers");
+    resolver.refuse("encap ila needs a locator of four hexadecimal numbers");
     return {};
   }
   std::uint64_t locator = 0;
@@ -153,39 +153,39 @@ netlink::Encap ila(const parser::Encapsulation &given, RouteWords &words) {
   return netlink::IlaEncap{locator};
 }
 
-netlink::Encap encapsulation(const std::optional<parser::Encapsulation> &given, RouteWords &words) {
+netlink::Encap encapsulation(const std::optional<parser::Encapsulation> &given, RouteNameResolver &resolver) {
   using Given = parser::Encapsulation::Kind;
   if (!given) return {};
-  if (given->kind == Given::mpls) return mpls(*given, words);
-  if (given->kind == Given::ila) return ila(*given, words);
+  if (given->kind == Given::mpls) return mpls(*given, resolver);
+  if (given->kind == Given::ila) return ila(*given, resolver);
   return netlink::IpEncap{.family = given->kind == Given::ip ? base::Family::ipv4 : base::Family::ipv6,
                           .id = given->id.value_or(0),
                           .destination = given->dst,
                           .source = given->src,
-                          .tos = words.octet(Kind::dsfield, given->tos),
+                          .tos = resolver.octet(Kind::dsfield, given->tos),
                           .ttl = given->ttl.value_or(0),
                           .flags = given->flags.value_or(0)};
 }
 
 // Hops.
 
-void add_hop(const parser::NextHop &given, RouteWords &words, PlannedRoute &planned) {
+void add_hop(const parser::NextHop &given, RouteNameResolver &resolver, PlannedRoute &planned) {
   planned.route.hops.push_back({.gateway = given.via,
                                 .weight = given.weight.value_or(1),
                                 .onlink = given.onlink,
-                                .realms = words.realms(given.realms),
-                                .encap = encapsulation(given.encap, words)});
+                                .realms = resolver.realms(given.realms),
+                                .encap = encapsulation(given.encap, resolver)});
   planned.interfaces.push_back(given.dev.value_or(""));
 }
 
-/// Those of nexthop, or else what the line itself says; `or` adds a second one.
-std::vector<parser::NextHop> ways(const parser::Route &line) {
+/// Returns the nexthop entries, or else the line's own hop. `or` adds a second one.
+std::vector<parser::NextHop> hops_of(const parser::Route &line) {
   if (!line.nexthop.empty()) return line.nexthop;
-  std::vector<parser::NextHop> ways;
+  std::vector<parser::NextHop> hops;
   if (line.via || line.dev || line.encap)
-    ways.push_back({line.via, line.dev, std::nullopt, line.onlink, line.encap, line.realms});
-  if (line.or_via) ways.push_back({line.or_via, line.dev, std::nullopt, line.onlink, std::nullopt, std::nullopt});
-  return ways;
+    hops.push_back({line.via, line.dev, std::nullopt, line.onlink, line.encap, line.realms});
+  if (line.or_via) hops.push_back({line.or_via, line.dev, std::nullopt, line.onlink, std::nullopt, std::nullopt});
+  return hops;
 }
 
 // Metrics.
@@ -212,8 +212,8 @@ void set_metrics(const parser::Route &line, netlink::Metrics &metrics) {
   set_lockable(Metric::reordering, line.reordering);
   set_lockable(Metric::cwnd, line.cwnd);
   set_lockable(Metric::ssthresh, line.ssthresh);
-  set_time(Metric::rtt, line.rtt, rtt_units, least_rtt);
-  set_time(Metric::rttvar, line.rttvar, rttvar_units, least_rtt);
+  set_time(Metric::rtt, line.rtt, rtt_units, min_route_rtt);
+  set_time(Metric::rttvar, line.rttvar, rttvar_units, min_route_rtt);
   set_time(Metric::rto_min, line.rto_min, rto_units, {});
   set(Metric::hoplimit, line.hoplimit);
   set(Metric::window, line.window);
@@ -224,17 +224,17 @@ void set_metrics(const parser::Route &line, netlink::Metrics &metrics) {
   if (line.congctl) metrics.set_congestion_control(line.congctl->value, line.congctl->lock);
 }
 
-void set_features(const parser::Route &line, RouteWords &words, netlink::Metrics &metrics) {
+void set_features(const parser::Route &line, RouteNameResolver &resolver, netlink::Metrics &metrics) {
   if (!line.features) return;
-  if (*line.features != "ecn") return words.refuse("there is no feature " + *line.features);
+  if (*line.features != "ecn") return resolver.refuse("there is no feature " + *line.features);
   metrics.set(Metric::features, RTAX_FEATURE_ECN);
 }
 
-std::uint8_t router_preference(const std::optional<std::string> &text, RouteWords &words) {
+std::uint8_t router_preference(const std::optional<std::string> &text, RouteNameResolver &resolver) {
   if (!text || *text == "medium" || *text == "0") return ICMPV6_ROUTER_PREF_MEDIUM;
   if (*text == "low" || *text == "3") return ICMPV6_ROUTER_PREF_LOW;
   if (*text == "high" || *text == "1") return ICMPV6_ROUTER_PREF_HIGH;
-  words.refuse("there is no router preference " + *text);
+  resolver.refuse("there is no router preference " + *text);
   return ICMPV6_ROUTER_PREF_MEDIUM;
 }
 
@@ -253,12 +253,12 @@ constexpr std::array rule_actions{
     netlink::RuleAction::lookup,
 };
 
-/// A number or a name of /etc/protocols.
-std::uint8_t protocol_number(const std::optional<std::string> &text, RouteWords &words) {
+/// Accepts a number or a name from /etc/protocols.
+std::uint8_t protocol_number(const std::optional<std::string> &text, RouteNameResolver &resolver) {
   if (!text) return 0;
   if (const auto number = base::parse_number<std::uint8_t>(*text)) return *number;
   const auto *entry = getprotobyname(text->c_str());
-  if (entry == nullptr) words.refuse("there is no IP protocol " + *text);
+  if (entry == nullptr) resolver.refuse("there is no IP protocol " + *text);
   return entry == nullptr ? std::uint8_t{0} : static_cast<std::uint8_t>(entry->p_proto);
 }
 
@@ -267,39 +267,40 @@ void set_range(const std::optional<parser::NumberRange> &given, std::optional<ne
   if (given) range = netlink::Range<T>{static_cast<T>(given->first), static_cast<T>(given->last)};
 }
 
-void set_conditions(const parser::Rule &line, RouteWords &words, netlink::Rule &rule) {
+void set_conditions(const parser::Rule &line, RouteNameResolver &resolver, netlink::Rule &rule) {
   rule.inverted = line.inverted;
   if (line.from) rule.source = to_prefix(*line.from);
   if (line.to) rule.destination = to_prefix(*line.to);
-  rule.tos = words.octet(Kind::dsfield, line.tos);
+  rule.tos = resolver.octet(Kind::dsfield, line.tos);
   rule.input = line.iif.value_or("");
   rule.output = line.oif.value_or("");
   if (line.fwmark)
     rule.mark = netlink::Mark{line.fwmark->mark, line.fwmark->mask.value_or(std::numeric_limits<std::uint32_t>::max())};
   rule.tunnel = line.tunnel_id.value_or(0);
   set_range(line.uidrange, rule.uids);
-  rule.ip_protocol = protocol_number(line.ipproto, words);
+  rule.ip_protocol = protocol_number(line.ipproto, resolver);
   set_range(line.sport, rule.source_ports);
   set_range(line.dport, rule.destination_ports);
 }
 
-void set_action(const parser::Rule &line, RouteWords &words, netlink::Rule &rule) {
-  if (!line.action) return words.refuse("it has no action");
+void set_action(const parser::Rule &line, RouteNameResolver &resolver, netlink::Rule &rule) {
+  if (!line.action) return resolver.refuse("it has no action");
   rule.action = rule_actions[static_cast<std::size_t>(*line.action)];
   rule.l3mdev = *line.action == parser::RuleAction::l3mdev;
-  if (*line.action == parser::RuleAction::table) rule.table = words.number(Kind::table, line.table);
-  rule.realms = words.realms(line.realms);
+  if (*line.action == parser::RuleAction::table) rule.table = resolver.number(Kind::table, line.table);
+  rule.realms = resolver.realms(line.realms);
   rule.suppress_prefix_length = line.suppress_prefixlength;
-  if (line.suppress_ifgroup) rule.suppress_group = words.number(Kind::group, line.suppress_ifgroup);
+  if (line.suppress_ifgroup) rule.suppress_group = resolver.number(Kind::group, line.suppress_ifgroup);
   if (rule.action != netlink::RuleAction::go_to) return;
   rule.target = line.goto_preference.value_or(0);
-  if (rule.target <= rule.priority) words.refuse(fmt::format("its goto {} does not lead forward", rule.target));
+  if (rule.target <= rule.priority)
+    resolver.refuse(fmt::format("goto {} must be greater than the rule's preference", rule.target));
 }
 
 }  // namespace
 
 base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &line, const netlink::IprouteNames &names) {
-  RouteWords words{names};
+  RouteNameResolver resolver{names};
   PlannedRoute planned;
   auto &route = planned.route;
   planned.track = !line.no_track;
@@ -308,36 +309,36 @@ base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &lin
   if (line.from) route.source = to_prefix(*line.from);
   route.type = route_types[static_cast<std::size_t>(line.type)];
   planned.insert = insertion(line, route.type);
-  route.table = words.number(Kind::table, line.table, RT_TABLE_MAIN);
-  const auto protocol = words.octet(Kind::protocol, line.protocol, netlink::keepalived_protocol);
+  route.table = resolver.number(Kind::table, line.table, RT_TABLE_MAIN);
+  const auto protocol = resolver.octet(Kind::protocol, line.protocol, netlink::keepalived_protocol);
   route.protocol = planned.track ? netlink::keepalived_protocol : protocol;
-  route.scope = words.octet(Kind::scope, line.scope, usual_scope(route.type));
-  route.tos = words.octet(Kind::dsfield, line.tos);
+  route.scope = resolver.octet(Kind::scope, line.scope, default_route_scope(route.type));
+  route.tos = resolver.octet(Kind::dsfield, line.tos);
   route.metric = line.metric.value_or(0);
   route.preferred_source = line.src;
   if (!route.refuses())
-    for (const auto &way : ways(line)) add_hop(way, words, planned);
+    for (const auto &hop : hops_of(line)) add_hop(hop, resolver, planned);
   set_metrics(line, route.metrics);
-  set_features(line, words, route.metrics);
+  set_features(line, resolver, route.metrics);
   route.expires = line.expires.value_or(0);
-  route.preference = router_preference(line.pref, words);
+  route.preference = router_preference(line.pref, resolver);
   route.ttl_propagate = line.ttl_propagate;
-  return words.finish(planned);
+  return resolver.finish(planned);
 }
 
 base::Expected<PlannedRule, std::string> planned_rule(const parser::Rule &line, const netlink::IprouteNames &names,
                                                       RulePreferences &preferences) {
-  RouteWords words{names};
+  RouteNameResolver resolver{names};
   PlannedRule planned;
   auto &rule = planned.rule;
   planned.track = !line.no_track;
   rule.family = family_of(line);
   rule.priority = line.preference ? *line.preference : preferences.next(rule.family);
-  const auto protocol = words.octet(Kind::protocol, line.protocol);
+  const auto protocol = resolver.octet(Kind::protocol, line.protocol);
   rule.protocol = planned.track ? netlink::keepalived_protocol : protocol;
-  set_conditions(line, words, rule);
-  set_action(line, words, rule);
-  return words.finish(planned);
+  set_conditions(line, resolver, rule);
+  set_action(line, resolver, rule);
+  return resolver.finish(planned);
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,5 +1,4 @@
-/// From a line of virtual_routes, virtual_rules, static_routes or static_rules to what the kernel
-/// is asked for.
+/// Turns a line of virtual_routes, virtual_rules, static_routes or static_rules into a kernel route or rule.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +11,14 @@
 
 namespace sempervivum::vrrp {
 
-/// keepalived's choices for what a line leaves open: table main, its own protocol
-/// (also instead of another for a route that is tracked), scope global; but the
-/// scope the kernel wants for local (host), broadcast, multicast and anycast (link)
-/// routes. A round-trip time or its variance below 200 ms becomes 200 ms.
+/// The defaults are keepalived's: table main, keepalived's protocol and scope global. A tracked route always has that
+/// protocol. Local routes default to scope host, and broadcast, multicast and anycast routes to scope link, as the
+/// kernel requires. An rtt or rttvar below 200 ms becomes 200 ms.
 ///
-/// The error says what the line names and nobody knows.
+/// The error names the unknown or invalid value in the line.
 base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &line, const netlink::IprouteNames &names);
 
-/// The preferences of rules that name none: 16384 and then downwards, for each
-/// family by itself.
+/// Assigns preferences to rules that have none, from 16384 downwards and separately for each family.
 class RulePreferences {
  public:
   std::uint32_t next(base::Family family) { return (family == base::Family::ipv4 ? ipv4_ : ipv6_)--; }
@@ -32,10 +29,10 @@ class RulePreferences {
   std::uint32_t ipv6_ = first;
 };
 
-/// A rule that is tracked is known by keepalived's protocol, whatever the line says;
-/// one that is not has the protocol of the line, or none.
+/// A tracked rule always has keepalived's protocol, by which it is recognised. A no_track rule has the configured
+/// protocol, or none.
 ///
-/// The error says what the line names and nobody knows, or what it lacks.
+/// The error names the unknown, invalid or missing value in the line.
 base::Expected<PlannedRule, std::string> planned_rule(const parser::Rule &line, const netlink::IprouteNames &names,
                                                       RulePreferences &preferences);
 

@@ -18,8 +18,7 @@ constexpr std::array<std::string_view, track_kind_count> track_words{"interface"
 
 std::string_view to_words(TrackKind kind) { return track_words[static_cast<std::size_t>(kind)]; }
 
-/// What is said of tracked objects elsewhere: the weight they have where the line that tracks
-/// them gives none, and where they are defined.
+/// Looks up the definitions of tracked objects, for their default weights and their positions in the file.
 struct Definitions {
   const parser::Config &config;
 
@@ -44,8 +43,7 @@ struct Definitions {
     }
     return {};
   }
-  /// Whether the object was there when the line was read: as with keepalived, what is defined
-  /// further down is not tracked.
+  /// Returns false if the object is defined after the line that tracks it. As in keepalived, it is not tracked then.
   bool is_known(TrackKind kind, const parser::Track &track) const {
     const auto precedes = [&track](const auto *object) {
       return object == nullptr || !object->span.is_set() || !track.span.is_set() ||
@@ -100,22 +98,22 @@ std::string in_words(const parser::VrrpInstance &instance, const TrackRemark &re
   return fmt::format(fmt::runtime(text), instance.name, to_words(remark.rule.kind), remark.rule.name, reason);
 }
 
-/// keepalived says that it ignores the weight of an interface in a group, and obeys it all the same.
-bool weighs(const TrackRule &rule, const TrackScope &scope) {
+/// keepalived logs that it ignores the weight of an interface in a group, but applies it anyway.
+bool is_weight_allowed(const TrackRule &rule, const TrackScope &scope) {
   return !scope.owner && (!scope.in_group || scope.group_weights || rule.kind == TrackKind::interface);
 }
 
-/// Without its weight, as a fault; everything else that may not weigh is ignored.
-bool stays(const TrackRule &rule) { return rule.kind == TrackKind::file && rule.default_weight; }
+/// Returns whether a rule whose weight is not allowed is kept with weight 0 instead of being ignored.
+bool is_kept_unweighted(const TrackRule &rule) { return rule.kind == TrackKind::file && rule.default_weight; }
 
 void add_unweighted(const TrackRule &rule, EffectiveTracks &effective) {
-  effective.remarks.push_back({.rule = rule, .ignored = !stays(rule)});
-  if (!stays(rule)) return;
+  effective.remarks.push_back({.rule = rule, .ignored = !is_kept_unweighted(rule)});
+  if (!is_kept_unweighted(rule)) return;
   effective.rules.push_back(rule);
   effective.rules.back().weight = 0;
 }
 
-/// A group's rule on top of the instance's.
+/// Merges a group's rule into the instance's rules.
 void merge(const TrackRule &rule, std::vector<TrackRule> &rules) {
   const auto same = [&](const TrackRule &own) { return own.kind == rule.kind && own.name == rule.name; };
   const auto own = std::ranges::find_if(rules, same);
@@ -176,8 +174,12 @@ PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership
 EffectiveTracks effective_tracks(std::span<const TrackRule> own, std::span<const TrackRule> group,
                                  const TrackScope &scope) {
   EffectiveTracks effective;
-  for (const auto &rule : own)
-    rule.weight == 0 || weighs(rule, scope) ? effective.rules.push_back(rule) : add_unweighted(rule, effective);
+  for (const auto &rule : own) {
+    if (rule.weight == 0 || is_weight_allowed(rule, scope))
+      effective.rules.push_back(rule);
+    else
+      add_unweighted(rule, effective);
+  }
   for (auto rule : group) {
     if (scope.group_has_owner && rule.weight != 0) {
       effective.remarks.push_back({.rule = rule, .ignored = false});

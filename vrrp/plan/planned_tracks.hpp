@@ -1,11 +1,9 @@
-/// Which trackers an instance ends up with: its own and its sync group's, as far
-/// as weights are allowed.
+/// Combines the trackers of an instance with those of its sync group, and decides which weights apply.
 ///
-/// An owner's priority never changes, and in a sync group different priorities of
-/// the members would tear them apart: there weights need sync_group_tracking_weight.
-/// An interface's counts in a group all the same. Of the other weighted trackers a file
-/// whose weight is only the default stays with weight 0, where its number is a fault;
-/// everything else is ignored.
+/// The priority of an address owner never changes. In a sync group, different priorities would split the members, so
+/// weights need sync_group_tracking_weight; only the weight of an interface applies without it. Where a weight is not
+/// allowed, a file with the default weight is tracked with weight 0, so that a non-zero value is a fault. Any other
+/// weighted tracker is ignored.
 #pragma once
 
 #include <cstddef>
@@ -27,30 +25,30 @@ inline constexpr std::size_t track_kind_count = 5;
 struct TrackRule {
   TrackKind kind = TrackKind::script;
   std::string name;
-  /// -253..253 (bfd, script, interface, process), -254..254 (file); 0: bad is a fault.
+  /// The range is -253..253 (bfd, script, interface, process) or -254..254 (file). With 0 a failure is a fault.
   int weight = 0;
   bool reverse = false;
-  /// The weight was not written: a file's is 1 then.
+  /// No weight is configured, so a file has the default of 1.
   bool default_weight = false;
 
   bool operator==(const TrackRule &) const = default;
 };
 
-/// What decides about weights.
+/// The conditions that decide whether weights are allowed.
 struct TrackScope {
   bool in_group = false;
   /// sync_group_tracking_weight of the group.
   bool group_weights = false;
   /// The instance has priority 255.
   bool owner = false;
-  /// Any member of the group has.
+  /// A member of the group has priority 255.
   bool group_has_owner = false;
 };
 
 /// A rule that was changed or left out, for one log line.
 struct TrackRemark {
   TrackRule rule;
-  /// Left out; otherwise tracked with weight 0.
+  /// The rule is left out. Otherwise it is tracked with weight 0.
   bool ignored = false;
 
   bool operator==(const TrackRemark &) const = default;
@@ -61,21 +59,21 @@ struct EffectiveTracks {
   std::vector<TrackRemark> remarks;
 };
 
-/// The instance's rules in their order, then the group's. Where both track one
-/// object there is one rule, with the group's weight unless the instance's is 0.
+/// Returns the instance's rules in their order, then the group's. An object that both track gets one rule, with the
+/// group's weight unless the instance's is 0.
 EffectiveTracks effective_tracks(std::span<const TrackRule> own, std::span<const TrackRule> group,
                                  const TrackScope &scope);
 
-/// Who is in which sync group: an instance is in the first one that names it.
+/// Maps instances to sync groups. An instance belongs to the first group that names it.
 class GroupMembership {
  public:
   explicit GroupMembership(const parser::Config &config);
 
-  /// Null if it is in none.
+  /// Returns null if the instance is in no group.
   const parser::SyncGroup *of(const parser::VrrpInstance &instance) const;
   /// Indices into the configuration's instances, in the order of the group's list.
   const std::vector<std::size_t> &members(const parser::SyncGroup &group) const;
-  /// Whether a member has priority 255.
+  /// Returns whether a member has priority 255.
   bool has_owner(const parser::SyncGroup &group) const;
 
  private:
@@ -89,14 +87,14 @@ class GroupMembership {
 
 struct PlannedTracks {
   std::vector<TrackRule> rules;
-  /// What was changed or left out, in keepalived's words.
+  /// Log messages, in keepalived's wording, for the rules that were changed or left out.
   std::vector<std::string> remarks;
   /// The names of the trackers that were left out.
   std::vector<std::string> dropped;
 };
 
-/// A line's own weight outweighs its object's. The own interface is left out
-/// unless dont_track_primary: it is tracked anyway.
+/// A weight on the tracking line overrides that of the tracked object. The instance's own interface is left out,
+/// because it is tracked anyway unless dont_track_primary is set.
 PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership &membership,
                              const parser::VrrpInstance &instance);
 

@@ -22,7 +22,7 @@ std::string to_text(const netlink::NextHop &hop, const std::string &interface) {
   return text;
 }
 
-/// Gathers what is found, and of what is not the reason.
+/// Sorts resources into those whose interfaces exist and those that must wait.
 class Resolver {
  public:
   Resolver(const Resources &wanted, const netlink::Picture &picture) : picture_{picture} {
@@ -77,7 +77,7 @@ class Resolver {
   }
 
   const netlink::Picture &picture_;
-  /// The one found last: most addresses are on the same.
+  /// The last link found. It is cached because most addresses are on the same link.
   const netlink::Link *link_ = nullptr;
   std::set<netlink::AddressKey> known_;
   Resolved result_;

@@ -1,5 +1,5 @@
-/// What follows the master into the kernel: addresses, routes and rules as plain
-/// values. Interfaces are known by name; resolve() looks up their indices.
+/// The addresses, routes and rules that a master sets in the kernel, as plain values. They refer to interfaces by name,
+/// and resolve() looks up the indices.
 #pragma once
 
 #include <memory>
@@ -17,13 +17,13 @@ namespace sempervivum::vrrp {
 struct PlannedAddress {
   base::InterfaceName interface;
   netlink::Address address;
-  /// no_track clears it: nobody puts it back when it is removed.
+  /// no_track clears it. The address is then not restored when it is removed.
   bool track = true;
 
   bool operator==(const PlannedAddress &) const = default;
 };
 
-/// One that the host had before us. It stays the same where its interface is made anew.
+/// An address that the host had before we started. It has no link index, so it survives a recreated interface.
 struct OwnAddress {
   explicit OwnAddress(const PlannedAddress &planned) : interface(planned.interface), key(planned.address.key()) {
     key.link = {};
@@ -38,9 +38,9 @@ struct OwnAddress {
 struct PlannedRoute {
   netlink::Route route;
   netlink::RouteInsert insert = netlink::RouteInsert::prepend;
-  /// One for each hop; empty: the kernel finds it by the gateway.
+  /// The interface of each hop. If a name is empty, the kernel derives the interface from the gateway.
   std::vector<std::string> interfaces;
-  /// Not empty: the table is that of this VRF.
+  /// If it is not empty, the route goes into the table of this VRF.
   std::string vrf;
   bool track = true;
 
@@ -54,8 +54,8 @@ struct PlannedRule {
   bool operator==(const PlannedRule &) const = default;
 };
 
-/// In the order in which they are set; they are removed in the opposite one, so
-/// that no route outlives the address it needs.
+/// The members are in the order in which they are set. They are removed in reverse, so that no route outlives the
+/// address that it needs.
 struct Resources {
   std::vector<PlannedAddress> addresses;
   std::vector<PlannedRoute> routes;
@@ -66,7 +66,7 @@ struct Resources {
   bool operator==(const Resources &) const = default;
 };
 
-/// What several look at and nobody changes; null: nothing.
+/// Shared immutable resources; null stands for none.
 using Holdings = std::shared_ptr<const Resources>;
 Holdings share(Resources resources);
 const Resources &contents(const Holdings &holdings);
@@ -78,25 +78,25 @@ std::string describe(const PlannedRoute &planned);
 /// "rule 500 from 10.1.0.0/16"
 std::string describe(const PlannedRule &planned);
 
-/// The interfaces that somebody names and whose state is tracked.
+/// Returns the interfaces that the tracked resources name.
 std::vector<std::string> tracked_interfaces(const Resources &resources);
 
 struct Resolved {
-  /// With the indices of their interfaces.
+  /// The resources whose interfaces exist, with their indices filled in.
   Resources found;
-  /// What has to wait for an interface, and which.
+  /// The description of a resource, and the interface that it waits for.
   struct Missing {
     std::string what;
     std::string interface;
   };
   std::vector<Missing> missing;
-  /// The same as it was given.
+  /// The resources of `missing`, as they were given.
   Resources waiting;
 };
-/// What is named twice is found once.
+/// Looks up the interfaces of `wanted`, and drops duplicates.
 Resolved resolve(const Resources &wanted, const netlink::Picture &picture);
 
-/// What `left` has and `right` has not, or has with other options.
+/// Returns the resources of `left` that `right` lacks or has with other options.
 Resources difference(const Resources &left, const Resources &right);
 
 }  // namespace sempervivum::vrrp

@@ -15,7 +15,7 @@ bool has_time_to_hold(const parser::Config &config);
 /// Returns a time that covers the skew time of any backup, as far as child_wait() allows.
 base::Duration stop_hold(const parser::VrrpInstance &instance, const parser::Config &config);
 
-/// Returns how long the IPVS table and BFD outlast the order to stop, so that VRRP can give up its VIPs first.
+/// Returns how long the IPVS table and BFD stay up after a stop request, so that VRRP can release its VIPs first.
 base::Duration time_to_release(const parser::Config &config);
 
 }  // namespace sempervivum::vrrp

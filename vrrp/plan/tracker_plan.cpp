@@ -5,7 +5,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// Parameters without a word on how to compare them are compared exactly.
+/// Without param_match, parameters must match exactly.
 std::optional<parser::ParamMatch> parameters(const parser::TrackProcess &process) {
   if (process.param_match) return process.param_match;
   return process.process.size() > 1 ? std::optional{parser::ParamMatch::exact} : std::nullopt;
@@ -19,7 +19,7 @@ ProcessPlan process_plan(const parser::TrackProcess &process) {
                    .fork_delay = process.fork_delay.value_or(base::Duration::zero()),
                    .terminate_delay = process.terminate_delay.value_or(base::Duration::zero())};
   if (process.quorum_max) plan.most = *process.quorum_max;
-  // None may run: that is what `quorum_max 0` alone asks for.
+  // `quorum_max 0` without `quorum` means that no such process may run.
   plan.least = process.quorum.value_or(plan.most == 0 ? 0 : 1);
   return plan;
 }

@@ -1,5 +1,4 @@
-/// What is watched besides scripts and kernel links: files, processes, how long a
-/// link must stay as it is. Plain values made of the parsed file.
+/// Plans the trackers other than scripts, as plain values: files, processes, BFD sessions and link delays.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +16,7 @@ namespace sempervivum::vrrp {
 /// track_file, vrrp_track_file.
 struct FilePlan {
   std::string name;
-  /// Absolute.
+  /// An absolute path.
   std::string path;
   std::optional<parser::InitFile> init;
 
@@ -29,20 +28,20 @@ struct ProcessPlan {
   std::string name;
   /// The program, by name or path, then its parameters.
   std::vector<std::string> command;
-  /// How parameters are compared; nothing: they are not.
+  /// How the parameters are compared. If it is empty, they are ignored.
   std::optional<parser::ParamMatch> parameters{};
-  /// The whole command line is looked at, not only the process's name.
+  /// The whole command line is matched, not only the process name.
   bool full_command = false;
   unsigned least = 1;
   unsigned most = std::numeric_limits<unsigned>::max();
-  /// How long enough must run, or too few, before it counts.
+  /// How long the quorum must be met (fork_delay) or missed (terminate_delay) before the result changes.
   base::Duration fork_delay{0};
   base::Duration terminate_delay{0};
 
   bool operator==(const ProcessPlan &) const = default;
 };
 
-/// A bfd_instance that VRRP is told of.
+/// A bfd_instance that reports to VRRP.
 struct SessionPlan {
   std::string name;
   base::IpAddress neighbor;
@@ -63,7 +62,7 @@ struct LinkDelay {
 /// The receive buffer for process events (process_monitor_rcv_bufs).
 struct ProcessBuffer {
   std::optional<std::uint32_t> bytes;
-  /// Beyond the kernel's limit.
+  /// The size may exceed the kernel's limit (SO_RCVBUFFORCE).
   bool force = false;
 
   bool operator==(const ProcessBuffer &) const = default;
@@ -79,8 +78,8 @@ struct TrackerPlan {
   bool operator==(const TrackerPlan &) const = default;
 };
 
-/// Incomplete trackers are left out. A down delay is shortened so that no instance
-/// on that interface misses more than down_timer_adverts - 1 adverts by it.
+/// Incomplete trackers are left out. A down delay is capped so that no instance on that interface misses more than
+/// down_timer_adverts - 1 adverts during it.
 TrackerPlan tracker_plan(const parser::Config &config);
 
 }  // namespace sempervivum::vrrp

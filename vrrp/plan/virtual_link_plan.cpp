@@ -20,7 +20,7 @@ constexpr std::array mac_beginning{std::byte{0}, std::byte{0}, std::byte{0x5e}, 
 
 std::byte family_octet(base::Family family) { return family == base::Family::ipv4 ? std::byte{1} : std::byte{2}; }
 
-/// Six octets, or five and the VRID; the standard's own are not for the taking.
+/// Accepts six octets, or five to which the VRID is appended. The standard virtual MACs are reserved, and are refused.
 std::optional<base::HardwareAddress> given_mac(const parser::Vmac &vmac, base::Vrid vrid) {
   if (!vmac.address) return std::nullopt;
   const auto given = vmac.address->bytes();
@@ -63,7 +63,7 @@ class Renaming {
   void operator()(TrackedInterface &tracked) const { (*this)(tracked.name); }
 
   void operator()(InstancePlan &instance) const {
-    // Else it is tracked only because addresses are on it.
+    // Unless it carries the adverts, the link is tracked only because VIPs are on it, so its tracker is renamed too.
     if (instance.interface != before_) each(instance.interfaces);
     (*this)(instance.interface);
     each(instance.addresses);
@@ -148,12 +148,12 @@ std::string VirtualLinkPlanner::free_name(const std::string &prefix, base::Famil
 bool VirtualLinkPlanner::sends_from_base(const parser::VrrpInstance &instance) {
   if (!instance.use_vmac) return false;
   const bool unicast = !instance.unicast_peer.empty();
-  // The host's own address would have to be on the virtual MAC as well, for all to see.
+  // Otherwise the host's own address would also have to be on the VMAC, where other hosts would see it.
   if (unicast && instance.family == base::Family::ipv6) return true;
   return !instance.strict_mode.value_or(false) && (unicast || instance.vmac_xmit_base);
 }
 
-/// A VMAC of the instance's VRID on `base`, without a name.
+/// Returns an unnamed VMAC with the instance's VRID on `base`.
 VirtualLinkPlan VirtualLinkPlanner::vmac(const parser::VrrpInstance &instance, const std::string &base,
                                          base::Family family) {
   const auto vrid = *instance.virtual_router_id;
@@ -227,7 +227,7 @@ void rename_link(Plan &plan, const std::string &owner, const std::string &before
   const auto instance = std::ranges::find(plan.instances, owner, &InstancePlan::name);
   if (instance == plan.instances.end()) return;
   Renaming{before, after}(*instance);
-  // The interface that has the name counts from now on.
+  // Routes and rules that name `before` now refer to the foreign interface, which must be tracked.
   track_resources(*instance, after);
   rename_in_filter(plan.firewall, *instance, before, after);
 }

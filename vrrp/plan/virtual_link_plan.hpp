@@ -1,12 +1,11 @@
-/// Which virtual MACs and ipvlans a configuration needs, and which address is on
-/// which of them: pure.
+/// Plans the VMACs and ipvlans of a configuration, and which VIP goes on which of them. Pure.
 ///
-/// keepalived's rules (read off 2.2.7): the instance's own VMAC
-/// carries addresses of its family that are on the instance's interface (an ipvlan carries none); any other
-/// address is on a link of its own with `use_vmac`, and under use_vmac_addr if its
-/// interface or family is another than the instance's. Names are PREFIX.VRID, for
-/// IPv6 then PREFIX6.VRID, then PREFIX1.VRID, PREFIX2.VRID …, the first that is free.
-/// So is that of a link whose given name another interface has.
+/// The rules are those observed in keepalived 2.2.7. The instance's own VMAC carries the VIPs of its family on its
+/// interface; an ipvlan carries none. Any other VIP gets a separate VMAC if it has `use_vmac`, or if use_vmac_addr is
+/// set and its interface or family differs from the instance's.
+///
+/// A link without a name, or whose name is taken, gets the first free one of PREFIX.VRID, PREFIX6.VRID (IPv6 only),
+/// PREFIX1.VRID, PREFIX2.VRID and so on.
 #pragma once
 
 #include <cstdint>
@@ -27,58 +26,57 @@ namespace sempervivum::vrrp {
 struct Plan;
 
 struct VirtualLinkPlan {
-  /// The instance, for the log.
+  /// The name of the instance, for the log.
   std::string owner;
   std::string name;
-  /// As configured, if another interface has that name; else empty.
+  /// The configured name if another interface has it; otherwise empty.
   std::string wished{};
-  /// The interface it sits on.
+  /// The lower interface.
   std::string base;
   std::variant<netlink::Macvlan, netlink::Ipvlan> kind;
   /// Empty for an ipvlan.
   base::HardwareAddress hardware{};
   base::Family family = base::Family::ipv4;
-  /// Whether it may have IPv6 addresses.
+  /// The link may have IPv6 addresses.
   bool ipv6 = true;
-  /// The base's link-local address is set on it too: adverts come from that.
+  /// The link gets a copy of the base's link-local address, as the source of adverts.
   bool copies_link_local = false;
-  /// An ipvlan's own.
+  /// The address of an ipvlan.
   std::optional<netlink::Prefix> address{};
-  /// Not set: the base's.
+  /// The interface group. If it is empty, the base's group is used.
   std::optional<std::uint32_t> group{};
-  /// The kernel is made to tell of the base once the link is up (netlink_notify_msg).
+  /// netlink_notify_msg: a netlink notification for the base is triggered once the link is up.
   bool announces_base = false;
 
   bool operator==(const VirtualLinkPlan &) const = default;
 };
 
-/// Whether `held` is none of `plans` and cannot be beside them: one of its name is to
-/// be another link, or one on its base is to have its hardware address or to be of the
-/// other kind, which the kernel does not have together.
+/// Returns whether `held` is not in `plans` and cannot coexist with them. That is so if a planned link has its name, or
+/// is on its base and has its MAC or the other kind (the kernel does not mix macvlans and ipvlans on a base).
 bool stands_in_the_way(const VirtualLinkPlan &held, const std::vector<VirtualLinkPlan> &plans);
 
-/// PREFIX.VRID, or with a number between them.
+/// Returns PREFIX, `number` (which may be empty), a dot and the VRID.
 std::string link_name(const std::string &prefix, const std::string &number, base::Vrid vrid);
 inline constexpr auto usual_link_prefix = "vrrp";
 
-/// 00:00:5e:00:01:VRID, for IPv6 00:00:5e:00:02:VRID (RFC 9568 section 7.3)
+/// Returns 00:00:5e:00:01:VRID, or for IPv6 00:00:5e:00:02:VRID (RFC 9568 section 7.3).
 base::HardwareAddress virtual_mac(base::Family family, base::Vrid vrid);
-/// Whether it is one of those.
+/// Returns whether the address has one of these two forms.
 bool is_virtual_mac(const base::HardwareAddress &address);
 
 class VirtualLinkPlanner {
  public:
-  /// Both outlive it.
+  /// Both arguments must outlive the planner.
   VirtualLinkPlanner(const parser::Config &config, const HostInterfaces &host);
 
-  /// The name of the instance's own link, or nothing if it has none.
+  /// Plans the instance's own link and returns its name, or nothing if the instance has none.
   std::optional<std::string> own_link(const parser::VrrpInstance &instance);
-  /// Whether its adverts go out of the base interface all the same.
+  /// Returns whether the instance sends adverts on the base interface although it has a VMAC.
   static bool sends_from_base(const parser::VrrpInstance &instance);
-  /// The interface an address of the instance is on; to be asked after own_link().
+  /// Returns the interface for a VIP of the instance. Call it after own_link().
   std::string place(const parser::VrrpInstance &instance, const parser::VirtualAddress &address);
 
-  /// Whether it is a virtual MAC that has been planned.
+  /// Returns whether the interface is a planned VMAC.
   bool is_vmac(const std::string &interface) const;
 
   const std::vector<VirtualLinkPlan> &links() const { return links_; }
@@ -94,9 +92,8 @@ class VirtualLinkPlanner {
   std::vector<VirtualLinkPlan> links_;
 };
 
-/// Where somebody else's interface has the name already: gives the virtual link `before` of the
-/// instance `owner` the name `after`. What others, and routes,
-/// rules and trackers call `before` is the interface that has that name.
+/// Renames the virtual link `before` of the instance `owner` to `after`, because a foreign interface has that name. In
+/// other instances, routes, rules and trackers, `before` keeps referring to the foreign interface.
 void rename_link(Plan &plan, const std::string &owner, const std::string &before, const std::string &after);
 
 }  // namespace sempervivum::vrrp
