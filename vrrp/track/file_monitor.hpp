@@ -12,7 +12,7 @@ class FileMonitor : public event::TrackedFiles {
  public:
   using TrackedFiles::TrackedFiles;
 
-  /// Watches these from now on; `at_start` also initialises them (init_file).
+  /// Replaces the set of watched files. With `at_start` it also initialises them (init_file).
   void watch(const std::vector<FilePlan> &files, bool at_start);
 };
 

@@ -10,14 +10,14 @@ namespace {
 
 bool is_up(const netlink::Link *link, const TrackerResults &results) { return link != nullptr && results.is_up(*link); }
 
-/// mcast_src_ip may name an address that is nowhere, unless it is tracked.
+/// mcast_src_ip need not exist on the host, unless track_src_ip is set.
 bool lacks_source(const InstancePlan &plan, const Host &host) {
   if (!plan.source || (!plan.track_source && !plan.unicast())) return false;
   if (has_configured_source(plan, host.picture)) return false;
   return plan.track_source || !host.sends_from_anywhere(plan.family);
 }
 
-/// Faults of the configuration as it meets this host.
+/// Returns the faults that come neither from trackers nor from the state of the interface.
 FaultSet other_faults(const InstancePlan &plan, const Place &place, const Host &host, const Troubles &troubles) {
   FaultSet faults;
   if (troubles.maintenance != nullptr) faults.push_back({FaultReason::maintenance, troubles.maintenance->by});
@@ -30,8 +30,7 @@ FaultSet other_faults(const InstancePlan &plan, const Place &place, const Host &
   return faults;
 }
 
-/// Without an interface of its own an instance goes where packets go: only the link with its
-/// source address counts, if it is there.
+/// An instance without an interface follows the routing table. Only the link with its source address counts, if any.
 InterfaceFacts interface_facts(const InstancePlan &plan, const Place &place, const TrackerResults &results) {
   const bool free = !place.bound && place.link == nullptr;
   const auto &configured = plan.interface.empty() ? plan.vrf : plan.interface;

@@ -1,4 +1,4 @@
-/// Where an instance stands, from its plan, the kernel's picture and what it tracks.
+/// Computes the health of an instance from its plan, the kernel's links and addresses, and its trackers.
 #pragma once
 
 #include <functional>
@@ -15,35 +15,35 @@
 
 namespace sempervivum::vrrp {
 
-/// What is known of tracked objects, by their names.
+/// The current results of the tracked objects, by name.
 struct TrackerResults {
   std::function<Verdict(const std::string &script)> script = {};
-  /// Nothing: it cannot be watched, and is not tracked.
+  /// Returns nothing for a file that cannot be watched, which is then not tracked.
   std::function<std::optional<int>(const std::string &file)> file = {};
   std::function<Verdict(const std::string &process)> process = {};
   std::function<Verdict(const std::string &session)> bfd = {};
-  /// interface_up_down_delays may make it differ from what the kernel says.
+  /// The result may differ from the kernel's state because of interface_up_down_delays.
   std::function<bool(const netlink::Link &link)> is_up = [](const netlink::Link &link) { return link.is_up(); };
 };
 
-/// The host as it is now.
+/// The current state of the host.
 struct Host {
   const netlink::Picture &picture;
   const OwnAddresses &own;
-  /// ip_nonlocal_bind: whoever wants may use addresses that are not there.
+  /// Returns whether ip_nonlocal_bind is set, which allows a source address that the host does not have.
   std::function<bool(base::Family family)> sends_from_anywhere = [](base::Family) { return false; };
 };
 
-/// What an instance tracks, as it sees it now; views into the plan. Interfaces are asked for by name.
+/// Returns the instance's trackers with their current results. They hold views into the plan.
 std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(const std::string &)> &is_link_up,
                           const TrackerResults &results);
 std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results);
 
-/// What keeps an instance from working besides.
+/// Other causes of a fault.
 struct Troubles {
-  /// Why there is no socket for its adverts; empty if there is one.
+  /// The error from opening the advert socket; empty if there is none.
   std::string_view socket = {};
-  /// An operator has taken it out; or null.
+  /// The maintenance that an operator has set, or null.
   const StandingOrder *maintenance = nullptr;
 };
 

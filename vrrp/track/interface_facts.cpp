@@ -13,7 +13,7 @@ using netlink::Address;
 using netlink::Link;
 using netlink::Picture;
 
-/// One that is up, if there is.
+/// Prefers a link that is up.
 const Link *link_with_address(const base::IpAddress &wanted, const Picture &picture) {
   const Link *found = nullptr;
   picture.for_each_link([&](const Link &link) {
@@ -22,7 +22,7 @@ const Link *link_with_address(const base::IpAddress &wanted, const Picture &pict
   return found;
 }
 
-/// Where its own addresses are: below a virtual link.
+/// Returns the interface with the instance's own addresses, which is below any virtual link.
 const Link *base_link(const InstancePlan &plan, const Picture &picture) {
   return picture.link(plan.base_interface.empty() ? plan.interface : plan.base_interface);
 }
@@ -53,7 +53,7 @@ bool has_configured_source(const InstancePlan &plan, const Picture &picture) {
   return !must_be_there && link_with_address(*plan.source, picture) != nullptr;
 }
 
-// Where news got lost, the address that went with it tells.
+// If the notification of the MTU was lost, the removal of the link-local address still shows the loss of IPv6.
 std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &change) {
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
   if (changed != nullptr && std::min(changed->before.mtu, changed->after.mtu) < smallest_ipv6_mtu)
@@ -83,7 +83,7 @@ void log_change(const base::Log &log, const netlink::Change &change, const Pictu
     log.info(fmt::runtime(changed->after.is_up() ? messages::link_up : messages::link_down), changed->after.name);
   const bool assigned = std::holds_alternative<netlink::AddressAdded>(change);
   if (!log_addresses || (!assigned && !std::holds_alternative<netlink::AddressRemoved>(change))) return;
-  // What went with its link is told by that, unless its label still has the name.
+  // An address of a deleted link is logged only if its label still gives the name. The deletion is logged anyway.
   const auto &address = *changed_address(change);
   const auto *link = picture.link(address.link);
   const std::string_view name = link == nullptr ? address.label.view() : std::string_view{link->name};

@@ -1,5 +1,4 @@
-/// What the kernel's links and addresses mean for an instance: pure reading of a
-/// netlink::Picture.
+/// Interprets the kernel's links and addresses (netlink::Picture) for an instance, without changing them.
 #pragma once
 
 #include <cstdint>
@@ -16,51 +15,48 @@
 
 namespace sempervivum::vrrp {
 
-/// With a smaller one an interface has no IPv6 (RFC 8200 section 5).
+/// An interface with a smaller MTU has no IPv6 (RFC 8200 section 5).
 inline constexpr std::uint32_t smallest_ipv6_mtu = 1280;
 
-/// Where an instance's adverts come and go.
+/// Where an instance sends and receives adverts.
 struct Place {
-  /// Its interface; where none is configured, the one that has its unicast source address. Null
-  /// while there is none.
+  /// The instance's interface or, if none is configured, the one with its unicast source address. Null if missing.
   const netlink::Link *link = nullptr;
-  /// False: it has no interface, hears on all of them and leaves the way to the routing table.
-  /// True without one while its VRF is missing.
+  /// False for an instance without an interface, which receives on all interfaces and sends by the routing table. It
+  /// stays true while the VRF of such an instance is missing.
   bool bound = true;
-  /// All interfaces are those of this VRF, and the routing table is its own.
+  /// The VRF whose interfaces and routing table an unbound instance uses, or null.
   const netlink::Link *vrf = nullptr;
-  /// As configured, else the interface's own address (own_addresses.hpp); nothing while there is none.
+  /// The configured source, or else the interface's own address (own_addresses.hpp); empty if there is neither.
   std::optional<base::IpAddress> source = std::nullopt;
 };
 
-/// The link is good as long as the picture does not change.
+/// The pointers in the result are valid until `picture` changes.
 Place find_place(const InstancePlan &plan, const netlink::Picture &picture, const OwnAddresses &own);
 
-/// Whether the configured source address is on this host, on whatever interface; a link-local one
-/// on the instance's. True if none is configured.
+/// Returns whether the configured source address is on any interface of this host; a link-local one must be on the
+/// instance's. Returns true if no source is configured.
 bool has_configured_source(const InstancePlan &plan, const netlink::Picture &picture);
 
-/// The kernel forgets which IPv6 groups were joined on an interface when it takes IPv6 away from
-/// it: that interface, or nothing.
+/// Returns the interface if the change may have removed IPv6 from it, because the kernel then drops its memberships of
+/// multicast groups.
 std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &change);
 
-/// The names of the interfaces a change is about: two for a rename.
+/// Returns the names of the interfaces that a change affects. A rename has two.
 std::vector<std::string> changed_interfaces(const netlink::Change &change, const netlink::Picture &picture);
 
-/// Reports links that come and go, and addresses under -D or -a.
+/// Logs links that go up or down or are deleted. With `log_addresses` (-D or -a) it also logs address changes.
 void log_change(const base::Log &log, const netlink::Change &change, const netlink::Picture &picture,
                 bool log_addresses);
 
-/// What has changed on the host's interfaces since the loop's last turn, and which
-/// instances have to look again because of it. Pure.
+/// Collects the interface changes since the last turn of the event loop, and tells which instances they affect. Pure.
 ///
-/// A change of a link, or of an address that is its own, may matter to everybody who names
-/// it. Virtual addresses come and go by the thousand and matter to nobody, unless one is
-/// configured as a source.
+/// A change of a link, or of an own address on it, affects every instance that names the link. VIPs are added and
+/// removed by the thousand, and affect no instance unless one is configured as a source.
 class InterfaceChanges {
  public:
   void note(const netlink::Change &change, const netlink::Picture &picture, const OwnAddresses &own);
-  /// Anything may have happened to this interface.
+  /// Treats the interface as changed.
   void mark(const std::string &interface) { changed_.insert(interface); }
   bool empty() const { return changed_.empty() && moved_.empty(); }
   bool concern(const InstancePlan &plan) const;
@@ -69,7 +65,7 @@ class InterfaceChanges {
   bool has_changed(const InstancePlan &plan) const;
 
   std::set<base::InterfaceName> changed_;
-  /// Addresses that have come, gone or changed.
+  /// The addresses that were added, removed or changed.
   std::set<base::IpAddress> moved_;
 };
 

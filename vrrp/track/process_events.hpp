@@ -1,15 +1,13 @@
-/// What the kernel tells of processes that begin, become another program, change
-/// their name or end: its proc connector (linux/cn_proc.h).
+/// Receives fork, exec, rename and exit events from the kernel's proc connector (linux/cn_proc.h).
 ///
-/// It speaks to the first network and process namespaces of the machine only. From
-/// another network namespace the socket is opened in the first one, which takes
-/// CAP_SYS_ADMIN: who gives that up calls open_socket() before. Another process
-/// namespace cannot be helped.
+/// The connector works only in the initial network and PID namespaces. From another network namespace the socket is
+/// opened in the initial one, which needs CAP_SYS_ADMIN, so call open_socket() before dropping that capability. There
+/// is no workaround for another PID namespace.
 ///
-/// A kernel that was built without the connector takes the subscription and never
-/// says a word. Others confirm it, which is told as `confirmed`.
+/// A kernel without the connector accepts the subscription and never sends an event. Other kernels acknowledge it,
+/// which is reported as `confirmed`.
 ///
-/// Thread: one. Never blocks.
+/// Thread: any single thread. Nothing blocks.
 #pragma once
 
 #include <sys/types.h>
@@ -30,10 +28,10 @@ namespace sempervivum::vrrp {
 
 struct ProcessEvent {
   enum class Kind : std::uint8_t { confirmed, forked, changed, ended, lost };
-  /// `changed`: another program or another name. `lost`: events were lost, look again.
+  /// `changed` is an exec or a new name. `lost` means that events were dropped and /proc must be scanned.
   Kind kind = Kind::lost;
   pid_t process = 0;
-  /// Of one that was forked.
+  /// The parent of a forked process.
   pid_t parent = 0;
 };
 
@@ -41,11 +39,11 @@ class ProcessEvents {
  public:
   using Callback = std::function<void(const ProcessEvent &)>;
 
-  /// Whether they are told in another network namespace than ours: to get there takes CAP_SYS_ADMIN.
+  /// Returns whether the connector is in another network namespace, which takes CAP_SYS_ADMIN to enter.
   static bool are_elsewhere();
-  /// A socket that open() can use, for as many subscriptions as one likes.
+  /// Opens a socket that open() can use for any number of subscriptions.
   static base::SystemResult<base::UniqueFd> open_socket();
-  /// Subscribes, by `socket` if there is one. Fails where there is no connector for us.
+  /// Subscribes, on `socket` if it is given. Fails if the connector is not available to this process.
   static base::SystemResult<std::unique_ptr<ProcessEvents>> open(boost::asio::io_context &io,
                                                                  const ProcessBuffer &buffer, Callback callback,
                                                                  base::Fd socket = {});

@@ -18,11 +18,11 @@ namespace {
 
 using parser::ParamMatch;
 
-constexpr std::size_t longest_command = 15;
+constexpr std::size_t max_process_name = 15;
 
 std::string_view last_part(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-/// Takes the first word of a command line off.
+/// Removes the first argument from a command line and returns it.
 std::string_view take_word(std::string_view &line) {
   const auto end = std::min(line.find('\0'), line.size());
   const auto word = line.substr(0, end);
@@ -45,12 +45,12 @@ bool parameters_match(const ProcessPlan &plan, std::string_view rest) {
 
 bool is_enough(const ProcessPlan &plan, unsigned count) { return plan.least <= count && count <= plan.most; }
 
-/// Longer command lines are compared by their beginning.
-constexpr std::size_t longest_read = 16384;
+/// Only this many bytes of a command line are compared.
+constexpr std::size_t max_proc_read = 16384;
 
 std::string contents(pid_t process, const char *leaf) {
   const base::UniqueFd file{open(fmt::format("/proc/{}/{}", process, leaf).c_str(), O_RDONLY | O_CLOEXEC)};
-  std::string text(longest_read, '\0');
+  std::string text(max_proc_read, '\0');
   std::size_t filled = 0;
   while (filled < text.size()) {
     const auto size = read(file.number(), text.data() + filled, text.size() - filled);
@@ -65,7 +65,7 @@ std::string contents(pid_t process, const char *leaf) {
 
 bool matches(const ProcessPlan &plan, const ListedProcess &process) {
   const std::string_view program = plan.command.front();
-  if (!plan.full_command) return last_part(program).substr(0, longest_command) == process.name;
+  if (!plan.full_command) return last_part(program).substr(0, max_process_name) == process.name;
   std::string_view rest = process.command_line;
   if (rest.empty() || take_word(rest) != program) return false;
   return !plan.parameters || parameters_match(plan, rest);

@@ -1,4 +1,4 @@
-/// Which processes count for a vrrp_track_process, and when there are enough: pure.
+/// Matches processes against a vrrp_track_process, and evaluates its quorum.
 #pragma once
 
 #include <sys/types.h>
@@ -18,28 +18,27 @@ namespace sempervivum::vrrp {
 struct ListedProcess {
   /// At most 15 characters.
   std::string name;
-  /// argv, each word ended by a NUL; empty for kernel threads, and unless it was asked for.
+  /// argv, with a NUL after each argument. It is empty for kernel threads, and if it was not requested.
   std::string command_line;
 };
 
 bool matches(const ProcessPlan &plan, const ListedProcess &process);
 
-/// Counts processes. The verdict follows the count at once, or, where a delay is
-/// configured, once the count has been enough (fork_delay) or not (terminate_delay)
-/// for that long.
+/// Evaluates a count of processes. The result follows the count at once or, with a delay, once the quorum has been met
+/// for fork_delay or missed for terminate_delay.
 class Quorum {
  public:
-  /// `count` processes run at the beginning; that counts at once.
+  /// The initial `count` takes effect without a delay.
   Quorum(const ProcessPlan &plan, unsigned count);
 
   /// Returns whether the verdict changed.
   bool set_count(const ProcessPlan &plan, unsigned count, base::Instant now);
-  /// The deadline has passed. Returns whether the verdict changed.
+  /// Call it when the deadline has passed. Returns whether the verdict changed.
   bool expire(base::Instant now) { return good_.expire(now); }
 
   unsigned count() const { return count_; }
   Verdict verdict() const { return good_.value() ? Verdict::good : Verdict::bad; }
-  /// When expire() is to be called.
+  /// Returns when expire() must be called.
   std::optional<base::Instant> deadline() const { return good_.deadline(); }
 
  private:
@@ -47,10 +46,10 @@ class Quorum {
   Debounce good_;
 };
 
-/// Every process there is.
+/// Returns the pids in /proc.
 std::vector<pid_t> list_processes();
 
-/// Nothing if it has ended, be it a zombie.
+/// Returns nothing if the process has exited or is a zombie.
 std::optional<ListedProcess> look_at_process(pid_t process, bool with_command_line);
 
 }  // namespace sempervivum::vrrp

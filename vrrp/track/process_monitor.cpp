@@ -10,9 +10,9 @@
 namespace sempervivum::vrrp {
 namespace {
 
-constexpr std::chrono::seconds look_period{1};
-/// How many processes are looked at before others get their turn.
-constexpr std::size_t look_at_once = 32;
+constexpr std::chrono::seconds scan_interval{1};
+/// The number of processes that are read before other work runs.
+constexpr std::size_t scan_batch_size = 32;
 
 }  // namespace
 
@@ -36,36 +36,36 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   if (processes.empty()) return;
   subscribe(buffer);
   for (const auto &plan : processes) {
-    auto expire = [this, place = tracked_.size()](base::Instant) { expired(place); };
+    auto expire = [this, index = tracked_.size()](base::Instant) { expired(index); };
     tracked_.push_back({plan, Quorum{plan, 0}, std::make_unique<event::Alarm>(timers_, std::move(expire))});
   }
   reads_command_lines_ = std::ranges::any_of(processes, &ProcessPlan::full_command);
   std::vector<unsigned> counts(processes.size());
   for (const auto process : list_processes()) {
     auto places = places_of(process);
-    for (const auto place : places) ++counts[place];
+    for (const auto index : places) ++counts[index];
     if (!places.empty()) matching_.emplace(process, std::move(places));
   }
-  for (std::size_t place = 0; place < counts.size(); ++place)
-    tracked_[place].quorum = Quorum{tracked_[place].plan, counts[place]};
+  for (std::size_t index = 0; index < counts.size(); ++index)
+    tracked_[index].quorum = Quorum{tracked_[index].plan, counts[index]};
 }
 
-// Until the kernel has confirmed it, nobody knows whether it will ever say a word.
+// A scan is scheduled until the kernel confirms the subscription, because it may never send an event.
 void ProcessMonitor::subscribe(const ProcessBuffer &buffer) {
   hearing_ = Hearing::unknown;
-  next_look_.arm(base::Clock::now() + look_period);
+  next_look_.arm(base::Clock::now() + scan_interval);
   auto events = open_(io_, buffer, [this](const ProcessEvent &event) { take(event); });
   if (events) {
     events_ = std::move(*events);
     return;
   }
   hearing_ = Hearing::none;
-  log_.warning(messages::processes_unheard, events.error().message(), look_period.count());
+  log_.warning(messages::processes_unheard, events.error().message(), scan_interval.count());
 }
 
 void ProcessMonitor::look_again() {
   if (std::exchange(hearing_, Hearing::none) == Hearing::unknown)
-    log_.warning(messages::processes_unheard, "hear of processes from this kernel", look_period.count());
+    log_.warning(messages::processes_unheard, "receive process events from this kernel", scan_interval.count());
   look_at_all();
 }
 
@@ -79,14 +79,15 @@ const Quorum *ProcessMonitor::quorum(const std::string &tracker) const {
   return at == tracked_.end() ? nullptr : &at->quorum;
 }
 
-// A new process is its parent's twin until it becomes another program.
+// A forked process matches the same trackers as its parent until it calls exec.
 void ProcessMonitor::take(const ProcessEvent &event) {
   if (std::exchange(hearing_, Hearing::good) != Hearing::good) next_look_.cancel();
   switch (event.kind) {
     case ProcessEvent::Kind::confirmed: return;
     case ProcessEvent::Kind::forked: {
       const auto parent = matching_.find(event.parent);
-      return parent == matching_.end() ? void() : set_places(event.process, parent->second);
+      if (parent != matching_.end()) set_places(event.process, parent->second);
+      return;
     }
     case ProcessEvent::Kind::changed: return set_places(event.process, places_of(event.process));
     case ProcessEvent::Kind::ended: return set_places(event.process, {});
@@ -97,8 +98,8 @@ void ProcessMonitor::take(const ProcessEvent &event) {
 ProcessMonitor::Places ProcessMonitor::places_of(pid_t process) const {
   const auto found = look_at_process(process, reads_command_lines_);
   Places places;
-  for (std::size_t place = 0; found && place < tracked_.size(); ++place)
-    if (matches(tracked_[place].plan, *found)) places.push_back(place);
+  for (std::size_t index = 0; found && index < tracked_.size(); ++index)
+    if (matches(tracked_[index].plan, *found)) places.push_back(index);
   return places;
 }
 
@@ -107,20 +108,20 @@ void ProcessMonitor::set_places(pid_t process, Places places) {
   auto before = at == matching_.end() ? Places{} : std::move(at->second);
   if (at != matching_.end()) matching_.erase(at);
   if (!places.empty()) matching_[process] = places;
-  for (const auto place : places)
-    if (std::ranges::find(before, place) == before.end()) count(place, +1);
-  for (const auto place : before)
-    if (std::ranges::find(places, place) == places.end()) count(place, -1);
+  for (const auto index : places)
+    if (std::ranges::find(before, index) == before.end()) count(index, +1);
+  for (const auto index : before)
+    if (std::ranges::find(places, index) == places.end()) count(index, -1);
 }
 
-void ProcessMonitor::count(std::size_t place, int more) {
-  auto &tracked = tracked_[place];
+void ProcessMonitor::count(std::size_t index, int more) {
+  auto &tracked = tracked_[index];
   const auto count = static_cast<unsigned>(static_cast<int>(tracked.quorum.count()) + more);
   settle(tracked, tracked.quorum.set_count(tracked.plan, count, base::Clock::now()));
 }
 
-void ProcessMonitor::expired(std::size_t place) {
-  settle(tracked_[place], tracked_[place].quorum.expire(base::Clock::now()));
+void ProcessMonitor::expired(std::size_t index) {
+  settle(tracked_[index], tracked_[index].quorum.expire(base::Clock::now()));
 }
 
 void ProcessMonitor::settle(Tracked &tracked, bool changed) {
@@ -142,7 +143,7 @@ void ProcessMonitor::look_at_all() {
 }
 
 void ProcessMonitor::look_at_some() {
-  for (std::size_t count = 0; count < look_at_once && !pending_.empty(); ++count) {
+  for (std::size_t count = 0; count < scan_batch_size && !pending_.empty(); ++count) {
     const auto process = pending_.back();
     pending_.pop_back();
     set_places(process, places_of(process));
@@ -152,7 +153,7 @@ void ProcessMonitor::look_at_some() {
 }
 
 void ProcessMonitor::finish_look() {
-  if (hearing_ == Hearing::none && !tracked_.empty()) next_look_.arm(base::Clock::now() + look_period);
+  if (hearing_ == Hearing::none && !tracked_.empty()) next_look_.arm(base::Clock::now() + scan_interval);
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,11 +1,10 @@
-/// Watches tracked processes: who matches, how many there are, whether that is enough.
+/// Counts the processes that match each vrrp_track_process, and reports changes of the quorum.
 ///
-/// The kernel tells who comes and goes (process_events.hpp); /proc is read once at
-/// the beginning, and then only for processes that have just become another program.
-/// Where the kernel does not tell us, or does not confirm that it will, /proc is looked
-/// at once a second, a few processes at a time, and the log says so.
+/// The kernel reports process events (process_events.hpp), so /proc is scanned once at the start and then read only
+/// after an exec or a rename. If the events are unavailable or the kernel does not confirm the subscription, the
+/// monitor logs that and scans /proc once a second, a few processes at a time.
 ///
-/// Thread: one. Reading /proc never waits for anything but the kernel.
+/// Thread: any single thread. Reading /proc does not block on I/O.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -26,10 +25,10 @@ namespace sempervivum::vrrp {
 
 class ProcessMonitor {
  public:
-  /// Told the name of a tracker whose verdict changed.
+  /// Called with the name of a tracker whose verdict has changed.
   using Changed = std::function<void(const std::string &tracker)>;
 
-  /// How the kernel is asked to tell of processes: ProcessEvents::open().
+  /// Subscribes to process events; normally ProcessEvents::open().
   using Open = std::function<base::SystemResult<std::unique_ptr<ProcessEvents>>(
       boost::asio::io_context &io, const ProcessBuffer &buffer, ProcessEvents::Callback callback)>;
 
@@ -37,12 +36,12 @@ class ProcessMonitor {
   ProcessMonitor(const ProcessMonitor &) = delete;
   ProcessMonitor &operator=(const ProcessMonitor &) = delete;
 
-  /// Watches these from now on; one that was watched alike keeps its verdict.
+  /// Replaces the trackers. They keep their verdicts if the list is unchanged.
   void watch(const std::vector<ProcessPlan> &processes, const ProcessBuffer &buffer);
 
-  /// Unknown for trackers not watched.
+  /// Returns unknown for a tracker that is not watched.
   Verdict verdict(const std::string &tracker) const;
-  /// Null for trackers not watched.
+  /// Returns null for a tracker that is not watched.
   const Quorum *quorum(const std::string &tracker) const;
 
  private:
@@ -51,10 +50,10 @@ class ProcessMonitor {
     Quorum quorum;
     std::unique_ptr<event::Alarm> delay;
   };
-  /// The trackers a process counts for, by their place in tracked_.
+  /// The trackers that a process matches, as indices into tracked_.
   using Places = std::vector<std::size_t>;
 
-  /// Whether the kernel tells of processes; unknown until it has said its first word.
+  /// Whether the kernel sends process events. It is unknown until the first one arrives.
   enum class Hearing : std::uint8_t { unknown, good, none };
 
   void subscribe(const ProcessBuffer &buffer);
@@ -62,8 +61,8 @@ class ProcessMonitor {
   void take(const ProcessEvent &event);
   Places places_of(pid_t process) const;
   void set_places(pid_t process, Places places);
-  void count(std::size_t place, int more);
-  void expired(std::size_t place);
+  void count(std::size_t index, int more);
+  void expired(std::size_t index);
   void settle(Tracked &tracked, bool changed);
 
   void look_at_all();
@@ -80,7 +79,7 @@ class ProcessMonitor {
   std::map<pid_t, Places> matching_;
   std::unique_ptr<ProcessEvents> events_;
   Hearing hearing_ = Hearing::unknown;
-  /// Still to be looked at in this round.
+  /// The processes that the current scan has not read yet.
   std::vector<pid_t> pending_;
   event::Alarm next_look_;
   base::Lifeline lifeline_;

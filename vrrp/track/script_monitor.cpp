@@ -10,7 +10,7 @@ namespace {
 
 using RunKind = base::RunResult::Kind;
 
-/// keepalived's words for how a run failed.
+/// Describes a failed run in keepalived's wording.
 std::string failure(const base::RunResult &result) {
   switch (result.kind) {
     case RunKind::exited: return fmt::format("failed (exited with status {})", result.code);
@@ -33,7 +33,7 @@ std::string describe(const base::RunResult &run) {
   return fmt::format("cannot be started: error {}", run.code);
 }
 
-/// One script: its schedule, its running copy and its verdict.
+/// One script with its schedule, its current run and its verdict.
 class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
  public:
   Watched(ScriptMonitor &monitor, ScriptPlan plan)
@@ -41,9 +41,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
         plan_{std::move(plan)},
         tracker_{plan_.rise, plan_.fall, plan_.init_fail},
         next_run_{monitor.timers_, [this](base::Instant now) { run_due(now); }},
-        limit_{monitor.timers_, [this](base::Instant) {
-                 report({RunKind::timed_out, 0});
-               }} {}
+        timeout_{monitor.timers_, [this](base::Instant) {
+                   report({RunKind::timed_out, 0});
+                 }} {}
 
   const ScriptPlan &plan() const { return plan_; }
   Verdict verdict() const { return tracker_.verdict(); }
@@ -59,8 +59,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     next_run_.arm(due_);
   }
 
-  /// Same command, perhaps another rhythm.
-  void retune(ScriptPlan plan) {
+  /// Applies a plan that has the same command but may have another interval, timeout, rise or fall.
+  void reconfigure(ScriptPlan plan) {
     const auto interval = std::exchange(plan_, std::move(plan)).interval;
     tracker_.set_limits(plan_.rise, plan_.fall);
     if (interval != plan_.interval) next_run_.arm(due_ += plan_.interval - interval);
@@ -70,7 +70,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
 
   void stop() {
     next_run_.cancel();
-    limit_.cancel();
+    timeout_.cancel();
   }
 
  private:
@@ -84,8 +84,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   void run(base::Instant now) {
     if (running_) return monitor_.log_.info(messages::script_skipped, plan_.name);
     running_ = true;
-    judged_ = false;
-    limit_.arm(now + plan_.timeout);
+    reported_ = false;
+    timeout_.arm(now + plan_.timeout);
     monitor_.runner_.run(plan_.command, plan_.timeout, [weak = weak_from_this()](const base::RunResult &result) {
       if (const auto self = weak.lock()) self->ended(result);
     });
@@ -93,13 +93,13 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
 
   void ended(const base::RunResult &result) {
     running_ = false;
-    limit_.cancel();
+    timeout_.cancel();
     report(result);
   }
 
-  /// Once a run: at its end or at its timeout, whichever comes first.
+  /// Counts each run once: at its end or at its timeout, whichever comes first.
   void report(const base::RunResult &result) {
-    if (std::exchange(judged_, true)) return;
+    if (std::exchange(reported_, true)) return;
     if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code))
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
     if (!tracker_.report(result.ok())) return;
@@ -112,10 +112,10 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   ScriptPlan plan_;
   ScriptTracker tracker_;
   event::Alarm next_run_;
-  event::Alarm limit_;
+  event::Alarm timeout_;
   base::Instant due_;
   bool running_ = false;
-  bool judged_ = false;
+  bool reported_ = false;
   int last_status_ = 0;
   std::optional<ScriptTurn> turn_;
 };
@@ -131,7 +131,7 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     const auto &plan = scripts[at];
     const auto known = before.find(plan.name);
     if (known != before.end() && known->second->plan().command == plan.command) {
-      known->second->retune(plan);
+      known->second->reconfigure(plan);
       watched_.insert(std::move(*known));
       continue;
     }

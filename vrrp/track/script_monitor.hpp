@@ -1,12 +1,10 @@
-/// Runs the vrrp_scripts and knows their verdicts.
+/// Runs the vrrp_scripts and keeps their verdicts.
 ///
-/// Each script runs at once and then on a schedule of its own, counted from the
-/// schedule and not from the last run, phases spread (script_phase.hpp) so that
-/// scripts of one interval do not all start together. A run that is still going
-/// when the next is due is left alone and the new one skipped. A run that exceeds
-/// its timeout counts as a failure at that moment, however long it takes to die.
+/// Each script runs at once and then on a fixed schedule, regardless of how long its runs take. The phases are spread
+/// (script_phase.hpp), so that scripts with the same interval do not start together. A run is skipped if the previous
+/// one has not ended. A run fails at the moment of its timeout, however long the script takes to exit.
 ///
-/// Thread: the protocol thread only; nothing waits for a script.
+/// Thread: the protocol thread only. Nothing waits for a script.
 #pragma once
 
 #include <functional>
@@ -25,10 +23,10 @@
 
 namespace sempervivum::vrrp {
 
-/// "exit status 1", "timed out" ...
+/// Returns a text such as "exit status 1" or "timed out".
 std::string describe(const base::RunResult &run);
 
-/// How a script came to its verdict.
+/// The run that last changed a script's verdict.
 struct ScriptTurn {
   base::RunResult run;
   /// Seconds since 1970.
@@ -37,7 +35,7 @@ struct ScriptTurn {
 
 class ScriptMonitor {
  public:
-  /// Told the name of a script whose verdict changed.
+  /// Called with the name of a script whose verdict has changed.
   using Changed = std::function<void(const std::string &script)>;
 
   ScriptMonitor(base::ScriptRunner &runner, event::Timers &timers, base::Log log, Changed changed);
@@ -45,22 +43,22 @@ class ScriptMonitor {
   ScriptMonitor &operator=(const ScriptMonitor &) = delete;
   ~ScriptMonitor();
 
-  /// Watches these from now on. A script that was watched with the same command
-  /// keeps its verdict, its schedule and its running copy.
+  /// Replaces the set of scripts. A script with an unchanged name and command keeps its verdict, its schedule and its
+  /// running process.
   void watch(const std::vector<ScriptPlan> &scripts, base::Instant now);
-  /// Before the first watch(): what another process knows of these scripts.
+  /// Takes the verdicts of the predecessor in a handover. Call it before the first watch().
   void recall(std::map<std::string, Verdict> verdicts) { recalled_ = std::move(verdicts); }
-  /// Those of the scripts that are watched.
+  /// Returns the verdicts of the watched scripts.
   std::map<std::string, Verdict> verdicts() const;
-  /// Starts no more runs; verdicts stay.
+  /// Starts no more runs, and keeps the verdicts.
   void stop();
 
-  /// Unknown until the first run has ended, and for scripts not watched.
+  /// Returns unknown until the first run has ended, and for a script that is not watched.
   Verdict verdict(const std::string &script) const;
-  /// Its history as a number (tracking.hpp); 0 for scripts not watched.
+  /// Returns the rise and fall counter (tracking.hpp), or 0 for a script that is not watched.
   unsigned result(const std::string &script) const;
   bool is_running(const std::string &script) const;
-  /// Nothing while it has not run here.
+  /// Returns nothing until a run in this process has changed the verdict.
   std::optional<ScriptTurn> turn(const std::string &script) const;
 
  private:

@@ -72,7 +72,7 @@ bool LinkDelays::is_up(const netlink::Link &link) const {
   const auto at = delayed_.find(link.name);
   if (at != delayed_.end() && at->second.up) return at->second.up->value();
   if (link.kind != netlink::Macvlan::name && link.kind != netlink::Ipvlan::name) return link.is_up();
-  // Its carrier is that of its base.
+  // A macvlan or ipvlan has the carrier of its base.
   for (const auto &[name, delayed] : delayed_)
     if (delayed.up && delayed.index == link.lower) return link.has(netlink::LinkFlag::up) && delayed.up->value();
   return link.is_up();

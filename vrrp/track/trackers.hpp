@@ -1,5 +1,4 @@
-/// What instances track besides scripts: files, processes, BFD sessions, and links
-/// with their delays. The engine's one view of them.
+/// The engine's interface to all trackers other than scripts: files, processes, BFD sessions and link delays.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -26,13 +25,13 @@
 
 namespace sempervivum::vrrp {
 
-/// interface_up_down_delays: a link that goes down or comes up counts as such only
-/// once it has stayed so for a while. A macvlan or ipvlan link has the delays of its base.
+/// Implements interface_up_down_delays: a link counts as down or up only once it has stayed in that state for the
+/// delay. A macvlan or ipvlan has the delays of its base.
 ///
 /// Thread: the protocol thread only.
 class LinkDelays {
  public:
-  /// Told the name of an interface that now counts as something else.
+  /// Called with the name of an interface whose delayed state has changed.
   using Changed = std::function<void(const std::string &interface)>;
 
   LinkDelays(event::Timers &timers, Changed changed) : timers_{timers}, changed_{std::move(changed)} {}
@@ -40,16 +39,16 @@ class LinkDelays {
   LinkDelays &operator=(const LinkDelays &) = delete;
 
   void set(const std::vector<LinkDelay> &delays);
-  /// The kernel says how the link is now.
+  /// Records the state of the link that the kernel reports.
   void note(const netlink::Link &link, base::Instant now);
-  /// What it counts as: what it is, where no delay runs.
+  /// Returns the delayed state, which is the actual state unless a delay is running.
   bool is_up(const netlink::Link &link) const;
 
  private:
   struct Delayed {
     LinkDelay plan;
     base::InterfaceIndex index;
-    /// Nothing until the kernel has reported the link.
+    /// Empty until the kernel has reported the link.
     std::optional<Debounce> up;
     std::unique_ptr<event::Alarm> alarm;
   };
@@ -61,20 +60,20 @@ class LinkDelays {
 
 class Trackers {
  public:
-  /// Told which object instances may now see differently.
+  /// Called with the tracked object whose result may have changed.
   using Changed = std::function<void(TrackKind kind, const std::string &name)>;
 
-  /// `process_events`: of ProcessEvents::open_socket(), outlives it; or none.
+  /// `process_events` is optional. It comes from ProcessEvents::open_socket(), and must outlive this object.
   Trackers(boost::asio::io_context &io, event::Timers &timers, base::Log log, const Changed &changed,
            base::Fd process_events = {});
   Trackers(const Trackers &) = delete;
   Trackers &operator=(const Trackers &) = delete;
 
-  /// Watches these from now on; `at_start` also initialises files.
+  /// Replaces the trackers. With `at_start` it also initialises the files (init_file).
   void watch(const TrackerPlan &plan, bool at_start);
-  /// The kernel says how a link is now.
+  /// Records the state of a link that the kernel reports.
   void note(const netlink::Link &link, base::Instant now) { delays_.note(link, now); }
-  /// What whoever runs BFD tells of a session; one that nobody has told of is down.
+  /// Records the state of a BFD session. A session is down until it is first reported.
   void report_bfd(const std::string &session, bool good);
 
   const ProcessMonitor &processes() const { return processes_; }
@@ -83,7 +82,7 @@ class Trackers {
   void recall_bfd(const std::string &session, bool good);
   bool is_session_up(const std::string &name) const;
   bool is_up(const netlink::Link &link) const { return delays_.is_up(link); }
-  /// What is seen now, together with `scripts`; both must outlive it.
+  /// Returns functions that read the current results. This object and `scripts` must outlive them.
   TrackerResults results(const ScriptMonitor &scripts) const;
 
  private:
