@@ -9,11 +9,11 @@
 namespace sempervivum::netlink {
 namespace {
 
-/// IFA_ADDRESS is the peer on point-to-point links and the address itself
-/// elsewhere; IFA_LOCAL is the address, which IPv6 leaves out unless it has a peer.
+/// IFA_ADDRESS is the peer on point-to-point links and the address itself elsewhere. IFA_LOCAL is the address itself;
+/// IPv6 omits it unless there is a peer.
 class AddressReader {
  public:
-  /// `address` is what the header tells of it.
+  /// `address` has the fields from the message header.
   AddressReader(base::Family family, const Address &address) : family_{family}, address_{address} {}
 
   Parsed<void> take(const Attribute &attribute) {

@@ -18,7 +18,7 @@
 
 namespace sempervivum::netlink {
 
-/// ip-address(8) names them the same.
+/// The names are those of ip-address(8).
 enum class AddressFlag : std::uint32_t {
   secondary = IFA_F_SECONDARY,  // IPv6: temporary
   nodad = IFA_F_NODAD,
@@ -34,15 +34,15 @@ enum class AddressFlag : std::uint32_t {
 };
 constexpr std::uint32_t bit(AddressFlag flag) { return static_cast<std::uint32_t>(flag); }
 
-/// A lifetime without end, in seconds.
+/// The infinite lifetime.
 inline constexpr std::uint32_t forever = std::numeric_limits<std::uint32_t>::max();
 
-/// What tells the kernel's addresses apart.
+/// The fields by which the kernel identifies an address.
 struct AddressKey {
   base::InterfaceIndex link;
   base::IpAddress address;
   std::uint8_t prefix_length = 0;
-  /// Of a point-to-point address; the address itself otherwise.
+  /// The peer of a point-to-point address; otherwise the address itself.
   base::IpAddress peer;
 
   auto operator<=>(const AddressKey &) const = default;
@@ -54,49 +54,48 @@ struct Address {
   std::uint8_t prefix_length = 32;
   std::optional<base::IpAddress> peer;
   std::optional<base::IpAddress> broadcast;
-  /// IPv4 only, at most 15 characters; empty: the interface's name.
+  /// IPv4 only, at most 15 characters. Empty means the name of the interface.
   base::InterfaceName label;
-  /// RT_SCOPE_UNIVERSE, RT_SCOPE_LINK …; IPv6 derives its own.
+  /// RT_SCOPE_*. For IPv6 the kernel derives the scope from the address.
   std::uint8_t scope = RT_SCOPE_UNIVERSE;
   /// AddressFlag bits.
   std::uint32_t flags = 0;
-  /// Seconds. 0 preferred: deprecated from the start.
+  /// Lifetimes in seconds. An address with a preferred lifetime of 0 is deprecated from the start.
   std::uint32_t preferred = forever;
   std::uint32_t valid = forever;
-  /// Who set it (IFA_PROTO, Linux 5.18); 0: not told. Older kernels ignore it.
+  /// The protocol that added the address (IFA_PROTO), or 0 if unknown. Kernels before 5.18 ignore it.
   std::uint8_t protocol = 0;
 
   bool has(AddressFlag flag) const { return (flags & bit(flag)) != 0; }
   AddressKey key() const { return {link, address, prefix_length, peer.value_or(address)}; }
-  /// Whether packets may leave from it: neither tentative nor a failed duplicate.
+  /// Whether it can be a source address: duplicate address detection is not pending and has not failed.
   bool is_usable() const { return !has(AddressFlag::tentative) && !has(AddressFlag::dadfailed); }
   bool operator==(const Address &) const = default;
 };
 
-/// The address keepalived installs for a bare "ADDRESS/PREFIX" line: global
-/// scope, no broadcast address, and for IPv6 without duplicate detection and,
-/// as a /128, deprecated, so that nothing chooses it as source.
+/// Returns the address that keepalived installs for a bare "ADDRESS/PREFIX" line: global scope and no broadcast
+/// address. An IPv6 address skips duplicate address detection, and a /128 is deprecated so that it is not chosen as a
+/// source.
 Address plain_address(base::InterfaceIndex link, const base::IpAddress &address, std::uint8_t prefix_length);
 
-/// The address with its host bits cleared: 10.9.0.0 of 10.9.0.7/24.
+/// Clears the host bits: 10.9.0.7/24 gives 10.9.0.0.
 base::IpAddress network_address(const base::IpAddress &address, std::uint8_t prefix_length);
 
-/// The directed broadcast of a prefix ("brd +"); IPv4 of prefix 30 or shorter.
+/// Returns the directed broadcast address ("brd +"). Only IPv4 prefixes of at most 30 bits have one.
 std::optional<base::IpAddress> directed_broadcast(const base::IpAddress &address, std::uint8_t prefix_length);
 
-/// Reads RTM_NEWADDR or RTM_DELADDR; anything else, and families other than IP,
-/// is ParseError::wrong_type.
+/// Parses RTM_NEWADDR or RTM_DELADDR. Other messages and non-IP families give ParseError::wrong_type.
 Parsed<Address> parse_address(const Message &message);
 
-/// One request each. Adding what exists fails with EEXIST (IPv6: EEXIST too),
-/// removing what does not with EADDRNOTAVAIL.
+/// Each appends one request. Adding an existing address fails with EEXIST in both families; removing a missing one
+/// fails with EADDRNOTAVAIL.
 void add_address(Batch &batch, const Address &address);
 void remove_address(Batch &batch, const Address &address);
 
-/// Asks for all addresses of both families.
+/// Requests all addresses of both families.
 void dump_addresses(Batch &batch);
 
-/// An address prefix: what routes and rules select by.
+/// An address prefix, as routes and rules match it.
 struct Prefix {
   base::IpAddress address;
   /// Bits, 0..32 or 0..128.
@@ -105,7 +104,7 @@ struct Prefix {
   auto operator<=>(const Prefix &) const = default;
 };
 
-/// An address whose length the header of its message has.
+/// Reads the address of a prefix. `length` comes from the message header.
 inline Parsed<void> read_prefix(base::Family family, std::uint8_t length, Bytes value, std::optional<Prefix> &target) {
   const auto address = read_address(family, value);
   if (!address) return base::unexpected(address.error());

@@ -17,8 +17,7 @@ constexpr std::size_t aligned(std::size_t size) { return (size + NLMSG_ALIGNTO -
 
 }  // namespace
 
-// The buffer always ends where the open request ends, so that libmnl writes
-// into bytes that are there.
+// The buffer always ends where the open request ends, so it must grow before libmnl writes to it.
 std::size_t Batch::grow(std::size_t size) {
   const auto offset = buffer_.size();
   buffer_.resize(offset + aligned(size));
@@ -66,7 +65,7 @@ Batch::Nest Batch::append(std::span<const std::byte> record) {
   return {*this, offset};
 }
 
-// An attribute's length and a record's are both its first 16 bits.
+// Attributes and records both have their length in the first 16 bits.
 Batch::Nest::~Nest() {
   const auto length = static_cast<std::uint16_t>(batch_.buffer_.size() - offset_);
   std::memcpy(batch_.buffer_.data() + offset_, &length, sizeof length);

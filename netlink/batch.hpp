@@ -1,8 +1,7 @@
-/// Netlink requests, one after another in one buffer: writing.
+/// Encodes a sequence of netlink requests into one buffer.
 ///
-/// A Batch is filled by encoders ("add this address"), then given to
-/// Socket::send(). It allocates only when its buffer grows; clear() keeps the
-/// memory, so a batch that is used again allocates nothing.
+/// Encoders such as add_address() fill a Batch, and Socket::send() sends it. A batch allocates only when its buffer
+/// grows; clear() keeps the memory for reuse.
 ///
 ///     batch.begin(RTM_NEWADDR, NLM_F_CREATE, ifaddrmsg{...});
 ///     batch.put(IFA_LOCAL, address.bytes());
@@ -19,25 +18,24 @@ namespace sempervivum::netlink {
 
 class Batch {
  public:
-  /// Opens the next request. NLM_F_REQUEST is added to `flags`; NLM_F_ACK,
-  /// sequence numbers and port are the socket's business.
+  /// Opens the next request and adds NLM_F_REQUEST to `flags`. The socket sets NLM_F_ACK, sequence number and port.
   template <class Header>
   void begin(std::uint16_t type, std::uint16_t flags, const Header &header) {
     static_assert(std::is_trivially_copyable_v<Header>);
     open(type, flags, std::as_bytes(std::span{&header, 1}));
   }
 
-  /// Adds an attribute to the request opened last.
+  /// Adds an attribute to the open request.
   void put(std::uint16_t attribute, std::span<const std::byte> value);
   template <class T>
     requires std::is_integral_v<T>
   void put(std::uint16_t attribute, T value) {
     put(attribute, std::as_bytes(std::span{&value, 1}));
   }
-  /// With its terminating zero.
+  /// Adds a string attribute, including its terminating zero.
   void put_text(std::uint16_t attribute, std::string_view text);
 
-  /// A nested attribute or a record holds what is put until its end.
+  /// A nested attribute or a record. It contains everything that is put until it is destroyed.
   class Nest {
    public:
     Nest(const Nest &) = delete;
@@ -52,10 +50,9 @@ class Batch {
     std::size_t offset_;
   };
   [[nodiscard]] Nest nest(std::uint16_t attribute);
-  /// Without NLA_F_NESTED: the attributes of routes that are older than the mark.
+  /// Like nest() without NLA_F_NESTED, for attributes that are older than that flag.
   [[nodiscard]] Nest nest_unmarked(std::uint16_t attribute);
-  /// A plain struct whose first 16 bits are its length (rtnexthop), and the
-  /// attributes that belong to it.
+  /// Opens a record: a plain struct whose first 16 bits are its length (rtnexthop), followed by its attributes.
   template <class Header>
   [[nodiscard]] Nest record(const Header &header) {
     static_assert(std::is_trivially_copyable_v<Header>);
@@ -67,7 +64,7 @@ class Batch {
   bool empty() const { return count_ == 0; }
   void clear();
 
-  /// The requests as they go to the kernel.
+  /// The encoded requests.
   std::span<const std::byte> bytes() const { return buffer_; }
 
   /// Gives the requests consecutive sequence numbers.
@@ -78,8 +75,8 @@ class Batch {
     std::span<const std::byte> bytes;
     std::size_t requests = 0;
   };
-  /// The requests from byte `offset` on that fit into `limit` bytes, at least
-  /// one; the last of them is made to ask for an acknowledgement. Empty at the end.
+  /// Returns the requests from byte `offset` on that fit into `limit` bytes, but at least one, and sets NLM_F_ACK on
+  /// the last of them. At the end of the batch the slice is empty.
   Slice slice(std::size_t offset, std::size_t limit);
 
  private:
@@ -88,7 +85,7 @@ class Batch {
   std::size_t grow(std::size_t size);
 
   std::vector<std::byte> buffer_;
-  std::size_t request_ = 0;  // offset of the request opened last
+  std::size_t request_ = 0;  // offset of the open request
   std::size_t count_ = 0;
 };
 

@@ -17,18 +17,18 @@ namespace {
 
 auto failure(const char *action) { return base::unexpected(base::SystemError{errno, action}); }
 
-constexpr std::size_t answer_buffer = 1 << 16;
+constexpr std::size_t reply_buffer_size = 1 << 16;
 
 auto failure(int code) { return base::unexpected(base::SystemError{code, "ask the kernel through netlink"}); }
 
-/// Whether there is something to read before `end`.
+/// Returns whether `fd` becomes readable before `end`.
 bool wait_for(base::Fd fd, base::Instant end) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - base::Clock::now()).count();
   pollfd waited{fd.number(), POLLIN, 0};
   return left > 0 && poll(&waited, 1, static_cast<int>(left)) > 0;
 }
 
-/// The errno the answer ends with, 0 for success; nothing if it goes on.
+/// Returns the errno that ends the reply (0 for success), or nothing if more messages follow.
 std::optional<int> end_of(const Message &message) {
   if (message.type == NLMSG_DONE) {
     auto rest = message.payload;
@@ -93,11 +93,11 @@ base::SystemResult<void> Channel::send(std::span<const std::byte> requests) {
 
 Channel::Received Channel::receive(ReceiveBuffer &buffer) {
   sockaddr_nl sender{};
-  iovec room{buffer.data(), buffer.size()};
+  iovec destination{buffer.data(), buffer.size()};
   msghdr header{};
   header.msg_name = &sender;
   header.msg_namelen = sizeof sender;
-  header.msg_iov = &room;
+  header.msg_iov = &destination;
   header.msg_iovlen = 1;
   const auto size = recvmsg(fd().number(), &header, MSG_TRUNC);
   if (size < 0 && (errno == EAGAIN || errno == EINTR)) return {Arrival::nothing, {}, 0};
@@ -116,7 +116,7 @@ base::Fd Channel::fd() const { return base::Fd{mnl_socket_get_fd(socket_.get())}
 base::SystemResult<void> inquire(Channel &channel, Batch request, const std::function<void(const Message &)> &visit,
                                  base::Duration timeout) {
   const auto end = base::Clock::now() + timeout;
-  ReceiveBuffer buffer(answer_buffer);
+  ReceiveBuffer buffer(reply_buffer_size);
   if (auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;
   for (;;) {
     const auto received = channel.receive(buffer);

@@ -1,8 +1,6 @@
-/// A netlink socket as a descriptor that never blocks, through libmnl.
+/// A non-blocking netlink socket of any netlink family, based on libmnl.
 ///
-/// What Socket and Monitor share: opening with the options we want, sending
-/// whole datagrams, receiving them with a check of who sent them. The netlink
-/// family is an argument, for generic netlink (IPVS) and others to come.
+/// It sets the socket options, sends whole datagrams, and checks that received ones come from the kernel.
 #pragma once
 
 #include <linux/filter.h>
@@ -24,24 +22,24 @@
 struct mnl_socket;
 namespace sempervivum::netlink {
 
-/// Room for a datagram; grown when the kernel has a longer one.
+/// Holds one datagram. Channel::receive() enlarges it when a datagram does not fit.
 using ReceiveBuffer = std::vector<std::byte>;
 
 class Channel {
  public:
-  /// `bus` is NETLINK_ROUTE or the like. `receive_buffer` (bytes) is enforced
-  /// with CAP_NET_ADMIN and else limited by net.core.rmem_max.
+  /// `bus` is the netlink family, such as NETLINK_ROUTE. Without CAP_NET_ADMIN, net.core.rmem_max limits
+  /// `receive_buffer` (bytes).
   static base::SystemResult<Channel> open(int bus, int receive_buffer);
 
-  /// RTNLGRP_LINK and the like.
+  /// Joins multicast groups such as RTNLGRP_LINK.
   base::SystemResult<void> join(std::initializer_list<unsigned> groups);
-  /// Nothing happens for groups that were not joined.
+  /// Ignores groups that were not joined.
   void leave(std::initializer_list<unsigned> groups);
 
-  /// Has the kernel drop datagrams the program refuses (socket(7), SO_ATTACH_FILTER).
+  /// Attaches a socket filter (socket(7), SO_ATTACH_FILTER).
   base::SystemResult<void> attach(std::span<const sock_filter> program);
 
-  /// Sends to the kernel. rtnetlink has carried out the requests on return.
+  /// Sends to the kernel. rtnetlink has executed the requests when the call returns.
   base::SystemResult<void> send(std::span<const std::byte> requests);
 
   enum class Arrival : std::uint8_t {
@@ -57,10 +55,10 @@ class Channel {
     Bytes datagram;
     int error = 0;
   };
-  /// Takes one datagram, a view into `buffer`, without waiting.
+  /// Receives one datagram without blocking. The result is a view into `buffer`.
   Received receive(ReceiveBuffer &buffer);
 
-  /// Our address: the port in answers to our requests.
+  /// Our netlink port, which replies to our requests carry.
   std::uint32_t port() const;
   base::Fd fd() const;
 
@@ -74,8 +72,8 @@ class Channel {
   std::unique_ptr<mnl_socket, Close> socket_;
 };
 
-/// Asks the kernel and waits for the answer: for start-up, before a loop runs. Sends one request and calls `visit` for
-/// each message that answers it, up to the end of a dump or the acknowledgement. The kernel's refusal is the error.
+/// Sends one request and blocks until the end of the dump or the acknowledgement, calling `visit` for each message of
+/// the reply. Returns the kernel's error, if any. It is meant for start-up, before the event loop runs.
 base::SystemResult<void> inquire(Channel &channel, Batch request, const std::function<void(const Message &)> &visit,
                                  base::Duration timeout = std::chrono::seconds{5});
 

@@ -1,5 +1,4 @@
-/// Lightweight tunnels: what a route wraps its packets in ("encap" of
-/// ip-route(8); RTA_ENCAP, linux/lwtunnel.h).
+/// Lightweight tunnels: the encapsulation of a route ("encap" in ip-route(8); RTA_ENCAP, linux/lwtunnel.h).
 #pragma once
 
 #include <cstdint>
@@ -13,7 +12,7 @@
 
 namespace sempervivum::netlink {
 
-/// For an external tunnel device: "encap ip" and "encap ip6". 0: the device's own.
+/// "encap ip" and "encap ip6", for an external tunnel device. A value of 0 leaves the device's setting.
 struct IpEncap {
   base::Family family = base::Family::ipv4;
   std::uint64_t id = 0;
@@ -23,37 +22,37 @@ struct IpEncap {
   std::uint8_t tos = 0;
   /// TTL or hop limit.
   std::uint8_t ttl = 0;
-  /// The tunnel header's own (GRE: checksum, key, sequence number).
+  /// Flags of the tunnel header (GRE: checksum, key, sequence number).
   std::uint16_t flags = 0;
 
   bool operator==(const IpEncap &) const = default;
 };
 
-/// Labels of 20 bits, the outermost first (RFC 3032). The kernel wants one to 30.
+/// Labels of 20 bits, the outermost first (RFC 3032). The kernel accepts 1 to 30 labels.
 struct MplsEncap {
   std::vector<std::uint32_t> labels;
-  /// 0: taken from the packet.
+  /// 0 copies the TTL from the packet.
   std::uint8_t ttl = 0;
 
   bool operator==(const MplsEncap &) const = default;
 };
 
-/// The upper half of the address that replaces the destination's
-/// (identifier-locator addressing): "1:2:3:4" is 0x0001000200030004.
+/// The locator replaces the upper half of the destination address (identifier-locator addressing). "1:2:3:4" is
+/// 0x0001000200030004.
 struct IlaEncap {
   std::uint64_t locator = 0;
 
   bool operator==(const IlaEncap &) const = default;
 };
 
-/// monostate: none.
+/// std::monostate means no encapsulation.
 using Encap = std::variant<std::monostate, IpEncap, MplsEncap, IlaEncap>;
 
-/// Puts RTA_ENCAP and RTA_ENCAP_TYPE, nothing for none.
+/// Adds RTA_ENCAP and RTA_ENCAP_TYPE, unless there is no encapsulation.
 void put_encap(Batch &batch, const Encap &encap);
 
-/// Reads the value of RTA_ENCAP; `type` is RTA_ENCAP_TYPE's (LWTUNNEL_ENCAP_*).
-/// Types not named here are read as none.
+/// Parses the value of RTA_ENCAP. `type` is the value of RTA_ENCAP_TYPE (LWTUNNEL_ENCAP_*). An unknown type gives no
+/// encapsulation.
 Parsed<Encap> parse_encap(std::uint16_t type, Bytes value);
 
 }  // namespace sempervivum::netlink

@@ -17,12 +17,12 @@ namespace {
 using Kind = IprouteNames::Kind;
 namespace fs = std::filesystem;
 
-struct Known {
+struct BuiltinName {
   Kind kind;
   std::string_view name;
   std::uint32_t number;
 };
-constexpr Known always[] = {
+constexpr BuiltinName builtin_names[] = {
     {Kind::table, "main", RT_TABLE_MAIN},
     {Kind::table, "default", RT_TABLE_DEFAULT},
     {Kind::table, "local", RT_TABLE_LOCAL},
@@ -72,11 +72,11 @@ std::optional<std::uint32_t> parse(std::string_view text, int base) {
   return base::parse_number<std::uint32_t>(text, base);
 }
 
-/// Those of a folder that end in ".conf", by name.
-std::vector<fs::path> fragments(const fs::path &folder) {
+/// Returns the *.conf files of a directory, sorted by name.
+std::vector<fs::path> fragments(const fs::path &directory) {
   std::vector<fs::path> found;
   std::error_code error;
-  for (const auto &entry : fs::directory_iterator{folder, error})
+  for (const auto &entry : fs::directory_iterator{directory, error})
     if (entry.path().extension() == ".conf") found.push_back(entry.path());
   std::ranges::sort(found);
   return found;
@@ -108,8 +108,8 @@ std::optional<std::uint32_t> IprouteNames::find(Kind kind, std::string_view text
   if (const auto number = parse(text, kind == Kind::dsfield ? 16 : 10)) return number;
   if (const auto at = numbers_.find({kind, std::string{text}}); at != numbers_.end()) return at->second;
   const auto known =
-      std::ranges::find_if(always, [&](const Known &one) { return one.kind == kind && one.name == text; });
-  return known == std::end(always) ? std::nullopt : std::optional{known->number};
+      std::ranges::find_if(builtin_names, [&](const BuiltinName &one) { return one.kind == kind && one.name == text; });
+  return known == std::end(builtin_names) ? std::nullopt : std::optional{known->number};
 }
 
 }  // namespace sempervivum::netlink

@@ -1,5 +1,5 @@
-/// The names iproute2's files give to numbers: routing tables, protocols, scopes,
-/// realms, values of the DS field, groups of interfaces (ip-route(8), FILES).
+/// The names that iproute2's files define for routing tables, protocols, scopes, realms, DS field values and interface
+/// groups (ip-route(8), FILES).
 #pragma once
 
 #include <cstdint>
@@ -16,16 +16,16 @@ class IprouteNames {
  public:
   enum class Kind : std::uint8_t { table, protocol, scope, realm, dsfield, group };
 
-  /// Reads what there is of the files in `directories`; later ones outweigh, and a file outweighs the
-  /// fragments beside it: FRR's calls its own protocol 196 "static", as the main file calls 4.
+  /// Reads the files that exist in `directories`. A later directory overrides an earlier one. A file overrides its *.d
+  /// fragments, because FRR's fragment defines "static" as 196 while the main file defines it as 4.
   static IprouteNames read(const std::vector<std::string> &directories);
 
-  /// Lines of "NUMBER NAME"; # begins a comment. What is no such line is passed over,
-  /// and a name that is known already keeps its number.
+  /// Parses lines of the form "NUMBER NAME"; # begins a comment. Malformed lines are skipped, and a name that is
+  /// already defined keeps its number.
   void learn(Kind kind, std::string_view text);
 
-  /// A number (0x for hexadecimal; of the DS field always) or a name. Known without any file are main,
-  /// default, local; global, site, link, host, nowhere; kernel, boot, static; default of groups; cosmos.
+  /// Resolves a name or a number. A number is hexadecimal after 0x, and always for the DS field. The standard names
+  /// (main, global, kernel and so on) are built in and need no file.
   std::optional<std::uint32_t> find(Kind kind, std::string_view text) const;
 
  private:

@@ -16,7 +16,7 @@ namespace {
 constexpr std::array<std::uint8_t, 6> change_commands{IPVS_CMD_NEW_SERVICE, IPVS_CMD_SET_SERVICE, IPVS_CMD_NEW_DEST,
                                                       IPVS_CMD_SET_DEST,    IPVS_CMD_DEL_DEST,    IPVS_CMD_DEL_SERVICE};
 
-/// Addresses take the room of the longest (union nf_inet_addr).
+/// The address field has the size of an IPv6 address in both families (union nf_inet_addr).
 using AddressField = std::array<std::byte, 16>;
 
 AddressField field_of(const base::IpAddress &address) {
@@ -111,8 +111,8 @@ void IpvsRequests::start_daemon(const IpvsSyncDaemon &daemon) {
   if (daemon.port) batch_.put(IPVS_DAEMON_ATTR_MCAST_PORT, *daemon.port);
   if (daemon.ttl) batch_.put(IPVS_DAEMON_ATTR_MCAST_TTL, *daemon.ttl);
   if (!daemon.group) return;
-  const bool short_one = daemon.group->family() == base::Family::ipv4;
-  batch_.put(short_one ? IPVS_DAEMON_ATTR_MCAST_GROUP : IPVS_DAEMON_ATTR_MCAST_GROUP6, daemon.group->bytes());
+  const bool is_ipv4_group = daemon.group->family() == base::Family::ipv4;
+  batch_.put(is_ipv4_group ? IPVS_DAEMON_ATTR_MCAST_GROUP : IPVS_DAEMON_ATTR_MCAST_GROUP6, daemon.group->bytes());
 }
 
 void IpvsRequests::stop_daemon(IpvsSyncRole role) {

@@ -1,11 +1,9 @@
-/// IPVS, the kernel's layer-4 load balancer, as plain values: services,
-/// destinations, sync daemons, timeouts; and the requests and answers of its
+/// The services, destinations, sync daemons and timeouts of IPVS as plain values, and the requests and replies of its
 /// generic netlink family (linux/ip_vs.h, ipvsadm(8)).
 ///
-/// All functions are pure. `family` is the number the kernel gave the family
-/// (parse_family(), name ipvs_family_name). Requests fail with: EEXIST (added
-/// twice), ESRCH (no such service), ENOENT (no such destination, scheduler or
-/// persistence engine), EAFNOSUPPORT (kernel without IPv6), EINVAL, EPERM.
+/// All functions are pure. `family` is the id that parse_family() returns for `ipvs_family_name`. Requests fail with
+/// EEXIST (already added), ESRCH (no such service), ENOENT (no such destination, scheduler or persistence engine),
+/// EAFNOSUPPORT (kernel without IPv6), EINVAL or EPERM.
 #pragma once
 
 #include <linux/ip_vs.h>
@@ -22,31 +20,30 @@
 
 namespace sempervivum::netlink {
 
-// Generic netlink: families that are found by name.
+// Generic netlink, whose families are looked up by name.
 
-/// A family's number is given out when its module is loaded, so it is asked for
-/// once before anything else: request_family() on a channel of NETLINK_GENERIC,
-/// parse_family() of the answer. Requests to it then begin with begin_generic().
-/// Documentation/userspace-api/netlink/intro-specs, "Generic Netlink".
+/// The kernel assigns the id of a family when its module is loaded, so it must be looked up first: send
+/// request_family() on a NETLINK_GENERIC channel and pass the reply to parse_family(). Requests to the family then
+/// start with begin_generic(). See Documentation/userspace-api/netlink/intro-specs, "Generic Netlink".
 struct GenericFamily {
-  /// The message type of its requests and answers.
+  /// The message type of its requests and replies.
   std::uint16_t id = 0;
   std::uint32_t version = 0;
 
   bool operator==(const GenericFamily &) const = default;
 };
 
-/// ENOENT if there is no such family.
+/// The request fails with ENOENT if there is no such family.
 void request_family(Batch &batch, std::string_view name);
 
-/// Reads CTRL_CMD_NEWFAMILY; anything else is ParseError::wrong_type.
+/// Parses CTRL_CMD_NEWFAMILY. Other messages give ParseError::wrong_type.
 Parsed<GenericFamily> parse_family(const Message &message);
 
 /// Opens a request to the family.
 void begin_generic(Batch &batch, std::uint16_t family, std::uint8_t command, std::uint8_t version,
                    std::uint16_t flags = 0);
 
-/// A message of the family: which command it is, and its attributes.
+/// The command and the attributes of a generic netlink message.
 struct GenericMessage {
   std::uint8_t command = 0;
   std::uint8_t version = 0;
@@ -56,22 +53,22 @@ Parsed<GenericMessage> parse_generic(const Message &message, std::uint16_t famil
 
 inline constexpr std::string_view ipvs_family_name = IPVS_GENL_NAME;
 
-/// What the kernel knows a service by: a firewall mark, or protocol, address and port.
+/// The kernel identifies a service by a firewall mark, or by protocol, address and port.
 struct IpvsServiceKey {
   base::Family family = base::Family::ipv4;
-  /// 0: by address.
+  /// 0 for a service that is identified by its address.
   std::uint32_t fwmark = 0;
   /// IPPROTO_TCP, IPPROTO_UDP or IPPROTO_SCTP; 0 for a mark.
   std::uint16_t protocol = 0;
   base::IpAddress address;
-  /// 0: all ports; needs persistence.
+  /// 0 means all ports, which requires persistence.
   std::uint16_t port = 0;
 
   auto operator<=>(const IpvsServiceKey &) const = default;
 };
 
 struct IpvsService {
-  /// The flags a service is configured with; the kernel adds some of its own.
+  /// The configurable flags. The kernel adds others.
   static constexpr std::uint32_t persistent = IP_VS_SVC_F_PERSISTENT;
   static constexpr std::uint32_t one_packet = IP_VS_SVC_F_ONEPACKET;
   static constexpr std::uint32_t scheduler_1 = IP_VS_SVC_F_SCHED1;
@@ -82,11 +79,11 @@ struct IpvsService {
   IpvsServiceKey key;
   std::string scheduler = "wlc";
   std::uint32_t flags = 0;
-  /// Of persistence, seconds.
+  /// The persistence timeout, in seconds.
   std::uint32_t timeout = 0;
-  /// How much of a client's address persistence looks at.
+  /// The persistence granularity, as a prefix length of the client address.
   std::uint8_t persistence_prefix = 32;
-  /// Empty: none.
+  /// Empty for none.
   std::string persistence_engine;
 
   bool operator==(const IpvsService &) const = default;
@@ -102,7 +99,7 @@ enum class IpvsForwarding : std::uint32_t {
 struct IpvsTunnel {
   /// IP_VS_CONN_F_TUNNEL_TYPE_IPIP, _GUE, _GRE
   std::uint8_t type = IP_VS_CONN_F_TUNNEL_TYPE_IPIP;
-  /// Of GUE.
+  /// The UDP port for GUE.
   std::uint16_t port = 0;
   /// IP_VS_TUNNEL_ENCAP_FLAG_*
   std::uint16_t flags = IP_VS_TUNNEL_ENCAP_FLAG_NOCSUM;
@@ -120,18 +117,19 @@ struct IpvsDestinationKey {
 struct IpvsDestination {
   IpvsDestinationKey key;
   IpvsForwarding forwarding = IpvsForwarding::nat;
-  /// 0: no new connections.
+  /// A destination with weight 0 gets no new connections.
   std::uint32_t weight = 1;
-  /// Connections at which it gets no more, and below which it gets some again; 0: no limit.
+  /// The destination gets no new connections from the upper threshold on, until their number falls below the lower one.
+  /// 0 means no limit.
   std::uint32_t upper_threshold = 0;
   std::uint32_t lower_threshold = 0;
-  /// Of forwarding `tunnel`.
+  /// Only for IpvsForwarding::tunnel.
   IpvsTunnel tunnel;
 
   bool operator==(const IpvsDestination &) const = default;
 };
 
-/// Since the service or destination was made; rates per second.
+/// Totals since the service or destination was created, and rates per second.
 struct IpvsStatistics {
   std::uint64_t connections = 0;
   std::uint64_t packets_in = 0;
@@ -166,7 +164,7 @@ struct IpvsSyncDaemon {
   IpvsSyncRole role = IpvsSyncRole::backup;
   std::string interface;
   std::uint32_t id = 0;
-  /// What follows needs Linux 4.3; not set: the kernel's own.
+  /// The following members need Linux 4.3. Unset ones keep the kernel's default.
   std::optional<std::uint16_t> longest;  // bytes of UDP payload
   std::optional<base::IpAddress> group;
   std::optional<std::uint16_t> port;
@@ -175,7 +173,7 @@ struct IpvsSyncDaemon {
   bool operator==(const IpvsSyncDaemon &) const = default;
 };
 
-/// Seconds; 0 leaves the kernel's.
+/// In seconds. 0 leaves the kernel's value unchanged.
 struct IpvsTimeouts {
   std::uint32_t tcp = 0;
   std::uint32_t tcp_fin = 0;
@@ -195,7 +193,8 @@ struct IpvsChange {
     remove_service,
   };
   Kind kind = Kind::add_service;
-  /// A service is removed with all its destinations. Of removals and of changes to destinations only the key counts.
+  /// Removing a service removes its destinations too. For a removal, and for any change of a destination, only the key
+  /// of the service is used.
   IpvsService service;
   IpvsDestination destination;
 
@@ -205,16 +204,16 @@ struct IpvsChange {
 /// Writes requests to IPVS into a batch.
 class IpvsRequests {
  public:
-  /// Both must outlive it.
+  /// `batch` must outlive this object.
   IpvsRequests(Batch &batch, std::uint16_t family) : batch_{batch}, family_{family} {}
 
   void change(const IpvsChange &change);
   void start_daemon(const IpvsSyncDaemon &daemon);
-  /// EINVAL or ESRCH if none of that role runs.
+  /// Fails with EINVAL or ESRCH if no daemon of that role runs.
   void stop_daemon(IpvsSyncRole role);
 
   void set_timeouts(const IpvsTimeouts &timeouts);
-  /// Removes every service, whoever made it.
+  /// Removes all services, including those of other programs.
   void flush();
 
   void get_timeouts();
@@ -233,11 +232,10 @@ class IpvsRequests {
   std::uint16_t family_;
 };
 
-/// Answers to dump_services() and dump_destinations(). Attributes this code does not know are
-/// passed over.
+/// Parse the replies to dump_services() and dump_destinations(). Unknown attributes are skipped.
 Parsed<IpvsServiceReport> parse_ipvs_service(const Message &message, std::uint16_t family);
 Parsed<IpvsDestinationReport> parse_ipvs_destination(const Message &message, std::uint16_t family);
-/// The answer to get_timeouts().
+/// Parses the reply to get_timeouts().
 Parsed<IpvsTimeouts> parse_ipvs_timeouts(const Message &message, std::uint16_t family);
 
 }  // namespace sempervivum::netlink

@@ -1,4 +1,4 @@
-// What the kernel says of its IPVS table: the reading half of ipvs.hpp.
+// The parsers of ipvs.hpp, for the kernel's replies.
 #include <algorithm>
 #include <bit>
 
@@ -7,7 +7,7 @@
 namespace sempervivum::netlink {
 namespace {
 
-/// An address is read once its family is known, wherever that stands.
+/// Holds an address until its family is known, because attributes come in any order.
 struct AddressBytes {
   std::optional<base::Family> family;
   Bytes value;
@@ -34,7 +34,7 @@ Parsed<void> read_flags(Bytes value, std::uint32_t &flags) {
   return {};
 }
 
-/// 32 or 64 bits wide.
+/// Reads a counter of 32 or 64 bits.
 Parsed<void> read_count(Bytes value, std::uint64_t &count) {
   if (value.size() == sizeof(std::uint32_t)) return assign(read<std::uint32_t>(value), count);
   return read_into(value, count);
@@ -67,7 +67,7 @@ std::uint8_t prefix_of(base::Family family, std::uint32_t netmask) {
   return static_cast<std::uint8_t>(std::min<std::uint32_t>(netmask, base::full_prefix(family)));
 }
 
-struct ServiceReading {
+struct ServiceParser {
   IpvsServiceReport report;
   AddressBytes address;
   std::uint32_t netmask = 0;
@@ -105,14 +105,14 @@ struct ServiceReading {
       service.key.port = 0;
       return report;
     }
-    const auto told = address.get();
-    if (!told) return base::unexpected(told.error());
-    service.key.address = *told;
+    const auto parsed = address.get();
+    if (!parsed) return base::unexpected(parsed.error());
+    service.key.address = *parsed;
     return report;
   }
 };
 
-struct DestinationReading {
+struct DestinationParser {
   IpvsDestinationReport report;
   AddressBytes address;
   std::uint32_t forwarding = 0;
@@ -132,11 +132,11 @@ struct DestinationReading {
       case IPVS_DEST_ATTR_TUN_TYPE: return read_into(value, destination.tunnel.type);
       case IPVS_DEST_ATTR_TUN_PORT: return read_big_endian(value, destination.tunnel.port);
       case IPVS_DEST_ATTR_TUN_FLAGS: return read_into(value, destination.tunnel.flags);
-      default: return take_figures(attribute);
+      default: return take_counters(attribute);
     }
   }
 
-  Parsed<void> take_figures(const Attribute &attribute) {
+  Parsed<void> take_counters(const Attribute &attribute) {
     const auto &value = attribute.value;
     switch (attribute.type) {
       case IPVS_DEST_ATTR_ACTIVE_CONNS: return read_into(value, report.active_connections);
@@ -151,9 +151,9 @@ struct DestinationReading {
   }
 
   Parsed<IpvsDestinationReport> finish() {
-    const auto told = address.get();
-    if (!told) return base::unexpected(told.error());
-    report.destination.key.address = *told;
+    const auto parsed = address.get();
+    if (!parsed) return base::unexpected(parsed.error());
+    report.destination.key.address = *parsed;
     report.destination.forwarding = IpvsForwarding{forwarding & IP_VS_CONN_F_FWD_MASK};
     if (report.destination.forwarding != IpvsForwarding::tunnel) report.destination.tunnel = {};
     return report;
@@ -169,9 +169,9 @@ Parsed<void> take_timeout(const Attribute &attribute, IpvsTimeouts &timeouts) {
   }
 }
 
-/// The attributes inside the attribute `wrapper` of a message.
-template <class Reading>
-auto read_nested(const Message &message, std::uint16_t family, std::uint16_t wrapper) -> decltype(Reading{}.finish()) {
+/// Parses the attributes nested in the attribute `wrapper` of a message.
+template <class Parser>
+auto read_nested(const Message &message, std::uint16_t family, std::uint16_t wrapper) -> decltype(Parser{}.finish()) {
   const auto answer = parse_generic(message, family);
   if (!answer) return base::unexpected(answer.error());
   std::optional<Bytes> found;
@@ -181,17 +181,17 @@ auto read_nested(const Message &message, std::uint16_t family, std::uint16_t wra
   });
   if (!walked) return base::unexpected(walked.error());
   if (!found) return base::unexpected(ParseError::wrong_type);
-  return read_attributes(*found, Reading{});
+  return read_attributes(*found, Parser{});
 }
 
 }  // namespace
 
 Parsed<IpvsServiceReport> parse_ipvs_service(const Message &message, std::uint16_t family) {
-  return read_nested<ServiceReading>(message, family, IPVS_CMD_ATTR_SERVICE);
+  return read_nested<ServiceParser>(message, family, IPVS_CMD_ATTR_SERVICE);
 }
 
 Parsed<IpvsDestinationReport> parse_ipvs_destination(const Message &message, std::uint16_t family) {
-  return read_nested<DestinationReading>(message, family, IPVS_CMD_ATTR_DEST);
+  return read_nested<DestinationParser>(message, family, IPVS_CMD_ATTR_DEST);
 }
 
 Parsed<IpvsTimeouts> parse_ipvs_timeouts(const Message &message, std::uint16_t family) {

@@ -24,7 +24,7 @@ base::SystemResult<std::uint16_t> find_family(Channel &channel) {
   return id;
 }
 
-/// What `parse` makes of each message of the answer; those it cannot read are left out.
+/// Sends `request` and parses each message of the reply. Messages that cannot be parsed are skipped.
 template <class Report>
 base::SystemResult<std::vector<Report>> collect(Channel &channel, Batch request, std::uint16_t family,
                                                 Parsed<Report> (*parse)(const Message &, std::uint16_t)) {

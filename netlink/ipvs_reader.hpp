@@ -1,7 +1,6 @@
-/// Reading the kernel's IPVS table with its statistics.
+/// Reads the kernel's IPVS table with its statistics.
 ///
-/// Waits for the kernel's answers, which come at once: for start-up, and for threads
-/// that may wait.
+/// The calls block until the kernel replies, which it does at once. Use them at start-up or in a thread that may block.
 ///
 /// Thread: one at a time.
 #pragma once
@@ -18,12 +17,11 @@ namespace sempervivum::netlink {
 
 class IpvsReader {
  public:
-  /// Finds the family, having the kernel load it if it can; ENOENT: this kernel has
-  /// no ip_vs. Reads the network namespace it was opened in.
+  /// Looks up the IPVS family, which makes the kernel load the module if it can. ENOENT means that the kernel has no
+  /// ip_vs. The reader stays in the network namespace in which it was opened.
   static base::SystemResult<IpvsReader> open();
 
   base::SystemResult<std::vector<IpvsServiceReport>> services();
-  /// Of one service.
   base::SystemResult<std::vector<IpvsDestinationReport>> destinations(const IpvsServiceKey &service);
   base::SystemResult<IpvsTimeouts> timeouts();
 

@@ -8,8 +8,8 @@
 namespace sempervivum::netlink {
 namespace {
 
-/// No advert waits in this process: more at a time.
-constexpr std::chrono::milliseconds turn{20};
+/// This process sends no adverts, so its time budget and slices can be larger than the defaults.
+constexpr std::chrono::milliseconds ipvs_time_budget{20};
 constexpr std::size_t slice = std::size_t{16} * 1024;
 
 }  // namespace
@@ -26,7 +26,7 @@ void IpvsEntry::put(Destinations::sequence_type more) {
 base::SystemResult<IpvsTable> IpvsTable::open(boost::asio::io_context &loop) {
   auto reader = IpvsReader::open();
   if (!reader) return base::unexpected(reader.error());
-  auto socket = Socket::open(loop, {.budget = turn, .slice = slice, .bus = NETLINK_GENERIC});
+  auto socket = Socket::open(loop, {.budget = ipvs_time_budget, .slice = slice, .bus = NETLINK_GENERIC});
   if (!socket) return base::unexpected(socket.error());
   return IpvsTable{std::move(*socket), std::move(*reader)};
 }

@@ -1,7 +1,7 @@
-/// The kernel's IPVS table: what it is, reading it, changing it.
+/// Reads and changes the kernel's IPVS table.
 ///
-/// open() and read() wait for the kernel's answers, which come at once. apply() does
-/// not: changes go out in one batch through a Socket, in their order.
+/// open() and read() block until the kernel replies, which it does at once. apply() does not block: it sends the
+/// changes in order, in one batch through a Socket.
 ///
 /// Thread: that of its io_context.
 #pragma once
@@ -19,7 +19,7 @@
 
 namespace sempervivum::netlink {
 
-/// Destinations in the order of their keys, and keys alone.
+/// Orders destinations by key, and allows look-up by a key alone.
 struct IpvsOrder {
   using is_transparent = void;
 
@@ -33,15 +33,15 @@ struct IpvsOrder {
   static const IpvsDestinationKey &key(const IpvsDestination &one) { return one.key; }
 };
 
-/// A service with its destinations, each key once. There are thousands: they lie side
-/// by side, and come and go in one go.
+/// A service with its destinations, which have unique keys. There can be thousands, so they are stored contiguously and
+/// inserted in bulk.
 struct IpvsEntry {
   using Destinations = boost::container::flat_set<IpvsDestination, IpvsOrder>;
 
   IpvsService service;
   Destinations destinations;
 
-  /// Adds those of `more`; of those with the same key the first stays.
+  /// Adds destinations. Of several with the same key the first is kept.
   void put(Destinations::sequence_type more);
 
   bool operator==(const IpvsEntry &) const = default;
@@ -50,11 +50,11 @@ using IpvsPicture = std::map<IpvsServiceKey, IpvsEntry>;
 
 class IpvsTable {
  public:
-  /// Finds the family, having the kernel load it if it can; ENOENT: this kernel has
-  /// no ip_vs.
+  /// Looks up the IPVS family, which makes the kernel load the module if it can. ENOENT means that the kernel has no
+  /// ip_vs.
   static base::SystemResult<IpvsTable> open(boost::asio::io_context &loop);
 
-  /// Of the network namespace it was opened in.
+  /// Reads the table of the network namespace in which open() was called.
   base::SystemResult<IpvsPicture> read();
   base::SystemResult<IpvsTimeouts> read_timeouts() { return reader_.timeouts(); }
 
@@ -62,11 +62,11 @@ class IpvsTable {
   void apply(std::span<const IpvsChange> changes, Socket::Done done);
   void apply(const IpvsTimeouts &timeouts, Socket::Done done);
   void flush(Socket::Done done);
-  /// Ends the synchronisation daemons of these roles, then begins one.
+  /// Stops the sync daemons of the roles in `stopped`, then starts `started`.
   void change_daemons(std::span<const IpvsSyncRole> stopped, const std::optional<IpvsSyncDaemon> &started,
                       Socket::Done done);
 
-  /// Whether nothing is unsent or unanswered.
+  /// Whether all requests have been sent and answered.
   bool idle() const { return socket_.idle(); }
 
  private:

@@ -20,7 +20,7 @@ Parsed<void> read_hardware_address(Bytes value, base::HardwareAddress &address) 
   return {};
 }
 
-// A state this code does not know is as good as unknown.
+// A state that this code does not know becomes OperState::unknown.
 Parsed<void> read_state(Bytes value, OperState &state) {
   const auto number = read<std::uint8_t>(value);
   if (!number) return base::unexpected(number.error());
@@ -28,7 +28,7 @@ Parsed<void> read_state(Bytes value, OperState &state) {
   return {};
 }
 
-// All three are the first attribute of their kind, in as many bytes as they please.
+// All three have the attribute number 1 within their kind, but their sizes differ.
 static_assert(IFLA_MACVLAN_MODE == 1 && int{IFLA_IPVLAN_MODE} == 1 && int{IFLA_VRF_TABLE} == 1);
 constexpr std::uint16_t detail_attribute = 1;
 
@@ -50,7 +50,7 @@ Parsed<void> read_information(Bytes value, Link &link) {
       data, [&link](const Attribute &attribute) { return read_detail(link.kind, attribute, link.detail); });
 }
 
-// A wireless event has the name and nothing else of what makes a link.
+// A wireless event carries only the name of the link, so it is rejected.
 Parsed<void> read_attribute(const Attribute &attribute, Link &link) {
   switch (attribute.type) {
     case IFLA_IFNAME: return read_name(attribute.value, link.name);

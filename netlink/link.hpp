@@ -1,5 +1,5 @@
-/// Network interfaces as values, and the requests that make, set and remove them (RTM_NEWLINK,
-/// RTM_DELLINK; rtnetlink(7), ip-link(8)).
+/// Network interfaces as values, and the requests that create, change and remove them (RTM_NEWLINK, RTM_DELLINK;
+/// rtnetlink(7), ip-link(8)).
 #pragma once
 
 #include <linux/if_link.h>
@@ -58,43 +58,43 @@ struct Link {
   std::string kind;
   /// The bridge, bond or VRF it is enslaved to; 0 for none.
   base::InterfaceIndex master;
-  /// The interface it sits on (VLAN, macvlan) or, for veth, its peer; 0 for none.
+  /// The parent interface (VLAN, macvlan) or the peer (veth); 0 for none.
   base::InterfaceIndex lower;
-  /// ip-link(8) names it the same.
+  /// The interface group of ip-link(8).
   std::uint32_t group = 0;
   /// By kind: MACVLAN_MODE_*, IPVLAN_MODE_*, or the table of a VRF; else 0.
   std::uint32_t detail = 0;
 
   bool has(LinkFlag flag) const { return (flags & static_cast<std::uint32_t>(flag)) != 0; }
-  /// Set up by the administrator and with carrier: what VRRP calls up.
+  /// Whether the link is up for VRRP: administratively up and with carrier.
   bool is_up() const { return has(LinkFlag::up) && has(LinkFlag::running); }
   bool operator==(const Link &) const = default;
 };
 
-/// Reads RTM_NEWLINK or RTM_DELLINK; anything else is ParseError::wrong_type, and so are
-/// the events of wireless drivers, which come as RTM_NEWLINK without being about the link.
+/// Parses RTM_NEWLINK or RTM_DELLINK. Other messages give ParseError::wrong_type, as do the events of wireless drivers,
+/// which arrive as RTM_NEWLINK but do not describe the link.
 Parsed<Link> parse_link(const Message &message);
 
-/// Asks for all links, without their statistics.
+/// Requests all links, without their statistics.
 void dump_links(Batch &batch);
 
-// A link can be named by its name, which the one that makes it chooses: making
-// it, setting it and setting it up go in one batch, without waiting for its index.
+// Requests can refer to a link by name. One batch can therefore create a link, configure it and set it up, without
+// waiting for its index:
 //
 //     make_link(batch, {"vrrp.51", base, Macvlan{}, mac});
 //     set_link(batch, "vrrp.51", {.addresses = AddressGeneration::none, .ipv4 = settings});
 //     set_link_up(batch, "vrrp.51", true);
 
-/// An interface with a MAC of its own on another's wire.
+/// An interface with its own MAC address on top of a parent interface.
 struct Macvlan {
   static constexpr std::string_view name = "macvlan";
-  /// MACVLAN_MODE_*; private: hears nothing of its siblings.
+  /// MACVLAN_MODE_*. In private mode it receives nothing from other macvlans on the same parent.
   std::uint32_t mode = MACVLAN_MODE_PRIVATE;
 
   bool operator==(const Macvlan &) const = default;
 };
 
-/// An interface with its lower one's MAC and addresses of its own.
+/// An interface with its own IP addresses that shares the MAC address of its parent.
 struct Ipvlan {
   static constexpr std::string_view name = "ipvlan";
   /// IPVLAN_MODE_*
@@ -108,14 +108,14 @@ struct Ipvlan {
 struct NewLink {
   /// At most 15 characters.
   std::string name;
-  /// What it sits on.
+  /// The parent interface.
   base::InterfaceIndex lower;
   std::variant<Macvlan, Ipvlan> kind;
-  /// Empty: a random one (ipvlan: the lower link's).
+  /// If empty, a macvlan gets a random address and an ipvlan that of its parent.
   base::HardwareAddress address{};
 };
 
-/// How IPv6 link-local addresses come to be by themselves.
+/// How the kernel generates the IPv6 link-local address.
 enum class AddressGeneration : std::uint8_t {
   eui64 = IN6_ADDR_GEN_MODE_EUI64,
   none = IN6_ADDR_GEN_MODE_NONE,
@@ -123,8 +123,8 @@ enum class AddressGeneration : std::uint8_t {
   random = IN6_ADDR_GEN_MODE_RANDOM,
 };
 
-/// An interface's values under net.ipv4.conf, as the kernel numbers them
-/// (IPV4_DEVCONF_* in linux/ip.h, which does not go with netinet/ip.h).
+/// The settings of an interface under net.ipv4.conf. The numbers are IPV4_DEVCONF_* of linux/ip.h, which conflicts with
+/// netinet/ip.h.
 enum class Ipv4Setting : std::uint16_t {
   rp_filter = 8,
   arp_filter = 13,
@@ -134,33 +134,31 @@ enum class Ipv4Setting : std::uint16_t {
 };
 using Ipv4Settings = std::vector<std::pair<Ipv4Setting, std::uint32_t>>;
 
-/// What is not set stays as it is.
+/// Unset members leave the link's setting unchanged.
 struct LinkSettings {
   std::optional<AddressGeneration> addresses{};
   Ipv4Settings ipv4{};
-  /// ip-link(8) names it the same.
+  /// The interface group of ip-link(8).
   std::optional<std::uint32_t> group{};
-  /// The VRF, bridge or bond that takes it in; 0 lets it go.
+  /// The VRF, bridge or bond to enslave the link to; 0 releases it.
   std::optional<base::InterfaceIndex> master{};
 };
 
 /// A link by its index or by its name.
 using LinkReference = std::variant<base::InterfaceIndex, std::string>;
 
-/// Makes it, set down. EEXIST: the name is taken; EOPNOTSUPP: no such kind in this
-/// kernel; ENODEV: no lower link; EBUSY, EADDRINUSE: the lower link or the MAC
-/// is used in another way; EINVAL, ERANGE: a bad name.
+/// Creates the link in the down state. Fails with EEXIST (the name is taken), EOPNOTSUPP (the kernel lacks this kind),
+/// ENODEV (no parent), EBUSY or EADDRINUSE (the parent or the MAC address is in use otherwise), EINVAL or ERANGE
+/// (invalid name).
 void make_link(Batch &batch, const NewLink &link);
 
-/// One request. ENODEV if there is no such link; EAFNOSUPPORT: it has no such
-/// family (IPv6 switched off).
+/// Appends one request. Fails with ENODEV (no such link) or EAFNOSUPPORT (IPv6 is disabled).
 void set_link(Batch &batch, const LinkReference &link, const LinkSettings &settings);
 
-/// Sets it up or down by the administrator's flag. A link has to be set before it
-/// goes up: then it makes its IPv6 address.
+/// Sets the administrative state. Call set_link() first, because the link generates its IPv6 address when it goes up.
 void set_link_up(Batch &batch, const LinkReference &link, bool up);
 
-/// With its addresses and routes. ENODEV if there is none.
+/// Removes the link with its addresses and routes. Fails with ENODEV if there is no such link.
 void remove_link(Batch &batch, const LinkReference &link);
 
 }  // namespace sempervivum::netlink

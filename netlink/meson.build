@@ -1,4 +1,4 @@
-# The kernel's links, addresses, routes and rules through libmnl; knows nothing of VRRP.
+# Links, addresses, routes, rules, IPVS and nf_tables through libmnl, and sysctls. It does not depend on VRRP.
 netlink_lib = static_library('netlink',
   'address.cpp',
   'batch.cpp',

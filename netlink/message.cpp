@@ -11,13 +11,12 @@ namespace {
 
 static_assert(NLMSG_ALIGNTO == NLA_ALIGNTO);
 
-// Where the next one starts; the last may go without its padding.
+// Returns the offset of the next message or attribute. The last one may lack its padding.
 std::size_t padded(std::size_t length, std::size_t available) {
   return std::min((length + NLMSG_ALIGNTO - 1) & ~std::size_t{NLMSG_ALIGNTO - 1}, available);
 }
 
-// The kernel repeats the request inside its answer: all of it, or with
-// NLM_F_CAPPED its header alone.
+// The kernel repeats the request in its reply: all of it, or only the header with NLM_F_CAPPED.
 Parsed<Bytes> skip_request(const nlmsghdr &request, Bytes rest, bool capped) {
   const std::size_t length = capped ? sizeof(nlmsghdr) : request.nlmsg_len;
   if (length < sizeof(nlmsghdr)) return base::unexpected(ParseError::bad_length);

@@ -1,13 +1,11 @@
-/// Netlink messages as views: reading.
+/// Parses netlink messages as views into a buffer.
 ///
-/// The functions here are pure and consume from the front of a view: each takes
-/// one message or one attribute off and leaves the rest. Every length is checked
-/// before it is used; on an error the view is left as it was. Nothing is
-/// assumed about alignment. Numbers are in host byte order, as the kernel
-/// writes them; addresses inside attributes are in network order.
+/// The functions are pure. Each takes one message or attribute off the front of a view and leaves the rest. Every
+/// length is checked before use, and an error leaves the view unchanged. No alignment is assumed. Numbers are in host
+/// byte order, and addresses inside attributes in network byte order.
 ///
-/// netlink(7): header 16 bytes, then a family header (ifinfomsg, ifaddrmsg …),
-/// then attributes of 4 + n bytes, everything padded to 4.
+/// The layout (netlink(7)) is a header of 16 bytes, a family header (ifinfomsg, ifaddrmsg …), and attributes of 4 + n
+/// bytes, each padded to a multiple of 4.
 #pragma once
 
 #include <boost/endian/conversion.hpp>
@@ -41,7 +39,7 @@ struct Message {
   std::uint16_t type = 0;
   std::uint16_t flags = 0;
   std::uint32_t sequence = 0;
-  /// The port that asked for it: ours in an answer, somebody's or 0 in news.
+  /// The port of the requester: ours in a reply; that of any process, or 0, in a notification.
   std::uint32_t port = 0;
   /// Family header and attributes.
   Bytes payload;
@@ -67,10 +65,10 @@ Parsed<Attribute> take_attribute(Bytes &attributes);
 template <class Visit>
 Parsed<void> for_each_attribute(Bytes attributes, Visit &&visit);
 
-/// What `reader` makes of them: its take(const Attribute &) of each, then its finish().
+/// Calls `reader.take()` for each attribute and returns `reader.finish()`.
 template <class Reader>
 auto read_attributes(Bytes attributes, Reader reader) -> decltype(reader.finish());
-/// `value` with what `take` has made of each attribute.
+/// Calls `take` for each attribute to update `value`, and returns the result.
 template <class T>
 Parsed<T> read_attributes(Bytes attributes, T value,
                           Parsed<void> (*take)(const Attribute &, std::type_identity_t<T> &));
@@ -79,39 +77,39 @@ Parsed<T> read_attributes(Bytes attributes, T value,
 template <class T>
 Parsed<T> take(Bytes &bytes);
 
-/// A value that is exactly a T.
+/// Reads a value that has exactly the size of T.
 template <class T>
 Parsed<T> read(Bytes value);
 
-/// The same, into its place.
+/// These store a parsed value in their last argument, or return the error.
 template <class From, class To>
 Parsed<void> assign(const Parsed<From> &from, To &to);
 template <class T>
 Parsed<void> read_into(Bytes value, T &target);
-/// A number in network order.
+/// Reads a number in network byte order.
 template <class T>
 Parsed<void> read_big_endian(Bytes value, T &target);
-/// An octet: any but 0 is true.
+/// Reads one byte; any value but 0 is true.
 template <class Flag>
 Parsed<void> read_flag(Bytes value, Flag &flag);
 
-/// Text with or without its terminating zero; a view into `value`.
+/// Reads a string with or without its terminating zero. The result is a view into `value`.
 std::string_view read_text(Bytes value);
 
-/// The name of an interface.
+/// Reads an interface name.
 Parsed<void> read_name(Bytes value, std::string &name);
-/// Exactly 4 or 16 bytes.
+/// The value must have exactly 4 bytes (IPv4) or 16 (IPv6).
 Parsed<base::IpAddress> read_address(base::Family family, Bytes value);
 
 /// AF_INET and AF_INET6 only.
 std::optional<base::Family> family_of(std::uint8_t socket_family);
 
-/// An NLMSG_ERROR: how one request fared.
+/// An NLMSG_ERROR message: the result of one request.
 struct Ack {
   std::uint32_t sequence = 0;
   /// errno; 0 is success.
   int code = 0;
-  /// The kernel's own words (NETLINK_EXT_ACK); often empty. A view.
+  /// A view of the kernel's error text (NETLINK_EXT_ACK); often empty.
   std::string_view text;
 };
 Parsed<Ack> parse_ack(const Message &message);

@@ -19,12 +19,12 @@ namespace {
 
 using boost::asio::posix::stream_descriptor;
 
-constexpr std::size_t news_buffer = 65536;
-/// Datagrams read before other work gets its turn.
+constexpr std::size_t notification_buffer_size = 65536;
+/// The number of datagrams that are read before other handlers may run.
 constexpr int datagrams_per_turn = 64;
-/// A reading that was refused is asked for again, one that never ends is given up.
-constexpr auto retry_after = std::chrono::milliseconds{100};
-constexpr auto give_up_after = std::chrono::seconds{5};
+/// A dump is started again 100 ms after an error, or if one of its phases has not ended after 5 s.
+constexpr auto dump_retry_delay = std::chrono::milliseconds{100};
+constexpr auto dump_timeout = std::chrono::seconds{5};
 
 constexpr std::uint32_t type_at = offsetof(nlmsghdr, nlmsg_type);
 constexpr std::uint32_t flags_at = offsetof(nlmsghdr, nlmsg_flags);
@@ -33,19 +33,19 @@ constexpr std::uint32_t protocol_at = NLMSG_HDRLEN + offsetof(rtmsg, rtm_protoco
 constexpr std::uint32_t everything = 0xffffffff;
 constexpr std::uint32_t nothing = 0;
 
-// The filter loads in network order what netlink has in the host's.
+// BPF loads numbers in network byte order, but netlink has them in host byte order.
 std::uint32_t as_loaded(std::uint16_t number) { return htobe16(number); }
 
 constexpr sock_filter load(std::uint16_t size, std::uint32_t offset) {
   return {static_cast<std::uint16_t>(BPF_LD | BPF_ABS | size), 0, 0, offset};
 }
 
-/// Skips that many instructions if the comparison holds or does not.
+/// Skips `yes` instructions if the comparison holds, and otherwise `no`.
 constexpr sock_filter jump(std::uint16_t comparison, std::uint32_t with, std::uint8_t yes, std::uint8_t no) {
   return {static_cast<std::uint16_t>(BPF_JMP | BPF_K | comparison), yes, no, with};
 }
 
-constexpr sock_filter give(std::uint32_t bytes) { return {BPF_RET | BPF_K, 0, 0, bytes}; }
+constexpr sock_filter return_bytes(std::uint32_t bytes) { return {BPF_RET | BPF_K, 0, 0, bytes}; }
 
 }  // namespace
 
@@ -71,7 +71,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   Observers<RouteChange> route_observers;
 
  private:
-  /// What a reading asks for, one after the other; routes and rules if followed.
+  /// The phases of a dump, in order. Routes and rules are dumped only after follow_routes().
   enum class Phase : std::uint8_t { idle, links, addresses, routes, rules };
 
   void receive_some();
@@ -80,36 +80,36 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   void handle(const Message &message);
   bool is_answer(const Message &message) const;
   void handle_answer(const Message &message);
-  void take_in(const Message &message);
-  void begin_reading();
-  void end_reading();
-  void ask(Phase phase);
+  void update_caches(const Message &message);
+  void begin_full_dump();
+  void end_full_dump();
+  void request_dump(Phase phase);
   void fail(int code);
   void refresh_after(base::Duration pause);
   void finish_phase();
-  void lost_something();
-  void tell();
+  void on_lost_messages();
+  void notify_observers();
   void on_readable();
 
   Channel channel_;
   stream_descriptor waiter_;
   boost::asio::steady_timer timer_;
-  ReceiveBuffer buffer_ = ReceiveBuffer(news_buffer);
+  ReceiveBuffer buffer_ = ReceiveBuffer(notification_buffer_size);
   Changes changes_;
   RouteChanges route_changes_;
   bool follows_routes_ = false;
-  bool reads_routes_ = false;  // the reading under way includes them
+  bool dumps_routes_ = false;  // the running dump includes routes and rules
   bool routes_read_ = false;
   Phase phase_ = Phase::idle;
   std::uint32_t sequence_ = 0;
-  bool again_ = false;  // something was lost: a reading is due
-  int error_ = 0;       // why the last reading failed
+  bool dump_due_ = false;  // messages were lost, so another dump is due
+  int error_ = 0;          // errno of the last dump
 };
 
 base::SystemResult<void> Monitor::Impl::read_everything(base::Duration timeout) {
   const auto deadline = base::Clock::now() + timeout;
   refresh();
-  while (phase_ != Phase::idle || again_) {
+  while (phase_ != Phase::idle || dump_due_) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - base::Clock::now());
     if (left.count() <= 0) error_ = ETIMEDOUT;
     if (error_ != 0) return base::unexpected(base::SystemError{error_, "read links and addresses"});
@@ -121,27 +121,27 @@ base::SystemResult<void> Monitor::Impl::read_everything(base::Duration timeout) 
   return {};
 }
 
-// While a reading runs the kernel refuses another: it is repeated at its end.
+// The kernel refuses a second dump on a socket, so a running one is repeated after its end.
 void Monitor::Impl::refresh() {
-  again_ = phase_ != Phase::idle;
-  if (again_) return;
-  begin_reading();
-  ask(Phase::links);
+  dump_due_ = phase_ != Phase::idle;
+  if (dump_due_) return;
+  begin_full_dump();
+  request_dump(Phase::links);
 }
 
-void Monitor::Impl::begin_reading() {
-  reads_routes_ = follows_routes_;
+void Monitor::Impl::begin_full_dump() {
+  dumps_routes_ = follows_routes_;
   picture.begin_dump();
-  if (reads_routes_) routes.begin_dump();
+  if (dumps_routes_) routes.begin_dump();
 }
 
-void Monitor::Impl::end_reading() {
+void Monitor::Impl::end_full_dump() {
   ++counters.dumps;
   error_ = 0;
-  const auto news = changes_.size();
+  const auto first_change = changes_.size();
   picture.end_dump(changes_);
-  if (!reads_routes_) return;
-  for (auto i = news; i < changes_.size(); ++i) routes.note(changes_[i], picture, route_changes_);
+  if (!dumps_routes_) return;
+  for (auto i = first_change; i < changes_.size(); ++i) routes.note(changes_[i], picture, route_changes_);
   routes.end_dump(route_changes_);
   routes_read_ = true;
 }
@@ -164,7 +164,7 @@ void Monitor::Impl::rest() {
   waiter_.cancel();
 }
 
-void Monitor::Impl::ask(Phase phase) {
+void Monitor::Impl::request_dump(Phase phase) {
   Batch batch;
   switch (phase) {
     case Phase::links: dump_links(batch); break;
@@ -176,13 +176,13 @@ void Monitor::Impl::ask(Phase phase) {
   batch.number(++sequence_);
   if (const auto sent = channel_.send(batch.bytes()); !sent) return fail(sent.error().code);
   phase_ = phase;
-  refresh_after(give_up_after);
+  refresh_after(dump_timeout);
 }
 
 void Monitor::Impl::fail(int code) {
   error_ = code;
   phase_ = Phase::idle;
-  refresh_after(retry_after);
+  refresh_after(dump_retry_delay);
 }
 
 void Monitor::Impl::refresh_after(base::Duration pause) {
@@ -196,11 +196,11 @@ void Monitor::Impl::refresh_after(base::Duration pause) {
 }
 
 void Monitor::Impl::finish_phase() {
-  const auto last = reads_routes_ ? Phase::rules : Phase::addresses;
-  if (phase_ != last) return ask(static_cast<Phase>(static_cast<int>(phase_) + 1));
+  const auto last = dumps_routes_ ? Phase::rules : Phase::addresses;
+  if (phase_ != last) return request_dump(static_cast<Phase>(static_cast<int>(phase_) + 1));
   phase_ = Phase::idle;
   timer_.cancel();
-  if (!again_) end_reading();
+  if (!dump_due_) end_full_dump();
 }
 
 bool Monitor::Impl::is_answer(const Message &message) const {
@@ -208,7 +208,7 @@ bool Monitor::Impl::is_answer(const Message &message) const {
 }
 
 void Monitor::Impl::handle_answer(const Message &message) {
-  if ((message.flags & NLM_F_DUMP_INTR) != 0) again_ = true;
+  if ((message.flags & NLM_F_DUMP_INTR) != 0) dump_due_ = true;
   if (message.type == NLMSG_DONE) return finish_phase();
   if (message.type != NLMSG_ERROR) return;
   const auto ack = parse_ack(message);
@@ -218,32 +218,32 @@ void Monitor::Impl::handle_answer(const Message &message) {
 void Monitor::Impl::handle(const Message &message) {
   ++counters.messages;
   if (is_answer(message)) handle_answer(message);
-  if (message.type == NLMSG_OVERRUN) lost_something();
-  take_in(message);
+  if (message.type == NLMSG_OVERRUN) on_lost_messages();
+  update_caches(message);
 }
 
-void Monitor::Impl::take_in(const Message &message) {
-  const auto news = changes_.size();
+void Monitor::Impl::update_caches(const Message &message) {
+  const auto first_change = changes_.size();
   picture.apply(message, changes_);
   if (!follows_routes_) return;
-  for (auto i = news; i < changes_.size(); ++i) routes.note(changes_[i], picture, route_changes_);
+  for (auto i = first_change; i < changes_.size(); ++i) routes.note(changes_[i], picture, route_changes_);
   routes.apply(message, route_changes_);
 }
 
 void Monitor::Impl::handle(Bytes datagram) {
   while (!datagram.empty()) {
     const auto message = take_message(datagram);
-    if (!message) return lost_something();
+    if (!message) return on_lost_messages();
     handle(*message);
   }
 }
 
-void Monitor::Impl::lost_something() {
+void Monitor::Impl::on_lost_messages() {
   ++counters.overruns;
-  again_ = true;
+  dump_due_ = true;
 }
 
-/// Whether there may be more.
+/// Returns whether more datagrams may be waiting.
 bool Monitor::Impl::receive_one() {
   const auto received = channel_.receive(buffer_);
   switch (received.arrival) {
@@ -251,23 +251,22 @@ bool Monitor::Impl::receive_one() {
     case Channel::Arrival::datagram: handle(received.datagram); return true;
     case Channel::Arrival::foreign: ++counters.foreign; return true;
     case Channel::Arrival::overrun:
-    case Channel::Arrival::truncated: lost_something(); return true;
+    case Channel::Arrival::truncated: on_lost_messages(); return true;
     case Channel::Arrival::failed: fail(received.error); return false;
   }
   return false;
 }
 
-// Everything is read again only once nothing is waiting: what is old goes first
-// and makes room for the answers.
+// A new dump starts only when the socket is empty, so that the receive buffer has space for the replies.
 void Monitor::Impl::receive_some() {
   for (int i = 0; i < datagrams_per_turn; ++i) {
     if (receive_one()) continue;
-    if (again_ && phase_ == Phase::idle) refresh();
+    if (dump_due_ && phase_ == Phase::idle) refresh();
     return;
   }
 }
 
-void Monitor::Impl::tell() {
+void Monitor::Impl::notify_observers() {
   const auto changes = std::exchange(changes_, {});
   const auto route_changes = std::exchange(route_changes_, {});
   for (const auto &change : changes) observers.tell(change);
@@ -276,7 +275,7 @@ void Monitor::Impl::tell() {
 
 void Monitor::Impl::on_readable() {
   receive_some();
-  tell();
+  notify_observers();
   wait();
 }
 
@@ -329,8 +328,8 @@ std::array<sock_filter, 9> route_news_filter(std::uint8_t protocol) {
       jump(BPF_JSET, as_loaded(NLM_F_MULTI | NLM_F_REPLACE), 3, 0),  // to 8
       load(BPF_B, protocol_at),                                      // 5
       jump(BPF_JEQ, protocol, 1, 0),                                 // to 8
-      give(nothing),
-      give(everything),  // 8
+      return_bytes(nothing),
+      return_bytes(everything),  // 8
   };
 }
 

@@ -1,18 +1,15 @@
-/// The current picture of links and addresses, and on demand of our routes and
-/// rules, kept up to date by the kernel.
+/// A cache of the links and addresses, and optionally of our routes and rules, that the kernel's notifications keep up
+/// to date. There is no polling.
 ///
-/// open() subscribes to the link and address groups of both families and reads
-/// everything once, blocking (start-up, before the loop runs). From then on each
-/// change reaches the observers, from the event loop, after the picture has it:
-/// what was read in one turn is all in the picture before the first is told.
-/// When news are lost (ENOBUFS, a truncated datagram, an inconsistent dump)
-/// everything is read again without blocking and the differences are told, so
-/// that observers miss nothing but intermediate states. There is no polling.
+/// open() subscribes to the link and address groups of both families and blocks for a first dump, so call it before the
+/// event loop runs. Later changes reach the observers from the event loop. All messages read in one iteration are
+/// applied to the cache before the first observer is called. When notifications are lost (ENOBUFS, a truncated
+/// datagram, an inconsistent dump), the monitor dumps everything again without blocking and reports the differences.
+/// Observers then miss only intermediate states.
 ///
-/// Of routes the kernel sends, and we read, only those our protocol made and
-/// those that replace others: a socket filter drops the rest before it costs
-/// memory or a wake-up, and dumps are filtered alike (Linux 4.20). A reading
-/// makes the kernel walk all its routes all the same, some 30 ms for a million.
+/// The monitor receives only the routes of our protocol and routes that replace others. A socket filter drops the rest
+/// before they cost memory or a wake-up, and since Linux 4.20 dumps are filtered too. For a dump the kernel still walks
+/// all its routes, which takes about 30 ms for a million.
 #pragma once
 
 #include <linux/filter.h>
@@ -32,11 +29,11 @@
 
 namespace sempervivum::netlink {
 
-/// The right to be told of something: it ends when this is destroyed, from outside, from inside a
-/// call, or after those who tell are gone.
+/// Keeps an observer registered until it is destroyed. It may be destroyed at any time: also inside a callback, or
+/// after the source of the events is gone.
 using Subscription = std::shared_ptr<const void>;
 
-/// Tells several listeners. One that is added during a call is first told of the next event.
+/// A list of observers. One that is added during a callback is first called for the next event.
 template <class Event>
 class Observers {
  public:
@@ -63,13 +60,13 @@ class Monitor {
  public:
   struct Options {
     int receive_buffer = 1 << 20;
-    /// For the first reading.
+    /// The timeout of the first dump.
     base::Duration timeout = std::chrono::seconds{5};
   };
   struct Counters {
     std::uint64_t messages = 0;
     std::uint64_t overruns = 0;  // ENOBUFS or truncated
-    std::uint64_t dumps = 0;     // complete readings, the first included
+    std::uint64_t dumps = 0;     // completed dumps, including the first
     std::uint64_t foreign = 0;   // datagrams not from the kernel, dropped
   };
   using Observer = Observers<Change>::Observer;
@@ -90,20 +87,20 @@ class Monitor {
   /// The observer is called until the Subscription is destroyed.
   [[nodiscard]] Subscription observe(Observer observer);
 
-  /// Begins to follow the routes and rules of keepalived_protocol; what there is
-  /// already is told as added, from the event loop. Again: no effect.
+  /// Starts to monitor the routes and rules of `keepalived_protocol`. Existing ones are reported as added, from the
+  /// event loop. A second call has no effect.
   base::SystemResult<void> follow_routes();
-  /// Whether they are followed and have been read once.
+  /// Whether routes and rules are monitored and their first dump is complete.
   bool knows_routes() const;
   const RoutePicture &routes() const;
-  /// Told after what has happened to links and addresses in the same turn.
+  /// Route changes are reported after the link and address changes of the same loop iteration.
   [[nodiscard]] Subscription observe_routes(RouteObserver observer);
 
-  /// Reads everything again, without blocking; differences are told.
+  /// Dumps everything again without blocking, and reports the differences.
   void refresh();
 
-  /// No news any more, for one who ends and only puts things away: the kernel is spared
-  /// a message for each, and the loop the reading. The picture stays as it is.
+  /// Stops all notifications. At shutdown this saves one message for each address or route that is removed. The cache
+  /// keeps its contents.
   void rest();
 
   const Counters &counters() const;
@@ -115,12 +112,12 @@ class Monitor {
   std::shared_ptr<Impl> impl_;
 };
 
-/// A socket filter for route news (bpf(2)'s classic kind, linux/filter.h): a routing daemon may
-/// change a million routes, and those that are not ours shall not wake us.
+/// Returns a classic BPF socket filter (linux/filter.h) for route notifications. A routing daemon may change a million
+/// routes, and those must not wake this process.
 ///
-/// Lets through everything but RTM_NEWROUTE and RTM_DELROUTE, and of these what
-/// `protocol` made, what replaces another route, and parts of a dump. A datagram
-/// is judged by its first message; news has but one.
+/// The filter passes all messages other than RTM_NEWROUTE and RTM_DELROUTE. Of these two it passes routes of
+/// `protocol`, replacements, and parts of a dump. It examines the first message of a datagram; a notification has only
+/// one.
 std::array<sock_filter, 9> route_news_filter(std::uint8_t protocol);
 
 }  // namespace sempervivum::netlink

@@ -13,7 +13,7 @@ namespace {
 
 /// The kernel puts about 500 routes into a datagram of this size.
 constexpr int route_datagram_size = 32768;
-constexpr int most_route_datagrams = 16;
+constexpr int max_route_datagrams = 16;
 
 void add_next_hops(Bytes datagram, base::Family family, NextHops &found) {
   while (const auto message = take_message(datagram)) {
@@ -37,7 +37,7 @@ base::SystemResult<NextHops> read_next_hops(base::Family family) {
   if (auto sent = channel->send(request.bytes()); !sent) return base::unexpected(std::move(sent.error()));
   NextHops found;
   ReceiveBuffer buffer(route_datagram_size);
-  for (int count = 0; count < most_route_datagrams; ++count) {
+  for (int count = 0; count < max_route_datagrams; ++count) {
     const auto received = channel->receive(buffer);
     if (received.arrival != Channel::Arrival::datagram) break;
     add_next_hops(received.datagram, family, found);

@@ -1,4 +1,4 @@
-/// The gateways of the host's routes, whoever has added them.
+/// The gateways of all routes of the host, not only of ours.
 #pragma once
 
 #include <map>

@@ -33,7 +33,7 @@ void put_filter_value(Batch &batch, std::uint16_t attribute, const FilterValue &
   batch.put(NFTA_DATA_VALUE, std::as_bytes(std::span{value}));
 }
 
-/// Adds an expression to a rule. What is put into the batch while it lives are its arguments.
+/// Adds an expression to a rule. The attributes that are put during its lifetime are its arguments.
 class FilterExpression {
  public:
   FilterExpression(Batch &batch, const char *name)

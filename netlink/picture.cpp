@@ -9,7 +9,7 @@
 namespace sempervivum::netlink {
 namespace {
 
-// Lifetimes run down by themselves: a dump that shows them is not news.
+// Lifetimes count down continuously, so a different lifetime is not a change.
 bool same_but_for_lifetimes(const Address &left, Address right) {
   right.preferred = left.preferred;
   right.valid = left.valid;
@@ -33,7 +33,7 @@ bool changes_names(const Change &change) {
 
 void Picture::apply(const Message &message, Changes &changes) {
   dumped_ = (message.flags & NLM_F_MULTI) != 0;
-  const auto note = [&](const auto &parsed, bool gone) {
+  const auto update = [&](const auto &parsed, bool gone) {
     if (!parsed) {
       if (parsed.error() != ParseError::wrong_type) ++unreadable_;
     } else if (gone) {
@@ -44,9 +44,9 @@ void Picture::apply(const Message &message, Changes &changes) {
   };
   switch (message.type) {
     case RTM_NEWLINK:
-    case RTM_DELLINK: return note(parse_link(message), message.type == RTM_DELLINK);
+    case RTM_DELLINK: return update(parse_link(message), message.type == RTM_DELLINK);
     case RTM_NEWADDR:
-    case RTM_DELADDR: return note(parse_address(message), message.type == RTM_DELADDR);
+    case RTM_DELADDR: return update(parse_address(message), message.type == RTM_DELADDR);
     default: return;
   }
 }
@@ -64,7 +64,7 @@ void Picture::set(Address address, Changes &changes) {
   const auto [at, added] = addresses_.try_emplace(address.key(), Known<Address>{address, dump_, order});
   if (added) return changes.push_back(AddressAdded{address});
   at->second.dump = dump_;
-  // Of IPv6 addresses a dump has the newest first: what was first stays it.
+  // A dump lists IPv6 addresses newest first, so only IPv4 addresses take their order from it.
   if (dumped_ && address.address.family() == base::Family::ipv4) at->second.order = order;
   auto before = std::exchange(at->second.value, address);
   if (same_but_for_lifetimes(before, address)) return;

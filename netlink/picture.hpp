@@ -1,10 +1,8 @@
-/// What we know of links and addresses, and how it changes: pure.
+/// A cache of the kernel's links and addresses that reports changes. Pure.
 ///
-/// The picture is fed with messages, news or dump alike, and answers with the
-/// differences they make. A dump between begin_dump() and end_dump() replaces
-/// what was known: what it does not confirm is removed, so that news which got
-/// lost still reach the observers. Unreadable messages change nothing and are
-/// counted.
+/// The cache takes notifications and dump messages alike, and returns the changes that they cause. A dump between
+/// begin_dump() and end_dump() replaces the contents: entries that it lacks are removed, so that observers also learn
+/// of changes whose notifications were lost. Malformed messages are counted and change nothing.
 #pragma once
 
 #include <cstdint>
@@ -22,19 +20,19 @@ namespace sempervivum::netlink {
 struct LinkAdded {
   Link link;
 };
-/// Also a rename or a new hardware address: compare the two.
+/// Any change, including a new name or hardware address.
 struct LinkChanged {
   Link before;
   Link after;
 };
-/// Comes after AddressRemoved for each of its addresses.
+/// Follows an AddressRemoved for each address of the link.
 struct LinkRemoved {
   Link link;
 };
 struct AddressAdded {
   Address address;
 };
-/// Flags (tentative, deprecated …), label, broadcast or scope; not lifetimes.
+/// A change of flags (tentative, deprecated …), label, broadcast address or scope. Lifetimes are ignored.
 struct AddressChanged {
   Address before;
   Address after;
@@ -45,11 +43,11 @@ struct AddressRemoved {
 
 using Change = std::variant<LinkAdded, LinkChanged, LinkRemoved, AddressAdded, AddressChanged, AddressRemoved>;
 
-/// The one it is about, as it is now or was at its end; nullptr if it is about a link.
+/// Returns the added, changed or removed address in its latest state, or nullptr for a change of a link.
 const Address *changed_address(const Change &change);
 inline bool is_about_addresses(const Change &change) { return changed_address(change) != nullptr; }
 
-/// Whether a name leads to another link now, or to none.
+/// Whether a link was added, removed or renamed.
 bool changes_names(const Change &change);
 
 /// In the order in which they happened.
@@ -57,22 +55,21 @@ using Changes = std::vector<Change>;
 
 class Picture {
  public:
-  /// Appends the differences `message` makes to `changes`. Messages about
-  /// neither links nor addresses are ignored.
+  /// Applies `message` and appends the resulting changes. Messages about neither links nor addresses are ignored.
   void apply(const Message &message, Changes &changes);
 
   void begin_dump();
   void end_dump(Changes &changes);
 
-  /// nullptr when there is none; valid until the next apply() or end_dump().
+  /// These return nullptr if there is no match. The pointer is valid until the next apply() or end_dump().
   const Link *link(base::InterfaceIndex index) const;
   const Link *link(std::string_view name) const;
   const Address *address(const AddressKey &key) const;
 
-  /// Whether packets may leave from it on this link, whatever its prefix.
+  /// Whether the link has `address`, with any prefix length, and can use it as a source.
   bool can_send(base::InterfaceIndex link, const base::IpAddress &address) const;
 
-  /// By index, and by link, family and address.
+  /// Links are visited in the order of their index, addresses by family and address.
   template <class Visit>
   void for_each_link(Visit &&visit) const {
     for (const auto &[index, known] : links_) visit(known.value);
@@ -82,9 +79,9 @@ class Picture {
     for (auto at = addresses_.lower_bound(first_key(link)); at != addresses_.end() && at->first.link == link; ++at)
       visit(at->second.value);
   }
-  /// Of those that `accept` (Address -> bool) takes, the one that we have known for longest,
-  /// or that the kernel named first: for IPv4 the interface's primary address, for IPv6 what
-  /// keepalived takes for its link-local one, the newest at the start. nullptr if none.
+  /// Returns the first address for which `accept` is true, or nullptr. The first is the one that has been cached
+  /// longest or that the kernel listed first. For IPv4 that is the primary address of the interface. For IPv6 it is the
+  /// newest one at start-up, which keepalived chooses as its link-local address.
   template <class Accept>
   const Address *first_address(base::InterfaceIndex link, Accept &&accept) const {
     const Known<Address> *first = nullptr;
@@ -94,15 +91,15 @@ class Picture {
   }
   std::size_t link_count() const { return links_.size(); }
   std::size_t address_count() const { return addresses_.size(); }
-  /// Messages that could not be read.
+  /// The number of malformed messages.
   std::uint64_t unreadable() const { return unreadable_; }
 
  private:
   template <class T>
   struct Known {
     T value;
-    std::uint32_t dump = 0;  // the last dump, or news since, that had it
-    std::int64_t order = 0;  // addresses: those named earlier have lower ones
+    std::uint32_t dump = 0;  // the number of the latest dump during or after which it was seen
+    std::int64_t order = 0;  // addresses only: lower for those that were listed earlier
   };
 
   static AddressKey first_key(base::InterfaceIndex link) { return {link, {}, 0, {}}; }
@@ -115,7 +112,7 @@ class Picture {
   std::map<base::InterfaceIndex, Known<Link>> links_;
   std::map<AddressKey, Known<Address>> addresses_;
   std::uint32_t dump_ = 0;
-  /// The message at hand is part of a dump.
+  /// The current message is part of a dump.
   bool dumped_ = false;
   std::int64_t order_ = 0;
   std::uint64_t unreadable_ = 0;

@@ -11,14 +11,14 @@ namespace sempervivum::netlink {
 
 namespace {
 
-/// Of a route whose metric is not said (IP6_RT_PRIO_USER).
-constexpr std::uint32_t usual_ipv6_metric = 1024;
-/// The longest table number that has a place in the header.
+/// The kernel's metric for an IPv6 route that has none (IP6_RT_PRIO_USER).
+constexpr std::uint32_t default_ipv6_metric = 1024;
+/// The highest table number that fits into the header.
 constexpr std::uint32_t last_table_octet = 255;
-/// In which the kernel tells what is left of a lifetime (USER_HZ).
+/// The unit of the remaining lifetime in the kernel's messages (USER_HZ).
 constexpr std::uint32_t ticks_per_second = 100;
 
-// RTA_VIA: a gateway with its family before it, in the host's byte order.
+// RTA_VIA has the address family in host byte order, then the gateway.
 Parsed<base::IpAddress> read_via(Bytes value) {
   const auto number = take<std::uint16_t>(value);
   if (!number) return base::unexpected(number.error());
@@ -28,7 +28,7 @@ Parsed<base::IpAddress> read_via(Bytes value) {
   return read_address(*family, value);
 }
 
-/// Gathers what belongs to one hop, from a route's attributes or a leg's.
+/// Parses one next hop, from the attributes of a route or of an RTA_MULTIPATH entry.
 class HopReader {
  public:
   explicit HopReader(base::Family family) : family_{family} {}
@@ -44,7 +44,7 @@ class HopReader {
     }
   }
 
-  /// Type and content of an encapsulation come in any order.
+  /// The encapsulation is parsed last, because its type and content come in any order.
   Parsed<NextHop> finish() {
     const auto read = assign(parse_encap(encap_type_, encap_), hop.encap);
     if (!read) return base::unexpected(read.error());
@@ -59,25 +59,25 @@ class HopReader {
   Bytes encap_;
 };
 
-// A leg of RTA_MULTIPATH: its length, flags, weight less one, link, attributes.
-Parsed<NextHop> take_leg(base::Family family, Bytes &legs) {
-  Bytes rest = legs;
+// An entry of RTA_MULTIPATH has its length, flags, weight minus one, link and attributes.
+Parsed<NextHop> take_multipath_hop(base::Family family, Bytes &entries) {
+  Bytes rest = entries;
   const auto header = take<rtnexthop>(rest);
   if (!header) return base::unexpected(header.error());
   if (header->rtnh_len < sizeof(rtnexthop)) return base::unexpected(ParseError::bad_length);
-  if (header->rtnh_len > legs.size()) return base::unexpected(ParseError::truncated);
+  if (header->rtnh_len > entries.size()) return base::unexpected(ParseError::truncated);
   auto hop = read_attributes(rest.first(header->rtnh_len - sizeof(rtnexthop)), HopReader{family});
   if (!hop) return hop;
   hop->link = base::InterfaceIndex{static_cast<std::uint32_t>(header->rtnh_ifindex)};
   hop->weight = static_cast<std::uint16_t>(header->rtnh_hops + 1);
   hop->onlink = (header->rtnh_flags & RTNH_F_ONLINK) != 0;
-  legs = legs.subspan(std::min<std::size_t>(RTNH_ALIGN(header->rtnh_len), legs.size()));
+  entries = entries.subspan(std::min<std::size_t>(RTNH_ALIGN(header->rtnh_len), entries.size()));
   return hop;
 }
 
-Parsed<void> read_legs(base::Family family, Bytes legs, std::vector<NextHop> &hops) {
-  while (!legs.empty()) {
-    const auto hop = take_leg(family, legs);
+Parsed<void> read_multipath(base::Family family, Bytes entries, std::vector<NextHop> &hops) {
+  while (!entries.empty()) {
+    const auto hop = take_multipath_hop(family, entries);
     if (!hop) return base::unexpected(hop.error());
     hops.push_back(*hop);
   }
@@ -93,7 +93,7 @@ Parsed<void> read_lifetime(Bytes value, std::uint32_t &seconds) {
 
 class RouteReader {
  public:
-  /// `route` is what the header tells of it.
+  /// `route` has the fields from the message header.
   RouteReader(const rtmsg &header, Route route)
       : family_{route.family()}, header_{header}, route_{std::move(route)}, hop_{family_} {}
 
@@ -107,7 +107,7 @@ class RouteReader {
       case RTA_PRIORITY: return read_into(value, route_.metric);
       case RTA_PREFSRC: return assign(read_address(family_, value), route_.preferred_source);
       case RTA_METRICS: return assign(Metrics::parse(value), route_.metrics);
-      case RTA_MULTIPATH: return read_legs(family_, value, route_.hops);
+      case RTA_MULTIPATH: return read_multipath(family_, value, route_.hops);
       case RTA_CACHEINFO: return read_lifetime(value, route_.expires);
       case RTA_EXPIRES: return read_into(value, route_.expires);
       case RTA_PREF: return read_into(value, route_.preference);
@@ -165,20 +165,20 @@ void put_hop(Batch &batch, base::Family family, const NextHop &hop) {
   put_encap(batch, hop.encap);
 }
 
-void put_legs(Batch &batch, const Route &route) {
+void put_multipath(Batch &batch, const Route &route) {
   const auto nest = batch.nest_unmarked(RTA_MULTIPATH);
   for (const auto &hop : route.hops) {
     rtnexthop header{};
     header.rtnh_ifindex = static_cast<int>(hop.link.value());
     header.rtnh_hops = static_cast<std::uint8_t>(hop.weight - 1);
     if (hop.onlink) header.rtnh_flags = RTNH_F_ONLINK;
-    const auto leg = batch.record(header);
+    const auto entry = batch.record(header);
     put_hop(batch, route.family(), hop);
     if (hop.realms != 0) batch.put(RTA_FLOW, hop.realms);
   }
 }
 
-/// What tells a route from others of its kind.
+/// Adds the attributes that identify a route.
 void put_identity(Batch &batch, const Route &route) {
   if (!fits_octet(route.table)) batch.put(RTA_TABLE, route.table);
   batch.put(RTA_DST, route.destination.address.bytes());
@@ -186,19 +186,19 @@ void put_identity(Batch &batch, const Route &route) {
   if (route.preferred_source) batch.put(RTA_PREFSRC, route.preferred_source->bytes());
   if (has_one_hop(route)) put_hop(batch, route.family(), route.hops.front());
   if (has_one_hop(route) && route.hops.front().link.value() != 0) batch.put(RTA_OIF, route.hops.front().link.value());
-  if (route.hops.size() > 1) put_legs(batch, route);
+  if (route.hops.size() > 1) put_multipath(batch, route);
   if (route.metric != 0) batch.put(RTA_PRIORITY, route.metric);
 }
 
-// A link that is not said is the one the kernel found.
-bool is_same_way(const NextHop &left, const NextHop &right) {
-  const bool unsaid = left.link.value() == 0 || right.link.value() == 0;
-  return left.gateway == right.gateway && (unsaid || left.link == right.link);
+// An unspecified link matches any, because the kernel chooses it.
+bool is_same_hop(const NextHop &left, const NextHop &right) {
+  const bool unspecified = left.link.value() == 0 || right.link.value() == 0;
+  return left.gateway == right.gateway && (unspecified || left.link == right.link);
 }
 
-bool has_all_ways(const std::vector<NextHop> &hops, const std::vector<NextHop> &wanted) {
+bool has_all_hops(const std::vector<NextHop> &hops, const std::vector<NextHop> &wanted) {
   return std::ranges::all_of(wanted, [&hops](const NextHop &hop) {
-    return std::ranges::any_of(hops, [&hop](const NextHop &other) { return is_same_way(hop, other); });
+    return std::ranges::any_of(hops, [&hop](const NextHop &other) { return is_same_hop(hop, other); });
   });
 }
 
@@ -211,13 +211,13 @@ bool Route::refuses() const {
 
 RouteKey Route::key() const {
   RouteKey key{destination, source.value_or(every_address(family())), table, tos, metric};
-  if (family() == base::Family::ipv6 && metric == 0) key.metric = usual_ipv6_metric;
+  if (family() == base::Family::ipv6 && metric == 0) key.metric = default_ipv6_metric;
   return key;
 }
 
 bool is_same_route(const Route &left, const Route &right) {
   if (left.key() != right.key() || left.type != right.type) return false;
-  return left.refuses() || (has_all_ways(left.hops, right.hops) && has_all_ways(right.hops, left.hops));
+  return left.refuses() || (has_all_hops(left.hops, right.hops) && has_all_hops(right.hops, left.hops));
 }
 
 RouteInsert usual_insert(RouteType type) {
@@ -253,7 +253,7 @@ void add_route(Batch &batch, const Route &route, RouteInsert insert) {
   if (route.preference != 0) batch.put(RTA_PREF, route.preference);
 }
 
-// No metrics: the kernel has clamped some and would find no match.
+// The metrics are omitted, because the kernel clamps some of them and would then find no match.
 void remove_route(Batch &batch, const Route &route) {
   auto header = header_of(route);
   header.rtm_scope = RT_SCOPE_NOWHERE;  // any

@@ -21,8 +21,8 @@
 
 namespace sempervivum::netlink {
 
-/// What a route fixes for the connections over it (RTA_METRICS; the options of
-/// ip-route(8) from "mtu" to "fastopen_no_cookie").
+/// The parameters that a route sets for its connections (RTA_METRICS; the options of ip-route(8) from "mtu" to
+/// "fastopen_no_cookie").
 enum class Metric : std::uint8_t {
   mtu = RTAX_MTU,        // bytes
   window = RTAX_WINDOW,  // bytes
@@ -43,22 +43,21 @@ enum class Metric : std::uint8_t {
 
 class Metrics {
  public:
-  /// 0 is as good as never set. A locked value is not adjusted by what the
-  /// kernel learns of the path.
+  /// A value of 0 means unset. The kernel does not adjust a locked value to what it learns about the path.
   void set(Metric metric, std::uint32_t value, bool locked = false);
   std::uint32_t get(Metric metric) const { return values_[static_cast<std::size_t>(metric)]; }
   bool is_locked(Metric metric) const { return (locks_ & lock_of(static_cast<std::uint16_t>(metric))) != 0; }
 
-  /// "reno", "bbr" …; the kernel refuses one that it does not have (EINVAL).
+  /// `name` is "reno", "bbr" or the like. The kernel rejects an unknown one with EINVAL.
   void set_congestion_control(std::string name, bool locked = false);
   const std::string &congestion_control() const { return congestion_control_; }
 
   bool empty() const { return *this == Metrics{}; }
   bool operator==(const Metrics &) const = default;
 
-  /// As the RTA_METRICS of the request opened last; nothing if empty.
+  /// Adds RTA_METRICS to the open request, unless no metric is set.
   void put(Batch &batch) const;
-  /// Reads the value of RTA_METRICS. Metrics of the future are left out.
+  /// Parses the value of RTA_METRICS. Unknown metrics are skipped.
   static Parsed<Metrics> parse(Bytes value);
 
  private:
@@ -71,7 +70,7 @@ class Metrics {
   std::string congestion_control_;
 };
 
-/// ip-route(8) names them the same.
+/// The names are those of ip-route(8).
 enum class RouteType : std::uint8_t {
   unicast = RTN_UNICAST,
   local = RTN_LOCAL,
@@ -86,18 +85,18 @@ enum class RouteType : std::uint8_t {
   xresolve = RTN_XRESOLVE,
 };
 
-/// Who made a route or rule: what we make is known by it.
+/// The protocol number that marks our routes and rules.
 inline constexpr std::uint8_t keepalived_protocol = RTPROT_KEEPALIVED;
 
 struct NextHop {
-  /// Of the route's family or, for an IPv4 route, IPv6 (Linux 5.2); none: the
+  /// The gateway has the route's family; since Linux 5.2 an IPv4 route may have an IPv6 one. Without a gateway the
   /// destination is on the link.
   std::optional<base::IpAddress> gateway{};
-  /// 0: the kernel finds it by the gateway.
+  /// With 0 the kernel derives the link from the gateway.
   base::InterfaceIndex link{};
-  /// 1..256, of any use only beside others.
+  /// 1..256; only matters in a multipath route.
   std::uint16_t weight = 1;
-  /// The gateway is on the link although no prefix says so.
+  /// The gateway is treated as on the link even if no prefix covers it.
   bool onlink = false;
   /// For tc-route(8): the source's realm in the upper 16 bits, the
   /// destination's in the lower. IPv4 only.
@@ -107,7 +106,7 @@ struct NextHop {
   bool operator==(const NextHop &) const = default;
 };
 
-/// What routes are looked up by. Several of one key may exist if their hops differ.
+/// The look-up key of a route. Several routes may share a key if their hops differ.
 struct RouteKey {
   Prefix destination;
   /// Length 0 unless the route is for some sources only.
@@ -126,61 +125,56 @@ struct Route {
   RouteType type = RouteType::unicast;
   std::uint32_t table = RT_TABLE_MAIN;
   std::uint8_t protocol = keepalived_protocol;
-  /// RT_SCOPE_*; IPv6 knows but the universe.
+  /// RT_SCOPE_*. IPv6 has only RT_SCOPE_UNIVERSE.
   std::uint8_t scope = RT_SCOPE_UNIVERSE;
   std::uint8_t tos = 0;
-  /// Smaller wins. 0 is none in IPv4 and 1024 in IPv6.
+  /// The lowest metric wins. For IPv6 the kernel replaces 0 with 1024.
   std::uint32_t metric = 0;
   std::optional<base::IpAddress> preferred_source;
-  /// None for a route that only refuses (blackhole, unreachable, prohibit,
-  /// throw); several share the traffic by weight.
+  /// Empty for blackhole, unreachable, prohibit and throw routes. Several hops share the traffic by weight.
   std::vector<NextHop> hops;
   Metrics metrics;
-  /// Seconds left, 0 for ever. IPv6 only.
+  /// The remaining lifetime in seconds, or 0 for infinite. IPv6 only.
   std::uint32_t expires = 0;
   /// ICMPV6_ROUTER_PREF_LOW 3, _MEDIUM 0, _HIGH 1 (RFC 4191). IPv6 only.
   std::uint8_t preference = 0;
-  /// Whether MPLS hands its TTL down to IP; unset: the system's setting.
+  /// Whether the MPLS TTL is propagated to IP. If unset, the system's setting applies.
   std::optional<bool> ttl_propagate;
 
   base::Family family() const { return destination.address.family(); }
   RouteKey key() const;
-  /// Whether a packet that takes it goes nowhere.
+  /// Whether it is a blackhole, unreachable, prohibit or throw route.
   bool refuses() const;
   bool operator==(const Route &) const = default;
 };
 
-/// Whether both are the same route of the kernel's: key, type, and the gateways
-/// and links of their hops in any order, where a link that is not said is any.
-/// Metrics, weights and what the kernel fills in by itself may differ.
+/// Whether both denote the same kernel route: they have the same key, the same type, and the same gateways and links in
+/// any order. An unspecified link matches any. Metrics, weights and values that the kernel fills in may differ.
 bool is_same_route(const Route &left, const Route &right);
 
-/// What happens if there is a route of the same key.
+/// What happens if a route with the same key exists.
 enum class RouteInsert : std::uint16_t {
   add = NLM_F_CREATE | NLM_F_EXCL,       // EEXIST
-  prepend = NLM_F_CREATE,                // IPv4: goes before it, IPv6: joins it; EEXIST if the same
-  append = NLM_F_CREATE | NLM_F_APPEND,  // goes behind it or, in IPv6, joins it
+  prepend = NLM_F_CREATE,                // IPv4: goes before it; IPv6: adds a hop; EEXIST if identical
+  append = NLM_F_CREATE | NLM_F_APPEND,  // IPv4: goes after it; IPv6: adds a hop
   replace = NLM_F_CREATE | NLM_F_REPLACE,
 };
-/// keepalived's for a line that says none: prepend for unicast routes, else add.
+/// Returns keepalived's default: prepend for unicast routes, otherwise add.
 RouteInsert usual_insert(RouteType type);
 
-/// Reads RTM_NEWROUTE or RTM_DELROUTE. Anything else, families other than IP and
-/// cached clones are ParseError::wrong_type. IPv6's mention of lo in a route
-/// that refuses is left out.
+/// Parses RTM_NEWROUTE or RTM_DELROUTE. Other messages, non-IP families and cached clones give ParseError::wrong_type.
+/// The hop through lo that IPv6 reports for blackhole and similar routes is dropped.
 Parsed<Route> parse_route(const Message &message);
 
-/// Failures: EEXIST; ENETUNREACH, no way to the gateway or no such link (IPv6:
-/// EHOSTUNREACH, ENODEV); ENETDOWN; EINVAL, a preferred source that is no address
-/// of ours, among others; EOPNOTSUPP, no such encapsulation.
+/// Fails with EEXIST; ENETUNREACH (gateway unreachable or no such link; for IPv6 EHOSTUNREACH or ENODEV); ENETDOWN;
+/// EINVAL (for example, the preferred source is not a local address); or EOPNOTSUPP (unsupported encapsulation).
 void add_route(Batch &batch, const Route &route, RouteInsert insert);
 
-/// Removes what is the same route, whatever its scope and metrics; ESRCH if
-/// there is none.
+/// Removes the matching route regardless of its scope and metrics. Fails with ESRCH if there is none.
 void remove_route(Batch &batch, const Route &route);
 
-/// Asks for the routes of both families and all tables that `protocol` made. A
-/// kernel before 4.20, or a socket without NETLINK_GET_STRICT_CHK, sends all.
+/// Requests the routes of `protocol` in both families and all tables. Before Linux 4.20, or without
+/// NETLINK_GET_STRICT_CHK, the kernel sends the routes of all protocols.
 void dump_routes(Batch &batch, std::uint8_t protocol);
 
 }  // namespace sempervivum::netlink

@@ -11,17 +11,17 @@ namespace {
 
 bool is_ipv4(const Route &route) { return route.family() == base::Family::ipv4; }
 
-// Lifetimes run down by themselves: a dump that shows them is not news.
+// The lifetime counts down continuously, so a different lifetime is not a change.
 bool same_but_for_lifetime(const Route &left, Route right) {
   right.expires = left.expires;
   return left == right;
 }
 
-bool goes_over(const Route &route, base::InterfaceIndex link) {
+bool uses_link(const Route &route, base::InterfaceIndex link) {
   return std::ranges::any_of(route.hops, [link](const NextHop &hop) { return hop.link == link; });
 }
 
-bool goes_by(const Route &route, const NextHop &hop) {
+bool has_hop(const Route &route, const NextHop &hop) {
   return std::ranges::any_of(route.hops,
                              [&hop](const NextHop &own) { return own.gateway == hop.gateway && own.link == hop.link; });
 }
@@ -38,9 +38,9 @@ bool has_ipv4(const Picture &picture, base::InterfaceIndex link) {
   return found;
 }
 
-// A route lives as long as one leg does, but not longer than any leg's link.
+// The kernel removes an IPv4 route when all its hops are dead, or when the link of any hop is deleted.
 bool is_lost(const Route &route, base::InterfaceIndex link, const Picture &picture) {
-  if (!is_ipv4(route) || !goes_over(route, link)) return false;
+  if (!is_ipv4(route) || !uses_link(route, link)) return false;
   if (picture.link(link) == nullptr) return true;
   return std::ranges::all_of(
       route.hops, [&](const NextHop &hop) { return !is_up(picture, hop.link) || !has_ipv4(picture, hop.link); });
@@ -105,13 +105,13 @@ RoutePicture::Routes::iterator RoutePicture::find_same(const Route &route) {
   return at == last ? routes_.end() : at;
 }
 
-// IPv6's routes of one key are one route of several legs, told whole when it
-// grows and leg by leg when it shrinks.
+// IPv6 routes with the same key form one multipath route. The kernel reports the whole route when a hop is added, but
+// only the hop when one is removed.
 RoutePicture::Routes::iterator RoutePicture::find_overlap(const Route &route) {
   if (is_ipv4(route)) return routes_.end();
   const auto [first, last] = routes_.equal_range(route.key());
   const auto at = std::find_if(first, last, [&route](const auto &entry) {
-    return std::ranges::any_of(route.hops, [&](const NextHop &hop) { return goes_by(entry.second.route, hop); });
+    return std::ranges::any_of(route.hops, [&](const NextHop &hop) { return has_hop(entry.second.route, hop); });
   });
   return at == last ? routes_.end() : at;
 }
@@ -142,7 +142,7 @@ void RoutePicture::remove(const Route &route, RouteChanges &changes) {
     return;
   }
   auto rest = at->second.route;
-  std::erase_if(rest.hops, [&route](const NextHop &hop) { return goes_by(route, hop); });
+  std::erase_if(rest.hops, [&route](const NextHop &hop) { return has_hop(route, hop); });
   update(at->second, std::move(rest), changes);
 }
 

@@ -1,17 +1,13 @@
-/// Which routes and rules of one protocol there are, and how that changes: pure.
+/// A cache of the routes and rules of one protocol that reports changes. Pure.
 ///
-/// Fed like Picture. A table may hold a million routes of a routing daemon's;
-/// only those made by `protocol` (ours: keepalived's) are looked at, and the
-/// rest cost one comparison. What is ours is few: what was configured.
+/// It takes messages as `Picture` does. A routing daemon may have a million routes in a table; each costs one
+/// comparison, because only the few of `protocol` are parsed.
 ///
-/// The kernel removes IPv4 routes without a word when a link is set down or
-/// deleted, when an interface loses its last IPv4 address, and (before Linux 6.5)
-/// when their preferred source goes; note() concludes it from what happens to
-/// links and addresses. Of a route that somebody replaces nothing is told but the
-/// new one, as a replacement. A conclusion may be wrong, and the route still be
-/// there: restoring it then fails with EEXIST and harms nothing. One removal may
-/// be told twice. IPv6 tells by itself, unless the sysctl
-/// net.ipv6.route.skip_notify_on_dev_down forbids it.
+/// The kernel removes IPv4 routes without a notification when a link is set down or deleted, when an interface loses
+/// its last IPv4 address, and (before Linux 6.5) when their preferred source is removed. note() infers these removals
+/// from the changes of links and addresses. When a route is replaced, the kernel reports only the new one. An inference
+/// may be wrong; restoring the route then fails harmlessly with EEXIST. A removal may be reported twice. For IPv6 the
+/// kernel sends notifications, unless net.ipv6.route.skip_notify_on_dev_down is set.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +24,7 @@ namespace sempervivum::netlink {
 struct RouteAdded {
   Route route;
 };
-/// Metrics, weights, or the legs of an IPv6 route, which come and go one by one.
+/// A change of metrics or weights, or of the hops of an IPv6 route, which are added and removed one by one.
 struct RouteChanged {
   Route before;
   Route after;
@@ -51,25 +47,23 @@ class RoutePicture {
  public:
   explicit RoutePicture(std::uint8_t protocol = keepalived_protocol) : protocol_{protocol} {}
 
-  /// Appends the differences `message` makes. Messages about neither routes nor
-  /// rules are ignored.
+  /// Applies `message` and appends the resulting changes. Messages about neither routes nor rules are ignored.
   void apply(const Message &message, RouteChanges &changes);
 
-  /// Appends the routes lost with a link or address; `picture` has the change.
+  /// Removes and reports the routes that were lost with a link or address. `picture` must already have the change.
   void note(const Change &change, const Picture &picture, RouteChanges &changes);
 
-  /// As Picture has it.
+  /// See the functions of the same name in `Picture`.
   void begin_dump() { ++dump_; }
   void end_dump(RouteChanges &changes);
 
-  /// The route that is_same_route() as `wanted`; nullptr if none; valid until
-  /// the next change.
+  /// Returns the route for which is_same_route() holds, or nullptr. The pointer is valid until the next change.
   const Route *find(const Route &wanted) const;
   bool has(const Rule &rule) const { return rules_.contains(rule); }
 
   std::size_t route_count() const { return routes_.size(); }
   std::size_t rule_count() const { return rules_.size(); }
-  /// Messages that could not be read.
+  /// The number of malformed messages.
   std::uint64_t unreadable() const { return unreadable_; }
 
  private:
@@ -94,7 +88,7 @@ class RoutePicture {
 
   std::uint8_t protocol_;
   Routes routes_;
-  std::map<Rule, std::uint32_t> rules_;  // and the last dump, or news since, that had it
+  std::map<Rule, std::uint32_t> rules_;  // with the number of the latest dump during or after which each was seen
   std::uint32_t dump_ = 0;
   std::uint64_t unreadable_ = 0;
 };

@@ -13,9 +13,9 @@
 namespace sempervivum::netlink {
 namespace {
 
-/// The longest table number that has a place in the header.
+/// The highest table number that fits into the header.
 constexpr std::uint32_t last_short_table = 255;
-/// How the kernel says that nothing is suppressed.
+/// The kernel's value for a suppressor that is not set.
 constexpr std::uint32_t nothing_suppressed = std::numeric_limits<std::uint32_t>::max();
 
 static_assert(sizeof(PortRange) == sizeof(fib_rule_port_range) && sizeof(UidRange) == sizeof(fib_rule_uid_range));
@@ -131,7 +131,7 @@ Rule rule_of(base::Family family, const fib_rule_hdr &header) {
   return rule;
 }
 
-// A mask is told even where it is of no effect.
+// The kernel reports a mask even if it has no effect.
 void forget_empty_mark(Rule &rule) {
   if (rule.mark && rule.mark->mask == 0) rule.mark.reset();
 }

@@ -25,7 +25,7 @@ enum class RuleAction : std::uint8_t {
   prohibit = FR_ACT_PROHIBIT,
 };
 
-/// What a packet's mark has to be in the bits of the mask.
+/// A packet matches if its firewall mark equals `value` in the bits of `mask`.
 struct Mark {
   std::uint32_t value = 0;
   std::uint32_t mask = 0xffffffff;
@@ -44,12 +44,12 @@ struct Range {
 using PortRange = Range<std::uint16_t>;
 using UidRange = Range<std::uint32_t>;
 
-/// Conditions that are not set hold for every packet.
+/// An unset condition matches every packet.
 struct Rule {
   base::Family family = base::Family::ipv4;
-  /// Smaller comes first. Several rules may have the same.
+  /// Rules with a lower number are evaluated first. Several rules may have the same priority.
   std::uint32_t priority = 0;
-  /// "not": the rule is for packets its conditions do not hold for.
+  /// "not": the rule applies to packets that do not match its conditions.
   bool inverted = false;
 
   std::optional<Prefix> source;
@@ -59,7 +59,7 @@ struct Rule {
   std::string input;
   std::string output;
   std::optional<Mark> mark;
-  /// Of a tunnel the packet came from.
+  /// The id of the tunnel through which the packet arrived.
   std::uint64_t tunnel = 0;
   std::optional<UidRange> uids;
   /// IPPROTO_*
@@ -72,32 +72,31 @@ struct Rule {
   std::uint32_t table = 0;
   /// Looks up the table of the VRF the packet belongs to.
   bool l3mdev = false;
-  /// For go_to: a priority beyond the rule's own.
+  /// For go_to: a priority number greater than the rule's own.
   std::uint32_t target = 0;
   /// See NextHop::realms. IPv4 only.
   std::uint32_t realms = 0;
-  /// What the lookup must not find: a prefix this short or shorter, a way
-  /// through an interface of this group.
+  /// The result of the lookup is rejected if its prefix is at most this long, or if its interface is in this group.
   std::optional<std::uint32_t> suppress_prefix_length;
   std::optional<std::uint32_t> suppress_group;
 
-  /// Who made it (Linux 4.17).
+  /// The protocol that added the rule (Linux 4.17).
   std::uint8_t protocol = keepalived_protocol;
 
   auto operator<=>(const Rule &) const = default;
 };
 
-/// Reads RTM_NEWRULE or RTM_DELRULE. Anything else, and families other than IP,
-/// is ParseError::wrong_type. Conditions this code does not know are left out.
+/// Parses RTM_NEWRULE or RTM_DELRULE. Other messages and non-IP families give ParseError::wrong_type. Unknown
+/// conditions are skipped.
 Parsed<Rule> parse_rule(const Message &message);
 
-/// EEXIST if there is one that is the same but for its protocol.
+/// Fails with EEXIST if the same rule exists, with any protocol.
 void add_rule(Batch &batch, const Rule &rule);
 
-/// ENOENT if there is none; EPERM for the kernel's own at priority 0.
+/// Fails with ENOENT if there is no such rule, and with EPERM for the kernel's own rule at priority 0.
 void remove_rule(Batch &batch, const Rule &rule);
 
-/// Asks for all rules of both families.
+/// Requests all rules of both families.
 void dump_rules(Batch &batch);
 
 }  // namespace sempervivum::netlink

@@ -21,8 +21,8 @@ namespace {
 
 using boost::asio::posix::stream_descriptor;
 
-/// Answers are short: an error, the request's header, a sentence.
-constexpr std::size_t first_buffer = 4096;
+/// The initial buffer size. A reply has only an error code, the request's header and a short text.
+constexpr std::size_t initial_buffer_size = 4096;
 
 struct Job {
   Batch batch;
@@ -38,8 +38,8 @@ struct Job {
 }  // namespace
 
 std::string RequestError::message() const {
-  auto words = base::errno_text(code);
-  return text.empty() ? words : words + ": " + text;
+  auto reason = base::errno_text(code);
+  return text.empty() ? reason : reason + ": " + text;
 }
 
 class Socket::Impl : public std::enable_shared_from_this<Impl> {
@@ -60,14 +60,14 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   bool idle() const { return jobs_.empty() && finished_.empty(); }
 
  private:
-  void go_on();
+  void send_pending();
   std::size_t send_slice(Job &job);
-  void suit_slice(std::size_t bytes, base::Duration taken);
+  void adapt_slice_size(std::size_t bytes, base::Duration taken);
   void post_turn();
-  void collect();
+  void receive_replies();
   void handle(Bytes datagram);
   void handle(const Ack &ack);
-  void doubt(int code);
+  void fail_in_flight(int code);
   void end_slice();
   void start_timer();
   void finish_first();
@@ -80,13 +80,13 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   std::size_t slice_;
   stream_descriptor waiter_;
   boost::asio::steady_timer timer_;
-  ReceiveBuffer buffer_ = ReceiveBuffer(first_buffer);
+  ReceiveBuffer buffer_ = ReceiveBuffer(initial_buffer_size);
   std::deque<Job> jobs_;
   std::deque<Job> finished_;
   std::uint32_t sequence_ = 0;
-  /// Requests of the first job whose answers are awaited.
+  /// The number of requests of the first job that await their reply.
   std::size_t in_flight_ = 0;
-  /// Tells an expired timer whether it is still about the slice in flight.
+  /// Counts completed slices, so that an expired timer can see whether its slice is still in flight.
   std::uint64_t slices_ = 0;
   std::uint64_t timed_ = ~std::uint64_t{0};
   bool turn_posted_ = false;
@@ -98,29 +98,28 @@ bool Socket::Impl::send(Batch batch, Done done) {
   sequence_ += static_cast<std::uint32_t>(batch.size());
   batch.number(first);
   jobs_.push_back(Job{std::move(batch), std::move(done), first, 0, 0, {}});
-  if (!turn_posted_) go_on();
+  if (!turn_posted_) send_pending();
   return jobs_.empty();
 }
 
-// An answer is waiting as soon as its request was sent, so that this loop seldom
-// leaves one to the reactor. What would last beyond the turn's end, as the slice
-// before it did, waits for the next turn.
-void Socket::Impl::go_on() {
+// The reply is ready as soon as the request is sent, so this loop rarely waits for the reactor. A slice is deferred to
+// the next loop iteration if it would exceed the budget, judging by the duration of the previous one.
+void Socket::Impl::send_pending() {
   const auto until = base::Clock::now() + options_.budget;
   base::Duration taken{0};
   while (!jobs_.empty()) {
-    if (in_flight_ != 0) collect();
+    if (in_flight_ != 0) receive_replies();
     if (in_flight_ != 0) return start_timer();
     if (jobs_.empty()) return;
     const auto now = base::Clock::now();
     if (now + taken >= until) return post_turn();
     const auto bytes = send_slice(jobs_.front());
     taken = base::Clock::now() - now;
-    suit_slice(bytes, taken);
+    adapt_slice_size(bytes, taken);
   }
 }
 
-/// Returns its length.
+/// Returns the number of bytes sent.
 std::size_t Socket::Impl::send_slice(Job &job) {
   const auto slice = job.batch.slice(job.bytes_sent, slice_);
   job.bytes_sent += slice.bytes.size();
@@ -131,17 +130,17 @@ std::size_t Socket::Impl::send_slice(Job &job) {
     return 0;
   }
   const auto sent = channel_.send(slice.bytes);
-  if (!sent) doubt(sent.error().code);
+  if (!sent) fail_in_flight(sent.error().code);
   return slice.bytes.size();
 }
 
-/// A slice is to take three quarters of the budget, so that most turns have one only: in
-/// each pause between two, the kernel's own workers take the locks that the next one needs.
-void Socket::Impl::suit_slice(std::size_t bytes, base::Duration taken) {
+/// Sizes slices to take three quarters of the budget, so that most loop iterations send only one. In each pause between
+/// two slices, kernel workers take the locks that the next one needs.
+void Socket::Impl::adapt_slice_size(std::size_t bytes, base::Duration taken) {
   if (bytes == 0) return;
   const auto aim = options_.budget * 3 / 4 * static_cast<base::Duration::rep>(bytes);
-  const auto suited = static_cast<std::size_t>(aim / std::max(taken, base::Duration{1}));
-  slice_ = std::clamp<std::size_t>(suited, 1, std::min(slice_ * 2, options_.slice));
+  const auto fitting = static_cast<std::size_t>(aim / std::max(taken, base::Duration{1}));
+  slice_ = std::clamp<std::size_t>(fitting, 1, std::min(slice_ * 2, options_.slice));
 }
 
 void Socket::Impl::post_turn() {
@@ -150,13 +149,13 @@ void Socket::Impl::post_turn() {
     const auto self = weak.lock();
     if (!self) return;
     self->turn_posted_ = false;
-    self->go_on();
+    self->send_pending();
   });
 }
 
-// The answer that ends a slice is the last one there is: to be told so by the kernel
-// would cost a call for each batch. What comes without being awaited, the reactor tells.
-void Socket::Impl::collect() {
+// Stops at the reply that ends the slice, because reading until EAGAIN would cost another system call per batch. The
+// reactor reports any unexpected message.
+void Socket::Impl::receive_replies() {
   const bool awaited = in_flight_ != 0;
   bool overrun = false;
   while (!awaited || in_flight_ != 0) {
@@ -167,19 +166,19 @@ void Socket::Impl::collect() {
     else
       overrun = overrun || received.arrival != Channel::Arrival::foreign;
   }
-  if (overrun) doubt(ENOBUFS);
+  if (overrun) fail_in_flight(ENOBUFS);
 }
 
 void Socket::Impl::handle(Bytes datagram) {
   while (!datagram.empty()) {
     const auto message = take_message(datagram);
-    if (!message) return doubt(EBADMSG);
+    if (!message) return fail_in_flight(EBADMSG);
     if (message->type != NLMSG_ERROR) continue;
     if (const auto ack = parse_ack(*message)) handle(*ack);
   }
 }
 
-// Unsigned distance: an answer from before the slice is far beyond it.
+// The subtraction is unsigned, so a stale reply gets an index far beyond the slice.
 void Socket::Impl::handle(const Ack &ack) {
   if (in_flight_ == 0) return;
   auto &job = jobs_.front();
@@ -189,9 +188,9 @@ void Socket::Impl::handle(const Ack &ack) {
   if (index + 1 == job.requests_sent) end_slice();
 }
 
-/// The slice's requests may have been carried out or not; those whose failure
-/// is known keep it.
-void Socket::Impl::doubt(int code) {
+/// Fails the requests in flight with `code`, because it is unknown whether they were executed. Requests that already
+/// have an error keep it.
+void Socket::Impl::fail_in_flight(int code) {
   if (in_flight_ == 0) return;
   auto &job = jobs_.front();
   const auto known = job.errors.size();
@@ -216,8 +215,8 @@ void Socket::Impl::start_timer() {
   timer_.async_wait([weak = weak_from_this(), slice = slices_](const boost::system::error_code &error) {
     const auto self = weak.lock();
     if (!self || error || slice != self->slices_) return;
-    self->doubt(ETIMEDOUT);
-    if (!self->turn_posted_) self->go_on();
+    self->fail_in_flight(ETIMEDOUT);
+    if (!self->turn_posted_) self->send_pending();
   });
 }
 
@@ -249,8 +248,8 @@ void Socket::Impl::wait() {
   waiter_.async_wait(stream_descriptor::wait_read, [weak = weak_from_this()](const boost::system::error_code &error) {
     const auto self = weak.lock();
     if (!self || error) return;
-    self->collect();
-    if (!self->turn_posted_) self->go_on();
+    self->receive_replies();
+    if (!self->turn_posted_) self->send_pending();
     self->wait();
   });
 }

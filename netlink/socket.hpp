@@ -1,19 +1,15 @@
-/// Requests to the kernel, in batches, without waiting.
+/// Sends batches of requests to the kernel without blocking.
 ///
-/// send() hands requests to rtnetlink, which carries them out before sendmsg(2)
-/// returns: a batch that fits the budget of one turn is done when send() is
-/// back. A longer one goes on in later turns of the event loop, so that thousands
-/// of addresses do not keep an advert waiting. Batches are never interleaved.
+/// rtnetlink executes requests before sendmsg(2) returns, so a batch that fits the time budget is complete when send()
+/// returns. A longer one continues in later iterations of the event loop, so that thousands of addresses do not delay
+/// an advert. Batches are never interleaved.
 ///
-/// Each request ends as success or as one RequestError, matched by sequence
-/// number. Only a slice's last request asks for an acknowledgement; the kernel
-/// reports every failure unasked, and in order, so silence before that
-/// acknowledgement is success. If answers are lost (a receive overrun, or none
-/// within the timeout) the requests in doubt are reported as ENOBUFS or
-/// ETIMEDOUT: they may have been carried out.
+/// Each request ends in success or in one RequestError, matched by sequence number. Only the last request of a slice
+/// asks for an acknowledgement. The kernel always reports failures, and in order, so a request without an error before
+/// that acknowledgement has succeeded. If replies are lost (a receive overrun or a timeout), the affected requests fail
+/// with ENOBUFS or ETIMEDOUT, although they may have been executed.
 ///
-/// Runs on the thread of its io_context. Destroying it drops what has not been
-/// sent and calls nobody.
+/// The socket runs on the thread of its io_context. Destroying it drops unsent requests and calls no callback.
 #pragma once
 
 #include <linux/netlink.h>
@@ -37,7 +33,7 @@ struct RequestError {
   std::size_t index = 0;
   /// errno
   int code = 0;
-  /// The kernel's own words, often empty.
+  /// The kernel's error text; often empty.
   std::string text;
 
   bool operator==(const RequestError &) const = default;
@@ -48,19 +44,18 @@ struct RequestError {
 class Socket {
  public:
   struct Options {
-    /// Time for requests in one turn of the loop. 2 ms are about 100 IPv4
-    /// addresses; the kernel takes longer for each IPv6 address there is already.
+    /// The time for requests in one iteration of the event loop. 2 ms suffice for about 100 IPv4 addresses. For IPv6
+    /// the kernel slows down with each address that already exists.
     base::Duration budget = std::chrono::milliseconds{2};
-    /// Longest sendmsg; made shorter while the kernel is slow. A request longer
-    /// than this goes alone.
+    /// The maximum bytes per sendmsg; slices shrink while the kernel is slow. A longer request is sent alone.
     std::size_t slice = 4096;
     base::Duration timeout = std::chrono::seconds{2};
     int receive_buffer = 1 << 20;
-    /// The kernel's end: NETLINK_ROUTE, NETLINK_GENERIC.
+    /// The netlink family: NETLINK_ROUTE or NETLINK_GENERIC.
     int bus = NETLINK_ROUTE;
   };
-  /// The failures in the batch's order, each request at most once; valid during
-  /// the call. Called from the event loop, never from inside send().
+  /// Receives the failures in batch order, at most one per request. The span is valid during the call. It is called
+  /// from the event loop, never from inside send().
   using Done = std::function<void(std::span<const RequestError>)>;
 
   static base::SystemResult<Socket> open(boost::asio::io_context &loop, const Options &options);
@@ -71,13 +66,11 @@ class Socket {
   Socket &operator=(const Socket &) = delete;
   ~Socket();
 
-  /// Sends the batch after those already given; whether the kernel has carried it
-  /// out on return. How it fared is told by `done`, at the loop's next turn or
-  /// later. An error of sendmsg itself is reported for each of the requests
-  /// concerned.
+  /// Queues the batch behind earlier ones, and returns whether the kernel has already executed it. `done` gets the
+  /// result in a later iteration of the event loop. An error of sendmsg itself is reported for each affected request.
   bool send(Batch batch, Done done);
 
-  /// Whether nothing is unsent or unanswered.
+  /// Whether all requests have been sent and answered.
   bool idle() const;
 
  private:

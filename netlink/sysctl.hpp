@@ -1,11 +1,8 @@
-/// Kernel settings of the network (proc_sys_net(5), sysctl(8)), and putting them
-/// back.
+/// Reads, writes and restores network sysctls (proc_sys_net(5), sysctl(8)).
 ///
-/// A setting is named by its path below /proc/sys/net, and belongs to the network
-/// namespace of the calling process. Reading and writing it is a system call or
-/// three of some microseconds that wait for no device. Settings that take the
-/// kernel's big network lock (disable_ipv6, forwarding) wait for whoever holds
-/// it: set these when interfaces are made, not in a transition.
+/// A setting is named by its path below /proc/sys/net and belongs to the network namespace of the calling process. An
+/// access takes a few system calls of some microseconds each and waits for no device. Some settings (disable_ipv6,
+/// forwarding) wait for the kernel's RTNL lock: set these when the interface is created, not during a state transition.
 #pragma once
 
 #include <cstdint>
@@ -18,19 +15,18 @@
 
 namespace sempervivum::netlink {
 
-/// "ipv4/conf/INTERFACE/SETTING"; the interfaces "all" and "default" are none.
+/// Returns "ipv4/conf/INTERFACE/SETTING" or its IPv6 form. "all" and "default" are not real interfaces.
 std::string interface_setting(base::Family family, std::string_view interface, std::string_view setting);
 
-/// ENOENT: no such setting or interface; EINVAL: it is not one whole number.
+/// Fails with ENOENT (no such setting or interface) or EINVAL (the value is not a single integer).
 base::SystemResult<std::int64_t> read_sysctl(const std::string &path);
-/// EINVAL: out of the setting's range; EACCES, EROFS: not allowed here.
+/// Fails with EINVAL (out of range), or with EACCES or EROFS (permission denied).
 base::SystemResult<void> write_sysctl(const std::string &path, std::int64_t value);
 
-/// Settings changed for as long as somebody needs them.
+/// Reference-counted changes of sysctls.
 ///
-/// hold() and release() come in pairs for each user of a path; the last release
-/// puts the first value back, unless somebody else has changed it since or its
-/// interface is gone. Destruction releases all.
+/// Each user of a path calls hold() and later release(). The last release restores the original value, unless another
+/// program has changed it since or the interface is gone. The destructor releases all paths.
 class SysctlOverrides {
  public:
   SysctlOverrides() = default;
@@ -40,23 +36,23 @@ class SysctlOverrides {
   SysctlOverrides &operator=(const SysctlOverrides &) = delete;
   ~SysctlOverrides() { release_all(); }
 
-  /// Writes only if the value is another. On failure nothing is held. Holding a
-  /// path with a second value changes it for all its users.
+  /// Writes the value only if it differs. On failure nothing is held. Holding a path with a second value changes it for
+  /// all its users.
   base::SystemResult<void> hold(const std::string &path, std::int64_t value);
   void release(const std::string &path);
   void release_all();
-  /// Ours since a process before us set it, when `original` was its value.
+  /// Takes over a setting that a previous process changed from `original`.
   void inherit(const std::string &path, std::int64_t original);
-  /// By path, what each was.
+  /// The original values, by path.
   std::map<std::string, std::int64_t> originals() const;
-  /// What each was, and what it is by our will.
+  /// The original value of a setting, and the value that we set.
   struct Change {
     std::int64_t original = 0;
     std::int64_t ours = 0;
     bool operator==(const Change &) const = default;
   };
   std::map<std::string, Change> changes() const;
-  /// Somebody else puts them back, or needs them.
+  /// Drops settings without restoring them, because another process restores them or still needs them.
   void forget() { held_.clear(); }
   void forget(const std::string &path) { held_.erase(path); }
 
