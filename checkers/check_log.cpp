@@ -10,7 +10,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// " after 3 retries" and its like, as keepalived has it.
+/// Returns " after 3 retries" or the like, in keepalived's wording.
 std::string misc_retries(const CheckPlan &check, bool first) {
   const auto retries = check.verdict.retry;
   if (retries == 0) return " with retry disabled";
@@ -18,7 +18,7 @@ std::string misc_retries(const CheckPlan &check, bool first) {
   return fmt::format(" after {} {}", retries, retries == 1 ? "retry" : "retries");
 }
 
-void tell_misc(const MiscProbe &probe, const ProbeReport &report, const CheckPlace &place, Effects &effects) {
+void log_misc_result(const MiscProbe &probe, const ProbeReport &report, const CheckPlace &place, Effects &effects) {
   if (report.up && (report.changed || report.first))
     log(effects, messages::misc_succeeded, place.server, place.service, probe.command->path);
   if (!report.up && (report.changed || report.first))
@@ -26,39 +26,42 @@ void tell_misc(const MiscProbe &probe, const ProbeReport &report, const CheckPla
         misc_retries(place.check, report.first), report.outcome.why);
 }
 
-/// What a mail server did wrong, or that there is none.
-void tell_mail_server(const SmtpProbe &probe, const std::string &why, Effects &effects) {
-  const bool spoken_to = why.ends_with(" server");
-  log(effects, messages::smtp_failed, spoken_to ? std::string_view{why} : messages::smtp_unreachable,
+/// Logs the error in the SMTP dialogue, or that the connection failed.
+void log_smtp_failure(const SmtpProbe &probe, const std::string &why, Effects &effects) {
+  const bool connected = why.ends_with(" server");
+  log(effects, messages::smtp_failed, connected ? std::string_view{why} : messages::smtp_unreachable,
       probe.target.address.to_string(), probe.target.port);
 }
 
-/// The line of each kind, without retries and with them.
-void tell_failed(const CheckPlace &place, const std::string &why, std::optional<unsigned> retries, Effects &effects) {
+/// Logs keepalived's failure line for this kind of check, with or without the number of retries.
+void log_failure_line(const CheckPlace &place, const std::string &why, std::optional<unsigned> retries,
+                      Effects &effects) {
   const auto &probe = place.check.probe;
   const auto name = probe_name(probe).log;
-  if (const auto *mail = std::get_if<SmtpProbe>(&probe)) return tell_mail_server(*mail, why, effects);
-  if (std::holds_alternative<DnsProbe>(probe))
-    return retries ? log(effects, messages::dns_failed_after, place.server, why, *retries)
-                   : log(effects, messages::dns_failed, place.server, why);
-  if (std::holds_alternative<PingProbe>(probe))
-    return retries ? log(effects, messages::host_failed_after, name, place.server, place.service, *retries)
-                   : log(effects, messages::host_failed, name, place.server, place.service);
-  return retries ? log(effects, messages::check_failed_after, name, place.server, *retries)
-                 : log(effects, messages::check_failed, name, place.server);
+  if (const auto *mail = std::get_if<SmtpProbe>(&probe)) return log_smtp_failure(*mail, why, effects);
+  if (std::holds_alternative<DnsProbe>(probe)) {
+    if (retries) return log(effects, messages::dns_failed_after, place.server, why, *retries);
+    return log(effects, messages::dns_failed, place.server, why);
+  }
+  if (std::holds_alternative<PingProbe>(probe)) {
+    if (retries) return log(effects, messages::host_failed_after, name, place.server, place.service, *retries);
+    return log(effects, messages::host_failed, name, place.server, place.service);
+  }
+  if (retries) return log(effects, messages::check_failed_after, name, place.server, *retries);
+  log(effects, messages::check_failed, name, place.server);
 }
 
-void tell_failure(const ProbeReport &report, const CheckPlace &place, Effects &effects) {
+void log_failure(const ProbeReport &report, const CheckPlace &place, Effects &effects) {
   const auto &why = report.outcome.why;
   const auto retries = place.check.verdict.retry;
-  // The line of DNS_CHECK says why itself.
+  // The failure line of DNS_CHECK already contains the reason.
   if (!std::holds_alternative<DnsProbe>(place.check.probe))
     log(effects, messages::probe_explained, probe_name(place.check.probe).log, place.server, place.service, why);
   const bool counted = retries != 0 && (!report.first || std::holds_alternative<HttpProbe>(place.check.probe));
-  tell_failed(place, why, counted ? std::optional<unsigned>{retries} : std::nullopt, effects);
+  log_failure_line(place, why, counted ? std::optional<unsigned>{retries} : std::nullopt, effects);
 }
 
-void tell_success(const CheckPlace &place, Effects &effects) {
+void log_success(const CheckPlace &place, Effects &effects) {
   const auto &probe = place.check.probe;
   if (std::holds_alternative<TcpProbe>(probe)) return log(effects, messages::tcp_succeeded, place.server);
   if (std::holds_alternative<UdpProbe>(probe)) return log(effects, messages::udp_succeeded, place.server);
@@ -73,11 +76,11 @@ void tell_report(const ProbeReport &report, const CheckPlace &place, Effects &ef
   const bool good = report.outcome.kind == Outcome::Kind::good;
   const bool tried = report.outcome.kind != Outcome::Kind::untried;
   const auto *misc = std::get_if<MiscProbe>(&place.check.probe);
-  if (misc != nullptr) tell_misc(*misc, report, place, effects);
-  if (misc == nullptr && good && (report.changed || report.first)) tell_success(place, effects);
-  // With alpha a server that never comes up has no other verdict to tell.
+  if (misc != nullptr) log_misc_result(*misc, report, place, effects);
+  if (misc == nullptr && good && (report.changed || report.first)) log_success(place, effects);
+  // In alpha mode a server that never comes up has no state change, so its first failure is logged.
   const bool verdict = report.changed || (tried && report.first && !report.up);
-  if (misc == nullptr && verdict && !good) return tell_failure(report, place, effects);
+  if (misc == nullptr && verdict && !good) return log_failure(report, place, effects);
   if (!good && !report.changed && (place.check.log_all_failures || (!tried && report.first)))
     log(effects, messages::probe_explained, probe_name(place.check.probe).log, place.server, place.service,
         report.outcome.why);

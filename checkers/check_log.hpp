@@ -1,4 +1,4 @@
-/// What the log says of a probe: keepalived's lines for each kind of check. Pure.
+/// The log lines for the result of a probe, as keepalived writes them for each kind of check. Pure.
 #pragma once
 
 #include <string>
@@ -16,8 +16,8 @@ struct CheckPlace {
   std::string_view service;
 };
 
-/// Verdicts always, and once what cannot be tried; single failures only if log_all_failures
-/// is set.
+/// Logs the first result, every change of state, and the first of consecutive probes that could not run. Other failures
+/// are logged only with log_all_failures.
 void tell_report(const ProbeReport &report, const CheckPlace &place, Effects &effects);
 
 }  // namespace sempervivum::checkers

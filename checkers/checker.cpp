@@ -6,13 +6,13 @@
 namespace sempervivum::checkers {
 namespace {
 
-constexpr base::Duration longest = std::chrono::milliseconds{100};
-constexpr int in_an_interval = 10;
+constexpr base::Duration max_slot_length = std::chrono::milliseconds{100};
+constexpr int slots_per_interval = 10;
 
 }  // namespace
 
 base::Instant slot_of(base::Instant when, base::Duration interval) {
-  const auto slot = std::min(longest, interval / in_an_interval);
+  const auto slot = std::min(max_slot_length, interval / slots_per_interval);
   if (slot <= base::Duration::zero()) return when;
   return when - when.time_since_epoch() % slot;
 }
@@ -60,15 +60,15 @@ void Checker::pass(base::Instant) {
 }
 
 void Checker::hear(Outcome outcome, base::Instant now) {
-  // Who calls has to last until the end of this.
+  // The RunningProbe is the caller, so it must live until this function returns.
   const auto ended = std::move(underway_);
   finish(outcome, now);
 }
 
 void Checker::finish(const Outcome &outcome, base::Instant now) {
   const bool tried = outcome.kind != Outcome::Kind::untried;
-  const bool hindered = std::exchange(hindered_, !tried);
-  ProbeReport report{outcome, false, verdict_.up(), tried ? !verdict_.checked() : !hindered};
+  const bool was_untried = std::exchange(hindered_, !tried);
+  ProbeReport report{outcome, false, verdict_.up(), tried ? !verdict_.checked() : !was_untried};
   auto next = plan_->verdict.delay_loop;
   if (tried) {
     const auto decision = verdict_.record(

@@ -1,10 +1,9 @@
-/// One check of one real server, again and again.
+/// Runs one check of one real server periodically.
 ///
-/// The first time it runs after start()'s delay; then as its Verdict says: counted
-/// from when the probe was due, so that there is no drift, or from its end if it
-/// took long. Checks begin in slots (slot_of). Each probe is reported, with what the
-/// verdict made of it; one that was under way when the check was suspended or
-/// destroyed is not heard.
+/// The first probe starts after the delay given to start(), and the Verdict decides the later intervals. An interval
+/// counts from the time the probe was due, which avoids drift, or from its end if it took long. Probes start in slots
+/// (slot_of()). Each result is reported with the resulting state. The result of a probe that is running when the check
+/// is suspended or destroyed is discarded.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -22,22 +21,21 @@
 
 namespace sempervivum::checkers {
 
-/// The beginning of the slot `when` is in: checks begin together, so that one waking of the process
-/// serves many. A tenth of a check's interval is a slot, a tenth of a second at most, counted from the
-/// clock's beginning. Random times stay spread over the whole interval, and a check stays in its slot
-/// as long as it keeps its interval.
+/// Returns the start of the slot that contains `when`. Checks in one slot start together, so that one wake-up serves
+/// many. A slot is a tenth of the check's interval and at most 100 ms, counted from the clock's epoch. Random start
+/// times stay spread over the whole interval, and a check stays in its slot as long as its interval is unchanged.
 base::Instant slot_of(base::Instant when, base::Duration interval);
 
-/// What one probe led to.
+/// The outcome of one probe, and the state of the check after it.
 struct ProbeReport {
   Outcome outcome;
   bool changed = false;
   bool up = true;
-  /// Whether it was the first that said anything of the server; of what could not be
-  /// tried, the first in a row.
+  /// Whether this is the first result about the server. For a probe that could not run, whether it is the first such
+  /// probe in a row.
   bool first = false;
 
-  /// Nobody has to know.
+  /// Whether this is a repeated success, which needs no action.
   bool is_more_of_the_same() const {
     return outcome.kind == Outcome::Kind::good && !changed && !first && !outcome.contribution;
   }
@@ -53,7 +51,7 @@ class CheckListener {
 
 class Checker final : private Asker, private event::Deadline {
  public:
-  /// `id` is for the listener. Both `tools` and the listener have to outlive it.
+  /// `id` is passed to the listener. `tools` and `listener` must outlive the checker.
   Checker(const ProbeTools &tools, std::shared_ptr<const CheckPlan> plan, const Assumption &assumed,
           CheckListener &listener, CheckId id);
 
@@ -61,13 +59,13 @@ class Checker final : private Asker, private event::Deadline {
   void suspend();
   bool running() const { return running_; }
 
-  /// A reload: the same check with other times. One that would have to wait longer than its
-  /// new interval begins after `delay`.
+  /// Applies the new timing of the same check after a reload. If the next probe is further away than the new interval,
+  /// it starts after `delay` instead.
   void reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration delay, CheckListener &listener, CheckId id);
   const CheckPlan &plan() const { return *plan_; }
   const Verdict &verdict() const { return verdict_; }
   CheckId id() const { return {server_, check_}; }
-  /// Why the server is down by this check, as it was told last; empty: it is not.
+  /// The latest reason why this check is down; empty while it is up.
   std::string_view failure() const {
     return last_ && !verdict_.up() ? std::string_view{last_->why} : std::string_view{};
   }
@@ -82,7 +80,7 @@ class Checker final : private Asker, private event::Deadline {
 
   void take(CheckId id);
 
-  // There are thousands: in an order that leaves no holes.
+  // There can be thousands of checkers, so the members are ordered to minimise padding.
   const ProbeTools &tools_;
   std::shared_ptr<const CheckPlan> plan_;
   CheckListener *listener_;
@@ -92,7 +90,7 @@ class Checker final : private Asker, private event::Deadline {
   Verdict verdict_;
   bool running_ = false;
   base::Rare<Outcome> last_;
-  /// It could not be tried the last time.
+  /// The last probe could not run.
   bool hindered_ = false;
 };
 

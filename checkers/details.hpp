@@ -1,4 +1,4 @@
-/// What keepalived_check.data shows of services at work, by the places of the plan.
+/// The runtime state that keepalived_check.data shows. Services, servers and checks are indexed as in the plan.
 #pragma once
 
 #include <cstddef>
@@ -17,12 +17,12 @@ struct CheckDetails {
   bool up = true;
   /// What the check adds to the configured weight.
   std::int64_t added_weight = 0;
-  /// False under ha_suspend.
+  /// False while ha_suspend suspends the check.
   bool enabled = true;
   bool has_run = false;
-  /// Failures in a row that have not led to a verdict yet.
+  /// Consecutive failures that have not yet taken the check down.
   unsigned failures = 0;
-  /// Only of a script, and of a check that is down.
+  /// The last outcome; kept only for a script or a check that is down.
   base::Rare<Outcome> last{};
 };
 
@@ -33,7 +33,7 @@ struct ServerDetails {
   bool reloaded = false;
   std::int32_t previous_weight = 0;
   std::int32_t weight = 1;
-  /// Before it is limited to what IPVS takes.
+  /// The weight before it is clamped to the range of IPVS.
   std::int64_t raw_weight = 1;
   std::vector<CheckDetails> checks{};
 };

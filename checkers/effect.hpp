@@ -1,4 +1,4 @@
-/// What the state of services leads to, as values: the engine carries it out in order.
+/// The side effects of a virtual server's state changes, as values. The engine executes them in order.
 #pragma once
 
 #include <fmt/format.h>
@@ -26,14 +26,14 @@ struct WriteLog {
 };
 
 struct RunScript {
-  /// Whose: the scripts of one subject run one after the other.
+  /// Scripts with the same subject run one after the other.
   std::string subject;
   base::Command command;
 
   bool operator==(const RunScript &) const = default;
 };
 
-/// To the FIFOs.
+/// A line for the notify FIFOs.
 struct WriteLine {
   std::string line;
 
@@ -46,13 +46,13 @@ struct SendMail {
   bool operator==(const SendMail &) const = default;
 };
 
-/// For those who manage networks: a server, or a service's quorum, has another state.
+/// A state change of a real server or of a service's quorum, for SNMP traps and other observers.
 struct TellManagers {
   std::shared_ptr<const ServicePlan> service;
-  /// Its place in the plan; nothing: it is about the quorum.
+  /// The index of the server in the plan; unset for a change of the quorum.
   std::optional<std::size_t> server;
   bool up = false;
-  /// It is the daemon that ends.
+  /// The daemon is stopping.
   bool stopping = false;
   std::size_t servers_up = 0;
 

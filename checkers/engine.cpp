@@ -15,8 +15,8 @@ namespace sempervivum::checkers {
 
 namespace {
 
-/// Within which time a check begins that alone keeps a server out.
-constexpr base::Duration soon = std::chrono::seconds{1};
+/// The maximum initial delay of a check that starts in an inherited down state.
+constexpr base::Duration max_recheck_delay = std::chrono::seconds{1};
 
 bool pings(const Plan &plan) {
   const auto is_ping = [](const CheckPlan &check) { return std::holds_alternative<PingProbe>(check.probe); };
@@ -72,7 +72,7 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
   table_.want(whole_picture());
   carry_out(effects);
   await_drained();
-  // Thousands of checks would only slow down the table that they are about.
+  // The checks start afterwards, because thousands of them would slow down filling the table.
   table_.drain(lifeline_.guard([this] {
     if (stage_ == Stage::filling) start_checks(std::vector<Service *>(services_.size()));
   }));
@@ -85,7 +85,7 @@ void Engine::begin(VirtualServer &virtual_server, Effects &effects) {
 }
 
 void Engine::when_settled(std::function<void()> done) {
-  // renew_table() has its say when what was asked for before is answered.
+  // Wait twice: renew_table() sends its changes only after the earlier requests are answered.
   table_.drain(lifeline_.guard([this, done = std::move(done)] { table_.drain(lifeline_.guard(done)); }));
 }
 
@@ -151,11 +151,11 @@ void Engine::reload(Plan plan) {
   for (std::size_t index = 0; index < before.size(); ++index)
     if (!kept.contains(index)) before[index]->virtual_server.remove(effects);
   const auto now = base::Clock::now();
-  std::vector<Service *> old_ones;
+  std::vector<Service *> old_services;
   for (std::size_t index = 0; index < origins.size(); ++index) {
     auto &virtual_server = services_.emplace_back(make_service(plan_, index))->virtual_server;
     auto *old = origins[index] == Predecessor::none ? nullptr : before[origins[index]].get();
-    old_ones.push_back(stage_ == Stage::checking ? old : nullptr);
+    old_services.push_back(stage_ == Stage::checking ? old : nullptr);
     if (old != nullptr)
       virtual_server.succeed(old->virtual_server, now, effects);
     else
@@ -164,11 +164,11 @@ void Engine::reload(Plan plan) {
   share_entries();
   renew_table();
   carry_out(effects);
-  start_checks(old_ones);
+  start_checks(old_services);
   await_drained();
 }
 
-// What is under way already has to be in the table when it is read.
+// Pending changes must reach the kernel before the table is read.
 void Engine::renew_table() {
   table_.drain(lifeline_.guard([this] {
     if (stage_ == Stage::stopped) return;
@@ -177,7 +177,7 @@ void Engine::renew_table() {
   }));
 }
 
-// One timer for all: there are few of them, and seldom.
+// All draining servers share one timer, because they are few and rare.
 void Engine::await_drained() {
   std::optional<base::Instant> next;
   for (const auto &service : services_)
@@ -234,17 +234,17 @@ void Engine::start_check(Service &service, CheckId id, std::unique_ptr<Checker> 
     place = std::make_unique<Checker>(tools_, plan, assumed, service, id);
   else
     place->reconfigure(plan, random_delay(plan->warmup), service, id);
-  // One that is there already may have stood still under ha_suspend, which is no more.
+  // An existing checker may have been suspended by an ha_suspend that the reload has removed.
   if (!place->running() && !service.suspended) place->start(first_delay(*plan, assumed));
   if (!is_new) return;
   const auto name = server.name();
   world_.log.info(messages::activating, name, service.plan().name);
 }
 
-/// A server that is out only because it was before has not to wait long.
+/// A server that is down only because it was down before is checked soon.
 base::Duration Engine::first_delay(const CheckPlan &plan, const Assumption &assumed) {
   const bool held_back = !assumed.up && (assumed.proven || !plan.verdict.alpha);
-  return random_delay(held_back ? std::min(plan.warmup, soon) : plan.warmup);
+  return random_delay(held_back ? std::min(plan.warmup, max_recheck_delay) : plan.warmup);
 }
 
 base::Duration Engine::random_delay(base::Duration limit) {
@@ -259,8 +259,9 @@ void Engine::hear(Service &service, CheckId id, const ProbeReport &report) {
   const CheckPlace place{server.checks[id.check], name, service.plan().name};
   tell_report(report, place, lines);
   if (report.changed && world_.tell_verdict) world_.tell_verdict(place, report);
-  const bool news = report.outcome.kind != Outcome::Kind::untried && !service.virtual_server.assumption(id).proven;
-  if (news && report.first && !report.changed && !report.up) service.virtual_server.confirm(id, lines);
+  const bool is_unconfirmed =
+      report.outcome.kind != Outcome::Kind::untried && !service.virtual_server.assumption(id).proven;
+  if (is_unconfirmed && report.first && !report.changed && !report.up) service.virtual_server.confirm(id, lines);
   carry_out(lines);
   change(service, id, report.up);
   if (report.outcome.contribution) weigh(service, id, *report.outcome.contribution);
@@ -294,8 +295,8 @@ void Engine::change(Service &service, CheckId id, bool up) {
 
 namespace {
 
-/// Gives each effect to whom it is for.
-struct Carrier {
+/// Passes each effect to the component that executes it.
+struct EffectExecutor {
   const Engine::World &world;
   event::NotifyScripts &scripts;
 
@@ -311,11 +312,11 @@ struct Carrier {
 }  // namespace
 
 void Engine::carry_out(const Effects &effects) {
-  for (const auto &effect : effects) std::visit(Carrier{world_, scripts_}, effect);
+  for (const auto &effect : effects) std::visit(EffectExecutor{world_, scripts_}, effect);
 }
 
-// Everything that changes in one turn of the loop goes to the kernel at once. An entry is
-// only whole with all that share it, and theirs with all that share those.
+// All changes of one loop iteration go to the kernel in one batch. An IPVS entry is complete only with all services
+// that share it, so these are marked too, transitively.
 void Engine::mark(Service &service) {
   const bool first = marked_.empty();
   std::vector<Service *> more{&service};

@@ -1,11 +1,10 @@
-/// Load balancing at work: virtual servers, their checks, the kernel's table.
+/// Runs the virtual servers and their checks, and maintains the kernel's IPVS table.
 ///
-/// start() takes for up what the kernel has already, adds what is configured and begins
-/// to check. reload() keeps the state of every server and changes in the table only what
-/// differs, also from what others have made of it. stop() tells those who want to know and
-/// takes our services away.
+/// start() assumes that servers already in the table are up, adds the configured ones and starts the checks. reload()
+/// keeps the state of every server and changes only the entries that differ, including those that other programs have
+/// changed. stop() sends the notifications and removes our services.
 ///
-/// Thread: that of the io_context. Waits for nobody but the kernel's table.
+/// Thread: that of the io_context. It blocks only to read the IPVS table.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -41,7 +40,7 @@ struct CheckPlace;
 class Engine {
  public:
   struct Options {
-    /// -I: the table stays as it is at stop.
+    /// Option -I: leave the table unchanged at stop.
     bool keep_table_at_stop = false;
   };
   struct World {
@@ -51,52 +50,52 @@ class Engine {
     base::Messenger &messenger;
     /// May be empty.
     std::function<void(const TellManagers &)> tell_managers;
-    /// A check says otherwise than before; may be empty.
+    /// Called when a check goes up or down; may be empty.
     std::function<void(const CheckPlace &, const ProbeReport &)> tell_verdict = {};
   };
 
   struct Obeyed {
     ServerPlace place;
-    /// False: it was said before.
+    /// False if the server was already in that state.
     bool changed = false;
   };
-  /// Why an operator's word does not count.
+  /// Why a command was rejected.
   struct Refusal {
-    /// Nothing is called so; otherwise it would do harm.
+    /// True if the names do not identify a server; false if the command would lose the quorum.
     bool unknown = false;
     std::string why;
   };
 
-  /// ENOENT: this kernel has no ip_vs.
+  /// Fails with ENOENT if the kernel has no ip_vs.
   static base::SystemResult<std::unique_ptr<Engine>> open(const World &world, const Options &options);
   Engine(const Engine &) = delete;
   Engine &operator=(const Engine &) = delete;
   ~Engine();
 
-  /// With the state of a predecessor that ran the same plan, nothing is flushed and no script runs.
+  /// `inherited` is the state of a predecessor with the same plan. With it, nothing is flushed and no script runs.
   void start(Plan plan, const std::optional<HandoverState> &inherited);
   void reload(Plan plan);
   void stop(std::function<void()> done);
-  /// Calls `done` once the kernel's table is as start() or reload() want it.
+  /// Calls `done` once the changes of start() or reload() are in the kernel's table.
   void when_settled(std::function<void()> done);
 
-  /// Calls `done` once the table and the waiting scripts need this process no longer.
+  /// Calls `done` once pending table changes and queued scripts no longer need this process.
   void prepare_hand_over(std::function<void()> done);
-  /// Ends the work and leaves the table as it is.
+  /// Stops all checks and leaves the table unchanged.
   HandoverState hand_over();
 
   Status status() const;
   Details details() const;
-  /// Of a server, by the places of the plan, until the next reload.
+  /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 
-  /// What operators have said before; before start().
+  /// Restores the stored overrides. Call it before start().
   void recall(ServerOrders orders) { orders_ = std::move(orders); }
   const ServerOrders &orders() const { return orders_; }
-  /// What one says now. `forced`: even if the quorum is lost by it. Or why not.
+  /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost.
   base::Expected<Obeyed, Refusal> obey(const ServerOrder &order, bool forced);
 
-  /// The state of a BFD session; may be called before start().
+  /// Records the state of a BFD session. It may be called before start().
   void note_bfd(std::string_view session, bool up);
 
  private:
@@ -105,10 +104,10 @@ class Engine {
   Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsPicture picture);
 
   std::unique_ptr<Service> make_service(const std::shared_ptr<const Plan> &plan, std::size_t index);
-  /// `before`: what each service was before a reload, if it was.
+  /// `before` has the predecessor of each service after a reload, or nullptr.
   void start_checks(const std::vector<Service *> &before);
   void start_checks(Service &service, Service *before);
-  /// `before`: the same check before a reload.
+  /// `before` is the checker of the same check before a reload, or nullptr.
   void start_check(Service &service, CheckId id, std::unique_ptr<Checker> before);
   base::Duration first_delay(const CheckPlan &plan, const Assumption &assumed);
   void preset_verdicts(VirtualServer &virtual_server) const;
@@ -129,11 +128,11 @@ class Engine {
   void update_marked();
   void await_drained();
   void forget_drained();
-  /// A service that was not there before.
+  /// Starts a new service.
   void begin(VirtualServer &virtual_server, Effects &effects);
   bool restore(Service &service, const SavedService &state);
   void restore_settings(const HandoverState &state);
-  /// Ends all checks.
+  /// Stops all checks.
   void halt();
   void recall_orders(VirtualServer &virtual_server) const;
   void share_entries();
@@ -142,7 +141,7 @@ class Engine {
   void apply_settings(const Plan &plan);
   void ask_for_pings(const Plan &plan);
 
-  /// Checks begin when the table is there.
+  /// The checks start once the table is filled.
   enum class Stage : std::uint8_t { filling, checking, stopped };
 
   World world_;
@@ -162,7 +161,7 @@ class Engine {
   /// Whether each BFD session is up.
   std::map<std::string, bool, std::less<>> sessions_;
   std::vector<std::unique_ptr<Service>> services_;
-  /// By their places in the configuration.
+  /// The services with pending table changes, by their index in the configuration.
   std::map<std::size_t, Service *> marked_;
   boost::asio::steady_timer drained_;
   std::minstd_rand random_;

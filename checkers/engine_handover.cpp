@@ -1,4 +1,4 @@
-// What an Engine leaves to the next process, and takes from the previous one.
+// Saves and restores the state of an Engine for a handover.
 #include <chrono>
 #include <utility>
 

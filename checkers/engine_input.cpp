@@ -1,4 +1,4 @@
-// What an Engine is told: tracked files, the host's addresses, BFD sessions, operators' orders.
+// The inputs of an Engine: tracked files, local addresses, BFD sessions and operator commands.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-bool is_here(const base::IpAddress &address, const netlink::Picture &host) {
+bool is_local_address(const base::IpAddress &address, const netlink::Picture &host) {
   bool found = false;
   host.for_each_link([&](const netlink::Link &link) {
     host.for_each_address(link.index, [&](const netlink::Address &own) { found = found || own.address == address; });
@@ -19,13 +19,13 @@ bool is_here(const base::IpAddress &address, const netlink::Picture &host) {
 
 }  // namespace
 
-/// A file that cannot be followed says nothing of its servers.
+/// A file that cannot be tracked has no effect on its servers.
 FileEffect Engine::effect_of(const FileProbe &probe) const {
   const auto number = files_.number(probe.name);
   return number ? file_effect(*number, probe.weight) : FileEffect{};
 }
 
-// A server that is known to be down must not enter the table, nor count for the quorum, for a moment.
+// A server that is known to be down must not enter the table or count for the quorum, even briefly.
 void Engine::preset_verdicts(VirtualServer &virtual_server) const {
   const auto &servers = virtual_server.plan().servers;
   for (std::size_t server = 0; server < servers.size(); ++server)
@@ -43,7 +43,7 @@ void Engine::preset_verdicts(VirtualServer &virtual_server) const {
     }
 }
 
-/// What was reported before the checks existed.
+/// Applies the file values and BFD states that arrived before the checks existed.
 void Engine::apply_known_verdicts() {
   for (const auto &file : plan_->files) note_file(file.name);
   for (const auto &[session, up] : sessions_) apply_session(session, up);
@@ -68,7 +68,7 @@ void Engine::follow_addresses() {
   if (!wanted) return host_.reset();
   if (!host_) {
     auto opened = netlink::Monitor::open(world_.loop);
-    if (!opened) return world_.log.error("ha_suspend: cannot follow addresses: {}", opened.error().message());
+    if (!opened) return world_.log.error("ha_suspend: cannot monitor addresses: {}", opened.error().message());
     host_.emplace(std::move(*opened));
     host_changes_ = host_->observe([this](const netlink::Change &change) {
       if (netlink::is_about_addresses(change)) review_local_addresses();
@@ -84,7 +84,7 @@ void Engine::review_local_addresses() {
 
 void Engine::review_local_addresses(Service &service) {
   const bool here = std::ranges::any_of(service.plan().entries, [this](const auto &entry) {
-    return entry.key.fwmark == 0 && is_here(entry.key.address, host_->picture());
+    return entry.key.fwmark == 0 && is_local_address(entry.key.address, host_->picture());
   });
   if (here != service.suspended) return;
   service.suspended = !here;
@@ -123,21 +123,22 @@ base::Expected<Engine::Obeyed, Engine::Refusal> Engine::obey(const ServerOrder &
   const auto place = find_server(*plan_, order.service, order.server);
   if (!place) return base::unexpected(Refusal{true, place.error()});
   auto &service = *services_[place->service];
-  auto said = order;
-  said.service = service.plan().name;
-  said.server = service.plan().servers[place->server].name();
+  auto resolved = order;
+  resolved.service = service.plan().name;
+  resolved.server = service.plan().servers[place->server].name();
   const bool takes_away = order.state != AdminState::ready;
   if (takes_away && !forced && service.virtual_server.depends_on(place->server))
-    return base::unexpected(Refusal{
-        false,
-        fmt::format("{} would lose its quorum without {}; --force does it all the same", said.service, said.server)});
-  const auto *before = orders_.find(said.service, said.server);
-  // Whoever was first is who did it.
+    return base::unexpected(
+        Refusal{false, fmt::format("{} would lose its quorum without {}; use --force to proceed anyway",
+                                   resolved.service, resolved.server)});
+  const auto *before = orders_.find(resolved.service, resolved.server);
+  // A repeated command keeps the author and time of the first.
   if ((before == nullptr ? AdminState::ready : before->state) == order.state) return Obeyed{*place, false};
   Effects effects;
-  log(effects, "Service {} of VS {}: {}, says {}", said.server, said.service, to_word(order.state), order.by);
+  log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_word(order.state),
+      order.by);
   service.virtual_server.set_state(place->server, order.state, effects);
-  orders_.take(std::move(said));
+  orders_.take(std::move(resolved));
   mark(service);
   carry_out(effects);
   return Obeyed{*place, true};

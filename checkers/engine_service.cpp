@@ -8,7 +8,7 @@ namespace sempervivum::checkers {
 namespace {
 
 /// "TCP_CHECK: Connection refused"
-std::string words_of(const Checker &check) {
+std::string failure_text(const Checker &check) {
   const auto name = probe_name(check.plan().probe).log;
   return check.failure().empty() ? std::string{name} : fmt::format("{}: {}", name, check.failure());
 }
@@ -20,7 +20,7 @@ ServiceStatus Engine::Service::status() const {
   for (std::size_t server = 0; server < turned.size(); ++server) status.servers[server].since = turned[server];
   for (const auto &check : checks) {
     auto &server = status.servers[check->id().server];
-    if (!virtual_server.check_up(check->id()) && server.why.empty()) server.why = words_of(*check);
+    if (!virtual_server.check_up(check->id()) && server.why.empty()) server.why = failure_text(*check);
   }
   return status;
 }
@@ -46,10 +46,10 @@ Details Engine::details() const {
 Status Engine::status() const {
   Status status{.plan = plan_, .services = {}};
   for (const auto &service : services_) {
-    auto &told = status.services.emplace_back(service->status());
-    for (std::size_t server = 0; !orders_.all().empty() && server < told.servers.size(); ++server)
+    auto &added = status.services.emplace_back(service->status());
+    for (std::size_t server = 0; !orders_.all().empty() && server < added.servers.size(); ++server)
       if (const auto *order = orders_.find(service->plan().name, service->plan().servers[server].name()))
-        told.servers[server].order = *order;
+        added.servers[server].order = *order;
   }
   return status;
 }

@@ -1,4 +1,4 @@
-/// What an Engine has of each virtual server.
+/// The part of an Engine that belongs to one virtual server.
 #pragma once
 
 #include <memory>
@@ -9,26 +9,26 @@
 
 namespace sempervivum::checkers {
 
-/// Its state, and the checks of its servers.
+/// The state machine of a virtual server and the checkers of its real servers.
 struct Engine::Service final : CheckListener {
   Service(Engine &engine, std::shared_ptr<const ServicePlan> plan, const VirtualServer::Settings &settings)
       : owner{engine}, virtual_server{std::move(plan), settings} {}
 
   const ServicePlan &plan() const { return virtual_server.plan(); }
-  /// With what only the checks know.
+  /// The status of the virtual server, completed with the times of changes and the reasons of failures.
   ServiceStatus status() const;
   const ServerPlan &server_of(const Checker &check) const { return plan().servers[check.id().server]; }
   void hear(CheckId id, const ProbeReport &report) override { owner.hear(*this, id, report); }
 
   Engine &owner;
   VirtualServer virtual_server;
-  /// By the virtual server's numbers.
+  /// Indexed by VirtualServer::number().
   std::vector<std::unique_ptr<Checker>> checks;
-  /// When each server came up or went down; empty before the checks begin, unless handed over.
+  /// When each server last came up or went down. Empty before the checks start, except after a handover.
   std::vector<base::Instant> turned;
-  /// ha_suspend: none of its addresses is here.
+  /// The checks are suspended by ha_suspend, because the host has none of the service's addresses.
   bool suspended = false;
-  /// Others that have one of its entries too (groups used twice).
+  /// Other services that share an IPVS entry with this one, as when a group is used twice.
   std::vector<Service *> sharing;
 };
 

@@ -1,7 +1,7 @@
-/// What the checkers' process leaves to its successor (option --handover), beside the kernel's table.
+/// The state that the checker process passes to its successor (option --handover), in addition to the kernel's table.
 ///
-/// The successor runs the same configuration, possibly in another version of the program. The names of the
-/// members are the keys of the stored format (daemon/api/record.hpp) and must not change.
+/// The successor runs the same configuration, possibly in another version of the program. The names of the members are
+/// the keys of the stored format (daemon/api/record.hpp) and must not change.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -16,7 +16,7 @@ struct SavedCheck {
   bool up = true;
   /// Whether a probe has confirmed `up`.
   bool proven = false;
-  /// What the check makes of the weight: see Contribution.
+  /// The effect of the check on the weight: see Contribution.
   std::int64_t amount = 0;
   bool replaces = false;
 };

@@ -18,13 +18,13 @@ namespace {
 using netlink::IpvsChange;
 using Kind = IpvsChange::Kind;
 
-std::string words(const netlink::IpvsServiceKey &key) {
+std::string describe_ipvs(const netlink::IpvsServiceKey &key) {
   if (key.fwmark != 0) return fmt::format("FWM {}", key.fwmark);
   return fmt::format("[{}]:{}", key.address.to_string(), key.port);
 }
 
-std::string words(const IpvsChange &change) {
-  auto service = words(change.service.key);
+std::string describe_ipvs(const IpvsChange &change) {
+  auto service = describe_ipvs(change.service.key);
   const auto &server = change.destination.key;
   const auto pair = fmt::format("server [{}]:{} of {}", server.address.to_string(), server.port, service);
   switch (change.kind) {
@@ -38,19 +38,19 @@ std::string words(const IpvsChange &change) {
   return service;
 }
 
-/// Somebody else was faster: it is as it should be.
+/// Whether another program has already made this removal.
 bool is_done_already(const IpvsChange &change, int error) {
   if (change.kind == Kind::remove_service) return error == ESRCH;
   return change.kind == Kind::remove_destination && error == ENOENT;
 }
 
-/// Somebody else has removed the service it is about.
+/// Whether another program has removed the service that the change refers to.
 bool lacks_service(const IpvsChange &change, int error) {
   return error == ESRCH && change.kind != Kind::add_service && change.kind != Kind::remove_service;
 }
 
-/// What to do instead, where somebody else has added or removed the same.
-std::optional<Kind> instead(const IpvsChange &change, int error) {
+/// Returns the change to try instead when another program has added or removed the same object.
+std::optional<Kind> fallback_change(const IpvsChange &change, int error) {
   if (change.kind == Kind::add_service && error == EEXIST) return Kind::set_service;
   if (change.kind == Kind::add_destination && error == EEXIST) return Kind::set_destination;
   if (change.kind == Kind::set_destination && error == ENOENT) return Kind::add_destination;
@@ -73,7 +73,7 @@ void IpvsUpdater::want_only(netlink::IpvsPicture desired) {
   carry_out(std::move(changes));
 }
 
-/// The table will be so.
+/// Records `desired` as the state of the table, and its services as ours.
 void IpvsUpdater::take_over(netlink::IpvsPicture &&desired) {
   for (auto &[key, entry] : desired) {
     ours_.insert(key);
@@ -95,7 +95,7 @@ void IpvsUpdater::carry_out(std::vector<IpvsChange> changes, bool mending) {
       *held, [this, held, mending](std::span<const netlink::RequestError> errors) { settle(*held, errors, mending); });
 }
 
-// What others have added meanwhile is made ours, what they have removed comes back.
+// Overwrites entries that other programs have added meanwhile, and restores those that they have removed.
 void IpvsUpdater::settle(std::span<const IpvsChange> changes, std::span<const netlink::RequestError> errors,
                          bool mending) {
   netlink::IpvsPicture lost;
@@ -105,7 +105,7 @@ void IpvsUpdater::settle(std::span<const IpvsChange> changes, std::span<const ne
     const auto known = actual_.find(change.service.key);
     if (is_done_already(change, error.code)) continue;
     if (lacks_service(change, error.code) && known == actual_.end()) continue;
-    if (const auto kind = instead(change, error.code); kind && !mending)
+    if (const auto kind = fallback_change(change, error.code); kind && !mending)
       again.push_back({*kind, change.service, change.destination});
     else if (lacks_service(change, error.code) && !mending)
       lost.insert(*known);
@@ -116,9 +116,9 @@ void IpvsUpdater::settle(std::span<const IpvsChange> changes, std::span<const ne
   carry_out(std::move(again), true);
 }
 
-// What could not be added is forgotten, so that the next change tries again.
+// A failed addition is dropped from the cache, so that the next update tries it again.
 void IpvsUpdater::give_up(const IpvsChange &change, const netlink::RequestError &error) {
-  log_.error(messages::ipvs_failed, words(change), error.message());
+  log_.error(messages::ipvs_failed, describe_ipvs(change), error.message());
   if (change.kind == Kind::add_service) actual_.erase(change.service.key);
   const auto found = actual_.find(change.service.key);
   if (change.kind == Kind::add_destination && found != actual_.end())

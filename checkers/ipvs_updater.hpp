@@ -1,5 +1,5 @@
-/// Keeps the kernel's table as the virtual servers want it: remembers what it is, sends the
-/// difference. What others have taken from it is put back where that shows.
+/// Keeps the IPVS table in the state that the virtual servers require. It caches the table and sends only differences.
+/// An entry that another program has removed is restored when a request fails because of it.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -17,33 +17,33 @@ namespace sempervivum::checkers {
 
 class IpvsUpdater {
  public:
-  /// `picture` is what the table is now.
+  /// `picture` is the current table.
   IpvsUpdater(netlink::IpvsTable table, netlink::IpvsPicture picture, base::Log log)
       : table_{std::move(table)}, actual_{std::move(picture)}, log_{log} {}
 
-  /// Makes the services of `desired` so; others stay.
+  /// Adds or updates the services in `desired`, and leaves all others unchanged.
   void want(netlink::IpvsPicture desired);
-  /// Makes `desired` all that is left of ours.
+  /// Adds or updates the services in `desired`, and removes our other services.
   void want_only(netlink::IpvsPicture desired);
 
-  /// Reads the table again, for others may have changed it.
+  /// Reads the table again, because other programs may have changed it.
   void look();
-  /// What the table is, as far as we know.
+  /// The cached table.
   const netlink::IpvsPicture &picture() const { return actual_; }
 
   void flush();
-  /// A timeout that is 0, and was set by an earlier call, returns to what it was before that.
+  /// A timeout of 0 that an earlier call had set returns to the kernel's original value.
   void set_timeouts(const netlink::IpvsTimeouts &timeouts);
   const std::optional<netlink::IpvsTimeouts> &original_timeouts() const { return original_timeouts_; }
-  /// For a successor, before set_timeouts(): the kernel has the configured ones already.
+  /// A successor calls this before set_timeouts(), because the kernel already has the configured values.
   void restore_original_timeouts(const netlink::IpvsTimeouts &timeouts) { original_timeouts_ = timeouts; }
 
-  /// Calls `done` once everything asked for so far is answered.
+  /// Calls `done` once all requests so far have been answered.
   void drain(std::function<void()> done);
 
  private:
   void take_over(netlink::IpvsPicture &&desired);
-  /// What fails is mended, unless it is `mending` already.
+  /// Sends the changes and tries to repair failures, unless the changes are themselves a repair.
   void carry_out(std::vector<netlink::IpvsChange> changes, bool mending = false);
   void settle(std::span<const netlink::IpvsChange> changes, std::span<const netlink::RequestError> errors,
               bool mending);
@@ -54,7 +54,7 @@ class IpvsUpdater {
   netlink::IpvsPicture actual_;
   std::set<netlink::IpvsServiceKey> ours_;
   netlink::IpvsTimeouts configured_timeouts_;
-  /// What the kernel had before the first timeout was configured.
+  /// The kernel's values before the first timeout was configured.
   std::optional<netlink::IpvsTimeouts> original_timeouts_;
   base::Log log_;
 };

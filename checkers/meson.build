@@ -42,7 +42,7 @@ checkers_lib = static_library('checkers',
   'virtual_server_handover.cpp',
   'virtual_server_news.cpp',
   'virtual_server_reload.cpp',
-  # GCC 12 takes the frames of coroutines for freed by the wrong function where it inlines half of it.
+  # GCC 12 falsely reports a mismatched delete for coroutine frames when it inlines only one of new and delete.
   cpp_args: compiler.get_supported_arguments('-Wno-mismatched-new-delete'),
   include_directories: include_roots['checkers'],
   implicit_include_directories: false,

@@ -1,8 +1,7 @@
-/// Where a real server's weight is decided. Pure.
+/// Computes the effective weight of a real server. Pure.
 ///
-/// It is the configured one, or the one that SNMP has set since, with what checks make of it:
-/// MISC_CHECK with misc_dynamic puts another in its place, FILE_CHECK adds to it. What an operator
-/// says counts more than all of that.
+/// The base is the configured weight, or the one set through SNMP. A MISC_CHECK with misc_dynamic replaces it, and a
+/// FILE_CHECK adds to it. An operator's override takes precedence over both.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +13,12 @@
 
 namespace sempervivum::checkers {
 
-/// What an operator has said of a server, in HAProxy's words.
+/// The administrative state of a server, which an operator can override. The terms follow HAProxy.
 enum class AdminState : std::uint8_t {
   ready,
-  /// Weight 0: connections go on, new ones go elsewhere.
+  /// The weight is 0: existing connections continue, and new ones go to other servers.
   drain,
-  /// Not in the kernel's table: connections end.
+  /// The server is removed from the IPVS table, which ends its connections.
   off,
 };
 
@@ -39,11 +38,11 @@ struct FileEffect {
 
   bool operator==(const FileEffect &) const = default;
 };
-/// Weight 0: any other number than 0 is down (reverse: 0 is). Else number times weight is added to
-/// the server's; at the lowest there is, it is down.
+/// With weight 0, a non-zero number takes the server down (with `reverse`, zero does). Otherwise number times weight is
+/// added to the server's weight, and a product of -2147483648 or less takes the server down.
 FileEffect file_effect(std::int64_t number, const parser::Weight &weight);
 
-/// The weight IPVS gets, within 0 .. 2147483647. `added`: by all checks together.
+/// Returns the weight for IPVS, within 0..2147483647. `added` is the sum over all checks.
 std::int32_t real_server_weight(std::int32_t configured, std::int64_t added, AdminState state);
 
 }  // namespace sempervivum::checkers

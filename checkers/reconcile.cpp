@@ -13,24 +13,24 @@ using netlink::IpvsPicture;
 using netlink::IpvsService;
 using Kind = IpvsChange::Kind;
 
-/// The changes by the step they belong to.
+/// The changes, grouped by the step in which they are sent.
 struct Steps {
-  /// Of services, then of what is added to them: in a start that is all there is, of
+  /// Added and changed services, then added destinations. At start-up this step has all of the changes, possibly
   /// thousands.
   std::vector<IpvsChange> first;
   std::vector<IpvsChange> settings;
   std::vector<IpvsChange> removals;
-  std::vector<IpvsChange> endings;
+  std::vector<IpvsChange> service_removals;
 
   std::vector<IpvsChange> in_order() {
     auto all = std::move(first);
-    for (auto *step : {&settings, &removals, &endings}) std::ranges::move(*step, std::back_inserter(all));
+    for (auto *step : {&settings, &removals, &service_removals}) std::ranges::move(*step, std::back_inserter(all));
     return all;
   }
 };
 
-/// Room that is not used costs nothing.
-std::size_t most_additions(const IpvsPicture &desired) {
+/// Returns an upper bound. Reserved memory that stays unused costs nothing.
+std::size_t max_additions(const IpvsPicture &desired) {
   std::size_t count = desired.size();
   for (const auto &[key, entry] : desired) count += entry.destinations.size();
   return count;
@@ -56,7 +56,7 @@ std::vector<IpvsChange> reconcile(const IpvsPicture &desired, const IpvsPicture 
                                   const std::set<netlink::IpvsServiceKey> &ours) {
   static const IpvsEntry nothing;
   Steps steps;
-  steps.first.reserve(most_additions(desired));
+  steps.first.reserve(max_additions(desired));
   for (const auto &[key, entry] : desired) {
     const auto found = actual.find(key);
     const bool there = found != actual.end();
@@ -69,7 +69,7 @@ std::vector<IpvsChange> reconcile(const IpvsPicture &desired, const IpvsPicture 
   }
   for (const auto &[key, entry] : actual)
     if (!desired.contains(key) && ours.contains(key))
-      steps.endings.push_back({Kind::remove_service, entry.service, {}});
+      steps.service_removals.push_back({Kind::remove_service, entry.service, {}});
   return steps.in_order();
 }
 

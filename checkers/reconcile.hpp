@@ -1,10 +1,8 @@
-/// From what the table is to what it should be. Pure.
+/// Computes the changes that turn the actual IPVS table into the desired one. Pure.
 ///
-/// The changes, in an order in which no step leaves a service with fewer servers
-/// than before and after: services are added and changed first, then servers are
-/// added, then weights and the like changed in place, then servers removed, then
-/// services. What is equal is not touched; services only `actual` has are removed
-/// only if they are in `ours` (we made them).
+/// The order ensures that no step leaves a service with fewer servers than it has both before and after: add and change
+/// services, add servers, change servers in place, remove servers, remove services. Equal entries are not touched. A
+/// service that is only in `actual` is removed only if it is in `ours`.
 #pragma once
 
 #include <set>

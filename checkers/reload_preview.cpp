@@ -15,19 +15,19 @@ using netlink::IpvsChange;
 
 std::shared_ptr<const ServicePlan> borrowed(const ServicePlan &plan) { return {std::shared_ptr<void>{}, &plan}; }
 
-void take_for_up(VirtualServer &server, const ServicePlan &plan) {
-  Effects unheard;
+void set_all_checks_up(VirtualServer &server, const ServicePlan &plan) {
+  Effects ignored;
   for (std::size_t at = 0; at < plan.servers.size(); ++at)
     for (std::size_t check = 0; check < plan.servers[at].checks.size(); ++check)
-      server.note({at, check}, true, unheard);
+      server.note({at, check}, true, ignored);
 }
 
-/// As it runs while all is well.
-VirtualServer in_full(const ServicePlan &plan) {
+/// Returns a started virtual server with all checks up.
+VirtualServer started_with_all_up(const ServicePlan &plan) {
   VirtualServer server{borrowed(plan), {}};
-  take_for_up(server, plan);
-  Effects unheard;
-  server.start(unheard);
+  set_all_checks_up(server, plan);
+  Effects ignored;
+  server.start(ignored);
   return server;
 }
 
@@ -38,7 +38,7 @@ std::vector<std::string> scripts_of(const Effects &effects) {
   return paths;
 }
 
-/// The name of who has this place in the entry's table.
+/// Returns the name of the real server or sorry server that `change` refers to.
 std::string name_of(const IpvsChange &change, const ServicePlan &plan) {
   for (const auto &server : plan.servers)
     if (destination_for(server.destination, change.service.key).key == change.destination.key) return server.name();
@@ -57,7 +57,7 @@ struct Tables {
   netlink::IpvsPicture after;
 };
 
-/// Each server once, whatever number of entries the service has.
+/// Lists each server once, however many entries the service has.
 std::vector<ServerChange> changes_of(const Tables &tables, const ServicePlan &before, const ServicePlan &after) {
   std::set<netlink::IpvsServiceKey> all;
   for (const auto &[key, entry] : tables.before) all.insert(key);
@@ -65,14 +65,15 @@ std::vector<ServerChange> changes_of(const Tables &tables, const ServicePlan &be
   for (const auto &change : reconcile(tables.after, tables.before, all)) {
     using enum IpvsChange::Kind;
     if (change.kind != add_destination && change.kind != set_destination && change.kind != remove_destination) continue;
-    ServerChange told{.weight_before = weight_in(tables.before, change), .weight = weight_in(tables.after, change)};
-    told.server = name_of(change, change.kind == add_destination ? after : before);
+    ServerChange server_change{.weight_before = weight_in(tables.before, change),
+                               .weight = weight_in(tables.after, change)};
+    server_change.server = name_of(change, change.kind == add_destination ? after : before);
     const bool configured =
-        std::ranges::any_of(after.servers, [&](const auto &one) { return one.name() == told.server; });
-    if (change.kind == add_destination) told.kind = ServerChange::Kind::added;
-    if (change.kind == remove_destination) told.kind = ServerChange::Kind::removed;
-    if (change.kind == set_destination && !configured) told.kind = ServerChange::Kind::drained;
-    if (std::ranges::find(changes, told) == changes.end()) changes.push_back(std::move(told));
+        std::ranges::any_of(after.servers, [&](const auto &one) { return one.name() == server_change.server; });
+    if (change.kind == add_destination) server_change.kind = ServerChange::Kind::added;
+    if (change.kind == remove_destination) server_change.kind = ServerChange::Kind::removed;
+    if (change.kind == set_destination && !configured) server_change.kind = ServerChange::Kind::drained;
+    if (std::ranges::find(changes, server_change) == changes.end()) changes.push_back(std::move(server_change));
   }
   return changes;
 }
@@ -86,7 +87,7 @@ ServiceChange added(const ServicePlan &plan) {
 }
 
 ServiceChange removed(const ServicePlan &plan) {
-  auto server = in_full(plan);
+  auto server = started_with_all_up(plan);
   Effects effects;
   server.remove(effects);
   return {.kind = ServiceChange::Kind::removed,
@@ -96,13 +97,13 @@ ServiceChange removed(const ServicePlan &plan) {
 }
 
 ServiceChange changed(const ServicePlan &before, const ServicePlan &after) {
-  const auto old = in_full(before);
+  const auto old = started_with_all_up(before);
   VirtualServer fresh{borrowed(after), {}};
   Effects effects;
   fresh.succeed(old, {}, effects);
   const bool loses_quorum = old.has_quorum() && !fresh.has_quorum();
-  // One that alpha mode lets in only after its first check is new all the same.
-  take_for_up(fresh, after);
+  // A new server counts as added, even if alpha mode admits it only after its first check.
+  set_all_checks_up(fresh, after);
   Tables tables;
   old.fill(tables.before);
   fresh.fill(tables.after);
@@ -114,7 +115,7 @@ ServiceChange changed(const ServicePlan &before, const ServicePlan &after) {
           .loses_quorum = loses_quorum};
 }
 
-/// Whether only its place in the file is another.
+/// Whether the two differ at most in their position in the configuration.
 bool is_alike(ServicePlan before, const ServicePlan &after) {
   before.given = after.given;
   return before == after;

@@ -1,7 +1,7 @@
-/// What a reload would change in the kernel's table, and which scripts it would run. Pure.
+/// Computes what a reload would change in the IPVS table, and which scripts it would run. Pure.
 ///
-/// The state machines of both configurations live through the reload, with every server up, and the
-/// tables they want are compared.
+/// It simulates the reload on the state machines of both configurations, with every server up, and compares their
+/// tables.
 #pragma once
 
 #include <cstdint>
@@ -15,15 +15,15 @@ namespace sempervivum::checkers {
 struct ServerChange {
   enum class Kind : std::uint8_t {
     added,
-    /// At once, with its connections.
+    /// Removed at once, which ends its connections.
     removed,
-    /// With its connections, after drain_timeout.
+    /// Removed after drain_timeout.
     drained,
-    /// Another weight, or another setting of the kernel's.
+    /// The weight or another IPVS setting changes.
     changed,
   };
   Kind kind = Kind::changed;
-  /// As logs name it.
+  /// The name used in the log.
   std::string server = {};
   std::uint32_t weight_before = 0;
   std::uint32_t weight = 0;
@@ -35,7 +35,7 @@ struct ServiceChange {
   enum class Kind : std::uint8_t { added, removed, changed };
   Kind kind = Kind::changed;
   std::string service = {};
-  /// Which virtual_server blocks of the configurations it is; of one that is not there, 0.
+  /// The index of the virtual_server block in the old and the new configuration; 0 where it is absent.
   std::size_t given_before = 0;
   std::size_t given = 0;
   std::vector<ServerChange> servers = {};
@@ -44,7 +44,7 @@ struct ServiceChange {
   bool loses_quorum = false;
 };
 
-/// Services that are alike in both are not mentioned.
+/// Unchanged services are omitted.
 std::vector<ServiceChange> preview_reload(const Plan &before, const Plan &after);
 
 }  // namespace sempervivum::checkers

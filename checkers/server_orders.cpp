@@ -12,7 +12,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// Up to the separator, which goes as well.
+/// Returns the text up to the separator, and removes both from `rest`.
 std::string_view cut(std::string_view &rest, char separator) {
   const auto end = std::min(rest.find(separator), rest.size());
   const auto part = rest.substr(0, end);
@@ -24,11 +24,12 @@ std::optional<ServerOrder> order_of(std::string_view line) {
   std::array<std::string_view, 5> fields;
   for (auto &field : fields) field = cut(line, '\t');
   const auto [state, service, server, at, by] = fields;
-  const auto said = admin_state(state);
-  ServerOrder order{std::string{service}, std::string{server}, said.value_or(AdminState::ready), std::string{by}};
+  const auto parsed_state = admin_state(state);
+  ServerOrder order{std::string{service}, std::string{server}, parsed_state.value_or(AdminState::ready),
+                    std::string{by}};
   const auto read = std::from_chars(at.data(), at.data() + at.size(), order.at);
-  const bool whole = said && *said != AdminState::ready && !server.empty() && read.ec == std::errc{};
-  return whole ? std::optional{std::move(order)} : std::nullopt;
+  const bool valid = parsed_state && *parsed_state != AdminState::ready && !server.empty() && read.ec == std::errc{};
+  return valid ? std::optional{std::move(order)} : std::nullopt;
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-/// What operators have said of real servers, for as long as it holds: over a reload, another
-/// process and another daemon, while the server is configured. Pure.
+/// The overrides (drain, off) that operators have set for real servers. An override survives reloads and restarts of
+/// the process or the daemon, as long as the server is configured. Pure.
 #pragma once
 
 #include <string>
@@ -12,11 +12,11 @@
 namespace sempervivum::checkers {
 
 struct ServerOrder {
-  /// As their plans name them.
+  /// The names used in the plan.
   std::string service;
   std::string server;
   AdminState state = AdminState::ready;
-  /// "root (login anna)"
+  /// The user who sent the command: "root (login anna)".
   std::string by;
   /// Seconds since 1970.
   double at = 0;
@@ -27,19 +27,19 @@ struct ServerOrder {
 class ServerOrders {
  public:
   ServerOrders() = default;
-  /// Of text(); what is damaged is left out.
+  /// Parses the output of text(). Damaged lines are skipped.
   explicit ServerOrders(std::string_view text);
 
-  /// Null: nothing was said, or `ready`.
+  /// Returns nullptr if the server has no override.
   const ServerOrder *find(std::string_view service, std::string_view server) const;
   const std::vector<ServerOrder> &all() const { return orders_; }
 
-  /// In place of what was said of the same server before.
+  /// Replaces the override of that server; the state `ready` removes it.
   void take(ServerOrder order);
-  /// Forgets servers that are configured no longer.
+  /// Drops the overrides of servers that are no longer configured.
   void keep_only(const Plan &plan);
 
-  /// A line for each, its fields between tabulators.
+  /// Returns one line per override, with tab-separated fields.
   std::string text() const;
 
  private:

@@ -1,4 +1,4 @@
-/// What managers are shown of services at work, as plain values.
+/// The runtime status of the services as plain values, for keepalivedctl and SNMP.
 #pragma once
 
 #include <cstdint>
@@ -16,21 +16,21 @@ namespace sempervivum::checkers {
 
 struct ServerStatus {
   bool alive = true;
-  /// The weight in force: with what checks, SNMP and operators have made of the configured one.
+  /// The effective weight, after checks, SNMP and overrides.
   std::int32_t weight = 1;
   /// How many of its checks have failed.
   std::uint32_t failed = 0;
-  /// When it came up or went down last, or else when it was first known.
+  /// When the server last came up or went down, or else when it was added.
   std::optional<base::Instant> since{};
-  /// "TCP_CHECK: Connection refused": what the first of the failing checks said.
+  /// The reason of the first failing check: "TCP_CHECK: Connection refused".
   std::string why{};
-  /// What an operator has said of it.
+  /// The operator's override, if any.
   base::Rare<ServerOrder> order{};
 };
 
 struct ServiceStatus {
   bool quorum = true;
-  /// By the places of the plan.
+  /// Indexed as in the plan.
   std::vector<ServerStatus> servers;
 };
 

@@ -17,8 +17,8 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// Of each side's word in a turn; a page may be long.
-constexpr std::size_t longest_line = std::size_t{16} * 1024;
+/// The limit for what one side sends in a row, because a page may be long.
+constexpr std::size_t max_recorded_bytes = std::size_t{16} * 1024;
 
 class Recorder final : public Witness {
  public:
@@ -31,8 +31,8 @@ class Recorder final : public Witness {
   void note(bool ours, std::string_view bytes) {
     auto &lines = trial_.dialogue;
     if (lines.empty() || lines.back().ours != ours) lines.push_back({ours, {}});
-    auto &said = lines.back().bytes;
-    said += bytes.substr(0, longest_line - std::min(longest_line, said.size()));
+    auto &recorded = lines.back().bytes;
+    recorded += bytes.substr(0, max_recorded_bytes - std::min(max_recorded_bytes, recorded.size()));
   }
 
   Trial &trial_;
@@ -43,11 +43,11 @@ class Listener final : public Asker {
   explicit Listener(boost::asio::io_context &loop) : loop_{loop} {}
 
   void hear(Outcome outcome, base::Instant) override {
-    heard = std::move(outcome);
+    result = std::move(outcome);
     loop_.stop();
   }
 
-  std::optional<Outcome> heard;
+  std::optional<Outcome> result;
 
  private:
   boost::asio::io_context &loop_;
@@ -58,10 +58,10 @@ Outcome run(const CheckPlan &plan, const ProbeTools &tools) {
   const std::shared_ptr<const CheckPlan> borrowed{std::shared_ptr<void>{}, &plan};
   const RunningProbe running{borrowed, tools, listener};
   tools.loop.run();
-  return listener.heard.value_or(untried("no answer"));
+  return listener.result.value_or(untried("no answer"));
 }
 
-/// What the file says now; like the daemon, this reads its beginning and takes an absent file for 0.
+/// Evaluates the tracked file. Like the daemon, it reads only the beginning and treats a missing file as 0.
 Outcome read_file(const FileProbe &plan, Witness &witness) {
   if (access(plan.path.c_str(), R_OK) != 0 && errno != ENOENT) return untried("cannot read " + plan.path);
   // The daemon does not track a file whose directory is missing.
@@ -71,7 +71,7 @@ Outcome read_file(const FileProbe &plan, Witness &witness) {
   const auto number = event::file_number(content);
   if (!number) return untried(fmt::format(event::messages::file_bad_number, event::printable(content), plan.path));
   const auto effect = file_effect(*number, plan.weight);
-  if (!effect.up) return bad(fmt::format("{} says so", plan.name));
+  if (!effect.up) return bad(fmt::format("the value of tracked file {} marks the server down", plan.name));
   return {Outcome::Kind::good, {}, Contribution{effect.contribution}};
 }
 
@@ -86,7 +86,7 @@ Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::
   if (const auto *file = std::get_if<FileProbe>(&plan.probe))
     trial.outcome = read_file(*file, recorder);
   else if (std::holds_alternative<BfdProbe>(plan.probe))
-    trial.outcome = untried("BFD's session is the daemon's, which is told when it ends: see keepalivedctl servers");
+    trial.outcome = untried("only the daemon runs the BFD session; see keepalivedctl servers for its result");
   else
     trial.outcome = run(plan, {loop, runner, tls, &recorder});
   loop.restart();

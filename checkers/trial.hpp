@@ -1,5 +1,5 @@
-/// One check of a real server, once, with what was asked and answered: the very probe that runs
-/// again and again otherwise.
+/// Runs one check of a real server once and records the exchange (keepalivedctl try). It uses the same probe as the
+/// daemon.
 #pragma once
 
 #include <string>
@@ -14,9 +14,9 @@ namespace sempervivum::checkers {
 
 struct Trial {
   struct Line {
-    /// Or the server's.
+    /// True if we sent it, false if the server did.
     bool ours = false;
-    /// Bytes as they were, or words about what cannot be shown.
+    /// The raw bytes, or a description of what cannot be shown.
     std::string bytes;
   };
   std::vector<Line> dialogue;
@@ -24,7 +24,7 @@ struct Trial {
   base::Duration taken{0};
 };
 
-/// Waits for its end. `tls` as the configuration has it.
+/// Blocks until the check ends. `tls` must already be configured.
 Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::io_context &loop, TlsContext &tls);
 
 }  // namespace sempervivum::checkers

@@ -41,7 +41,8 @@ std::size_t VirtualServer::failed_checks(std::size_t server) const {
 void VirtualServer::judge(std::size_t server) { set_alive(servers_[server], failed_checks(server) == 0); }
 
 void VirtualServer::set_alive(Server &server, bool alive) {
-  if (server.alive != alive) alive ? ++servers_up_ : --servers_up_;
+  if (alive && !server.alive) ++servers_up_;
+  if (!alive && server.alive) --servers_up_;
   server.alive = alive;
 }
 
@@ -56,7 +57,7 @@ void VirtualServer::start(Effects &effects) {
     if (settings_.notify_at_start) tell_server(plan_->servers[index], servers_[index].alive, effects);
   if (enough()) return gain_quorum(effects);
   quorum_ = false;
-  // Nothing went down: that is told only if another server takes over.
+  // Nothing went down, so the missing quorum is reported only if a sorry server takes over.
   if (!plan_->sorry) return;
   log(effects, messages::starting_down, plan_->quorum, plan_->hysteresis, gain_level(), live_weight(), plan_->name);
   bring_sorry(effects);
@@ -192,7 +193,7 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
     wanted.push_back(destination_for(planned, entry.key));
     wanted.back().weight = weight;
   };
-  // Of those that are the same the first counts: a real server may be the sorry one too.
+  // The first of equal destinations wins, because a real server may also be the sorry server.
   if (sorry_works()) put(plan_->sorry->destination, sorry_weight);
   for (std::size_t index = 0; index < servers_.size(); ++index) {
     const auto &server = plan_->servers[index];

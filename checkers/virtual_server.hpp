@@ -1,18 +1,17 @@
-/// One virtual server at work: which of its real servers are alive, whether it has
-/// quorum, and what the kernel's table should be. A pure state machine.
+/// The pure state machine of one virtual server: which real servers are alive, whether it has quorum, and what the IPVS
+/// table should contain. Every change returns effects, and fill() computes the table anew.
 ///
-/// A server is alive while none of its checks has failed. The service has quorum from
-/// the moment its live servers weigh quorum + hysteresis until they weigh less than
-/// quorum - hysteresis, or nothing. Without quorum the sorry server, if there is one,
-/// takes the place of all others; without one they stay. Every change ends in
-/// effects; the table it wants is fill()ed afresh. What was up stays up until a check
-/// says otherwise: over a reload, whatever it changes, and over a new process, which
-/// learns it from the kernel's table.
-/// What an operator says of a server (drain, off) takes its weight and is no matter of its
-/// checks, which go on. A drained server whose check then fails keeps weight 0, so that it can
-/// close its port and finish its connections, unless the service binds clients to servers.
-/// A server that a reload removes drains if the service says so: it stays in the
-/// table with weight 0 until forget() is told that its time is over.
+/// A server is alive while none of its checks has failed. It stays up until a check fails: across any reload, and
+/// across a restart, where the new process reads the state from the IPVS table.
+///
+/// The service gains quorum when the weight of its live servers reaches quorum + hysteresis. It loses quorum when that
+/// weight is 0 or below quorum - hysteresis. Without quorum the sorry server replaces all others; if there is no sorry
+/// server, they stay.
+///
+/// An override (drain, off) sets the weight of a server to 0, and its checks continue. A drained server whose check
+/// then fails stays in the table with weight 0, so that it can close its port and finish its connections, unless the
+/// service binds clients to servers. With drain_timeout, a server that a reload removes stays in the table with weight
+/// 0 until forget() is called after the timeout.
 #pragma once
 
 #include <cstddef>
@@ -41,48 +40,48 @@ class VirtualServer {
     bool no_checker_mails = false;
   };
 
-  /// As it is before start(): servers are what their checks assume.
+  /// Until start(), each server has the state that its checks assume.
   VirtualServer(std::shared_ptr<const ServicePlan> plan, const Settings &settings);
 
-  /// Before start(): takes for up what `table` has of the service, and for down what it
-  /// lacks. One that has nothing of it tells nothing.
+  /// Before start(): assumes that the servers in `table` are up and the missing ones down. It has no effect if the
+  /// table has no server of this service.
   void adopt(const netlink::IpvsPicture &table);
-  /// After adopt(), before start(): the verdict of a BFD session or a file that is known already.
+  /// After adopt() and before start(): sets the already known state of a BFD or file check.
   void preset(CheckId id, bool up, const Contribution &contribution);
-  /// The beginning of a new service.
+  /// Starts a new service.
   void start(Effects &effects);
-  /// In place of adopt() and start(): continues where the previous process was, without effects.
-  /// False, and nothing changes, if `state` is of other servers or checks.
+  /// Replaces adopt() and start() after a handover: restores the state of the previous process, without effects.
+  /// Returns false and changes nothing if `state` has other servers or checks.
   bool restore(const SavedService &state, const netlink::IpvsPicture &table);
   SavedService state() const;
-  /// After a reload: takes over from the same virtual server under the plan before.
+  /// After a reload: takes over the state of the same virtual server in the previous plan.
   void succeed(const VirtualServer &before, base::Instant now, Effects &effects);
-  /// When the next draining server has to go, and letting those go whose time it is.
+  /// next_forgotten() returns when the next drain_timeout expires; forget() removes the expired servers.
   std::optional<base::Instant> next_forgotten() const;
   void forget(base::Instant now, Effects &effects);
 
-  /// A check has come to another verdict.
+  /// Handles a check that has gone up or down.
   void note(CheckId id, bool up, Effects &effects);
-  /// A check's first result is what alpha had assumed: that is told all the same.
+  /// Sends the notifications for a first result that only confirms what alpha mode assumed.
   void confirm(CheckId id, Effects &effects) const;
-  /// What a check makes of its server's weight.
+  /// Sets the contribution of a check to its server's weight.
   void weigh(CheckId id, const Contribution &contribution, Effects &effects);
-  /// Another weight than the configured one, until the next reload.
+  /// Replaces the configured weight until the next reload.
   void set_weight(std::size_t server, std::int32_t weight, Effects &effects);
-  /// What an operator says of a server.
+  /// Sets or clears the override of a server.
   void set_state(std::size_t server, AdminState state, Effects &effects);
-  /// The same, said before: to be recalled before adopt(), start() or succeed().
+  /// Restores a stored override. Call it before adopt(), start() or succeed().
   void recall_state(std::size_t server, AdminState state) { servers_[server].state = state; }
   /// Whether the quorum would be lost without this server's weight.
   bool depends_on(std::size_t server) const;
 
-  /// The end of the daemon. The scripts of `omega` run unless the service stays in the kernel's table.
+  /// Handles the shutdown of the daemon. The scripts of `omega` run unless the service stays in the IPVS table.
   void stop(bool keeps_table, Effects &effects);
-  /// The service is no longer in the configuration.
+  /// Handles the removal of the service from the configuration.
   void remove(Effects &effects);
 
-  /// Adds what the kernel should have of this service. Of what is there already, another
-  /// service with the same entries has the say.
+  /// Adds the IPVS entries of this service. If another service has already added an entry or a destination, its
+  /// settings are kept.
   void fill(netlink::IpvsPicture &picture) const;
 
   const ServicePlan &plan() const { return *plan_; }
@@ -90,19 +89,19 @@ class VirtualServer {
   bool alive(std::size_t server) const { return servers_[server].alive; }
   bool check_up(CheckId id) const { return checks_[number(id)].up; }
   const Contribution &contribution(CheckId id) const { return checks_[number(id)].contribution; }
-  /// What a new check is to begin with.
+  /// The initial state for a new checker.
   const Assumption &assumption(CheckId id) const { return checks_[number(id)].assumed; }
-  /// Which of all checks of the service it is.
+  /// The index of the check among all checks of the service.
   std::size_t number(CheckId id) const { return servers_[id.server].first_check + id.check; }
   /// The effective weight.
   std::int32_t weight(std::size_t server) const;
   std::int64_t live_weight() const;
   ServiceStatus status() const;
-  /// Without what only the checks know.
+  /// The details without the fields that only the checkers know.
   ServiceDetails details() const;
 
   static constexpr std::size_t npos = static_cast<std::size_t>(-1);
-  /// Which server of the virtual server before this one was; npos: none, it is new.
+  /// The index of this server before the reload, or npos if it is new.
   std::size_t origin(std::size_t server) const {
     const auto origin = servers_[server].origin;
     return origin == no_origin ? npos : origin;
@@ -115,7 +114,7 @@ class VirtualServer {
     Contribution contribution;
   };
   static constexpr std::uint32_t no_origin = static_cast<std::uint32_t>(-1);
-  /// There are thousands: its checks are among those of all.
+  /// There can be thousands of servers, so their checks share the vector `checks_`.
   struct Server {
     std::uint32_t first_check = 0;
     std::uint32_t origin = no_origin;
@@ -127,7 +126,7 @@ class VirtualServer {
     bool failed_in_drain = false;
   };
 
-  /// One that is no longer configured.
+  /// A server that a reload has removed and whose drain_timeout still runs.
   struct Draining {
     std::string name;
     netlink::IpvsDestination destination;
@@ -138,7 +137,7 @@ class VirtualServer {
   std::size_t failed_checks(std::size_t server) const;
   void assume(CheckId id, const Assumption &assumed);
   void inherit(std::size_t server, const VirtualServer &before, std::size_t old);
-  /// How `table` has the server: nothing if it does not.
+  /// Returns the weight of the server in `table`, or nothing if it is absent.
   std::optional<std::uint32_t> weight_in(const netlink::IpvsPicture &table,
                                          const netlink::IpvsDestination &destination) const;
   bool is_known_to(const netlink::IpvsPicture &table) const;
@@ -156,7 +155,7 @@ class VirtualServer {
   void tell_removed(const ServerPlan &server, bool alive, Effects &effects) const;
   void tell_check(CheckId id, bool up, Effects &effects) const;
   void tell_quorum(bool up, Effects &effects) const;
-  /// Scripts, FIFOs and mails of it.
+  /// These run the scripts, write the FIFO lines and send the quorum mail.
   void announce_server(const ServerPlan &server, bool up, Effects &effects) const;
   void announce_quorum(bool up, Effects &effects) const;
   void mail_quorum(bool up, Effects &effects) const;
@@ -175,7 +174,7 @@ class VirtualServer {
   std::shared_ptr<const ServicePlan> plan_;
   Settings settings_;
   std::vector<Server> servers_;
-  /// Server by server.
+  /// The checks of all servers, in server order.
   std::vector<Check> checks_;
   std::size_t servers_up_ = 0;
   std::vector<Draining> draining_;

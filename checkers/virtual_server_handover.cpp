@@ -1,4 +1,4 @@
-// What a virtual server leaves to the next process, and takes from the previous one.
+// Saves and restores the state of a virtual server for a handover.
 #include <algorithm>
 #include <chrono>
 #include <utility>

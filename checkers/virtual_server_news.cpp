@@ -1,4 +1,4 @@
-// What a virtual server tells of itself: log lines, scripts, FIFOs, mails, SNMP.
+// The notifications of a virtual server: log lines, scripts, FIFOs, mails and SNMP traps.
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/virtual_server.hpp"

@@ -1,4 +1,4 @@
-// What a virtual server takes over: from the kernel's table at a start, from itself at a reload.
+// How a virtual server takes over state: from the IPVS table at start-up, and from its predecessor at a reload.
 #include <algorithm>
 #include <map>
 
@@ -37,13 +37,13 @@ void VirtualServer::adopt(const netlink::IpvsPicture &table) {
   for (std::size_t server = 0; server < servers_.size(); ++server) adopt(server, table);
 }
 
-// A weight of 0 is a failed server's, or the configured one. What a program has said of the
-// weight is told by the table too.
+// With inhibit_on_failure, weight 0 means a failed server, unless 0 is the configured weight. The table also has the
+// weight that a misc_dynamic script has set.
 void VirtualServer::adopt(std::size_t server, const netlink::IpvsPicture &table) {
   const auto &plan = plan_->servers[server];
   const auto state = servers_[server].state;
   const auto weight = weight_in(table, plan.destination);
-  // Taken out by an operator: whether it works is for the checks to say.
+  // A server that an operator has disabled is never in the table, so only its checks can determine its state.
   if (state == AdminState::off) return;
   const bool up =
       state == AdminState::drain ? weight.has_value() : weight && (*weight != 0 || !plan.inhibit || plan.weight() == 0);
@@ -57,8 +57,7 @@ void VirtualServer::adopt(std::size_t server, const netlink::IpvsPicture &table)
   judge(server);
 }
 
-// A changed check begins with what the one before it has found, a new one with what its
-// server was.
+// A changed check starts with the state of its predecessor, and a new check with the state of its server.
 void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std::size_t old) {
   const auto &plan = plan_->servers[server];
   const auto origins = predecessors(before.plan_->servers[old], plan);
@@ -100,7 +99,7 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
       log(effects, "Draining service {} of VS {}", gone.name(), plan_->name);
     }
   }
-  // What kept it out may have been a check that is not there any more.
+  // A server may have been down because of a check that the reload has removed.
   for (std::size_t index = 0; index < servers_.size(); ++index)
     if (origin(index) != npos && alive(index) != before.alive(origin(index))) tell_change(index, effects);
   quorum_ = before.quorum_;

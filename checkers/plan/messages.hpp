@@ -1,7 +1,6 @@
-/// Every line the checkers log, once.
+/// The log and mail texts of the checkers.
 ///
-/// Those marked [k] are keepalived's own words, because monitoring greps them:
-/// they must not change. The others explain; they may.
+/// Those marked [k] are keepalived's and must not change, because monitoring tools match them. The others may change.
 #pragma once
 
 #include <string_view>

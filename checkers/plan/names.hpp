@@ -1,4 +1,4 @@
-/// How services and servers are called in logs, FIFOs and mails: keepalived's way.
+/// The names of services and servers in logs, FIFOs and mails, in keepalived's format.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ std::string_view protocol_word(std::optional<parser::Protocol> protocol);
 /// "[192.0.2.1]:tcp:80"
 std::string address_name(const base::IpAddress &address, std::optional<parser::Protocol> protocol, std::uint16_t port);
 
-/// The name of a virtual server; `protocol` is nothing for firewall marks.
+/// The name of a virtual server. `protocol` is unset for firewall marks.
 std::string service_name(const parser::Service &service, std::optional<parser::Protocol> protocol);
 
 }  // namespace sempervivum::checkers

@@ -22,8 +22,8 @@ using parser::Service;
 
 constexpr std::uint32_t default_persistence = 360;
 
-/// An address range has at most this many services (a /16's); the rest is left out.
-constexpr std::size_t longest_range = 65536;
+/// An address range yields at most this many services (a /16). Further addresses are ignored.
+constexpr std::size_t max_range_size = 65536;
 
 // In the order of the parser's enumerators.
 constexpr auto schedulers = std::to_array<std::string_view>(
@@ -36,28 +36,28 @@ constexpr std::array<std::uint8_t, 3> tunnel_types{IP_VS_CONN_F_TUNNEL_TYPE_IPIP
 constexpr std::array<std::uint16_t, 3> tunnel_checksums{IP_VS_TUNNEL_ENCAP_FLAG_NOCSUM, IP_VS_TUNNEL_ENCAP_FLAG_CSUM,
                                                         IP_VS_TUNNEL_ENCAP_FLAG_REMCSUM};
 
-/// What the kernel calls it.
-template <class Table, class Word>
-constexpr auto kernels(const Table &table, Word word) {
-  return table[static_cast<std::size_t>(word)];
+/// Maps an enumerator of the parser to the kernel's value.
+template <class Table, class Enum>
+constexpr auto kernel_value(const Table &table, Enum value) {
+  return table[static_cast<std::size_t>(value)];
 }
 
 }  // namespace
 
 void set_forwarding(netlink::IpvsDestination &destination, const ForwardingMethod &method) {
-  destination.forwarding = kernels(forwardings, method.kind);
+  destination.forwarding = kernel_value(forwardings, method.kind);
   if (method.kind != ForwardingMethod::Kind::tun) return;
-  destination.tunnel = {kernels(tunnel_types, method.type.value_or(ForwardingMethod::Tunnel::ipip)),
+  destination.tunnel = {kernel_value(tunnel_types, method.type.value_or(ForwardingMethod::Tunnel::ipip)),
                         method.port.value_or(0),
-                        kernels(tunnel_checksums, method.checksum.value_or(ForwardingMethod::Checksum::nocsum))};
+                        kernel_value(tunnel_checksums, method.checksum.value_or(ForwardingMethod::Checksum::nocsum))};
 }
 
 namespace {
 
-/// A netmask or the length of a prefix, as a length.
+/// Converts a netmask or a prefix length to a prefix length.
 std::uint8_t granularity(const std::string &text, base::Family family) {
   if (const auto mask = base::IpAddress::parse(text); mask && mask->family() == base::Family::ipv4) {
-    // A netmask means nothing to an IPv6 service; keepalived keeps each client apart then.
+    // A netmask does not apply to an IPv6 service; keepalived then treats each client address separately.
     if (family != base::Family::ipv4) return static_cast<std::uint8_t>(base::full_prefix(family));
     unsigned bits = 0;
     for (const auto octet : mask->bytes())
@@ -99,7 +99,7 @@ IpvsServiceKey key_of(std::uint32_t fwmark, base::Family family) {
   return {.family = family, .fwmark = fwmark, .address = {}};
 }
 
-/// A mark's family follows its servers', for those that are not reached by a tunnel.
+/// The family of a firewall mark is ip_family, or else that of the first real server.
 base::Family mark_family(const parser::VirtualServer &server) {
   if (server.ip_family) return *server.ip_family;
   return server.real_server.empty() ? base::Family::ipv4 : server.real_server.front().service.address.family();
@@ -107,7 +107,7 @@ base::Family mark_family(const parser::VirtualServer &server) {
 
 void add_range(const parser::GroupEntry &entry, std::vector<IpvsServiceKey> &keys) {
   auto address = entry.first;
-  for (std::size_t count = 0; count < longest_range && address <= entry.last; ++count) {
+  for (std::size_t count = 0; count < max_range_size && address <= entry.last; ++count) {
     keys.push_back(key_of(address, entry.port.value_or(0)));
     if (address == entry.last) return;
     address = next(address);
@@ -125,9 +125,8 @@ std::vector<IpvsServiceKey> group_keys(const parser::VirtualServerGroup &group, 
   return keys;
 }
 
-/// What a virtual server is for the kernel, without the protocol: one service, or all of its group's.
-/// Marks have the family of the entry, of ip_family, or of the first real server; empty for a group
-/// that is not there.
+/// Returns the IPVS keys of a virtual server without their protocol: one key, or all of its group's. A mark has the
+/// family of its group entry, of ip_family, or of the first real server. An undefined group gives no keys.
 std::vector<IpvsServiceKey> service_keys(const parser::Config &config, const parser::VirtualServer &server) {
   const auto &service = server.service;
   if (service.kind == Service::Kind::address) return {key_of(service.address, service.port.value_or(0))};
@@ -167,12 +166,12 @@ class ServicePlanner {
     return services;
   }
 
-  /// `udp`: as far as any of its group has a protocol, it is that.
+  /// `udp` is true if the protocol is UDP, or if the service has only firewall marks.
   IpvsService entry(const netlink::IpvsServiceKey &key, bool udp) const {
     IpvsService service;
     service.key = key;
-    if (key.fwmark == 0) service.key.protocol = kernels(protocols, protocol_.value_or(parser::Protocol::udp));
-    service.scheduler = kernels(schedulers, server_.lb_algo.value_or(parser::Scheduler::wlc));
+    if (key.fwmark == 0) service.key.protocol = kernel_value(protocols, protocol_.value_or(parser::Protocol::udp));
+    service.scheduler = kernel_value(schedulers, server_.lb_algo.value_or(parser::Scheduler::wlc));
     service.flags = flags_of(server_, udp);
     service.persistence_prefix = base::full_prefix(key.family);
     service.persistence_engine = server_.persistence_engine.value_or("");
@@ -196,7 +195,7 @@ class ServicePlanner {
     const auto &global = config_.global;
     plan_.alpha = server_.alpha;
     plan_.omega = server_.omega;
-    // Nobody knows which addresses a mark stands for.
+    // ha_suspend cannot apply to a firewall mark, because its addresses are unknown.
     const auto is_mark = [](const IpvsService &entry) { return entry.key.fwmark != 0; };
     plan_.ha_suspend = server_.ha_suspend && std::ranges::none_of(plan_.entries, is_mark);
     plan_.drain = server_.drain_timeout.value_or(base::Duration{0});
@@ -220,7 +219,7 @@ class ServicePlanner {
     return own.value_or(server_.lb_kind.value_or(ForwardingMethod{}));
   }
 
-  /// Only NAT may have a port of its own; else the service's counts. A mark has none.
+  /// Only a NAT server can have its own port; the others use the port of the service. A firewall mark has no port.
   std::uint16_t port_of(const Service &service, netlink::IpvsForwarding forwarding) const {
     const auto own = service.port.value_or(0);
     if (server_.service.kind == Service::Kind::group) return own;
@@ -254,7 +253,7 @@ class ServicePlanner {
     plan.checks = plan_checks({config_, server_, real, port, resolve_});
   }
 
-  /// Never more than all servers weigh together.
+  /// The quorum is limited to the total weight of all servers.
   void quorum() {
     std::int64_t total = 0;
     for (const auto &server : plan_.servers) total += server.weight();

@@ -1,10 +1,8 @@
-/// What is to run: every default filled in, groups expanded, names made. Pure.
+/// The plan of the checker process: the configuration with defaults filled in, groups expanded and names built. Pure.
 ///
-/// make_plan() turns the parser's model into plain values in keepalived's ways: what
-/// a check does not say comes from its real server, what that does not say from its
-/// virtual server. What cannot be run (a check without its command, a server of
-/// another address family, one that is there twice) is left out; the parser has told
-/// of it. Equality of two plans' parts is what a reload goes by.
+/// make_plan() follows keepalived's rules: a check inherits unset values from its real server, and that from its
+/// virtual server. It omits what cannot run (a check without a command, a server of another address family, a
+/// duplicate); the parser has already reported these. A reload compares the parts of two plans for equality.
 #pragma once
 
 #include <compare>
@@ -27,19 +25,19 @@
 
 namespace sempervivum::checkers {
 
-/// What a check sends from; few say.
+/// The source settings of a check, which are rarely configured.
 struct Source {
   std::optional<base::IpAddress> address;
   std::uint16_t port = 0;
-  /// Empty: any.
+  /// Empty for any interface.
   std::string interface;
-  /// SO_MARK; 0: none.
+  /// SO_MARK, or 0 for none.
   std::uint32_t mark = 0;
 
   bool operator==(const Source &) const = default;
 };
 
-/// Where a check connects to, from where, and how long each step may take.
+/// The destination and source of a check, and the timeout of each step.
 struct Target {
   base::IpAddress address;
   std::uint16_t port = 0;
@@ -61,9 +59,9 @@ struct PingProbe {
 
 struct UdpProbe {
   Target target;
-  /// Nothing: words of our own.
+  /// If unset, a default text is sent.
   base::Rare<std::string> payload;
-  /// What a reply has to begin with, where the mask has bits.
+  /// The reply must begin with this pattern, compared in the bits of its mask.
   base::Rare<parser::BytePattern> reply;
   std::uint16_t shortest = 0;
   std::uint16_t longest = 255;
@@ -82,13 +80,13 @@ struct SmtpProbe {
 struct DnsProbe {
   Target target;
   parser::DnsType type = parser::DnsType::soa;
-  /// Nothing: the root.
+  /// If unset, the root is queried.
   base::Rare<std::string> name;
 
   bool operator==(const DnsProbe &) const = default;
 };
 
-/// What a page's text has to match, or must not.
+/// The regular expression that a page must match, or with `no_match` must not.
 struct PagePattern {
   std::string text;
   bool no_match = false;
@@ -99,15 +97,15 @@ struct PagePattern {
   bool operator==(const PagePattern &) const = default;
 };
 
-/// One page of an HTTP check and what it has to be.
+/// One URL of an HTTP check, and the expected response.
 struct HttpPage {
   std::string path;
-  /// As it goes into the Host header.
+  /// The value of the Host header.
   std::string host;
-  /// What SNI says; empty: nothing.
+  /// The TLS server name (SNI); empty for none.
   std::string sni;
   std::vector<parser::StatusRange> statuses;
-  /// MD5 in lower-case hexadecimal; empty: not looked at.
+  /// The expected MD5 in lower-case hexadecimal; empty if it is not checked.
   std::string digest;
   base::Rare<PagePattern> regex;
   bool tls_compliant = false;
@@ -126,7 +124,7 @@ struct HttpProbe {
 };
 
 struct MiscProbe {
-  /// Always there.
+  /// Always set.
   base::Rare<base::Command> command;
   base::Duration timeout{0};
   /// The exit status sets the weight.
@@ -148,14 +146,14 @@ struct BfdProbe {
   bool operator==(const BfdProbe &) const = default;
 };
 
-/// There are thousands: what makes one kind larger than the others takes a pointer.
+/// There can be thousands of probes, so large members are behind a pointer (base::Rare) to keep the variant small.
 using Probe =
     std::variant<TcpProbe, PingProbe, UdpProbe, SmtpProbe, DnsProbe, HttpProbe, MiscProbe, FileProbe, BfdProbe>;
 
 struct CheckPlan {
   Probe probe;
   VerdictConfig verdict;
-  /// The first check comes at random within this time.
+  /// The first probe starts at a random point within this time.
   base::Duration warmup{0};
   bool log_all_failures = false;
   /// Where the check's block is in the configuration.
@@ -164,7 +162,7 @@ struct CheckPlan {
   bool operator==(const CheckPlan &) const = default;
 };
 
-/// Which check of a service, by the places in the plan.
+/// Identifies a check within a service, by its indices in the plan.
 struct CheckId {
   std::size_t server = 0;
   std::size_t check = 0;
@@ -172,13 +170,13 @@ struct CheckId {
   auto operator<=>(const CheckId &) const = default;
 };
 
-/// There are thousands.
+/// A real server. There can be thousands, so keep this struct small.
 struct ServerPlan {
-  /// Which of the virtual_server's real_server blocks it is.
+  /// The index of its real_server block within the virtual_server.
   std::uint32_t given = 0;
-  /// Its port is 0 where it is the service's.
+  /// A port of 0 stands for the port of the service.
   netlink::IpvsDestination destination;
-  /// Of its service; nothing for firewall marks.
+  /// The protocol of its service; unset for firewall marks.
   std::optional<parser::Protocol> protocol;
   bool inhibit = false;
   bool smtp_alert = true;
@@ -201,11 +199,11 @@ struct SorryPlan {
 };
 
 struct ServicePlan {
-  /// Which of the configuration's virtual_server blocks it is.
+  /// The index of its virtual_server block in the configuration.
   std::size_t given = 0;
   /// "[192.0.2.1]:tcp:80", "FWM 7" or "[GROUP]:80".
   std::string name;
-  /// What the kernel gets: one for an address or mark, as many as a group has.
+  /// The IPVS services: one for an address or a mark, or one for each member of a group.
   std::vector<netlink::IpvsService> entries;
   std::uint32_t quorum = 1;
   std::uint32_t hysteresis = 0;
@@ -226,31 +224,31 @@ struct ServicePlan {
 
 struct Plan {
   std::vector<ServicePlan> services;
-  /// Those that a FILE_CHECK looks at.
+  /// The files that a FILE_CHECK uses.
   std::vector<event::TrackedFile> files;
   bool flush_at_start = false;
   parser::FlushOnStop flush_on_stop = parser::FlushOnStop::no;
   std::optional<netlink::IpvsTimeouts> timeouts;
-  /// notify_up and notify_down also for what a start finds.
+  /// rs_init_notifies: run notify_up and notify_down for the initial state too.
   bool notify_at_start = false;
-  /// One mail for a server's change, none for each of its checks.
+  /// Send a mail only when a server changes state, not for each of its checks.
   bool no_checker_mails = false;
   std::optional<parser::SslSettings> tls;
 
   bool operator==(const Plan &) const = default;
 };
 
-/// The command that may be run for a configured one, if any.
+/// Resolves a configured command, or returns nothing if it must not run.
 using ResolveCommand = std::function<std::optional<base::Command>(const parser::Command &command,
                                                                   const std::optional<parser::Identity> &user)>;
 
 Plan make_plan(const parser::Config &config, const ResolveCommand &resolve);
 
-/// The method as IPVS knows it.
+/// Sets the forwarding method and the tunnel options of an IPVS destination.
 void set_forwarding(netlink::IpvsDestination &destination, const parser::ForwardingMethod &method);
 
-/// The destination as the entry's table has it: for NAT its own port or else the
-/// entry's, for the others the entry's, which is none for marks.
+/// Returns the destination with its port for this entry. NAT keeps the server's own port if it has one. Otherwise it is
+/// the entry's port, which is 0 for a firewall mark.
 netlink::IpvsDestination destination_for(const netlink::IpvsDestination &destination,
                                          const netlink::IpvsServiceKey &entry);
 

@@ -14,12 +14,12 @@ using namespace std::chrono_literals;
 
 constexpr std::string_view default_helo = "smtpchecker.keepalived.org";
 constexpr std::uint16_t dns_port = 53;
-constexpr std::uint16_t longest_reply = 255;
+constexpr std::uint16_t default_max_reply_length = 255;
 
-/// What a kind of check does unless it is told otherwise.
+/// The defaults of one kind of check.
 struct KindDefaults {
   unsigned retry = 1;
-  /// Nothing: delay_loop.
+  /// If unset, delay_loop applies.
   std::optional<base::Duration> delay_before_retry = base::Duration{1s};
 };
 constexpr KindDefaults common_defaults{};
@@ -136,7 +136,7 @@ class Planner {
     probe.require_reply = check.require_reply;
     if (check.reply) probe.reply = *check.reply;
     probe.shortest = check.min_reply_length.value_or(0);
-    probe.longest = check.max_reply_length.value_or(longest_reply);
+    probe.longest = check.max_reply_length.value_or(default_max_reply_length);
     add(check, std::move(probe));
   }
 
@@ -157,7 +157,7 @@ class Planner {
     if (!probe.pages.empty()) add(check, std::move(probe));
   }
 
-  /// The nearest virtualhost, or what the check connects to.
+  /// The Host header is the innermost virtualhost, or else the address and port that the check connects to.
   HttpPage page(const parser::HttpCheck &check, const parser::HttpUrl &url, const Target &target) const {
     HttpPage page;
     page.path = *url.path;

@@ -1,4 +1,4 @@
-/// One real server's checks, out of the model: part of make_plan(). Pure.
+/// Plans the checks of one real server, as part of make_plan(). Pure.
 #pragma once
 
 #include <chrono>
@@ -19,12 +19,12 @@ struct CheckContext {
   const parser::Config &config;
   const parser::VirtualServer &service;
   const parser::RealServer &server;
-  /// The port checks connect to unless they say otherwise.
+  /// The default for connect_port.
   std::uint16_t port = 0;
   const ResolveCommand &resolve;
 };
 
-/// The delay_before_retry of this kind of check where none is configured; nothing: delay_loop.
+/// Returns the default delay_before_retry of this kind of check, or nothing if that is delay_loop.
 std::optional<base::Duration> default_retry_delay(const Probe &probe);
 
 std::vector<CheckPlan> plan_checks(const CheckContext &context);

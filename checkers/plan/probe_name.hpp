@@ -1,4 +1,4 @@
-/// What a kind of check is called. Pure.
+/// The names of each kind of check. Pure.
 #pragma once
 
 #include <string_view>

@@ -1,8 +1,7 @@
-/// Which virtual server and which of its real servers somebody means. Pure.
+/// Finds a virtual server and one of its real servers by name. Pure.
 ///
-/// They are found by their names in logs ("[10.0.0.100]:tcp:443", "FWM 7", "[GROUP]:80") and as
-/// people write them: "10.0.0.100:443", "[2001:db8::1]:443", GROUP, or the address alone where there is
-/// but one.
+/// It accepts the names used in the log ("[10.0.0.100]:tcp:443", "FWM 7", "[GROUP]:80") and the short forms
+/// "10.0.0.100:443", "[2001:db8::1]:443" and GROUP. An address alone suffices if it is unambiguous.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +13,7 @@
 
 namespace sempervivum::checkers {
 
-/// By the places of the plan.
+/// Indices in the plan.
 struct ServerPlace {
   std::size_t service = 0;
   std::size_t server = 0;
@@ -22,11 +21,11 @@ struct ServerPlace {
   bool operator==(const ServerPlace &) const = default;
 };
 
-/// Or why there is none, with what may have been meant.
+/// The error is a message for the operator that suggests similar names.
 base::Expected<ServerPlace, std::string> find_server(const Plan &plan, std::string_view service,
                                                      std::string_view server);
 
-/// "10.0.0.100:443"; the port 0 is left out.
+/// Returns "10.0.0.100:443", or only the address if the port is 0.
 std::string written(const base::IpAddress &address, std::uint16_t port);
 
 }  // namespace sempervivum::checkers

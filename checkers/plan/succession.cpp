@@ -7,7 +7,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// Pairs the checks that have nobody yet and that `fit` each other.
+/// Pairs the still unpaired checks for which `fit` is true.
 template <class Fit>
 void pair(const ServerPlan &before, const ServerPlan &now, std::vector<bool> &taken, std::vector<Predecessor> &found,
           bool same, Fit fit) {

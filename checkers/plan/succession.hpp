@@ -1,4 +1,4 @@
-/// What a reload has kept, changed and added, of services and of a server's checks. Pure.
+/// Matches the services and checks after a reload with those before it. Pure.
 #pragma once
 
 #include <cstddef>
@@ -11,20 +11,20 @@ namespace sempervivum::checkers {
 /// What a check was before the reload.
 struct Predecessor {
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
-  /// Its place in the server's plan then; none: there was no check of its kind left.
+  /// Its index in the server's previous plan, or `none` if no unpaired check of its kind was left.
   std::size_t place = none;
-  /// Whether it is the same check still: only its times may have changed.
+  /// Whether the check is unchanged apart from its timing.
   bool same = false;
 
   bool operator==(const Predecessor &) const = default;
 };
 
-/// For each check of `now`. Those that ask something else are told apart by their kind and
-/// order. None is the predecessor of two.
+/// Returns the predecessor of each check of `now`. Changed checks are paired by kind and order. No check is the
+/// predecessor of two.
 std::vector<Predecessor> predecessors(const ServerPlan &before, const ServerPlan &now);
 
-/// The same of services, by their place: a service is known by its name, its protocol and
-/// the family of its mark. A group's addresses may change.
+/// Returns the previous index of each service of `now`. A service is identified by its name, its protocol and the
+/// family of its mark. The addresses of a group may change.
 std::vector<std::size_t> predecessors(const Plan &before, const Plan &now);
 
 }  // namespace sempervivum::checkers

@@ -1,10 +1,8 @@
-/// Whether a checked server is up: the arithmetic of one check's results. Pure.
+/// Derives the up or down state of one check from its results. Pure.
 ///
-/// Until the first result a server is what its check was told to assume. Then one
-/// success brings it up; a failure takes it down at once if nothing was known of it
-/// before, and else only as the last of retry + 1 in a row. While failures are being
-/// counted, and on the way to the verdict, the next check is due after
-/// delay_before_retry, otherwise after delay_loop, as with keepalived.
+/// Until the first result the check has its assumed state. One success brings it up. A failure takes it down at once if
+/// nothing was known about the server, and otherwise only after retry + 1 consecutive failures. As in keepalived, the
+/// next probe is due after delay_before_retry while retries remain, and otherwise after delay_loop.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +12,9 @@
 namespace sempervivum::checkers {
 
 struct VerdictConfig {
-  /// Failures that are forgiven before the one that counts.
+  /// The number of consecutive failures that are tolerated.
   unsigned retry = 1;
-  /// alpha: down until the first success.
+  /// In alpha mode the check is down until its first success.
   bool alpha = false;
   base::Duration delay_before_retry = std::chrono::seconds{1};
   base::Duration delay_loop = std::chrono::seconds{60};
@@ -24,10 +22,10 @@ struct VerdictConfig {
   bool operator==(const VerdictConfig &) const = default;
 };
 
-/// What a check takes its server for until it knows.
+/// The state that a check assumes until its first result.
 struct Assumption {
   bool up = true;
-  /// Checks before it have said so: a single failure is then no more than one later on.
+  /// Earlier checks have confirmed the state, so `retry` applies to the first failure too.
   bool proven = false;
 
   bool operator==(const Assumption &) const = default;
@@ -35,11 +33,11 @@ struct Assumption {
 
 enum class CheckResult : std::uint8_t { success, failure };
 
-/// What one result led to.
+/// The consequence of one result.
 struct Decision {
-  /// The verdict differs from the one before.
+  /// The check has gone up or down.
   bool changed = false;
-  /// From the end of this check to the beginning of the next.
+  /// The interval until the next probe.
   base::Duration next_check{0};
 
   bool operator==(const Decision &) const = default;
@@ -49,13 +47,13 @@ class Verdict {
  public:
   explicit Verdict(const Assumption &assumed) : up_{assumed.up}, proven_{assumed.proven} {}
 
-  /// A reload may bring another `config`: the verdict and what was counted stay.
+  /// `config` may change at a reload; the state and the failure count are kept.
   Decision record(CheckResult result, const VerdictConfig &config);
 
   bool up() const { return up_; }
-  /// Whether there was a result at all.
+  /// Whether any result has been recorded.
   bool checked() const { return checked_; }
-  /// Failures in a row that have not led to a verdict yet.
+  /// Consecutive failures that have not yet taken the check down.
   unsigned failures() const { return failures_; }
 
  private:

@@ -38,10 +38,10 @@ asio::awaitable<Datagrams::Reply> Datagrams::receive() {
   if (reply.timed_out) co_return reply;
   Watchdog watchdog{socket_, answer_end_};
   watchdog.allow(target_.timeout);
-  const auto size = co_await socket_.async_receive(asio::buffer(room_.data(), room_.size()),
+  const auto size = co_await socket_.async_receive(asio::buffer(buffer_.data(), buffer_.size()),
                                                    asio::redirect_error(asio::use_awaitable, reply.error));
   reply.timed_out = watchdog.bitten();
-  reply.bytes = std::span<const std::byte>{room_.data(), size};
+  reply.bytes = std::span<const std::byte>{buffer_.data(), size};
   if (witness_ != nullptr && size != 0) witness_->note_received(text_of(reply.bytes));
   co_return reply;
 }

@@ -1,4 +1,4 @@
-/// One datagram out, one back: what UDP_CHECK and DNS_CHECK have in common.
+/// The UDP request and reply that UDP_CHECK and DNS_CHECK share.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -14,20 +14,20 @@ namespace sempervivum::checkers {
 
 class Datagrams {
  public:
-  /// `room` bytes of an answer are looked at.
-  Datagrams(ProbeTools tools, const Target &target, base::Instant end, std::size_t room)
-      : socket_{tools.loop}, target_{target}, end_{end}, room_(room), witness_{tools.witness} {}
+  /// A reply is truncated to `buffer_size` bytes.
+  Datagrams(ProbeTools tools, const Target &target, base::Instant end, std::size_t buffer_size)
+      : socket_{tools.loop}, target_{target}, end_{end}, buffer_(buffer_size), witness_{tools.witness} {}
 
-  /// Nothing: it is out.
+  /// Returns an outcome only on failure.
   std::optional<Outcome> send(std::span<const std::byte> payload);
 
   struct Reply {
-    /// Why there was none (a port unreachable, for one).
+    /// The receive error, such as an ICMP port unreachable.
     boost::system::error_code error;
     bool timed_out = false;
     std::span<const std::byte> bytes;
   };
-  /// Waits for one, at most the target's timeout from the sending on.
+  /// Waits for a datagram. The target's timeout counts from send().
   boost::asio::awaitable<Reply> receive();
 
  private:
@@ -35,7 +35,7 @@ class Datagrams {
   const Target &target_;
   base::Instant end_;
   base::Instant answer_end_{};
-  std::vector<std::byte> room_;
+  std::vector<std::byte> buffer_;
   Witness *witness_;
 };
 

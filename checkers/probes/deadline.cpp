@@ -3,14 +3,14 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// How many pass before others have their turn.
-constexpr std::size_t most_due_in_a_turn = 16;
+/// The number of deadlines that are handled before other handlers may run.
+constexpr std::size_t max_deadlines_per_iteration = 16;
 
 struct TimerService final : boost::asio::execution_context::service {
   using key_type = TimerService;
 
   explicit TimerService(boost::asio::execution_context &loop)
-      : service{loop}, timers{static_cast<boost::asio::io_context &>(loop), most_due_in_a_turn} {}
+      : service{loop}, timers{static_cast<boost::asio::io_context &>(loop), max_deadlines_per_iteration} {}
   void shutdown() override {}
 
   event::Timers timers;

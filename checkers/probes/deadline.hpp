@@ -1,4 +1,4 @@
-/// The times of checks: when the next one begins, and how long a step may wait.
+/// The timers of checks: the start of the next probe, and the timeout of each step.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -14,19 +14,18 @@
 
 namespace sempervivum::checkers {
 
-/// Those that all checks of an io_context share. They are the loop's, for so are the coroutines that wait in it.
-/// Many deadlines that pass at once get their turns between the loop's other work.
+/// Returns the timers that all checks of an io_context share. The io_context owns them, because it also owns the
+/// waiting coroutines. Many deadlines that expire at once are interleaved with other handlers.
 event::Timers &timers_of(boost::asio::execution_context &loop);
 
-/// Whether it is too late to wait at all: what always has something to read would
-/// never let a timer have its turn.
+/// Whether the deadline has passed. Read loops test this, because a socket that is always readable would starve the
+/// timer.
 inline bool is_over(base::Instant end) { return base::Clock::now() >= end; }
 
-/// A limit on the waiting steps of a probe.
+/// Enforces the timeouts of a probe.
 ///
-/// allow() begins a step: the socket may wait so long from now, and not beyond
-/// `end`; then it is closed and what waits on it ends with an error, which
-/// bitten() tells from others.
+/// allow() starts a step, which may last that long but not beyond `end`. At the timeout the socket is closed and the
+/// pending operation fails. bitten() distinguishes this from other errors.
 class Watchdog final : private event::Deadline {
  public:
   /// The socket must outlive it.

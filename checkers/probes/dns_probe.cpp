@@ -11,8 +11,8 @@ namespace sempervivum::checkers {
 namespace {
 
 constexpr std::size_t dns_header_size = 12;
-constexpr std::size_t longest_label = 63;
-constexpr std::size_t longest_name = 255;
+constexpr std::size_t max_dns_label = 63;
+constexpr std::size_t max_dns_name = 255;
 constexpr unsigned response_bit = 0x80;
 constexpr unsigned code_mask = 0x0f;
 constexpr std::uint16_t recursion_desired = 0x0100;
@@ -24,7 +24,7 @@ void put16(std::vector<std::byte> &message, std::uint16_t value) {
 }
 
 bool put_label(std::vector<std::byte> &message, std::string_view label) {
-  if (label.empty() || label.size() > longest_label) return false;
+  if (label.empty() || label.size() > max_dns_label) return false;
   message.push_back(static_cast<std::byte>(label.size()));
   for (const char c : label) message.push_back(static_cast<std::byte>(c));
   return true;
@@ -39,19 +39,19 @@ bool put_name(std::vector<std::byte> &message, std::string_view name) {
     name.remove_prefix(std::min(end + 1, name.size()));
   }
   message.push_back(std::byte{0});
-  return message.size() - dns_header_size <= longest_name;
+  return message.size() - dns_header_size <= max_dns_name;
 }
 
 unsigned octet(std::span<const std::byte> message, std::size_t index) {
   return std::to_integer<unsigned>(message[index]);
 }
 
-/// More than the header is not looked at.
-constexpr std::size_t longest_answer = 512;
+/// Longer answers are truncated; only the header is evaluated.
+constexpr std::size_t max_dns_answer = 512;
 
 constexpr std::string_view root = ".";
 
-/// Not to be guessed by whoever would like to answer in the server's place.
+/// The id is unpredictable, so that an answer is hard to spoof.
 std::uint16_t random_id() {
   thread_local std::random_device device;
   return static_cast<std::uint16_t>(device());
@@ -73,8 +73,8 @@ std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::str
 
 DnsAnswer judge_answer(std::span<const std::byte> message, std::uint16_t id) {
   if (message.size() < dns_header_size) return {DnsAnswer::Kind::foreign, 0};
-  const auto told = octet(message, 0) << 8 | octet(message, 1);
-  if (told != id || (octet(message, 2) & response_bit) == 0) return {DnsAnswer::Kind::foreign, 0};
+  const auto received_id = octet(message, 0) << 8 | octet(message, 1);
+  if (received_id != id || (octet(message, 2) & response_bit) == 0) return {DnsAnswer::Kind::foreign, 0};
   const auto code = octet(message, 3) & code_mask;
   return {code == 0 ? DnsAnswer::Kind::good : DnsAnswer::Kind::refused, code};
 }
@@ -82,11 +82,11 @@ DnsAnswer judge_answer(std::span<const std::byte> message, std::uint16_t id) {
 Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
   const auto id = random_id();
   const auto question = encode_question(id, plan.name ? *plan.name : root, static_cast<std::uint16_t>(plan.type));
-  if (!question) co_return bad("a name that cannot be asked for");
-  Datagrams line{tools, plan.target, end, longest_answer};
-  if (auto failed = line.send(*question)) co_return *failed;
+  if (!question) co_return bad("invalid DNS name");
+  Datagrams socket{tools, plan.target, end, max_dns_answer};
+  if (auto failed = socket.send(*question)) co_return *failed;
   for (;;) {
-    const auto reply = co_await line.receive();
+    const auto reply = co_await socket.receive();
     if (reply.timed_out) co_return bad("read timeout from socket.");
     if (reply.error)
       co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()));

@@ -1,5 +1,5 @@
-/// DNS_CHECK: a question over UDP that is answered without an error (RFC 1035 section 4). What is here
-/// is pure; probe.hpp has the check.
+/// DNS_CHECK sends a query over UDP and expects an answer without an error (RFC 1035 section 4). This header has the
+/// pure parts; probe.hpp declares the probe.
 #pragma once
 
 #include <cstddef>
@@ -11,16 +11,16 @@
 
 namespace sempervivum::checkers {
 
-/// A question with recursion desired. Nothing for a name that cannot be asked for:
-/// an empty label, one of more than 63 bytes, more than 255 in all. "." is the root.
+/// Encodes a query with recursion desired; "." is the root. Returns nothing for an invalid name: one with an empty
+/// label, a label of more than 63 bytes, or more than 255 bytes in all.
 std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::string_view name, std::uint16_t type);
 
 struct DnsAnswer {
   enum class Kind : std::uint8_t {
     good,
-    /// The server refused: `code` is its RCODE.
+    /// The server returned an error; `code` is its RCODE.
     refused,
-    /// Not an answer to this question: somebody else's, a lie, or too short.
+    /// Not an answer to this query: another id, not a response, or too short.
     foreign,
   };
   Kind kind = Kind::good;
@@ -29,7 +29,7 @@ struct DnsAnswer {
   bool operator==(const DnsAnswer &) const = default;
 };
 
-/// Only the header counts: id, response bit, RCODE.
+/// Evaluates only the header: id, response bit and RCODE.
 DnsAnswer judge_answer(std::span<const std::byte> message, std::uint16_t id);
 
 }  // namespace sempervivum::checkers

@@ -28,10 +28,10 @@ asio::ip::tcp::endpoint endpoint_of(const base::IpAddress &address, const Target
   return {to_asio(address, interface_of(target)), port};
 }
 
-bool has_place(const Source &source) { return source.address.has_value() || source.port != 0; }
+bool needs_bind(const Source &source) { return source.address.has_value() || source.port != 0; }
 
 base::SystemResult<void> bind_socket(int fd, const Target &target) {
-  if (!target.source || !has_place(*target.source)) return {};
+  if (!target.source || !needs_bind(*target.source)) return {};
   const int yes = 1;
   setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   const auto local = endpoint_of(target.source->address.value_or(base::IpAddress::any(target.address.family())), target,
@@ -86,12 +86,12 @@ base::SystemResult<void> mark_socket(int fd, const Target &target) {
 
 base::SystemResult<void> prepare(asio::ip::udp::socket &socket, const Target &target) {
   error_code error;
-  const bool short_one = target.address.family() == base::Family::ipv4;
-  socket.open(short_one ? asio::ip::udp::v4() : asio::ip::udp::v6(), error);
+  const bool is_ipv4 = target.address.family() == base::Family::ipv4;
+  socket.open(is_ipv4 ? asio::ip::udp::v4() : asio::ip::udp::v6(), error);
   if (error) return failure(error.value(), "open a socket");
   // Without this option the kernel reports only "port unreachable", and not a host that is off.
   const int yes = 1;
-  setsockopt(socket.native_handle(), short_one ? IPPROTO_IP : IPPROTO_IPV6, short_one ? IP_RECVERR : IPV6_RECVERR, &yes,
+  setsockopt(socket.native_handle(), is_ipv4 ? IPPROTO_IP : IPPROTO_IPV6, is_ipv4 ? IP_RECVERR : IPV6_RECVERR, &yes,
              sizeof yes);
   if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   return bind_socket(socket.native_handle(), target);
@@ -99,7 +99,7 @@ base::SystemResult<void> prepare(asio::ip::udp::socket &socket, const Target &ta
 
 namespace {
 
-/// A connection that has been asked for.
+/// A connection attempt.
 struct Attempt {
   base::UniqueFd fd;
   /// Set if it has ended already.
@@ -110,14 +110,14 @@ Attempt request_connection(const Target &target, FirstWord first) {
   Attempt attempt;
   attempt.fd = base::UniqueFd{
       ::socket(base::socket_family(target.address.family()), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_TCP)};
-  const auto own_fault = [&](const base::SystemError &error) {
+  const auto local_error = [&](const base::SystemError &error) {
     attempt.ended = untried(error.message());
     return std::move(attempt);
   };
-  if (!attempt.fd) return own_fault({errno, "open a socket"});
+  if (!attempt.fd) return local_error({errno, "open a socket"});
   const int fd = attempt.fd.number();
-  if (const auto marked = mark_socket(fd, target); !marked) return own_fault(marked.error());
-  if (const auto bound = bind_socket(fd, target); !bound) return own_fault(bound.error());
+  if (const auto marked = mark_socket(fd, target); !marked) return local_error(marked.error());
+  if (const auto bound = bind_socket(fd, target); !bound) return local_error(bound.error());
   if (first == FirstWord::ours) acknowledge_later(fd);
   const auto remote = endpoint_of(target.address, target, target.port);
   const int done = ::connect(fd, remote.data(), static_cast<socklen_t>(remote.size()));
@@ -125,8 +125,8 @@ Attempt request_connection(const Target &target, FirstWord first) {
   return attempt;
 }
 
-/// Near servers answer before connect(2) returns, and then nothing has to be waited for.
-std::optional<Outcome> glance(base::Fd socket) {
+/// A local server may answer before connect(2) returns, which saves the wait in the event loop.
+std::optional<Outcome> poll_connect(base::Fd socket) {
   pollfd state{socket.number(), POLLOUT, 0};
   if (poll(&state, 1, 0) <= 0) return std::nullopt;
   const bool clean = (state.revents & (POLLERR | POLLHUP)) == 0;
@@ -138,11 +138,11 @@ std::optional<Outcome> glance(base::Fd socket) {
 asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, const Target &target, Watchdog &watchdog,
                                                 FirstWord first) {
   auto attempt = request_connection(target, first);
-  if (!attempt.ended) attempt.ended = glance(attempt.fd.borrow());
+  if (!attempt.ended) attempt.ended = poll_connect(attempt.fd.borrow());
   if (attempt.ended && attempt.ended->kind != Outcome::Kind::good) co_return *attempt.ended;
-  const bool short_one = target.address.family() == base::Family::ipv4;
+  const bool is_ipv4 = target.address.family() == base::Family::ipv4;
   error_code error;
-  socket.assign(short_one ? asio::ip::tcp::v4() : asio::ip::tcp::v6(), attempt.fd.number(), error);
+  socket.assign(is_ipv4 ? asio::ip::tcp::v4() : asio::ip::tcp::v6(), attempt.fd.number(), error);
   if (error) co_return untried(error.message());
   const base::Fd fd{attempt.fd.release()};
   if (attempt.ended) co_return std::nullopt;

@@ -1,4 +1,4 @@
-/// Sockets of checks: opened as a Target asks for it, and connected.
+/// Opens, binds and connects the sockets of checks according to a Target.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -14,23 +14,23 @@
 
 namespace sempervivum::checkers {
 
-/// Empty: any.
+/// Returns the interface to bind to; empty for any.
 std::string interface_of(const Target &target);
 
 boost::asio::ip::address to_asio(const base::IpAddress &address, const std::string &interface = {});
 
-/// Opens the socket and binds it to the mark, interface, address and port asked
-/// for. A failure is our own, not the server's.
+/// Opens the socket and applies the configured mark, interface, address and port. A failure is a local error and says
+/// nothing about the server.
 base::SystemResult<void> prepare(boost::asio::ip::udp::socket &socket, const Target &target);
 
-/// Mark and interface alone, for sockets of other kinds.
+/// Applies only the mark and the interface, for sockets of other kinds.
 base::SystemResult<void> mark_socket(int fd, const Target &target);
 
-/// Who speaks first on it. Where we do, the last packet of the handshake is spared:
-/// our first bytes acknowledge too.
+/// Which side sends data first. If we do, our first data also carries the final ACK of the handshake, which saves a
+/// packet.
 enum class FirstWord : std::uint8_t { anybodys, ours };
 
-/// Connects within the timeout: `socket` is connected unless there is an outcome.
+/// Connects within the timeout. Returns an outcome only on failure.
 boost::asio::awaitable<std::optional<Outcome>> connect(boost::asio::ip::tcp::socket &socket, const Target &target,
                                                        Watchdog &watchdog, FirstWord first = FirstWord::anybodys);
 

@@ -24,9 +24,9 @@ using boost::system::error_code;
 using Failed = std::optional<Outcome>;
 using TlsStream = asio::ssl::stream<tcp::socket &>;
 
-constexpr std::size_t room = std::size_t{4} * 1024;
+constexpr std::size_t http_read_size = std::size_t{4} * 1024;
 
-/// One page on its way, over a connected socket or through TLS.
+/// The state of one request, over a connected socket or a TLS stream.
 template <class Stream>
 struct Fetch {
   const HttpProbe &plan;
@@ -38,7 +38,7 @@ struct Fetch {
   void begin_step() const { watchdog.allow(plan.target.timeout); }
 };
 
-asio::awaitable<Failed> shake_hands(Fetch<TlsStream> fetch) {
+asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
   if (!fetch.page.sni.empty())
     SSL_ctrl(fetch.stream.native_handle(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
              const_cast<char *>(fetch.page.sni.c_str()));
@@ -52,7 +52,7 @@ asio::awaitable<Failed> shake_hands(Fetch<TlsStream> fetch) {
 }
 
 template <class Stream>
-asio::awaitable<Failed> ask(Fetch<Stream> fetch) {
+asio::awaitable<Failed> send_http_request(Fetch<Stream> fetch) {
   const auto request = http_request(fetch.page, fetch.plan.protocol);
   error_code error;
   fetch.begin_step();
@@ -62,8 +62,8 @@ asio::awaitable<Failed> ask(Fetch<Stream> fetch) {
   co_return std::nullopt;
 }
 
-/// Whether the error is but the end of what the server had to say. Many TLS servers end without a
-/// farewell, or with a reset: what came before counts, unless they are held to the rules.
+/// Whether the error only marks the end of the response. Many TLS servers close without close_notify or with a reset;
+/// the data received so far counts, unless tls_compliant is set.
 template <class Stream>
 bool is_end(const error_code &error, const Fetch<Stream> &fetch) {
   if (error == asio::error::eof) return true;
@@ -72,8 +72,8 @@ bool is_end(const error_code &error, const Fetch<Stream> &fetch) {
 }
 
 template <class Stream>
-asio::awaitable<Failed> hear(Fetch<Stream> fetch) {
-  std::array<char, room> bytes;
+asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
+  std::array<char, http_read_size> bytes;
   auto state = HttpReply::State::more;
   while (state == HttpReply::State::more) {
     if (is_over(fetch.watchdog.end())) co_return bad("Timeout WEB read");
@@ -92,9 +92,9 @@ asio::awaitable<Failed> hear(Fetch<Stream> fetch) {
 asio::awaitable<Failed> fetch_tls(Fetch<tcp::socket> plain, TlsContext &tls) {
   TlsStream stream{plain.stream, tls.get()};
   const Fetch<TlsStream> fetch{plain.plan, plain.page, plain.reply, stream, plain.watchdog};
-  if (auto failed = co_await shake_hands(fetch)) co_return failed;
-  if (auto failed = co_await ask(fetch)) co_return failed;
-  co_return co_await hear(fetch);
+  if (auto failed = co_await tls_handshake(fetch)) co_return failed;
+  if (auto failed = co_await send_http_request(fetch)) co_return failed;
+  co_return co_await read_http_response(fetch);
 }
 
 }  // namespace
@@ -112,8 +112,8 @@ asio::awaitable<Failed> fetch_page(const HttpProbe &plan, const HttpPage &page, 
   if (auto failed = co_await connect(socket, plan.target, watchdog, FirstWord::ours)) co_return failed;
   const Fetch<tcp::socket> fetch{plan, page, reply, socket, watchdog};
   if (plan.tls) co_return co_await fetch_tls(fetch, tools.tls);
-  if (auto failed = co_await ask(fetch)) co_return failed;
-  co_return co_await hear(fetch);
+  if (auto failed = co_await send_http_request(fetch)) co_return failed;
+  co_return co_await read_http_response(fetch);
 }
 
 }  // namespace sempervivum::checkers

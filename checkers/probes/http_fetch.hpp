@@ -1,4 +1,4 @@
-/// Fetching one page: what HTTP_GET, SSL_GET and genhash have in common.
+/// Fetches one page, for HTTP_GET, SSL_GET and genhash.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -10,11 +10,11 @@
 
 namespace sempervivum::checkers {
 
-/// keepalived's request, byte for byte: servers and their logs know it.
+/// Returns keepalived's request byte for byte, because servers and their log filters recognise it.
 std::string http_request(const HttpPage &page, parser::HttpProtocol protocol);
 
-/// Fills `reply`, which is to be judged afterwards; an outcome means that it came to
-/// nothing. Everything handed in has to last until the end.
+/// Fills `reply`, which the caller evaluates afterwards. Returns an outcome only if the transfer failed. All arguments
+/// must outlive the coroutine.
 boost::asio::awaitable<std::optional<Outcome>> fetch_page(const HttpProbe &plan, const HttpPage &page, HttpReply &reply,
                                                           ProbeTools tools, base::Instant end);
 

@@ -1,5 +1,4 @@
-// HTTP_GET and SSL_GET: each page in turn; status, digest and regular expression
-// have to be right.
+// HTTP_GET and SSL_GET fetch each page in turn, and check its status, digest and regular expression.
 #include <fmt/format.h>
 
 #include <cstddef>

@@ -25,7 +25,7 @@ char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + '
 /// `name` is in lower case.
 bool is_named(std::string_view field, std::string_view name) { return std::ranges::equal(field, name, {}, lower); }
 
-/// Cuts the first line off.
+/// Removes the first line from `text` and returns it.
 std::string_view next_line(std::string_view &text) {
   const auto end = text.find('\n');
   const auto line = text.substr(0, end);
@@ -33,7 +33,7 @@ std::string_view next_line(std::string_view &text) {
   return line;
 }
 
-/// The second word of the first line, whatever the first one is.
+/// Returns the second word of the status line as a number, or 0. The first word is ignored.
 unsigned status_of(std::string_view line) {
   line.remove_prefix(std::min(line.find_first_of(blanks), line.size()));
   line = trimmed(line);
@@ -42,10 +42,10 @@ unsigned status_of(std::string_view line) {
   return base::leading_number<unsigned>(word);
 }
 
-/// Answers that have no body, whatever their header says.
+/// These responses have no body, whatever their header says.
 bool is_bodiless(unsigned status) { return status == 204 || status == 304; }
 
-std::optional<std::size_t> behind(std::string_view bytes, std::string_view end, std::size_t known = 0) {
+std::optional<std::size_t> offset_after(std::string_view bytes, std::string_view end, std::size_t known = 0) {
   const auto at = bytes.find(end, known - std::min(known, end.size() - 1));
   if (at == std::string_view::npos) return std::nullopt;
   return at + end.size();
@@ -58,7 +58,7 @@ bool accepted(const HttpPage &page, unsigned status) {
                              [status](const auto &range) { return range.first <= status && status <= range.last; });
 }
 
-/// Whether the answer proper is still to come.
+/// Whether the final response is still to come.
 bool is_interim(const HttpPage &page, unsigned status) {
   return status >= first_interim && status < first_final && status != switching_protocols && !accepted(page, status);
 }
@@ -67,28 +67,28 @@ bool is_interim(const HttpPage &page, unsigned status) {
 
 HttpHeader read_header(std::string_view header) {
   HttpHeader found{status_of(next_line(header)), {}};
-  bool doubtful = false;
+  bool ambiguous = false;
   while (!header.empty()) {
     const auto line = next_line(header);
     const auto colon = line.find(':');
     const auto name = colon == std::string_view::npos ? std::string_view{} : line.substr(0, colon);
-    if (is_named(name, "transfer-encoding")) doubtful = true;
+    if (is_named(name, "transfer-encoding")) ambiguous = true;
     if (!is_named(name, "content-length")) continue;
     const auto length = base::parse_number<std::uint64_t>(trimmed(line.substr(colon + 1)));
-    if (!length || (found.length && found.length != length)) doubtful = true;
+    if (!length || (found.length && found.length != length)) ambiguous = true;
     found.length = length;
   }
-  if (doubtful) found.length.reset();
+  if (ambiguous) found.length.reset();
   if (is_bodiless(found.status)) found.length = 0;
   return found;
 }
 
 std::optional<std::size_t> header_size(std::string_view bytes, std::size_t known) {
-  return behind(bytes, "\r\n\r\n", known);
+  return offset_after(bytes, "\r\n\r\n", known);
 }
 
 std::optional<std::size_t> loose_header_size(std::string_view bytes) {
-  const auto bare = behind(bytes, "\n\n"), mixed = behind(bytes, "\n\r\n");
+  const auto bare = offset_after(bytes, "\n\n"), mixed = offset_after(bytes, "\n\r\n");
   return bare && mixed ? std::min(bare, mixed) : bare ? bare : mixed;
 }
 
@@ -107,7 +107,7 @@ HttpReply::State HttpReply::feed(std::string_view bytes) {
   return in_body_ ? feed_body(bytes) : feed_header(bytes);
 }
 
-// Most answers come at once, and are not copied.
+// Most headers arrive in one piece and are not copied.
 HttpReply::State HttpReply::feed_header(std::string_view bytes) {
   auto known = header_.size();
   if (known != 0) bytes = header_ += bytes;
@@ -115,7 +115,7 @@ HttpReply::State HttpReply::feed_header(std::string_view bytes) {
     const auto head = bytes.substr(0, longest_header);
     auto size = header_size(head, known);
     if (!size && bytes.size() > longest_header) size = loose_header_size(head);
-    if (!size && bytes.size() > longest_header) return refuse("no HTTP: the header has no end");
+    if (!size && bytes.size() > longest_header) return refuse("invalid HTTP response: the header is too long");
     if (!size) {
       header_ = std::string{bytes};
       return State::more;
@@ -131,7 +131,7 @@ HttpReply::State HttpReply::feed_header(std::string_view bytes) {
 
 HttpReply::State HttpReply::take_header(std::string_view header) {
   const auto found = read_header(header);
-  if (found.status == 0) return refuse("no HTTP: the answer does not begin with a status");
+  if (found.status == 0) return refuse("invalid HTTP response: no status line");
   status_ = found.status;
   length_ = found.length;
   in_body_ = !is_interim(page_, status_);
@@ -158,7 +158,7 @@ std::optional<Outcome> HttpReply::end() {
 }
 
 Outcome HttpReply::judge() {
-  if (auto nothing = end()) return std::move(*nothing);
+  if (auto failed = end()) return std::move(*failed);
   if (!accepted(page_, status_)) return bad(fmt::format("HTTP status code {}", status_));
   return judge_body();
 }

@@ -1,12 +1,11 @@
-/// A web server's answer, judged as it comes in. Pure.
+/// Parses and evaluates an HTTP response incrementally. Pure.
 ///
-/// Any answer with a status and an end of its header will do: health pages are often written by
-/// hand, by a shell script or a device's firmware. Lines that are no fields, control characters and
-/// bare line feeds do no harm. A length counts only where there is no doubt about it. The body is
-/// taken as it is sent, chunks and all, because that is what digests of keepalived's genhash are
-/// made of. It ends with the connection or after Content-Length bytes. Answers before the last one
-/// (100, 103) are passed over, unless it is they that are wanted. Memory: the header (at most
-/// `longest_header`), and of the body what a regular expression has to look at (page_search.hpp).
+/// The parser is lenient, because health pages often come from a shell script or a device's firmware. It requires only
+/// a status and the end of the header, and tolerates malformed fields, control characters and bare line feeds. The body
+/// ends with the connection, or after Content-Length bytes if that is unambiguous. Chunked encoding is not decoded,
+/// because keepalived's genhash digests the raw body. Interim responses (100, 103) are skipped unless their status is
+/// the expected one. Memory is limited to the header (`longest_header`) and the part of the body that a regular
+/// expression needs (page_search.hpp).
 #pragma once
 
 #include <cstddef>
@@ -23,23 +22,23 @@
 namespace sempervivum::checkers {
 
 struct HttpHeader {
-  /// 0: there is none.
+  /// 0 if there is no valid status.
   unsigned status = 0;
-  /// Of the body. Nothing: it ends with the connection.
+  /// The length of the body; unset if it ends with the connection.
   std::optional<std::uint64_t> length;
 
   bool operator==(const HttpHeader &) const = default;
 };
 
-/// Up to the empty line.
+/// Parses a header up to the empty line.
 HttpHeader read_header(std::string_view header);
 
-/// How much of `bytes` is header, the empty line included; nothing: it goes on. It did
-/// within the first `known` bytes.
+/// Returns the size of the header including the empty line, or nothing if it is incomplete. The first `known` bytes
+/// have already been searched.
 std::optional<std::size_t> header_size(std::string_view bytes, std::size_t known = 0);
 
-/// The same once nothing more will come: lines may end in bare line feeds then. They
-/// do not before, for there may be an empty line of that kind within a header.
+/// Like header_size(), but also accepts bare line feeds. Use it only when no more data will come, because a header may
+/// contain an empty line of that kind.
 std::optional<std::size_t> loose_header_size(std::string_view bytes);
 
 class HttpReply {
@@ -47,20 +46,20 @@ class HttpReply {
   static constexpr std::size_t longest_header = std::size_t{64} * 1024;
   static constexpr std::uint64_t longest_body = 1024UL * 1024 * 1024;
 
-  /// `page` and `witness` must outlive it. A digest is made if the page has one, or if it is wanted anyway.
+  /// `page` and `witness` must outlive the reply. A digest is computed if the page has one or if `digested` is set.
   explicit HttpReply(const HttpPage &page, bool digested = false, Witness *witness = nullptr);
 
   enum class State : std::uint8_t { more, complete, wrong };
   State feed(std::string_view bytes);
 
-  /// Whether a header has come, so that there is something to judge.
+  /// Whether the header of the final response is complete.
   bool has_header() const { return in_body_; }
-  /// Nothing more will come. An outcome: there is no page, and why.
+  /// Marks the end of the input. Returns an outcome only if there was no valid response.
   std::optional<Outcome> end();
-  /// What the page is worth, after its end.
+  /// Evaluates status, digest and regular expression after the end of the input.
   Outcome judge();
 
-  /// What the digest is of what came.
+  /// The MD5 of the body received so far.
   std::string digest() const { return digest_ ? digest_->hex() : std::string{}; }
   unsigned status() const { return status_; }
 
@@ -73,7 +72,7 @@ class HttpReply {
 
   const HttpPage &page_;
   Witness *witness_;
-  /// What of the header has come so far, unless it came at once.
+  /// The partial header, if it arrives in several pieces.
   std::string header_;
   unsigned status_ = 0;
   bool in_body_ = false;

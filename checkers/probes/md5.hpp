@@ -1,4 +1,4 @@
-/// MD5 of what comes in pieces: what digests of web pages are made with. Pure.
+/// Incremental MD5, for the digests of web pages. Pure.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ class Md5 {
   Md5();
 
   void add(std::string_view bytes);
-  /// 32 lower-case hexadecimal digits of all that was added.
+  /// Returns the digest of all data so far as 32 lower-case hexadecimal digits.
   std::string hex() const;
 
  private:

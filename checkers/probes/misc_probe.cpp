@@ -41,7 +41,7 @@ Outcome judge_misc(const base::RunResult &result, bool dynamic) {
 
 Probing probe(const MiscProbe &plan, ProbeTools tools) {
   const auto began = base::seconds_since_1970();
-  // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): it does not see who sets up a coroutine's frame
+  // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the analyzer misses the coroutine frame's set-up
   const auto result = co_await run(plan, tools);
   auto outcome = judge_misc(result, plan.dynamic);
   outcome.script.made() = {began, result.kind == base::RunResult::Kind::exited ? result.code : 0};

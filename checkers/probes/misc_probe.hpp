@@ -1,4 +1,4 @@
-/// MISC_CHECK: what a program's end means. Pure; probe.hpp has the check.
+/// Evaluates the result of a MISC_CHECK script. Pure; probe.hpp declares the probe.
 #pragma once
 
 #include "base/script.hpp"
@@ -6,9 +6,8 @@
 
 namespace sempervivum::checkers {
 
-/// 0 is good; with `dynamic` 2..255 are good too and make the weight two less than
-/// the status, 0 the configured one. Everything else is bad, with keepalived's
-/// words for it.
+/// Exit status 0 is a success. With `dynamic`, 0 restores the configured weight, and 2..255 are successes that set the
+/// weight to the status minus 2. Anything else is a failure, with keepalived's text as the reason.
 Outcome judge_misc(const base::RunResult &result, bool dynamic);
 
 }  // namespace sempervivum::checkers

@@ -10,11 +10,11 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// Enough for honest patterns, little enough for a tenth of a second.
+/// These limits suffice for reasonable patterns and end a match within about 100 ms.
 constexpr std::uint32_t step_limit = 2'000'000;
 constexpr std::uint32_t heap_limit_kib = 8192;
-/// Bytes of UTF-8.
-constexpr std::size_t longest_character = 4;
+/// The maximum length of a UTF-8 character, in bytes.
+constexpr std::size_t max_utf8_length = 4;
 
 struct Option {
   std::string_view word;
@@ -54,7 +54,7 @@ std::uint32_t bits_of(const std::vector<std::string> &words) {
   return bits;
 }
 
-std::string words_of(int error) {
+std::string pcre_error_text(int error) {
   std::array<unsigned char, 256> text{};
   pcre2_get_error_message(error, text.data(), text.size());
   return reinterpret_cast<const char *>(text.data());
@@ -67,9 +67,9 @@ struct FreeMatch {
   void operator()(pcre2_match_context *context) const { pcre2_match_context_free(context); }
 };
 
-constexpr std::size_t longest_match = PageSearch::window / 2;
+constexpr std::size_t max_match_length = PageSearch::window / 2;
 
-/// Without its last character, which may be cut in two.
+/// Drops the last character, which may be incomplete.
 std::string_view without_last(std::string_view text) {
   const auto continues = [](char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; };
   while (!text.empty() && continues(text.back())) text.remove_suffix(1);
@@ -88,7 +88,7 @@ base::Expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
   if (pattern.max_offset) bits |= PCRE2_USE_OFFSET_LIMIT;
   if ((bits & PCRE2_UTF) != 0) bits |= PCRE2_MATCH_INVALID_UTF;
   auto *code = pcre2_compile(units(pattern.text), pattern.text.size(), bits, &error, &offset, nullptr);
-  if (code == nullptr) return base::unexpected(fmt::format("{} at offset {}", words_of(error), offset));
+  if (code == nullptr) return base::unexpected(fmt::format("{} at offset {}", pcre_error_text(error), offset));
   return Regex{code};
 }
 
@@ -101,8 +101,8 @@ std::vector<std::string_view> regex_option_words() {
 std::size_t Regex::look_back() const {
   std::uint32_t characters = 0;
   pcre2_pattern_info(code_.get(), PCRE2_INFO_MAXLOOKBEHIND, &characters);
-  // An anchor too looks at what is before it.
-  return std::max<std::size_t>(characters, 1) * longest_character;
+  // An anchor also inspects the preceding character.
+  return std::max<std::size_t>(characters, 1) * max_utf8_length;
 }
 
 Regex::Found Regex::search(std::string_view text, std::size_t first, std::optional<std::size_t> last,
@@ -117,7 +117,7 @@ Regex::Found Regex::search(std::string_view text, std::size_t first, std::option
   const int found = pcre2_match(code_.get(), units(text), text.size(), first, partial, data.get(), context.get());
   if (found >= 0) return {Found::Kind::match, 0, {}};
   if (found == PCRE2_ERROR_NOMATCH) return {};
-  if (found != PCRE2_ERROR_PARTIAL) return {Found::Kind::error, 0, words_of(found)};
+  if (found != PCRE2_ERROR_PARTIAL) return {Found::Kind::error, 0, pcre_error_text(found)};
   return {Found::Kind::beginning, pcre2_get_ovector_pointer(data.get())[0], {}};
 }
 
@@ -159,12 +159,12 @@ std::optional<std::size_t> PageSearch::search(std::string_view text, Regex::Subj
   return std::nullopt;
 }
 
-// What a match could look back at stays as well.
+// Discards the text in which no match can begin, except for what a lookbehind may need.
 void PageSearch::sift() {
   const auto text = without_last(text_);
   const auto begun = search(text, Regex::Subject::beginning);
   if (decided_) return text_.clear();
-  next_ = std::max({next_, begun.value_or(text.size()), text.size() - std::min(text.size(), longest_match)});
+  next_ = std::max({next_, begun.value_or(text.size()), text.size() - std::min(text.size(), max_match_length)});
   const auto look_back = regex_ ? regex_->look_back() : 0;
   const auto size = std::min(text.size(), next_ - std::min(next_, look_back));
   text_.erase(0, size);

@@ -1,7 +1,7 @@
-/// Looks for a regular expression in a page that comes in pieces. Pure.
+/// Searches a page for a regular expression as the page arrives. Pure.
 ///
-/// The whole page is looked through, however long it is, in no more memory than
-/// `window`: of a longer page what cannot be part of a match any more is let go.
+/// A page of any length is searched in at most `window` bytes of memory. Text that can no longer be part of a match is
+/// discarded.
 #pragma once
 
 #include <cstddef>
@@ -20,32 +20,31 @@ struct pcre2_real_code_8;
 
 namespace sempervivum::checkers {
 
-/// A page's regular expression, through PCRE2.
+/// A regular expression, compiled by PCRE2.
 ///
-/// Matching is bounded (steps and memory), so that no page and no pattern can hold
-/// the daemon up; one that would need more ends in an error. Text need not be what its
-/// pattern takes it for: bytes that are no UTF-8 match nothing.
+/// Matching is limited in steps and memory, so that no page or pattern can stall the daemon; exceeding a limit is an
+/// error. The text need not be valid UTF-8: in UTF mode, invalid bytes match nothing.
 class Regex {
  public:
-  /// With its options; the error is PCRE2's words.
+  /// Compiles the pattern with its options. The error is PCRE2's message.
   static base::Expected<Regex, std::string> compile(const PagePattern &pattern);
 
   struct Found {
     enum class Kind : std::uint8_t {
       none,
       match,
-      /// None yet, but one may begin at `at` and go on behind the text.
+      /// A partial match begins at `at` and may continue after the text.
       beginning,
-      /// It cannot be told; `why` has PCRE2's words.
+      /// The search failed; `why` has PCRE2's message.
       error,
     };
     Kind kind = Kind::none;
     std::size_t at = 0;
     std::string why;
   };
-  /// Whether the text is all there is, or only its beginning.
+  /// Whether the text is complete or more will follow.
   enum class Subject : std::uint8_t { whole, beginning };
-  /// A match that begins at `first` or later, at `last` at the latest.
+  /// Searches for a match that begins between the offsets `first` and `last`, inclusive.
   Found search(std::string_view text, std::size_t first, std::optional<std::size_t> last, Subject subject) const;
 
   /// How many bytes before its beginning a match may look at.
@@ -62,7 +61,7 @@ class Regex {
 
 class PageSearch {
  public:
-  /// The longest match that is found in a page longer than that is half as long.
+  /// In a page that is longer than the window, only matches of up to half the window are certain to be found.
   static constexpr std::size_t window = std::size_t{4} * 1024 * 1024;
 
   /// `pattern` must outlive it.
@@ -70,14 +69,14 @@ class PageSearch {
 
   void add(std::string_view bytes);
 
-  /// After the page's end. A pattern that takes too long says nothing of the server.
+  /// Call it after the end of the page. If the search exceeds its limits, the outcome is `untried`.
   Outcome judge();
 
  private:
   /// The outcome of a page with or without a match.
   Outcome outcome(bool found) const;
   bool compile();
-  /// Where a match may begin that goes on behind `text`, if there is none in it.
+  /// Searches `text`, and returns the start of a partial match if there is no complete one.
   std::optional<std::size_t> search(std::string_view text, Regex::Subject subject);
   void sift();
 
@@ -86,13 +85,13 @@ class PageSearch {
   std::string text_;
   /// Where in `text_` the next match may begin.
   std::size_t next_;
-  /// How much of the page was before `text_`.
+  /// The number of bytes that were discarded before `text_`.
   std::size_t gone_ = 0;
-  /// Known before the page's end.
+  /// Set as soon as the outcome is known, which may be before the end of the page.
   std::optional<Outcome> decided_;
 };
 
-/// Every word that regex_options takes.
+/// Returns all values that regex_options accepts.
 std::vector<std::string_view> regex_option_words();
 
 }  // namespace sempervivum::checkers

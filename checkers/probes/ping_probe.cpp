@@ -33,10 +33,10 @@ auto failure() { return base::unexpected(base::SystemError{errno, std::string{"c
 
 base::SystemResult<std::string> read_setting() {
   const base::UniqueFd file{open(setting, O_RDONLY | O_CLOEXEC)};
-  std::array<char, 64> room{};
-  const auto size = file ? read(file.number(), room.data(), room.size() - 1) : -1;
+  std::array<char, 64> bytes{};
+  const auto size = file ? read(file.number(), bytes.data(), bytes.size() - 1) : -1;
   if (size < 0) return failure();
-  return std::string{room.data(), static_cast<std::size_t>(size)};
+  return std::string{bytes.data(), static_cast<std::size_t>(size)};
 }
 
 bool write_setting(std::string_view text) {
@@ -50,7 +50,7 @@ GroupRange parsed(const std::string &text) {
   return range;
 }
 
-std::string words(const GroupRange &range) { return fmt::format("{}\t{}\n", range.first, range.last); }
+std::string range_text(const GroupRange &range) { return fmt::format("{}\t{}\n", range.first, range.last); }
 
 constexpr std::size_t icmp_header_size = 8;
 constexpr std::size_t sequence_offset = 6;
@@ -63,10 +63,9 @@ Endpoint endpoint_of(const base::IpAddress &address, const std::string &interfac
 }
 
 base::SystemResult<void> open(datagram_protocol::socket &socket, const Target &target) {
-  const bool short_one = target.address.family() == base::Family::ipv4;
+  const bool is_ipv4 = target.address.family() == base::Family::ipv4;
   error_code error;
-  socket.open(short_one ? datagram_protocol{AF_INET, IPPROTO_ICMP} : datagram_protocol{AF_INET6, IPPROTO_ICMPV6},
-              error);
+  socket.open(is_ipv4 ? datagram_protocol{AF_INET, IPPROTO_ICMP} : datagram_protocol{AF_INET6, IPPROTO_ICMPV6}, error);
   if (error) return base::unexpected(base::SystemError{error.value(), "open an ICMP socket (ping_group_range)"});
   if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   if (target.source && target.source->address)
@@ -96,7 +95,7 @@ base::SystemResult<PingPermission> PingPermission::get() {
   auto text = read_setting();
   if (!text) return base::unexpected(text.error());
   PingPermission permission;
-  const auto wanted = words(widened(parsed(*text), getegid()));
+  const auto wanted = range_text(widened(parsed(*text), getegid()));
   if (wanted == *text) return permission;
   if (!write_setting(wanted)) return failure();
   permission.original_ = std::move(*text);
@@ -109,7 +108,7 @@ PingPermission::PingPermission(PingPermission &&other) noexcept
 PingPermission::~PingPermission() {
   if (!original_) return;
   const auto now = read_setting();
-  if (now && *now == words(widened(parsed(*original_), getegid()))) write_setting(*original_);
+  if (now && *now == range_text(widened(parsed(*original_), getegid()))) write_setting(*original_);
 }
 
 EchoRequest encode_echo(base::Family family, std::uint16_t sequence) {
@@ -123,9 +122,9 @@ EchoRequest encode_echo(base::Family family, std::uint16_t sequence) {
 bool is_echo_reply(base::Family family, std::span<const std::byte> message, std::uint16_t sequence) {
   if (message.size() < icmp_header_size) return false;
   const auto type = static_cast<std::byte>(family == base::Family::ipv4 ? ICMP_ECHOREPLY : ICMP6_ECHO_REPLY);
-  const auto told = std::to_integer<unsigned>(message[sequence_offset]) << 8 |
-                    std::to_integer<unsigned>(message[sequence_offset + 1]);
-  return message[0] == type && told == sequence;
+  const auto received = std::to_integer<unsigned>(message[sequence_offset]) << 8 |
+                        std::to_integer<unsigned>(message[sequence_offset + 1]);
+  return message[0] == type && received == sequence;
 }
 
 Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
@@ -136,13 +135,13 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
   Watchdog watchdog{socket, end};
   watchdog.allow(target.timeout);
   for (;;) {
-    std::array<std::byte, 256> room{};
+    std::array<std::byte, 256> bytes{};
     error_code error;
     const auto size =
-        co_await socket.async_receive(asio::buffer(room), asio::redirect_error(asio::use_awaitable, error));
+        co_await socket.async_receive(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
     if (watchdog.bitten()) co_return bad("timeout");
     if (error) co_return bad(error.message());
-    if (is_echo_reply(target.address.family(), std::span{room}.first(size), own_sequence)) co_return good();
+    if (is_echo_reply(target.address.family(), std::span{bytes}.first(size), own_sequence)) co_return good();
   }
 }
 

@@ -1,5 +1,5 @@
-/// PING_CHECK: an echo request through an unprivileged ICMP socket, and the leave to use one.
-/// probe.hpp has the check.
+/// PING_CHECK sends an echo request through an unprivileged ICMP socket. This header has the packets and the permission
+/// for such sockets; probe.hpp declares the probe.
 #pragma once
 
 #include <array>
@@ -14,17 +14,17 @@
 
 namespace sempervivum::checkers {
 
-/// Eight bytes of header and as many of filling; the kernel fills in checksum and id.
+/// Eight bytes of header and eight of padding. The kernel fills in the checksum and the id.
 using EchoRequest = std::array<std::byte, 16>;
 EchoRequest encode_echo(base::Family family, std::uint16_t sequence);
 
-/// Whether these bytes are the reply to that request.
+/// Whether `message` is an echo reply with this sequence number.
 bool is_echo_reply(base::Family family, std::span<const std::byte> message, std::uint16_t sequence);
 
-/// Leave to use ICMP sockets without privileges, for as long as PING_CHECKs run.
+/// Permits unprivileged ICMP sockets for as long as PING_CHECKs run.
 ///
-/// net.ipv4.ping_group_range (icmp(7)) is widened to our group where it does not
-/// contain it, and put back at the end unless somebody has changed it meanwhile.
+/// It widens net.ipv4.ping_group_range (icmp(7)) to include our group if necessary. The destructor restores the
+/// setting, unless another program has changed it meanwhile.
 class PingPermission {
  public:
   static base::SystemResult<PingPermission> get();
@@ -37,7 +37,7 @@ class PingPermission {
  private:
   PingPermission() = default;
 
-  /// Set if we changed it.
+  /// The previous value, if we changed the setting.
   std::optional<std::string> original_;
 };
 
@@ -46,7 +46,7 @@ struct GroupRange {
   long long first = 1;
   long long last = 0;
 };
-/// The range with `group` in it. Pure.
+/// Returns the range widened to include `group`. Pure.
 GroupRange widened(GroupRange range, long long group);
 
 }  // namespace sempervivum::checkers

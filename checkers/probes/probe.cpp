@@ -9,7 +9,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// The timeout of what connects; nothing for the others.
+/// Returns the timeout of a network probe, or 0 for the other kinds.
 base::Duration timeout_of(const Probe &probe) {
   return std::visit(
       [](const auto &plan) {
@@ -39,7 +39,7 @@ base::Duration limit_of(const CheckPlan &plan) {
 
 namespace {
 
-/// A probe that throws has found nothing out; memory gone is not the server's fault.
+/// An exception, such as out of memory, is a local error and says nothing about the server.
 Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
   if (!thrown) return outcome;
   try {
@@ -49,7 +49,7 @@ Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
   }
 }
 
-// The plan is held until the end.
+// The coroutine keeps the plan alive until it ends.
 Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
   const auto end = base::Clock::now() + limit_of(*plan);
   const auto &probed = plan->probe;

@@ -1,9 +1,8 @@
-/// One check, once: connect, exchange, outcome.
+/// A probe is one run of a check: connect, exchange data, return an outcome.
 ///
-/// Every kind of check is a coroutine, and RunningProbe runs them all.
-/// Each step that waits (connect, each read, each write) may take target.timeout;
-/// the whole may take `limit`. Whatever the other side does, an outcome follows
-/// within that, and memory is bounded. A probe holds all it needs.
+/// Each kind of probe is a coroutine, which RunningProbe starts. Each step that waits (connect, read, write) may take
+/// target.timeout, and the whole probe limit_of(). Whatever the server does, the outcome arrives within that time and
+/// memory is bounded. A probe keeps its plan alive.
 ///
 /// Thread: that of the io_context. Nothing blocks.
 #pragma once
@@ -27,10 +26,10 @@ namespace sempervivum::checkers {
 
 class TlsContext;
 
-/// What a check makes of its server's weight.
+/// The effect of a check on its server's weight.
 struct Contribution {
   std::int64_t amount = 0;
-  /// It is the weight itself, whatever is configured; otherwise it is added to that.
+  /// If true, `amount` replaces the configured weight; otherwise it is added.
   bool replaces = false;
 
   bool operator==(const Contribution &) const = default;
@@ -49,18 +48,18 @@ struct Outcome {
   enum class Kind : std::uint8_t {
     good,
     bad,
-    /// Could not be tried for a reason of our own (no socket, the source address
-    /// is not there): says nothing of the server.
+    /// The probe could not run because of a local error, such as no socket or a missing source address. This says
+    /// nothing about the server.
     untried,
   };
   Kind kind = Kind::good;
-  /// Why it is bad or was not tried: "connection refused", "HTTP status 503".
+  /// Why the probe failed or could not run: "Connection refused", "HTTP status code 503".
   std::string why;
-  /// If the check has a say in the weight.
+  /// Set if the check affects the weight.
   std::optional<Contribution> contribution;
-  /// Of a MISC_CHECK.
+  /// Only for a MISC_CHECK.
   base::Rare<ScriptRun> script{};
-  /// Which page of an HTTP check is bad.
+  /// The index of the page that failed in an HTTP check.
   std::size_t page = 0;
 
   bool operator==(const Outcome &) const = default;
@@ -70,7 +69,7 @@ inline Outcome good() { return {}; }
 inline Outcome bad(std::string why) { return {Outcome::Kind::bad, std::move(why), {}}; }
 inline Outcome untried(std::string why) { return {Outcome::Kind::untried, std::move(why), {}}; }
 
-/// Who looks on while a check is tried: what goes out and what comes back, without its encryption.
+/// Receives the unencrypted data that a probe sends and receives, for keepalivedctl try.
 class Witness {
  public:
   virtual void note_sent(std::string_view bytes) = 0;
@@ -84,13 +83,13 @@ struct ProbeTools {
   boost::asio::io_context &loop;
   base::ScriptRunner &runner;
   TlsContext &tls;
-  /// Mostly nobody. Of HTTP the reply knows it (http_reply.hpp).
+  /// Usually null. For HTTP, the HttpReply passes the received data to it.
   Witness *witness = nullptr;
 };
 
 using Probing = boost::asio::awaitable<Outcome>;
 
-// What each needs lives in the plan, which the caller keeps until the end.
+// The caller must keep `plan` alive until the coroutine ends.
 Probing probe(const TcpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end);
@@ -99,24 +98,24 @@ Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const HttpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const MiscProbe &plan, ProbeTools tools);
 
-/// Whether the check is probed at all; the others (files, BFD) are told.
+/// Whether the check runs probes. File and BFD checks are driven by events instead.
 bool is_probed(const Probe &probe);
 
-/// How long a whole check may take.
+/// The timeout of a whole probe.
 base::Duration limit_of(const CheckPlan &plan);
 
-/// Who wants to know what comes of a probe.
+/// Receives the outcome of a probe.
 class Asker {
  public:
-  /// Once, from the loop; may end the probe.
+  /// Called once, from the event loop. It may destroy the RunningProbe.
   virtual void hear(Outcome outcome, base::Instant now) = 0;
 
  protected:
   ~Asker() = default;
 };
 
-/// Runs the check of a server once and gives `asker` the outcome. If it is destroyed before, the coroutine
-/// goes on to its own end and nobody is called.
+/// Runs one probe and passes the outcome to the listener. If this object is destroyed first, the coroutine runs to its
+/// end and the outcome is discarded.
 class RunningProbe {
  public:
   RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, Asker &asker);

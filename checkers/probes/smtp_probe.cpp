@@ -21,7 +21,7 @@ constexpr std::size_t digits = 3;
 bool has_code(std::string_view line) { return line.size() >= digits && line.find_first_not_of("0123456789") >= digits; }
 
 /// Whether the reply has another line after this one.
-bool goes_on(std::string_view line) { return has_code(line) && line.size() > digits && line[digits] == '-'; }
+bool is_continuation(std::string_view line) { return has_code(line) && line.size() > digits && line[digits] == '-'; }
 
 constexpr int greeting_code = 220;
 constexpr int helo_code = 250;
@@ -31,8 +31,8 @@ class Dialogue {
   Dialogue(asio::ip::tcp::socket &socket, base::Duration timeout, Watchdog &watchdog, Witness *witness)
       : socket_{socket}, timeout_{timeout}, watchdog_{watchdog}, witness_{witness} {}
 
-  /// Nothing: the command is out.
-  asio::awaitable<std::optional<Outcome>> say(std::string line) {
+  /// Sends a command. Returns an outcome only on failure.
+  asio::awaitable<std::optional<Outcome>> send_command(std::string line) {
     error_code error;
     if (witness_ != nullptr) witness_->note_sent(line);
     watchdog_.allow(timeout_);
@@ -42,22 +42,22 @@ class Dialogue {
     co_return std::nullopt;
   }
 
-  /// Nothing: a reply with that code has come; 0 is any.
+  /// Reads a reply, which must have `code` unless that is 0. Returns an outcome only on failure.
   asio::awaitable<std::optional<Outcome>> expect(int code, std::string_view what) {
     SmtpReply reply;
     auto state = SmtpReply::State::incomplete;
     while (state == SmtpReply::State::incomplete) {
-      std::array<char, 512> room{};
+      std::array<char, 512> bytes{};
       error_code error;
       watchdog_.allow(timeout_);
       const auto size =
-          co_await socket_.async_read_some(asio::buffer(room), asio::redirect_error(asio::use_awaitable, error));
+          co_await socket_.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
       if (watchdog_.bitten()) co_return bad("Read timeout from server");
       if (error) co_return bad("Read failure from server");
-      if (witness_ != nullptr) witness_->note_received({room.data(), size});
-      state = reply.feed({room.data(), size});
+      if (witness_ != nullptr) witness_->note_received({bytes.data(), size});
+      state = reply.feed({bytes.data(), size});
     }
-    if (state == SmtpReply::State::wrong) co_return bad(fmt::format("Endless {} from server", what));
+    if (state == SmtpReply::State::wrong) co_return bad(fmt::format("Oversized {} from server", what));
     if (code != 0 && reply.code() != code) co_return bad(fmt::format("Bad {} from server", what));
     co_return std::nullopt;
   }
@@ -78,7 +78,7 @@ SmtpReply::State SmtpReply::feed(std::string_view bytes) {
     size_ += std::min(end, bytes.size());
     if (size_ > longest) return State::wrong;
     if (end == std::string_view::npos) return State::incomplete;
-    if (!goes_on(line_)) return State::complete;
+    if (!is_continuation(line_)) return State::complete;
     line_.clear();
     bytes.remove_prefix(end + 1);
   }
@@ -86,7 +86,7 @@ SmtpReply::State SmtpReply::feed(std::string_view bytes) {
 }
 
 std::optional<int> SmtpReply::code() const {
-  if (!has_code(line_) || goes_on(line_)) return std::nullopt;
+  if (!has_code(line_) || is_continuation(line_)) return std::nullopt;
   return (line_[0] - '0') * 100 + (line_[1] - '0') * 10 + (line_[2] - '0');
 }
 
@@ -96,9 +96,9 @@ Probing probe(const SmtpProbe &plan, ProbeTools tools, base::Instant end) {
   if (auto failed = co_await connect(socket, plan.target, watchdog)) co_return *failed;
   Dialogue dialogue{socket, plan.target.timeout, watchdog, tools.witness};
   if (auto failed = co_await dialogue.expect(greeting_code, "greeting banner")) co_return *failed;
-  if (auto failed = co_await dialogue.say("HELO " + plan.helo_name + "\r\n")) co_return *failed;
+  if (auto failed = co_await dialogue.send_command("HELO " + plan.helo_name + "\r\n")) co_return *failed;
   if (auto failed = co_await dialogue.expect(helo_code, "HELO response")) co_return *failed;
-  if (auto failed = co_await dialogue.say("QUIT\r\n")) co_return *failed;
+  if (auto failed = co_await dialogue.send_command("QUIT\r\n")) co_return *failed;
   if (auto failed = co_await dialogue.expect(0, "QUIT response")) co_return *failed;
   co_return good();
 }

@@ -16,7 +16,7 @@ std::unique_ptr<ssl::context> make_context() {
 
 using Failure = std::optional<std::string>;
 
-Failure told(const error_code &error, std::string_view what, const std::string &file) {
+Failure load_error(const error_code &error, std::string_view what, const std::string &file) {
   if (!error) return std::nullopt;
   return fmt::format("SSL: cannot load {} {}: {}", what, file, error.message());
 }
@@ -26,11 +26,11 @@ Failure load(ssl::context &context, const parser::SslSettings &settings) {
   if (settings.password)
     context.set_password_callback([word = *settings.password](std::size_t, auto) { return word; }, error);
   if (settings.ca) context.load_verify_file(*settings.ca, error);
-  if (error) return told(error, "CA file", *settings.ca);
+  if (error) return load_error(error, "CA file", *settings.ca);
   if (settings.certificate) context.use_certificate_chain_file(*settings.certificate, error);
-  if (error) return told(error, "certificate", *settings.certificate);
+  if (error) return load_error(error, "certificate", *settings.certificate);
   if (settings.key) context.use_private_key_file(*settings.key, ssl::context::pem, error);
-  return settings.key ? told(error, "key", *settings.key) : std::nullopt;
+  return settings.key ? load_error(error, "key", *settings.key) : std::nullopt;
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
-/// What SSL_GET checks share: trust and keys of the SSL block.
+/// The TLS context that all SSL_GET checks share, with the CA, certificate and key of the SSL block.
 ///
-/// As with keepalived no certificate is verified: a check asks whether the service
-/// works, not who it is.
+/// As in keepalived, the server's certificate is not verified: a check tests whether the service works, not its
+/// identity.
 #pragma once
 
 #include <boost/asio/ssl/context.hpp>
@@ -16,10 +16,10 @@ namespace sempervivum::checkers {
 
 class TlsContext {
  public:
-  /// Made when the first check needs it: starting OpenSSL takes time and memory.
+  /// The context is created at the first use, because initialising OpenSSL takes time and memory.
   boost::asio::ssl::context &get();
 
-  /// The error names the file and what is wrong with it; the context is the one before.
+  /// On failure the previous context stays in use, and the error names the file and the cause.
   base::Expected<void, std::string> configure(const std::optional<parser::SslSettings> &settings);
 
  private:

@@ -16,7 +16,7 @@ std::span<const std::byte> payload_of(const UdpProbe &plan) {
 }  // namespace
 
 Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
-  // keepalived too looks at the length only if there is a pattern.
+  // As in keepalived, the length is checked only if there is a pattern.
   if (!plan.reply) return good();
   if (reply.size() < plan.shortest || reply.size() > plan.longest) return bad("reply of the wrong length");
   const auto &bytes = plan.reply->bytes;
@@ -31,9 +31,9 @@ Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
 }
 
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end) {
-  Datagrams line{tools, plan.target, end, std::size_t{plan.longest} + 1};
-  if (auto failed = line.send(payload_of(plan))) co_return *failed;
-  const auto reply = co_await line.receive();
+  Datagrams socket{tools, plan.target, end, std::size_t{plan.longest} + 1};
+  if (auto failed = socket.send(payload_of(plan))) co_return *failed;
+  const auto reply = co_await socket.receive();
   if (reply.timed_out) co_return plan.require_reply ? bad("no reply") : good();
   if (reply.error) co_return bad(reply.error.message());
   co_return plan.require_reply ? judge_reply(plan, reply.bytes) : good();

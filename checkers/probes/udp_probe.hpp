@@ -1,5 +1,5 @@
-/// UDP_CHECK: a datagram that nobody rejects, and an answer if one is wanted. Whether it is that one
-/// is pure; probe.hpp has the check.
+/// UDP_CHECK sends a datagram, and fails on an ICMP error or if a required reply is missing or wrong. This header has
+/// the pure evaluation; probe.hpp declares the probe.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,7 @@
 
 namespace sempervivum::checkers {
 
-/// Its length is within bounds and it begins with the pattern, where that has bits.
+/// If there is a pattern, the reply must have a length within the limits and begin with the pattern under its mask.
 Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply);
 
 }  // namespace sempervivum::checkers
