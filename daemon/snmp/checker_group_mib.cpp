@@ -1,4 +1,4 @@
-// KEEPALIVED-MIB, check: groups of virtual servers, the sync daemon, timeouts; and all of it.
+// The `check` subtree of KEEPALIVED-MIB: virtual server groups, the sync daemon, timeouts, and the list of all tables.
 
 #include "daemon/snmp/checker_view.hpp"
 
@@ -15,9 +15,9 @@ constexpr auto group_columns = std::to_array<Column<parser::VirtualServerGroup>>
 });
 
 void fill_groups(const CheckerView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t group_index = 0;
   for (const auto &group : view.site->config.virtual_server_groups)
-    put_row(rows, root, group_columns, {++place}, group);
+    put_row(rows, root, group_columns, {++group_index}, group);
 }
 
 bool is_mark(const GroupEntry &entry) { return entry.kind == parser::Service::Kind::fwmark; }
@@ -36,15 +36,15 @@ constexpr auto member_columns = std::to_array<Column<GroupEntry>>({
     {8, gauge, [](const auto &entry) { return only_if(!is_mark(entry), entry.port.value_or(0)); }},
 });
 
-// Marks come first.
+// The fwmark entries of a group come first.
 void fill_members(const CheckerView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t group_index = 0;
   for (const auto &group : view.site->config.virtual_server_groups) {
-    ++place;
+    ++group_index;
     std::uint32_t number = 0;
     for (const bool marks : {true, false})
       for (const auto &entry : group.entries)
-        if (is_mark(entry) == marks) put_row(rows, root, member_columns, {place, ++number}, entry);
+        if (is_mark(entry) == marks) put_row(rows, root, member_columns, {group_index, ++number}, entry);
   }
 }
 

@@ -1,4 +1,4 @@
-// KEEPALIVED-MIB, check: real servers and sorry servers.
+// The `check` subtree of KEEPALIVED-MIB: real servers and sorry servers.
 
 #include "daemon/snmp/checker_view.hpp"
 #include "daemon/snmp/ipvs_figures.hpp"
@@ -11,7 +11,7 @@ using enum SnmpType;
 constexpr std::chrono::seconds server_delay_loop{60};
 constexpr std::chrono::seconds server_timeout{5};
 
-/// A real server with all there is about it.
+/// The plan, configuration and status of a real server.
 struct RealRow {
   const checkers::ServerPlan &plan;
   const parser::RealServer &given;
@@ -19,14 +19,14 @@ struct RealRow {
   const ServiceRow &service;
 };
 
-/// What sorry servers have as well.
-struct BothRow {
+/// The columns that real servers and sorry servers have in common.
+struct CommonServerRow {
   const netlink::IpvsDestination &destination;
   std::uint16_t port;
   bool is_sorry;
 };
 
-constexpr auto both_columns = std::to_array<Column<BothRow>>({
+constexpr auto common_server_columns = std::to_array<Column<CommonServerRow>>({
     {2, integer, [](const auto &row) { return row.is_sorry ? 2 : 1; }},
     {3, integer, [](const auto &row) { return row.destination.key.address.family(); }},
     {4, octets, [](const auto &row) { return row.destination.key.address; }},
@@ -37,7 +37,7 @@ constexpr auto both_columns = std::to_array<Column<BothRow>>({
     {54, integer, [](const auto &row) { return tunnel_checksum(row.destination); }},
 });
 
-/// How a server is checked: all off and zero for a sorry server, which is not.
+/// The check settings of a server. All are off or zero for a sorry server, which is not checked.
 struct TimingRow {
   bool alpha = false;
   bool mails = false;
@@ -61,10 +61,10 @@ constexpr auto timing_columns = std::to_array<Column<TimingRow>>({
     {51, gauge, [](const auto &row) { return microseconds(row.connect_timeout); }},
 });
 
-/// A server's own time, or else its service's.
+/// Returns the real server's value, else the virtual server's, else the default.
 template <class Value>
-Value inherited(const std::optional<Value> &own, const std::optional<Value> &services, Value usual) {
-  return own.value_or(services.value_or(usual));
+Value inherited(const std::optional<Value> &own, const std::optional<Value> &services, Value fallback) {
+  return own.value_or(services.value_or(fallback));
 }
 
 TimingRow timing_of(const RealRow &row) {
@@ -100,14 +100,15 @@ constexpr auto connection_columns = std::to_array<Column<DestinationFigures>>({
     {17, gauge, [](const auto &row) { return row.persistent; }},
 });
 
-constexpr FigureColumns server_figure_columns{
+constexpr FigureColumns server_statistics_columns{
     .connections = 14, .packets = 18, .rates = 22, .wide_counts = 27, .halved_rates = 30};
 
-/// The servers of one service.
-class Filler {
+/// Writes the rows of all servers of one virtual server.
+class ServerRowWriter {
  public:
-  Filler(const CheckerView &view, const ServiceRow &service, std::uint32_t place, const Oid &root, SnmpRows &rows)
-      : view_{view}, service_{service}, place_{place}, root_{root}, rows_{rows} {}
+  ServerRowWriter(const CheckerView &view, const ServiceRow &service, std::uint32_t service_index, const Oid &root,
+                  SnmpRows &rows)
+      : view_{view}, service_{service}, service_index_{service_index}, root_{root}, rows_{rows} {}
 
   void run() {
     if (service_.plan.sorry) put_sorry(*service_.plan.sorry);
@@ -115,12 +116,12 @@ class Filler {
   }
 
  private:
-  // 2.2.7 shows a port that is not used as well.
+  // keepalived 2.2.7 shows the configured port even if it is not used.
   void put_sorry(const checkers::SorryPlan &plan) {
-    const Oid index{place_, ++number_};
+    const Oid index{service_index_, ++number_};
     const auto &given = service_.given.sorry_server;
     const auto port = given ? given->port.value_or(plan.destination.key.port) : plan.destination.key.port;
-    put_row(rows_, root_, both_columns, index, BothRow{plan.destination, port, true});
+    put_row(rows_, root_, common_server_columns, index, CommonServerRow{plan.destination, port, true});
     put_row(rows_, root_, timing_columns, index, TimingRow{});
     put_counts(index, plan.destination);
   }
@@ -129,8 +130,9 @@ class Filler {
     const auto &plan = service_.plan.servers[at];
     if (plan.given >= service_.given.real_server.size()) return;
     const RealRow row{plan, service_.given.real_server[plan.given], service_.status.servers[at], service_};
-    const Oid index{place_, ++number_};
-    put_row(rows_, root_, both_columns, index, BothRow{plan.destination, plan.destination.key.port, false});
+    const Oid index{service_index_, ++number_};
+    put_row(rows_, root_, common_server_columns, index,
+            CommonServerRow{plan.destination, plan.destination.key.port, false});
     put_row(rows_, root_, timing_columns, index, timing_of(row));
     put_row(rows_, root_, real_columns, index, row);
     put_counts(index, plan.destination);
@@ -139,12 +141,12 @@ class Filler {
   void put_counts(const Oid &index, const netlink::IpvsDestination &destination) {
     const auto figures = view_.figures ? view_.figures->of(service_.plan, destination) : DestinationFigures{};
     put_row(rows_, root_, connection_columns, index, figures);
-    put_figures(rows_, root_, server_figure_columns, index, figures.statistics);
+    put_figures(rows_, root_, server_statistics_columns, index, figures.statistics);
   }
 
   const CheckerView &view_;
   const ServiceRow &service_;
-  std::uint32_t place_;
+  std::uint32_t service_index_;
   const Oid &root_;
   SnmpRows &rows_;
   std::uint32_t number_ = 0;
@@ -154,8 +156,8 @@ class Filler {
 
 void fill_servers(const CheckerView &view, const Oid &root, SnmpRows &rows) {
   refresh_figures(view);
-  for_each_service(view, [&](const ServiceRow &row, std::uint32_t place) {
-    Filler{view, row, place, root, rows}.run();
+  for_each_service(view, [&](const ServiceRow &row, std::uint32_t service_index) {
+    ServerRowWriter{view, row, service_index, root, rows}.run();
   });
 }
 

@@ -1,4 +1,4 @@
-// KEEPALIVED-MIB, check: virtual servers.
+// The `check` subtree of KEEPALIVED-MIB: virtual servers.
 #include <arpa/inet.h>
 
 #include <algorithm>
@@ -13,8 +13,8 @@ namespace {
 using enum SnmpType;
 using parser::Service;
 
-constexpr std::chrono::seconds usual_delay_loop{60};
-constexpr std::chrono::seconds usual_timeout{5};
+constexpr std::chrono::seconds service_delay_loop{60};
+constexpr std::chrono::seconds service_timeout{5};
 
 using Row = ServiceRow;
 
@@ -32,7 +32,7 @@ Cell type(const Row &row) {
   return 3;
 }
 
-/// tcp(1), udp(2), sctp(3); marks have none.
+/// tcp(1), udp(2), sctp(3). An fwmark service has no protocol.
 Cell protocol(const Row &row) {
   if (row.given.service.kind == Service::Kind::fwmark) return std::nullopt;
   switch (row.given.protocol.value_or(parser::Protocol::udp)) {
@@ -45,7 +45,7 @@ Cell protocol(const Row &row) {
 
 base::Family family(const Row &row) { return row.plan.entries.front().key.family; }
 
-/// In the MIB's order, from 1.
+/// In the order of the MIB, which numbers them from 1.
 constexpr std::array<std::string_view, 14> schedulers{"rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh",
                                                       "sh", "sed", "nq", "fo",  "ovf",  "mh",    "twos"};
 
@@ -54,8 +54,8 @@ Cell scheduler(const Row &row) {
   return found == schedulers.end() ? 99 : found - schedulers.begin() + 1;
 }
 
-/// What the service's own lines say of how its servers are reached.
-netlink::IpvsDestination usual_method(const Row &row) {
+/// Returns the forwarding method that the virtual_server block sets as the default for its servers.
+netlink::IpvsDestination default_forwarding(const Row &row) {
   netlink::IpvsDestination destination;
   checkers::set_forwarding(destination, row.given.lb_kind.value_or(parser::ForwardingMethod{}));
   return destination;
@@ -63,18 +63,18 @@ netlink::IpvsDestination usual_method(const Row &row) {
 
 bool is_persistent(const Row &row) { return (row.plan.entries.front().flags & netlink::IpvsService::persistent) != 0; }
 
-/// As it lies in memory, in the network's order.
+/// Returns the netmask in network byte order.
 std::uint32_t netmask(std::uint8_t prefix) { return prefix == 0 ? 0 : htonl(~0U << (32U - prefix)); }
 
-/// A netmask, of IPv4.
+/// The persistence granularity of an IPv4 service, as a netmask.
 Cell granularity(const Row &row) {
   if (family(row) != base::Family::ipv4) return std::nullopt;
   const auto mask = netmask(row.plan.entries.front().persistence_prefix);
   return std::string{reinterpret_cast<const char *>(&mask), sizeof mask};
 }
 
-/// A length of a prefix; of marks and groups also IPv4's netmask, as the number that
-/// its bytes are here, which is 2.2.7's way.
+/// The persistence granularity of an IPv6 service, as a prefix length. For an IPv4 fwmark or group, keepalived 2.2.7
+/// shows the bytes of the netmask as a number in host byte order.
 Cell granularity6(const Row &row) {
   const auto prefix = row.plan.entries.front().persistence_prefix;
   if (family(row) == base::Family::ipv6) return prefix;
@@ -88,12 +88,12 @@ Cell flag(const Row &row) {
 }
 
 template <std::optional<base::Duration> parser::CheckTiming::*Time>
-base::Duration time_of(const Row &row, base::Duration usual) {
-  return (row.given.timing.*Time).value_or(usual);
+base::Duration time_of(const Row &row, base::Duration fallback) {
+  return (row.given.timing.*Time).value_or(fallback);
 }
 
 using Timing = parser::CheckTiming;
-base::Duration delay_loop(const Row &row) { return time_of<&Timing::delay_loop>(row, usual_delay_loop); }
+base::Duration delay_loop(const Row &row) { return time_of<&Timing::delay_loop>(row, service_delay_loop); }
 base::Duration retry_delay(const Row &row) { return time_of<&Timing::delay_before_retry>(row, base::Duration::zero()); }
 base::Duration warmup(const Row &row) { return time_of<&Timing::warmup>(row, base::Duration::zero()); }
 
@@ -109,7 +109,7 @@ constexpr auto columns = std::to_array<Column<Row>>({
      [](const auto &row) { return of_kind(row, Service::Kind::address, row.given.service.port.value_or(0)); }},
     {8, integer, protocol},
     {9, integer, scheduler},
-    {10, integer, [](const auto &row) { return forwarding_number(usual_method(row).forwarding); }},
+    {10, integer, [](const auto &row) { return forwarding_number(default_forwarding(row).forwarding); }},
     {11, integer, [](const auto &) { return 1; }},
     {12, octets, [](const auto &row) { return row.given.virtualhost; }},
     {13, integer, [](const auto &row) { return is_persistent(row); }},
@@ -143,24 +143,24 @@ constexpr auto columns = std::to_array<Column<Row>>({
     {64, gauge, [](const auto &row) { return microseconds(delay_loop(row)); }},
     {65, gauge, [](const auto &row) { return microseconds(retry_delay(row)); }},
     {66, gauge, [](const auto &row) { return microseconds(warmup(row)); }},
-    {67, gauge, [](const auto &row) { return microseconds(time_of<&Timing::connect_timeout>(row, usual_timeout)); }},
-    {68, integer, [](const auto &row) { return tunnel_type(usual_method(row)); }},
-    {69, gauge, [](const auto &row) { return tunnel_port(usual_method(row)); }},
-    {70, integer, [](const auto &row) { return tunnel_checksum(usual_method(row)); }},
+    {67, gauge, [](const auto &row) { return microseconds(time_of<&Timing::connect_timeout>(row, service_timeout)); }},
+    {68, integer, [](const auto &row) { return tunnel_type(default_forwarding(row)); }},
+    {69, gauge, [](const auto &row) { return tunnel_port(default_forwarding(row)); }},
+    {70, integer, [](const auto &row) { return tunnel_checksum(default_forwarding(row)); }},
     {71, octets, [](const auto &row) { return row.given.snmp_name; }},
 });
 
-constexpr FigureColumns figure_columns{
+constexpr FigureColumns service_statistics_columns{
     .connections = 27, .packets = 28, .rates = 32, .wide_counts = 38, .halved_rates = 41};
 
 }  // namespace
 
 void fill_services(const CheckerView &view, const Oid &root, SnmpRows &rows) {
   refresh_figures(view);
-  for_each_service(view, [&](const ServiceRow &row, std::uint32_t place) {
+  for_each_service(view, [&](const ServiceRow &row, std::uint32_t index) {
     const auto figures = view.figures ? view.figures->of(row.plan) : netlink::IpvsStatistics{};
-    put_row(rows, root, columns, {place}, row);
-    put_figures(rows, root, figure_columns, {place}, figures);
+    put_row(rows, root, columns, {index}, row);
+    put_figures(rows, root, service_statistics_columns, {index}, figures);
   });
 }
 

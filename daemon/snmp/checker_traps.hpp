@@ -1,4 +1,4 @@
-/// What managers are told of a real server's or a quorum's change. Pure.
+/// The traps for a state change of a real server or a quorum. Pure.
 #pragma once
 
 #include <string>

@@ -42,7 +42,7 @@ Cell tunnel_checksum(const netlink::IpvsDestination &destination) {
   return (destination.tunnel.flags & IP_VS_TUNNEL_ENCAP_FLAG_CSUM) != 0 ? 2 : 1;
 }
 
-// A sorry server comes before the others.
+// A sorry server has the first index, before the real servers.
 std::optional<ServerPlace> weight_place(const Oid &name, const checkers::Status &status) {
   const auto column = oid(snmp_roots::check) + server_weight;
   if (!status.plan || name.size() != column.size() + 2) return std::nullopt;

@@ -1,7 +1,7 @@
-/// What the checkers process shows to SNMP, and the tables that show it.
+/// The data and the MIB tables that the checker process serves over SNMP.
 ///
-/// Numbers, types and meanings are those of KEEPALIVED-MIB as keepalived 2.2.7 serves
-/// it. Pure, but for the figures, which are read from the kernel.
+/// OIDs, types and meanings follow KEEPALIVED-MIB as keepalived 2.2.7 serves it. Pure, except that the IPVS statistics
+/// are read from the kernel.
 #pragma once
 
 #include <cstddef>
@@ -18,9 +18,9 @@
 
 namespace sempervivum::daemon {
 
-/// What stays until the next reload.
+/// The data that is constant until the next reload.
 struct CheckerSite : ProcessSite {
-  /// How old figures may be; of servers 0: as old as their service's.
+  /// The maximum age of the cached statistics. With 0 for the servers, they are refreshed together with the services.
   base::Duration service_figures_age{0};
   base::Duration server_figures_age{0};
 };
@@ -28,16 +28,16 @@ struct CheckerSite : ProcessSite {
 struct CheckerView {
   std::shared_ptr<const CheckerSite> site;
   checkers::Status status;
-  /// Null: there are none.
+  /// Null if the IPVS statistics are unavailable.
   std::shared_ptr<IpvsFigures> figures;
 };
 
 using CheckerTable = SnmpTable<CheckerView>;
 
-/// KEEPALIVED-MIB: global and check, in order.
+/// Returns the tables of the `global` and `check` subtrees of KEEPALIVED-MIB, in OID order.
 std::vector<CheckerTable> checker_tables();
 
-// The large ones of check.
+// The virtual server table and the real server table.
 void fill_services(const CheckerView &view, const Oid &root, SnmpRows &rows);
 void fill_servers(const CheckerView &view, const Oid &root, SnmpRows &rows);
 
@@ -45,18 +45,18 @@ namespace snmp_roots {
 inline constexpr std::string_view check = "1.3.6.1.4.1.9586.100.5.3";
 }  // namespace snmp_roots
 
-/// Below that: the column of servers' weights, which can be set.
+/// The writable column of real server weights, relative to snmp_roots::check.
 inline const Oid server_weight{4, 1, 7};
 
-/// A real server, by the places of the plan.
+/// The indices of a real server in the plan.
 struct ServerPlace {
   std::size_t service = 0;
   std::size_t server = 0;
 };
-/// Whose weight that is; nothing: a sorry server's, or none that is there.
+/// Returns the real server whose weight has the OID `name`, or nothing for a sorry server or an unknown row.
 std::optional<ServerPlace> weight_place(const Oid &name, const checkers::Status &status);
 
-/// A service with all there is about it.
+/// The plan, configuration and status of a virtual server.
 struct ServiceRow {
   const checkers::ServicePlan &plan;
   const parser::VirtualServer &given;
@@ -64,7 +64,7 @@ struct ServiceRow {
   const parser::GlobalDefs &global;
 };
 
-/// Calls visit(row, place), place counting from 1, for every service.
+/// Calls visit(row, index) for every virtual server. The index starts at 1.
 template <class Visit>
 void for_each_service(const CheckerView &view, Visit visit) {
   if (!view.status.plan) return;
@@ -75,15 +75,15 @@ void for_each_service(const CheckerView &view, Visit visit) {
           static_cast<std::uint32_t>(at + 1));
 }
 
-// What both tables show alike.
+// Helpers for both tables.
 
-/// Sees to it that the figures are as new as configured.
+/// Reads the IPVS statistics again if they are older than the configured age.
 void refresh_figures(const CheckerView &view);
 Cell script(const base::Rare<base::Command> &command);
 
 /// nat(1), dr(2), tun(3)
 std::int64_t forwarding_number(netlink::IpvsForwarding forwarding);
-/// ipip(1), gue(2), gre(3); nothing unless it is a tunnel.
+/// ipip(1), gue(2), gre(3). The cell is empty unless the forwarding method is TUN.
 Cell tunnel_type(const netlink::IpvsDestination &destination);
 Cell tunnel_port(const netlink::IpvsDestination &destination);
 /// nocsum(1), csum(2), remcsum(3)

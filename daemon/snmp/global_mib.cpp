@@ -1,4 +1,4 @@
-// KEEPALIVED-MIB: the scalars of the process, and who gets mails.
+// The `global` subtree of KEEPALIVED-MIB: the scalars of the process, and the mail recipients.
 #include "daemon/snmp/process_site.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 
@@ -11,7 +11,7 @@ Cell server_address(const ProcessSite &site) {
   return address_bytes(site.mail_server.value_or(base::IpAddress::any(base::Family::ipv4)));
 }
 
-/// 2.2.7 says ipv6(2) where there is no server.
+/// keepalived 2.2.7 returns ipv6(2) if no mail server is configured.
 Cell server_type(const ProcessSite &site) {
   const auto &server = site.mail_server;
   return server ? address_type(server->family()) : 2;
@@ -73,9 +73,9 @@ constexpr auto mail_address_columns = std::to_array<Column<std::string>>({
 void fill_process(const ProcessSite &site, const Oid &root, SnmpRows &rows) {
   put_row(rows, root, daemon_columns, {0}, site);
   put_row(rows, root + Oid{3}, mail_columns, {0}, site);
-  std::uint32_t place = 0;
+  std::uint32_t index = 0;
   for (const auto &address : global(site).notification_email)
-    put_row(rows, root + Oid{3, 5, 1}, mail_address_columns, {++place}, address);
+    put_row(rows, root + Oid{3, 5, 1}, mail_address_columns, {++index}, address);
 }
 
 }  // namespace sempervivum::daemon

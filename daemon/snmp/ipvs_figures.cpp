@@ -33,30 +33,30 @@ bool is_old(const std::optional<base::Instant> &read, base::Instant now, base::D
 }
 
 using enum SnmpType;
-using Figure = std::uint64_t IpvsStatistics::*;
+using StatisticsMember = std::uint64_t IpvsStatistics::*;
 
-constexpr std::array<Figure, 3> counts{&IpvsStatistics::connections, &IpvsStatistics::packets_in,
-                                       &IpvsStatistics::packets_out};
-constexpr std::array<Figure, 2> bytes{&IpvsStatistics::bytes_in, &IpvsStatistics::bytes_out};
-constexpr std::array<Figure, 5> rates{&IpvsStatistics::connection_rate, &IpvsStatistics::packet_rate_in,
-                                      &IpvsStatistics::packet_rate_out, &IpvsStatistics::byte_rate_in,
-                                      &IpvsStatistics::byte_rate_out};
+constexpr std::array<StatisticsMember, 3> counts{&IpvsStatistics::connections, &IpvsStatistics::packets_in,
+                                                 &IpvsStatistics::packets_out};
+constexpr std::array<StatisticsMember, 2> bytes{&IpvsStatistics::bytes_in, &IpvsStatistics::bytes_out};
+constexpr std::array<StatisticsMember, 5> rates{&IpvsStatistics::connection_rate, &IpvsStatistics::packet_rate_in,
+                                                &IpvsStatistics::packet_rate_out, &IpvsStatistics::byte_rate_in,
+                                                &IpvsStatistics::byte_rate_out};
 
 }  // namespace
 
 void IpvsFigures::refresh(base::Instant now, base::Duration services, base::Duration destinations) {
-  const bool anew = is_old(services_read_, now, services);
-  if (anew) {
+  const bool services_expired = is_old(services_read_, now, services);
+  if (services_expired) {
     read_services();
     services_read_ = now;
   }
   const bool together = destinations == base::Duration::zero();
-  if (together ? !anew : !is_old(destinations_read_, now, destinations)) return;
+  if (together ? !services_expired : !is_old(destinations_read_, now, destinations)) return;
   read_destinations();
   destinations_read_ = now;
 }
 
-// What cannot be read is shown as nothing counted.
+// Statistics that cannot be read are shown as zero.
 void IpvsFigures::read_services() {
   services_.clear();
   const auto reports = reader_.services();

@@ -1,8 +1,8 @@
-/// What IPVS has counted, not older than asked for.
+/// A cache of the IPVS statistics.
 ///
-/// Read from the kernel when it is looked at: costs nothing while nobody looks.
+/// The statistics are read from the kernel on demand, so the cache costs nothing without queries.
 ///
-/// Thread: SNMP's. Waits for the kernel, which answers at once.
+/// Thread: one, not the event loop. Blocks briefly on netlink.
 #pragma once
 
 #include <map>
@@ -30,10 +30,11 @@ class IpvsFigures {
  public:
   explicit IpvsFigures(netlink::IpvsReader reader) : reader_{std::move(reader)} {}
 
-  /// What is older is read anew; `destinations` 0: as old as the services'.
+  /// Reads the statistics again if they have reached the given ages. If `destinations` is 0, the destinations are read
+  /// whenever the services are.
   void refresh(base::Instant now, base::Duration services, base::Duration destinations);
 
-  /// The sum of all the service's entries; zeros for what the kernel does not have.
+  /// Returns the sum over all IPVS entries of the service. An entry that the kernel lacks counts as zero.
   netlink::IpvsStatistics of(const checkers::ServicePlan &service) const;
   DestinationFigures of(const checkers::ServicePlan &service, const netlink::IpvsDestination &destination) const;
 
@@ -48,17 +49,17 @@ class IpvsFigures {
   std::map<std::pair<netlink::IpvsServiceKey, netlink::IpvsDestinationKey>, DestinationFigures> destinations_;
 };
 
-/// The columns of what IPVS has counted, which services and servers have alike but
-/// in other places: the first of each series.
+/// The first column number of each series of statistics. The virtual server table and the real server table have the
+/// same series under different numbers.
 struct FigureColumns {
   std::uint32_t connections;
-  /// In and out; then bytes in and out.
+  /// Packets in and out, then bytes in and out.
   std::uint32_t packets;
-  /// Of connections, packets in and out, bytes in and out, each second.
+  /// The rates per second of connections, packets in and out, and bytes in and out.
   std::uint32_t rates;
-  /// Connections, packets in and out, with 64 bits.
+  /// The 64-bit counters of connections and of packets in and out.
   std::uint32_t wide_counts;
-  /// The rates again, the lower and the upper 32 bits of each.
+  /// The same rates, each split into its low and high 32 bits.
   std::uint32_t halved_rates;
 };
 

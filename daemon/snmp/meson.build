@@ -1,5 +1,5 @@
-# An AgentX subagent. Only the headers of net-snmp are needed: the library is loaded
-# when a configuration enables SNMP.
+# The AgentX subagent. The build needs only the headers of net-snmp: the library is loaded at run time if the
+# configuration enables SNMP.
 netsnmp = dependency('netsnmp-agent', required: get_option('snmp'), include_type: 'system')
 snmp_sources = netsnmp.found() ? ['snmp_agent.cpp', 'snmp_worker.cpp'] : ['snmp_absent.cpp']
 

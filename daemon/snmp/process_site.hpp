@@ -1,4 +1,4 @@
-/// What SNMP shows of any process of ours: KEEPALIVED-MIB, global. Pure.
+/// The `global` subtree of KEEPALIVED-MIB, which both the VRRP and the checker process can serve. Pure.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@
 
 namespace sempervivum::daemon {
 
-/// What stays until the next reload.
+/// The data that is constant until the next reload.
 struct ProcessSite {
   parser::Config config;
   /// "Keepalived v2.2.7 (...)"

@@ -1,4 +1,4 @@
-// VRRP-MIB (RFC 2787), of IPv4 instances of version 2, and VRRPv3-MIB (RFC 6527), of all.
+// VRRP-MIB (RFC 2787), which covers the VRRPv2 instances, and VRRPv3-MIB (RFC 6527), which covers all instances.
 
 #include "daemon/snmp/vrrp_view.hpp"
 
@@ -8,7 +8,7 @@ namespace {
 using enum SnmpType;
 using Reject = vrrp::RejectReason;
 
-/// initialize(1), backup(2), master(3); a fault is where an instance begins anew.
+/// initialize(1), backup(2), master(3). The RFCs have no fault state, so FAULT is shown as initialize.
 Cell rfc_state(const InstanceRow &row) {
   switch (row.status.state) {
     case vrrp::State::master: return 3;
@@ -41,10 +41,10 @@ Cell counter(const InstanceRow &row) {
   return cell(row.status.statistics.*Member);
 }
 
-/// How long the process has run its instances.
+/// The time since the process started its instances.
 Cell up_time(const InstanceRow &row) { return centiseconds(row.view.now - row.view.since); }
 
-/// All instances' packets of that kind.
+/// The number of packets that were rejected for this reason, summed over all instances.
 template <vrrp::RejectReason Reason>
 Cell all_rejected(const VrrpView &view) {
   std::uint64_t sum = 0;
@@ -61,7 +61,7 @@ Cell rfc_auth_type(const InstanceRow &row) {
   return row.plan.auth == vrrp::AuthType::none ? 1 : row.plan.auth == vrrp::AuthType::pass ? 2 : 3;
 }
 
-/// 0.0.0.0 while it is ourselves.
+/// The address is 0.0.0.0 while this node is master.
 Cell master_address(const InstanceRow &row) {
   return address_bytes(row.is_master() ? base::IpAddress::any(base::Family::ipv4) : row.master());
 }
@@ -108,7 +108,7 @@ constexpr auto router_columns = std::to_array<Column<VrrpView>>({
     {3, counter32, all_rejected<Reject::vrid>},
 });
 
-/// A row that is there, as RowStatus says it: active(1).
+/// The RowStatus of an existing row is always active(1).
 constexpr auto associated_columns = std::to_array<Column<bool>>({
     {2, integer, [](const auto &) { return 1; }},
 });

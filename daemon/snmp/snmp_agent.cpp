@@ -5,8 +5,8 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// For the last traps to get out.
-constexpr std::chrono::milliseconds patience{200};
+/// How long the destructor waits for the thread to send the last traps.
+constexpr std::chrono::milliseconds snmp_close_timeout{200};
 
 }  // namespace
 
@@ -30,7 +30,7 @@ SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings se
 
 SnmpAgent::~SnmpAgent() {
   channel_->tell(SnmpClose{});
-  thread_.ended_within(patience);
+  thread_.ended_within(snmp_close_timeout);
 }
 
 }  // namespace sempervivum::daemon

@@ -1,14 +1,13 @@
 /// An AgentX subagent (RFC 2741) through net-snmp (keywords enable_snmp_*, snmp_socket,
 /// enable_traps; option -A).
 ///
-/// All talk with the master agent is in a thread of its own. What it shows it asks the
-/// loop for, at most once a second while somebody reads, and once more after each trap;
-/// the loop answers with a page: values to fill tables from, which the thread does. A
-/// master agent that is not there is tried again every few seconds.
+/// A separate thread does all communication with the master agent. To answer requests it asks the event loop for a
+/// snapshot of the status (`SnmpPage`), from which it fills the tables. It asks at most once a second, and again after
+/// a trap or a SET. If the master agent is unavailable, it retries every 5 seconds.
 ///
-/// net-snmp is one to a process: so is this.
+/// net-snmp has global state, so a process can run only one agent at a time.
 ///
-/// Thread: the loop's. Never blocks, but at the end for a moment, for the last traps.
+/// Thread: the event loop. Only the destructor blocks, briefly, so that the last traps are sent.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -28,13 +27,13 @@
 
 namespace sempervivum::daemon {
 
-/// What is to be shown, as far as it is known beforehand.
+/// The static layout of the OID tree that is served.
 struct SnmpTree {
-  /// Registered with the master agent.
+  /// The subtrees to register with the master agent.
   std::vector<Oid> roots;
-  /// In order, none within another.
+  /// The roots of the tables, in OID order. No table is nested in another.
   std::vector<Oid> tables;
-  /// Columns of whole numbers from 0 that managers may set.
+  /// The columns that managers may set, to a non-negative integer.
   std::vector<Oid> writable;
 
   bool operator==(const SnmpTree &) const = default;
@@ -48,52 +47,53 @@ struct SnmpSettings {
   bool operator==(const SnmpSettings &) const = default;
 };
 
-/// Fills the table at that place. Called in the thread, any number of times.
+/// A snapshot of the status: fills the table with this index. The SNMP thread may call it any number of times.
 using SnmpPage = std::function<void(std::size_t table, SnmpRows &rows)>;
 
-/// A notification: which one, and the values it carries.
+/// A notification: its OID and its variable bindings.
 struct SnmpTrap {
   Oid kind;
   std::vector<std::pair<Oid, SnmpValue>> values;
 };
 
-/// What a manager has set; its row was there a moment ago.
+/// Applies a SET request. The row existed when the request was validated, but may be gone by now.
 using SnmpSet = std::function<void(const Oid &name, std::int32_t value)>;
 
-/// Traps that are put together in the thread.
+/// Builds traps. It is called in the SNMP thread.
 using SnmpTraps = std::function<std::vector<SnmpTrap>()>;
 
-/// What the loop and the thread of SNMP share: messages one way, calls the other.
+/// Stops the SNMP thread.
 struct SnmpClose {};
 using SnmpNews = std::variant<SnmpPage, SnmpTraps, SnmpClose>;
 
+/// State shared by the event loop and the SNMP thread.
 struct SnmpChannel {
   explicit SnmpChannel(SnmpSettings what) : settings{std::move(what)} {}
 
-  /// For the loop to call: there may be nobody to hear it.
+  /// Called by the event loop. Drops the message if the thread did not start.
   void tell(SnmpNews news) {
     if (served) message_queue.put(std::move(news));
   }
 
   const SnmpSettings settings;
   event::MessageQueue<SnmpNews> message_queue;
-  /// By a thread; the loop's own to know.
+  /// Whether the thread has started. Only the event loop uses this member.
   bool served = false;
-  // For the thread to call; they hand their work to the loop.
-  /// The page comes by the message queue.
+  // The thread calls these functions, which post their work to the event loop.
+  /// Requests a snapshot, which arrives through the message queue.
   std::function<void()> ask_page;
   std::function<void(base::Severity severity, const std::string &line)> say;
   SnmpSet set;
 };
 
-/// The thread's whole life: until SnmpClose.
+/// The thread's main function. Returns when it receives SnmpClose.
 void serve_snmp(SnmpChannel &channel);
 
 class SnmpAgent {
  public:
-  /// What is called in the loop.
+  /// Callbacks that run on the event loop.
   struct Handlers {
-    /// Makes a page.
+    /// Takes a snapshot of the status.
     std::function<SnmpPage()> take;
     /// May be empty if nothing is writable.
     SnmpSet set;

@@ -1,8 +1,8 @@
-/// The functions of net-snmp's agent library that are used, without netsnmp_ in front.
+/// The functions of net-snmp's agent library that we use, loaded at run time and named without the prefix netsnmp_.
 #pragma once
 
 #include <net-snmp/net-snmp-config.h>
-// Its order matters: the agent's headers need the library's.
+// The order matters: the agent's headers need those of the library.
 #include <net-snmp/net-snmp-includes.h>
 //
 #include <net-snmp/agent/net-snmp-agent-includes.h>

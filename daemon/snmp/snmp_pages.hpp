@@ -1,4 +1,4 @@
-/// The tree as it was a moment ago, filled table by table as it is read. Pure.
+/// Looks up OIDs in the latest snapshot. Each table is filled when it is first read. Pure.
 #pragma once
 
 #include <optional>
@@ -12,13 +12,13 @@ class SnmpPages {
  public:
   explicit SnmpPages(std::vector<Oid> tables) : tables_{std::move(tables)}, rows_(tables_.size()) {}
 
-  /// Replaces what was there.
+  /// Replaces the snapshot and discards the filled tables.
   void turn(SnmpPage page);
 
   using Found = const SnmpRows::value_type *;
-  /// Null if there is none.
+  /// Returns null if the object does not exist.
   Found find(const Oid &name);
-  /// The first behind `name`, below `root`.
+  /// Returns the first object after `name` in the subtree `root`, or null.
   Found next(const Oid &name, const Oid &root);
 
  private:
@@ -26,7 +26,7 @@ class SnmpPages {
 
   std::vector<Oid> tables_;
   SnmpPage page_;
-  /// What has been read of the page.
+  /// The tables that have been filled from the current snapshot.
   std::vector<std::optional<SnmpRows>> rows_;
 };
 

@@ -1,4 +1,4 @@
-/// Values of SNMP as plain data: object identifiers, cells, rows. Pure.
+/// SNMP values as plain data: object identifiers, cells and rows. Pure.
 #pragma once
 
 #include <array>
@@ -20,14 +20,14 @@ namespace sempervivum::daemon {
 
 using Oid = std::vector<std::uint32_t>;
 
-/// "1.3.6.1" as numbers.
+/// Parses an OID such as "1.3.6.1".
 Oid oid(std::string_view dotted);
-/// One below the other.
+/// Appends `right` to `left`.
 Oid operator+(Oid left, const Oid &right);
 
 enum class SnmpType : std::uint8_t { integer, gauge, counter32, counter64, ticks, octets, address, object };
 
-/// What a getter says: a number, bytes, or that there is no such thing in this row.
+/// The value of a column in one row: a number, an octet string, or nothing if the row lacks this column.
 using Cell = std::optional<std::variant<std::int64_t, std::string>>;
 
 struct SnmpValue {
@@ -39,20 +39,20 @@ struct SnmpValue {
 
 inline SnmpValue snmp_integer(std::int64_t value) { return {SnmpType::integer, value}; }
 
-/// A part of the tree, in its order.
+/// The objects of a subtree, in OID order.
 using SnmpRows = std::map<Oid, SnmpValue>;
 
-// What MIBs say of things.
+// Conversions to MIB values.
 
-/// TruthValue, and what keepalived's MIB calls enabled and disabled.
+/// TruthValue: true(1), false(2). KEEPALIVED-MIB uses the same numbers for enabled and disabled.
 constexpr std::int64_t truth(bool value) { return value ? 1 : 2; }
 /// InetAddressType: ipv4(1), ipv6(2).
 std::int64_t address_type(base::Family family);
 /// InetAddress: 4 or 16 bytes.
 std::string address_bytes(const base::IpAddress &address);
-/// Null: there is none.
+/// Returns the command line as the dumps print it, or an empty cell for a null pointer.
 Cell command_words(const base::Command *command);
-/// A number, bytes, or one of these: a truth, a family, an address; nothing of an optional value that is missing.
+/// Converts a number, string, bool, address family or address to a cell. An empty optional gives an empty cell.
 template <class Value>
 Cell cell(Value value) {
   if constexpr (std::is_same_v<Value, Cell>)
@@ -71,7 +71,7 @@ Cell cell(Value value) {
     return static_cast<std::int64_t>(value);
 }
 
-/// The same, but nothing of 0 and of an empty text.
+/// Like cell(), but 0 and an empty string give an empty cell.
 template <class Value>
 Cell if_any(const Value &value) {
   return value == Value{} ? Cell{} : cell(value);
@@ -82,7 +82,7 @@ Cell only_if(bool there, const Value &value) {
   return there ? cell(value) : Cell{};
 }
 
-/// A member of what may be missing.
+/// Converts a member of an optional struct. The cell is empty if the struct is absent.
 template <class Whole, class Member>
 Cell part(const std::optional<Whole> &whole, Member Whole::*member) {
   return whole ? cell((*whole).*member) : Cell{};
@@ -92,11 +92,11 @@ std::int64_t seconds(base::Duration duration);
 std::int64_t microseconds(base::Duration duration);
 std::int64_t centiseconds(base::Duration duration);
 
-// Tables of a MIB as declarations: column, type, getter.
+// A MIB table is declared as a list of columns, each with its number, type and getter.
 
 template <class Row>
 struct Column {
-  /// `getter` is a lambda; what it says of a row becomes a cell().
+  /// The getter is a lambda without captures. cell() converts its result.
   template <class Getter>
     requires std::is_class_v<Getter>
   constexpr Column(std::uint32_t its_number, SnmpType its_type, Getter)
@@ -109,7 +109,7 @@ struct Column {
   Cell (*get)(const Row &row);
 };
 
-/// Writes a row, which is at ENTRY.COLUMN.INDEX.
+/// Writes the cells of a row to the OIDs ENTRY.COLUMN.INDEX.
 template <class Row, std::size_t Count>
 void put_row(SnmpRows &rows, const Oid &entry, const std::array<Column<Row>, Count> &columns, const Oid &index,
              const Row &row) {
@@ -117,7 +117,7 @@ void put_row(SnmpRows &rows, const Oid &entry, const std::array<Column<Row>, Cou
     if (auto cell = column.get(row)) rows[entry + Oid{column.number} + index] = {column.type, std::move(*cell)};
 }
 
-/// A part of the tree, which fills itself from what there is to show.
+/// A subtree, and the function that fills it from a view of the process.
 template <class View>
 struct SnmpTable {
   Oid root;

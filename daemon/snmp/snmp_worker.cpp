@@ -13,12 +13,12 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr auto application = "keepalived";
-/// How often a master agent that is not there is tried, and one that is there asked whether it lives.
+/// The interval of AgentX pings, and of attempts to reconnect to the master agent.
 constexpr int ping_seconds = 5;
-constexpr std::chrono::seconds page_lasts{1};
-constexpr std::chrono::milliseconds page_patience{2000};
-/// So that net-snmp's own timers run.
-constexpr timeval longest_wait{1, 0};
+constexpr std::chrono::seconds max_snapshot_age{1};
+constexpr std::chrono::milliseconds snapshot_timeout{2000};
+/// Limits each select, so that the timers of net-snmp run.
+constexpr timeval max_select_wait{1, 0};
 
 const Oid trap_oid{1, 3, 6, 1, 6, 3, 1, 1, 4, 1, 0};
 
@@ -42,10 +42,10 @@ u_char asn_type(SnmpType type) {
   return ASN_OBJECT_ID;
 }
 
-/// net-snmp's forms of a number, for as long as it takes to copy one.
-class NumberForms {
+/// Holds a number in net-snmp's representation until the library has copied it.
+class EncodedNumber {
  public:
-  NumberForms(SnmpType type, std::int64_t number)
+  EncodedNumber(SnmpType type, std::int64_t number)
       : type_{type},
         number_{static_cast<long>(type == SnmpType::integer ? number : number & 0xffffffff)},
         wide_{static_cast<u_long>(static_cast<std::uint64_t>(number) >> 32), static_cast<u_long>(number & 0xffffffff)} {
@@ -65,24 +65,24 @@ class NumberForms {
 std::vector<::oid> library_oid(const Oid &name) { return {name.begin(), name.end()}; }
 Oid own_oid(const ::oid *name, std::size_t length) { return {name, name + length}; }
 
-/// Calls use(Bytes) with the value as net-snmp wants it.
+/// Calls use(Bytes) with the value in net-snmp's representation.
 template <class Use>
 void with_bytes(const SnmpValue &value, Use use) {
   if (const auto *text = std::get_if<std::string>(&value.value))
     return use(Bytes{asn_type(value.type), text->data(), text->size()});
-  const NumberForms forms{value.type, std::get<std::int64_t>(value.value)};
-  use(forms.bytes());
+  const EncodedNumber encoded{value.type, std::get<std::int64_t>(value.value)};
+  use(encoded.bytes());
 }
 
 }  // namespace
 
-// net-snmp is one to a process: a predecessor, from before a reload, ends first.
+// net-snmp has global state, so the thread of the agent from before a reload must finish first.
 void serve_snmp(SnmpChannel &channel) {
   static std::mutex one_at_a_time;
   const std::lock_guard lock{one_at_a_time};
   const SnmpLibrary library;
   if (!library.file.complete())
-    return channel.say(base::Severity::error, fmt::format("SNMP: there is no {}", SnmpLibrary::file_name));
+    return channel.say(base::Severity::error, fmt::format("SNMP: cannot load {}", SnmpLibrary::file_name));
   SnmpWorker{library, channel}.run();
 }
 
@@ -96,7 +96,7 @@ SnmpWorker::~SnmpWorker() { library_.large_fd_set_cleanup(&descriptors_); }
 void SnmpWorker::run() {
   begin();
   while (!closing_) serve();
-  // The library frees what callbacks that it still has were registered with.
+  // Unregister first: snmp_shutdown() frees the argument of every registered callback, which here is `this`.
   library_.unregister_callback(SNMP_CALLBACK_LIBRARY, SNMP_CALLBACK_LOGGING, on_log, this, 1);
   library_.snmp_shutdown(application);
 }
@@ -117,7 +117,7 @@ void SnmpWorker::begin() {
   library_.init_snmp(application);
 }
 
-// Without a handler of its own net-snmp writes to standard error.
+// Without a log handler, net-snmp writes to standard error.
 void SnmpWorker::take_log() {
   library_.disable_log();
   library_.register_callback(SNMP_CALLBACK_LIBRARY, SNMP_CALLBACK_LOGGING, on_log, this);
@@ -125,8 +125,8 @@ void SnmpWorker::take_log() {
 }
 
 int SnmpWorker::on_log(int, int, void *message, void *worker) {
-  const auto &told = *static_cast<const snmp_log_message *>(message);
-  static_cast<SnmpWorker *>(worker)->say(told.priority, told.msg);
+  const auto &entry = *static_cast<const snmp_log_message *>(message);
+  static_cast<SnmpWorker *>(worker)->say(entry.priority, entry.msg);
   return SNMP_ERR_NOERROR;
 }
 
@@ -155,7 +155,7 @@ void SnmpWorker::register_trees() {
 void SnmpWorker::serve() {
   int count = 0;
   int block = 0;
-  timeval left = longest_wait;
+  timeval left = max_select_wait;
   library_.large_fd_set_cleanup(&descriptors_);
   library_.large_fd_set_init(&descriptors_, FD_SETSIZE);
   library_.snmp_select_info2(&count, &descriptors_, &left, &block);
@@ -171,7 +171,7 @@ void SnmpWorker::serve() {
   take_news();
 }
 
-// News.
+// Messages from the event loop.
 
 void SnmpWorker::take_news() {
   for (auto &news : channel_.message_queue.take()) std::visit([this](auto &one) { take(std::move(one)); }, news);
@@ -204,16 +204,16 @@ void SnmpWorker::send(const SnmpTrap &trap) {
 // Requests.
 
 void SnmpWorker::refresh() {
-  if (base::Clock::now() - turned_ < page_lasts) return;
+  if (base::Clock::now() - turned_ < max_snapshot_age) return;
   const auto before = turned_;
   channel_.ask_page();
-  const auto end = base::Clock::now() + page_patience;
+  const auto end = base::Clock::now() + snapshot_timeout;
   while (turned_ == before && !closing_ && base::Clock::now() < end) wait_for_page();
 }
 
 void SnmpWorker::wait_for_page() {
   pollfd source{channel_.message_queue.descriptor().number(), POLLIN, 0};
-  poll(&source, 1, static_cast<int>(page_patience.count()));
+  poll(&source, 1, static_cast<int>(snapshot_timeout.count()));
   take_news();
 }
 
@@ -234,7 +234,7 @@ int SnmpWorker::on_request(netsnmp_mib_handler *, netsnmp_handler_registration *
   return SNMP_ERR_NOERROR;
 }
 
-// Checked first, all of a request; then done, which cannot fail.
+// RESERVE1 validates all variables of a SET request. COMMIT then applies them and cannot fail.
 int SnmpWorker::step(int mode, netsnmp_request_info *request) {
   const auto &variable = *request->requestvb;
   if (mode == MODE_SET_RESERVE1) return check(variable);

@@ -1,6 +1,6 @@
-/// The thread's side of SNMP: the subagent's session, requests and traps.
+/// The subagent's AgentX session: answers requests and sends traps.
 ///
-/// Thread: SNMP's own. May wait for the master agent, and for the loop.
+/// Thread: the SNMP thread. May block on the master agent and on the event loop.
 #pragma once
 
 #include <string>
@@ -19,14 +19,14 @@ class SnmpWorker {
   SnmpWorker &operator=(const SnmpWorker &) = delete;
   ~SnmpWorker();
 
-  /// Until it is told to close.
+  /// Returns when it receives SnmpClose.
   void run();
 
  private:
   void begin();
   void take_log();
   void register_trees();
-  /// Waits for the master agent and for news, and serves what comes.
+  /// Waits for a request from the master agent or a message from the event loop, and handles it.
   void serve();
   void take_news();
   void take(SnmpPage page);
@@ -34,10 +34,10 @@ class SnmpWorker {
   void take(SnmpClose) { closing_ = true; }
   void send(const SnmpTrap &trap);
 
-  /// Sees to it that the page is of this moment, or nearly.
+  /// Fetches a new snapshot if the current one is stale. Keeps the old one if the event loop does not answer in time.
   void refresh();
   void wait_for_page();
-  /// One step of a set request; an SNMP_ERR_ code.
+  /// Executes one phase of a SET request. Returns an SNMP_ERR_ code.
   int step(int mode, netsnmp_request_info *request);
   int check(const netsnmp_variable_list &variable);
   void answer(netsnmp_agent_request_info *about, netsnmp_request_info *request, const Oid &root);
@@ -52,13 +52,13 @@ class SnmpWorker {
   const SnmpLibrary &library_;
   SnmpChannel &channel_;
   SnmpPages pages_;
-  /// When the page was turned; the epoch: it is out of date.
+  /// When the snapshot arrived. The epoch marks it as stale.
   base::Instant turned_{};
   netsnmp_large_fd_set descriptors_{};
   bool closing_ = false;
-  /// While net-snmp looks for the texts of MIBs, which an agent does without.
+  /// Suppresses log lines while net-snmp searches for MIB files, which an agent does not need.
   bool deaf_ = false;
-  /// What net-snmp said last, so that it is said once.
+  /// The last log line of net-snmp, kept to suppress repetitions.
   std::string said_;
 };
 

@@ -35,12 +35,12 @@ constexpr auto sync_group_columns = std::to_array<Column<GroupRow>>({
 });
 
 void fill_sync_groups(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &plan : view.site->plan.groups) {
     const auto state = view.status.groups.find(plan.name);
     const auto &given = view.site->config.sync_groups;
     const auto at = std::ranges::find(given, plan.name, &parser::SyncGroup::name);
-    put_row(rows, root, sync_group_columns, {++place},
+    put_row(rows, root, sync_group_columns, {++row_index},
             GroupRow{plan, state == view.status.groups.end() ? vrrp::State::init : state->second,
                      at != given.end() && at->sync_group_tracking_weight});
   }
@@ -51,12 +51,12 @@ constexpr auto sync_member_columns = std::to_array<Column<std::string>>({
 });
 
 void fill_sync_members(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &group : view.site->plan.groups) {
-    ++place;
+    ++row_index;
     std::uint32_t number = 0;
     for (const auto member : group.members)
-      put_row(rows, root, sync_member_columns, {place, ++number}, view.site->plan.instances[member].name);
+      put_row(rows, root, sync_member_columns, {row_index, ++number}, view.site->plan.instances[member].name);
   }
 }
 
@@ -76,7 +76,7 @@ Cell auth_type(const InstanceRow &row) {
   return row.plan.auth == vrrp::AuthType::none ? 0 : row.plan.auth == vrrp::AuthType::pass ? 1 : 2;
 }
 
-/// 0 where the version knows no such thing.
+/// The value is 0 for VRRPv2, which has no accept mode.
 Cell accept(const InstanceRow &row) {
   return row.plan.router.version == vrrp::Version::v2 ? 0 : truth(!row.given.no_accept);
 }
@@ -124,8 +124,9 @@ constexpr auto instance_columns = std::to_array<Column<InstanceRow>>({
 });
 
 void fill_instances(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  for_each_instance(
-      view, [&](const InstanceRow &row, std::uint32_t place) { put_row(rows, root, instance_columns, {place}, row); });
+  for_each_instance(view, [&](const InstanceRow &row, std::uint32_t row_index) {
+    put_row(rows, root, instance_columns, {row_index}, row);
+  });
 }
 
 // Addresses.
@@ -162,12 +163,12 @@ constexpr auto address_columns = std::to_array<Column<AddressRow>>({
 });
 
 void fill_addresses(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  for_each_instance(view, [&](const InstanceRow &row, std::uint32_t place) {
+  for_each_instance(view, [&](const InstanceRow &row, std::uint32_t row_index) {
     std::uint32_t number = 0;
     for (const auto &address : row.plan.addresses)
-      put_row(rows, root, address_columns, {place, ++number}, AddressRow{address, row, true});
+      put_row(rows, root, address_columns, {row_index, ++number}, AddressRow{address, row, true});
     for (const auto &address : row.plan.excluded)
-      put_row(rows, root, address_columns, {place, ++number}, AddressRow{address, row, false});
+      put_row(rows, root, address_columns, {row_index, ++number}, AddressRow{address, row, false});
   });
 }
 

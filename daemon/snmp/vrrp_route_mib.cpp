@@ -17,8 +17,8 @@ struct RouteRow {
   const InstanceRow &instance;
 
   const netlink::Route &route() const { return planned.route; }
-  bool is_shared() const { return route().hops.size() > 1; }
-  /// The only way, if there is just one.
+  bool is_multipath() const { return route().hops.size() > 1; }
+  /// Returns the next hop, or null unless the route has exactly one.
   const netlink::NextHop *hop() const { return route().hops.size() == 1 ? &route().hops.front() : nullptr; }
   std::string interface() const {
     return hop() == nullptr || planned.interfaces.empty() ? std::string{} : planned.interfaces.front();
@@ -29,7 +29,7 @@ struct RouteRow {
 /// prohibit(8), throw(9), nat(10), xresolve(11)
 Cell route_type(const RouteRow &row) {
   switch (row.route().type) {
-    case netlink::RouteType::unicast: return row.is_shared() ? 2 : 1;
+    case netlink::RouteType::unicast: return row.is_multipath() ? 2 : 1;
     case netlink::RouteType::local: return 1;
     case netlink::RouteType::blackhole: return 3;
     case netlink::RouteType::anycast: return 4;
@@ -56,7 +56,7 @@ Cell metric(const RouteRow &row) {
   return if_any(row.route().metrics.get(Which));
 }
 
-/// Said only where there is a value.
+/// The lock is shown only if the metric is set.
 template <Metric Which>
 Cell metric_lock(const RouteRow &row) {
   const auto &metrics = row.route().metrics;
@@ -113,14 +113,14 @@ constexpr auto route_columns = std::to_array<Column<RouteRow>>({
 });
 
 void fill_routes(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  for_each_instance(view, [&](const InstanceRow &instance, std::uint32_t place) {
+  for_each_instance(view, [&](const InstanceRow &instance, std::uint32_t instance_index) {
     std::uint32_t number = 0;
     for (const auto &route : instance.plan.routes)
-      put_row(rows, root, route_columns, {place, ++number}, RouteRow{route, instance});
+      put_row(rows, root, route_columns, {instance_index, ++number}, RouteRow{route, instance});
   });
 }
 
-// Next hops, of routes that have several.
+// The next hops of multipath routes.
 
 struct HopRow {
   const netlink::NextHop &hop;
@@ -149,12 +149,12 @@ void put_hops(SnmpRows &rows, const Oid &root, const Oid &index, const RouteRow 
 }
 
 void fill_hops(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  for_each_instance(view, [&](const InstanceRow &instance, std::uint32_t place) {
+  for_each_instance(view, [&](const InstanceRow &instance, std::uint32_t instance_index) {
     std::uint32_t number = 0;
     for (const auto &route : instance.plan.routes) {
       const RouteRow row{route, instance};
       ++number;
-      if (row.is_shared()) put_hops(rows, root, {place, number}, row);
+      if (row.is_multipath()) put_hops(rows, root, {instance_index, number}, row);
     }
   });
 }
@@ -163,9 +163,9 @@ void fill_hops(const VrrpView &view, const Oid &root, SnmpRows &rows) {
 
 struct RuleRow {
   const netlink::Rule &rule;
-  bool held;
+  bool installed;
 
-  /// keepalived's first columns know but one address.
+  /// The first columns of KEEPALIVED-MIB hold only one address: the source, or else the destination.
   const std::optional<Prefix> &address() const { return rule.source ? rule.source : rule.destination; }
   bool looks_up() const { return rule.action == netlink::RuleAction::lookup; }
 };
@@ -183,7 +183,7 @@ constexpr auto rule_columns = std::to_array<Column<RuleRow>>({
     {4, octets, [](const auto &row) { return part(row.address(), &Prefix::address); }},
     {5, gauge, [](const auto &row) { return part(row.address(), &Prefix::length); }},
     {6, gauge, table},
-    {7, integer, [](const auto &row) { return row.held; }},
+    {7, integer, [](const auto &row) { return row.installed; }},
     {8, integer, [](const auto &row) { return row.rule.inverted; }},
     {9, integer, [](const auto &row) { return family_of(row.rule.destination); }},
     {10, octets, [](const auto &row) { return part(row.rule.destination, &Prefix::address); }},
@@ -215,10 +215,10 @@ constexpr auto rule_columns = std::to_array<Column<RuleRow>>({
 });
 
 void fill_rules(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  for_each_instance(view, [&](const InstanceRow &instance, std::uint32_t place) {
+  for_each_instance(view, [&](const InstanceRow &instance, std::uint32_t instance_index) {
     std::uint32_t number = 0;
     for (const auto &planned : instance.plan.rules)
-      put_row(rows, root, rule_columns, {place, ++number}, RuleRow{planned.rule, instance.is_master()});
+      put_row(rows, root, rule_columns, {instance_index, ++number}, RuleRow{planned.rule, instance.is_master()});
   });
 }
 

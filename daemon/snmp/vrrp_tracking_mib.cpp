@@ -10,8 +10,8 @@ using enum SnmpType;
 using parser::Track;
 using parser::Weight;
 
-// Who tracks what: the same four columns for every kind, but that interfaces are
-// known by their number in the kernel's place and tell their name one column earlier.
+// The tables of track_* entries. All have the same four columns, except that the interface tables have no index column,
+// so their other columns come one earlier. They are indexed by position, where the MIB has ifIndex.
 
 struct TrackRow {
   const Track &track;
@@ -29,52 +29,55 @@ constexpr auto track_interface_columns = std::to_array<Column<TrackRow>>({
     {3, integer, [](const auto &row) { return row.weight.reverse; }},
 });
 
-/// The object's own weight, which a line that names none has.
+/// Returns the tracker's own weight, which applies to an entry that sets none.
 template <class Objects>
-Weight usual_weight(const Objects &objects, const std::string &name) {
+Weight default_track_weight(const Objects &objects, const std::string &name) {
   const auto at = std::ranges::find_if(objects, [&](const auto &object) { return object.name == name; });
   return at == objects.end() ? Weight{} : at->weight;
 }
 
-Weight usual_weight(const std::vector<parser::TrackFile> &files, const std::string &name) {
+Weight default_track_weight(const std::vector<parser::TrackFile> &files, const std::string &name) {
   const auto at = std::ranges::find(files, name, &parser::TrackFile::name);
   return at == files.end() ? Weight{1} : at->weight.value_or(Weight{1});
 }
 
-/// The row of one line, at the place of its owner.
-template <class Columns, class Usual>
+/// Writes one row for each entry. `owner` is the index of the instance or sync group.
+template <class Columns, class DefaultWeight>
 void put_tracks(SnmpRows &rows, const Oid &root, const Columns &columns, std::uint32_t owner,
-                const std::vector<Track> &tracks, Usual usual) {
+                const std::vector<Track> &tracks, DefaultWeight default_weight) {
   std::uint32_t number = 0;
   for (const auto &track : tracks)
-    put_row(rows, root, columns, {owner, ++number}, TrackRow{track, track.weight ? *track.weight : usual(track.name)});
+    put_row(rows, root, columns, {owner, ++number},
+            TrackRow{track, track.weight ? *track.weight : default_weight(track.name)});
 }
 
 const auto no_weight = [](const std::string &) { return Weight{}; };
 
-/// Calls visit(owner, place) for every instance as it is configured.
+/// Calls visit(owner, index) with the configuration of every instance.
 template <class Visit>
 void for_each_given(const VrrpView &view, Visit visit) {
-  for_each_instance(view, [&](const InstanceRow &row, std::uint32_t place) { visit(row.given, place); });
+  for_each_instance(view, [&](const InstanceRow &row, std::uint32_t row_index) { visit(row.given, row_index); });
 }
 
 template <class Visit>
 void for_each_group(const VrrpView &view, Visit visit) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &group : view.site->plan.groups) {
     const auto &given = view.site->config.sync_groups;
     const auto at = std::ranges::find(given, group.name, &parser::SyncGroup::name);
-    ++place;
-    if (at != given.end()) visit(*at, place);
+    ++row_index;
+    if (at != given.end()) visit(*at, row_index);
   }
 }
 
-/// The tables of one kind of object, for instances or for groups.
+/// Fills the table of one kind of tracker, for instances or for sync groups.
 template <auto Visitor, class Owner, std::vector<Track> Owner::*List, auto Objects>
 void fill_tracks(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  const auto usual = [&](const std::string &name) { return usual_weight(view.site->config.*Objects, name); };
-  Visitor(view, [&](const Owner &owner, std::uint32_t place) {
-    put_tracks(rows, root, track_columns, place, owner.*List, usual);
+  const auto default_weight = [&](const std::string &name) {
+    return default_track_weight(view.site->config.*Objects, name);
+  };
+  Visitor(view, [&](const Owner &owner, std::uint32_t row_index) {
+    put_tracks(rows, root, track_columns, row_index, owner.*List, default_weight);
   });
 }
 
@@ -83,12 +86,12 @@ constexpr auto groups = [](const VrrpView &view, auto visit) { for_each_group(vi
 
 template <auto Visitor, class Owner>
 void fill_interfaces(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  Visitor(view, [&](const Owner &owner, std::uint32_t place) {
-    put_tracks(rows, root, track_interface_columns, place, owner.track_interface, no_weight);
+  Visitor(view, [&](const Owner &owner, std::uint32_t row_index) {
+    put_tracks(rows, root, track_interface_columns, row_index, owner.track_interface, no_weight);
   });
 }
 
-// The objects.
+// The trackers.
 
 struct ScriptRow {
   const vrrp::ScriptPlan &plan;
@@ -119,12 +122,12 @@ constexpr auto script_columns = std::to_array<Column<ScriptRow>>({
 });
 
 void fill_scripts(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &plan : view.site->plan.scripts) {
     const auto status = view.status.scripts.find(plan.name);
     const auto verdict = status == view.status.scripts.end() ? vrrp::Verdict::unknown : status->second.verdict;
-    put_row(rows, root, script_columns, {++place},
-            ScriptRow{plan, usual_weight(view.site->config.scripts, plan.name), verdict});
+    put_row(rows, root, script_columns, {++row_index},
+            ScriptRow{plan, default_track_weight(view.site->config.scripts, plan.name), verdict});
   }
 }
 
@@ -143,10 +146,10 @@ constexpr auto file_columns = std::to_array<Column<FileRow>>({
 });
 
 void fill_files(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &file : view.site->config.track_files) {
     const auto status = view.status.files.find(file.name);
-    put_row(rows, root, file_columns, {++place},
+    put_row(rows, root, file_columns, {++row_index},
             FileRow{file, file.weight.value_or(Weight{1}), status == view.status.files.end() ? 0 : status->second});
   }
 }
@@ -177,7 +180,7 @@ Cell parameter_match(const ProcessRow &row) {
   return 3;
 }
 
-Cell most(const ProcessRow &row) {
+Cell process_quorum_max(const ProcessRow &row) {
   return row.plan.most == std::numeric_limits<unsigned>::max() ? std::int64_t{-1} : std::int64_t{row.plan.most};
 }
 
@@ -189,7 +192,7 @@ constexpr auto process_columns = std::to_array<Column<ProcessRow>>({
     {6, integer, [](const auto &row) { return row.weight.value; }},
     {7, integer, [](const auto &row) { return row.weight.reverse; }},
     {8, gauge, [](const auto &row) { return row.plan.least; }},
-    {9, integer, most},
+    {9, integer, process_quorum_max},
     {10, gauge, [](const auto &row) { return microseconds(row.plan.fork_delay); }},
     {11, gauge, [](const auto &row) { return microseconds(row.plan.terminate_delay); }},
     {12, integer, [](const auto &row) { return row.plan.full_command; }},
@@ -198,11 +201,11 @@ constexpr auto process_columns = std::to_array<Column<ProcessRow>>({
 });
 
 void fill_processes(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &plan : view.site->plan.trackers.processes) {
     const auto status = view.status.processes.find(plan.name);
-    put_row(rows, root, process_columns, {++place},
-            ProcessRow{plan, usual_weight(view.site->config.track_processes, plan.name),
+    put_row(rows, root, process_columns, {++row_index},
+            ProcessRow{plan, default_track_weight(view.site->config.track_processes, plan.name),
                        status == view.status.processes.end() ? vrrp::ProcessStatus{} : status->second});
   }
 }
@@ -220,11 +223,11 @@ constexpr auto session_columns = std::to_array<Column<SessionRow>>({
 });
 
 void fill_sessions(const VrrpView &view, const Oid &root, SnmpRows &rows) {
-  std::uint32_t place = 0;
+  std::uint32_t row_index = 0;
   for (const auto &session : view.site->config.bfd_instances) {
     const auto status = view.status.sessions.find(session.name);
     if (status != view.status.sessions.end())
-      put_row(rows, root, session_columns, {++place}, SessionRow{session, status->second});
+      put_row(rows, root, session_columns, {++row_index}, SessionRow{session, status->second});
   }
 }
 

@@ -7,7 +7,7 @@ namespace {
 
 SnmpValue text(const std::string &words) { return {SnmpType::octets, words}; }
 
-/// VrrpState; nothing: no change of state.
+/// Returns the VrrpState after the event, or nothing if the event is not a state change.
 std::optional<std::int64_t> state_after(vrrp::Event event) {
   switch (event) {
     case vrrp::Event::backup: return 1;

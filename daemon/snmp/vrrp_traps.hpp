@@ -1,4 +1,4 @@
-/// What managers are told of an instance's or a group's change, by which MIB. Pure.
+/// The traps of each MIB for a state change of an instance or a sync group. Pure.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace sempervivum::daemon {
 
-/// Whose MIBs are served.
+/// The MIBs that are enabled.
 struct VrrpMibs {
   bool keepalived = false;
   bool rfc2787 = false;
@@ -22,9 +22,9 @@ struct VrrpMibs {
   bool any() const { return keepalived || rfc2787 || rfc6527; }
 };
 
-/// A new master, as the RFCs have it.
+/// The data of the "new master" traps of RFC 2787 and RFC 6527.
 struct NewMaster {
-  /// Its number is looked up when the trap is sent.
+  /// The interface name. Its index is looked up when the trap is sent.
   std::string interface;
   base::Vrid vrid;
   bool version2 = false;
@@ -42,7 +42,7 @@ struct VrrpChange {
   std::optional<NewMaster> master;
 };
 
-/// `link`: the number of the new master's interface.
+/// `link` is the index of the new master's interface.
 std::vector<SnmpTrap> traps_of(const VrrpChange &change, const VrrpMibs &mibs, std::uint32_t link);
 
 }  // namespace sempervivum::daemon

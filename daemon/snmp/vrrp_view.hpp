@@ -1,7 +1,7 @@
-/// What the VRRP process shows to SNMP, and the tables that show it.
+/// The data and the MIB tables that the VRRP process serves over SNMP.
 ///
-/// Numbers, types and meanings are those of KEEPALIVED-MIB as keepalived 2.2.7 serves
-/// it, of VRRP-MIB (RFC 2787) and of VRRPv3-MIB (RFC 6527). Pure.
+/// OIDs, types and meanings follow KEEPALIVED-MIB as keepalived 2.2.7 serves it, VRRP-MIB (RFC 2787) and VRRPv3-MIB
+/// (RFC 6527). Pure.
 #pragma once
 
 #include <memory>
@@ -16,7 +16,7 @@
 
 namespace sempervivum::daemon {
 
-/// What stays until the next reload.
+/// The data that is constant until the next reload.
 struct VrrpSite : ProcessSite {
   vrrp::Plan plan;
 };
@@ -31,7 +31,7 @@ struct VrrpView {
 
 using VrrpTable = SnmpTable<VrrpView>;
 
-/// KEEPALIVED-MIB: vrrp.
+/// The `vrrp` subtree of KEEPALIVED-MIB.
 std::vector<VrrpTable> vrrp_tables();
 /// VRRP-MIB.
 std::vector<VrrpTable> rfc2787_tables();
@@ -49,7 +49,7 @@ inline constexpr std::string_view rfc2787 = "1.3.6.1.2.1.68";
 inline constexpr std::string_view rfc6527 = "1.3.6.1.2.1.207";
 }  // namespace snmp_roots
 
-/// An instance with all there is about it.
+/// The plan, configuration and status of an instance.
 struct InstanceRow {
   const vrrp::InstancePlan &plan;
   const parser::VrrpInstance &given;
@@ -63,7 +63,7 @@ struct InstanceRow {
   const vrrp::LinkStatus *link(const std::string &name) const;
 };
 
-/// Calls visit(row, place), place counting from 1, for every instance.
+/// Calls visit(row, index) for every instance. The index starts at 1.
 template <class Visit>
 void for_each_instance(const VrrpView &view, Visit visit) {
   static const parser::VrrpInstance none;
@@ -79,7 +79,7 @@ std::int64_t master_reason(const std::optional<vrrp::Why> &why);
 
 /// VrrpState: init(0), backup(1), master(2), fault(3).
 std::int64_t state_number(vrrp::State state);
-/// IANA's number of an address scope as InetScopeType has it.
+/// Converts a kernel address scope to InetScopeType.
 std::int64_t scope_number(std::uint8_t scope);
 
 }  // namespace sempervivum::daemon
