@@ -6,12 +6,12 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// For the last signal to get out.
-constexpr std::chrono::milliseconds patience{200};
+/// How long the destructor waits for the thread to emit the last signal.
+constexpr std::chrono::milliseconds bus_close_timeout{200};
 
-/// Hands every call to the loop, where `handler` is called unless its owner is gone.
+/// Returns a function that posts each call of `handler` to the event loop. The call is dropped if the owner is gone.
 template <class Argument, class Handler>
-auto in_loop(boost::asio::io_context &io, const base::Lifeline &lifeline, Handler handler) {
+auto posted_to_loop(boost::asio::io_context &io, const base::Lifeline &lifeline, Handler handler) {
   return [&io, guarded = lifeline.guard(std::move(handler))](Argument argument) {
     boost::asio::post(io, [guarded, argument = std::move(argument)]() mutable { guarded(argument); });
   };
@@ -21,9 +21,10 @@ auto in_loop(boost::asio::io_context &io, const base::Lifeline &lifeline, Handle
 
 Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const Handlers &handlers)
     : channel_{std::make_shared<BusChannel>(std::move(settings))} {
-  channel_->request = in_loop<BusRequest>(io, lifeline_, handlers.request);
-  channel_->announce = in_loop<std::string>(io, lifeline_, handlers.announce);
-  channel_->complain = in_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
+  channel_->request = posted_to_loop<BusRequest>(io, lifeline_, handlers.request);
+  channel_->announce = posted_to_loop<std::string>(io, lifeline_, handlers.announce);
+  channel_->complain =
+      posted_to_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
   const auto begun = thread_.begin([channel = channel_] { serve_bus(*channel); }, "dbus");
   channel_->served = begun.has_value();
   if (!begun) log.error("DBus is not available: cannot {}", begun.error().message());
@@ -31,7 +32,7 @@ Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const
 
 Bus::~Bus() {
   channel_->tell(bus_news::Close{});
-  thread_.ended_within(patience);
+  thread_.ended_within(bus_close_timeout);
 }
 
 }  // namespace sempervivum::daemon

@@ -1,10 +1,9 @@
 /// The D-Bus service (keywords enable_dbus, dbus_service_name).
 ///
-/// All talk with the bus is in a thread of its own, which gets what it shows by
-/// message; what clients ask for is handed back to the loop. A bus that is not there
-/// or goes away is tried again every few seconds.
+/// A separate thread does all communication with the bus. It receives the data to publish in messages, and posts the
+/// requests of clients to the event loop. If the bus is unavailable or disconnects, it retries every 5 seconds.
 ///
-/// Thread: the loop's. Never blocks, but at the end for a moment, for the last signal.
+/// Thread: the event loop. Only the destructor blocks, briefly, so that the last signal is emitted.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -32,19 +31,18 @@ struct BusSettings {
   bool operator==(const BusSettings &) const = default;
 };
 
-/// A vrrp_instance as it is shown.
+/// A vrrp_instance and its object path.
 struct BusInstance {
   std::string name;
   std::string path;
 };
 
-/// What clients may ask of the process as a whole.
+/// The methods that concern the whole process.
 enum class BusRequest : std::uint8_t { print_data, print_statistics, print_statistics_and_clear, reload };
 
-// What the loop and the thread of D-Bus share: messages one way, calls the other.
-
+// Messages from the event loop to the D-Bus thread.
 namespace bus_news {
-/// Replaces what was there before.
+/// Replaces the list of published instances.
 struct Instances {
   std::vector<BusInstance> all;
 };
@@ -58,33 +56,34 @@ struct Close {};
 
 using BusNews = std::variant<bus_news::Instances, bus_news::StatusChange, bus_news::Reloaded, bus_news::Close>;
 
+/// State shared by the event loop and the D-Bus thread.
 struct BusChannel {
   explicit BusChannel(BusSettings what) : settings{std::move(what)} {}
 
-  /// For the loop to call: there may be nobody to hear it.
+  /// Called by the event loop. Drops the message if the thread did not start.
   void tell(BusNews news) {
     if (served) message_queue.put(std::move(news));
   }
 
   const BusSettings settings;
   event::MessageQueue<BusNews> message_queue;
-  /// By a thread; the loop's own to know.
+  /// Whether the thread has started. Only the event loop uses this member.
   bool served = false;
-  // For the thread to call; they hand their work to the loop.
+  // The thread calls these functions, which post their work to the event loop.
   std::function<void(BusRequest)> request;
   std::function<void(std::string instance)> announce;
   std::function<void(std::string line)> complain;
 };
 
-/// The thread's whole life: until Close.
+/// The thread's main function. Returns when it receives Close.
 void serve_bus(BusChannel &channel);
 
 class Bus {
  public:
-  /// Called from the loop.
+  /// Callbacks that run on the event loop.
   struct Handlers {
     std::function<void(BusRequest)> request;
-    /// Announce this instance's addresses once.
+    /// Sends one round of GARP for the VIPs of this instance.
     std::function<void(const std::string &instance)> announce;
   };
 
@@ -92,9 +91,9 @@ class Bus {
   ~Bus();
 
   const BusSettings &settings() const { return channel_->settings; }
-  /// What there is from now on; an object that stays keeps its state.
+  /// Replaces the published instances. An object whose path is unchanged keeps its state.
   void show(std::vector<BusInstance> instances) { channel_->tell(bus_news::Instances{std::move(instances)}); }
-  /// `status` as bus_words() knows it.
+  /// Publishes the state of an instance. bus_words() lists the values of `status`.
   void note(std::string_view instance, std::uint32_t status) {
     channel_->tell(bus_news::StatusChange{std::string{instance}, status});
   }

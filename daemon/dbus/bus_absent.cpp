@@ -6,7 +6,7 @@ namespace sempervivum::daemon {
 
 Bus::Bus(boost::asio::io_context &, base::Log log, BusSettings settings, const Handlers &)
     : channel_{std::make_shared<BusChannel>(std::move(settings))} {
-  log.warning("DBus: this build has none (meson option dbus)");
+  log.warning("DBus: not supported by this build (meson option dbus)");
 }
 
 Bus::~Bus() = default;

@@ -1,4 +1,4 @@
-/// The functions of sd-bus(3) that are used, each without its prefix.
+/// The sd-bus(3) functions that we use, loaded at run time.
 #pragma once
 
 #include <systemd/sd-bus.h>

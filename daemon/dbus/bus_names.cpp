@@ -12,7 +12,7 @@ constexpr std::string_view root = "/org/keepalived/Vrrp1";
 
 struct Status {
   std::uint32_t number;
-  const char *words;
+  const char *text;
 };
 constexpr std::array statuses{Status{0, "Init"},  Status{1, "Backup"},   Status{2, "Master"},
                               Status{3, "Fault"}, Status{97, "Deleted"}, Status{98, "Stop"}};
@@ -21,7 +21,7 @@ bool is_allowed(char sign) {
   return (sign >= '0' && sign <= '9') || (sign >= 'A' && sign <= 'Z') || (sign >= 'a' && sign <= 'z') || sign == '_';
 }
 
-/// "/NAME", or nothing.
+/// Returns "/NAME", or an empty string for an empty name.
 std::string element(std::string_view name) {
   if (name.empty()) return {};
   std::string text{"/"};
@@ -31,22 +31,23 @@ std::string element(std::string_view name) {
   return text;
 }
 
-std::string home(const BusPlace &place) {
+std::string base_path(const BusPlace &place) {
   return fmt::format("{}{}{}", root, element(place.net_namespace), element(place.instance));
 }
 
 }  // namespace
 
-std::string general_path(const BusPlace &place) { return home(place) + "/Vrrp"; }
+std::string general_path(const BusPlace &place) { return base_path(place) + "/Vrrp"; }
 
 std::string instance_path(const BusPlace &place, std::string_view interface, base::Vrid vrid, base::Family family) {
-  return fmt::format("{}/Instance{}/{}/{}", home(place), element(interface.empty() ? place.no_interface : interface),
-                     vrid.value(), family == base::Family::ipv4 ? "IPv4" : "IPv6");
+  return fmt::format("{}/Instance{}/{}/{}", base_path(place),
+                     element(interface.empty() ? place.no_interface : interface), vrid.value(),
+                     family == base::Family::ipv4 ? "IPv4" : "IPv6");
 }
 
 const char *bus_words(std::uint32_t status) {
   const auto *row = std::ranges::find(statuses, status, &Status::number);
-  return row == statuses.end() ? "Unknown" : row->words;
+  return row == statuses.end() ? "Unknown" : row->text;
 }
 
 }  // namespace sempervivum::daemon

@@ -1,9 +1,9 @@
-/// What is where on D-Bus: names and object paths. Pure.
+/// D-Bus names and object paths. Pure.
 ///
 ///   /org/keepalived/Vrrp1[/NETNS][/INSTANCE]/Vrrp                          general
 ///   /org/keepalived/Vrrp1[/NETNS][/INSTANCE]/Instance/IF/VRID/IPv4|IPv6    one vrrp_instance
 ///
-/// In path elements, whatever D-Bus does not allow there is "_".
+/// A character that D-Bus does not allow in a path element is replaced with "_".
 #pragma once
 
 #include <cstdint>
@@ -28,11 +28,11 @@ inline constexpr const char *name = "Name";
 inline constexpr const char *state = "State";
 }  // namespace bus_names
 
-/// Where this process's objects are.
+/// The settings that determine the object paths of this process.
 struct BusPlace {
-  /// Empty: the host's own.
+  /// Empty for the default network namespace.
   std::string net_namespace;
-  /// The keyword instance; empty: none.
+  /// The value of the keyword `instance`; empty if it is not set.
   std::string instance;
   /// dbus_no_interface_name
   std::string no_interface = bus_names::no_interface;
@@ -44,7 +44,7 @@ std::string general_path(const BusPlace &place);
 /// `interface` may be empty.
 std::string instance_path(const BusPlace &place, std::string_view interface, base::Vrid vrid, base::Family family);
 
-/// Numbers told of an instance: 0 Init, 1 Backup, 2 Master, 3 Fault, 97 Deleted, 98 Stop.
+/// Returns the name of an instance's status: 0 Init, 1 Backup, 2 Master, 3 Fault, 97 Deleted, 98 Stop.
 const char *bus_words(std::uint32_t status);
 
 }  // namespace sempervivum::daemon

@@ -1,4 +1,4 @@
-/// The members of our D-Bus interfaces, as sd-bus wants them described.
+/// The sd-bus vtables of our D-Bus interfaces.
 #pragma once
 
 #include <array>
@@ -8,7 +8,7 @@
 
 namespace sempervivum::daemon {
 
-// What SD_BUS_VTABLE_START would say, but for a library that is loaded late.
+// The equivalent of SD_BUS_VTABLE_START for a library that is loaded at run time.
 inline sd_bus_vtable bus_table_start(const BusLibrary &library) {
   sd_bus_vtable row{};
   row.type = _SD_BUS_VTABLE_START;
@@ -21,8 +21,8 @@ inline sd_bus_vtable bus_table_start(const BusLibrary &library) {
 using GeneralTable = std::array<sd_bus_vtable, 9>;
 using InstanceTable = std::array<sd_bus_vtable, 6>;
 
-/// Who may call what is the bus's own policy to say, hence UNPRIVILEGED.
-/// Every method of org.keepalived.Vrrp1.Vrrp is handled by `request`.
+/// The methods are UNPRIVILEGED because the bus policy controls access. `request` handles every method of
+/// org.keepalived.Vrrp1.Vrrp.
 inline GeneralTable general_table(const BusLibrary &library, sd_bus_message_handler_t request) {
   return {bus_table_start(library),
           SD_BUS_METHOD("PrintData", "", "", request, SD_BUS_VTABLE_UNPRIVILEGED),

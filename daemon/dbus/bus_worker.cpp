@@ -33,7 +33,7 @@ std::string reason(int result) { return base::errno_text(-result); }
 
 void serve_bus(BusChannel &channel) {
   const BusLibrary library;
-  if (!library.file.complete()) return channel.complain(fmt::format("DBus: there is no {}", BusLibrary::file_name));
+  if (!library.file.complete()) return channel.complain(fmt::format("DBus: cannot load {}", BusLibrary::file_name));
   BusWorker{library, channel}.run();
 }
 
@@ -97,7 +97,7 @@ void BusWorker::wait() {
   poll(sources.data(), sources.size(), time_left());
 }
 
-/// In milliseconds, as poll(2) has it.
+/// Returns the timeout for poll(2) in milliseconds.
 int BusWorker::time_left() const {
   std::uint64_t deadline = std::numeric_limits<std::uint64_t>::max();
   if (!bus_) return retry_after_ms;
@@ -122,7 +122,7 @@ void BusWorker::emit(const char *signal) {
     library_.emit(bus_.get(), general_path(channel_.settings.place).c_str(), bus_names::general_interface, signal, "");
 }
 
-// News.
+// Messages from the event loop.
 
 void BusWorker::take(bus_news::Instances news) {
   auto before = std::exchange(instances_, {});
@@ -156,7 +156,7 @@ void BusWorker::emit_changed(const std::string &path, const char *property) {
   if (bus_) library_.emit_changed(bus_.get(), path.c_str(), bus_names::instance_interface, property, no_more);
 }
 
-// What clients ask.
+// Method calls and properties.
 
 int BusWorker::on_request(sd_bus_message *message, void *object, sd_bus_error *) {
   const auto &worker = *static_cast<Object *>(object)->worker;

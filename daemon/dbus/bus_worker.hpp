@@ -1,6 +1,6 @@
-/// The thread's side of D-Bus: a connection, and the objects published on it.
+/// The D-Bus connection and the objects published on it.
 ///
-/// Thread: D-Bus's own. May wait for the bus.
+/// Thread: the D-Bus thread. May block on the bus.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ class BusWorker {
   BusWorker(const BusWorker &) = delete;
   BusWorker &operator=(const BusWorker &) = delete;
 
-  /// Until it is told to close.
+  /// Returns when it receives Close.
   void run();
 
  private:
@@ -32,7 +32,7 @@ class BusWorker {
     void operator()(sd_bus *bus) const { close(bus); }
   };
   using Slot = std::unique_ptr<sd_bus_slot, Releaser>;
-  /// What a handler of sd-bus gets as its user data; `instance` is empty for the general object.
+  /// The user data of an sd-bus handler. `instance` is empty for the general object.
   struct Object {
     BusWorker *worker;
     std::string instance;
@@ -42,7 +42,7 @@ class BusWorker {
 
   Slot no_slot() const { return {nullptr, {library_.release}}; }
 
-  // All results are sd-bus's: negative for an error.
+  // The int results of the publish functions come from sd-bus: a negative value is an error.
 
   void connect();
   void disconnect();
@@ -53,7 +53,7 @@ class BusWorker {
   int time_left() const;
   void talk();
   void emit(const char *signal);
-  /// Tells clients that keep an instance's properties that one has another value now.
+  /// Emits PropertiesChanged, for clients that cache the properties of an instance.
   void emit_changed(const std::string &path, const char *property);
 
   void take(bus_news::Instances news);

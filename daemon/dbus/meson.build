@@ -1,5 +1,5 @@
-# org.keepalived.Vrrp1 on D-Bus. Only the headers of libsystemd are needed: the
-# library is loaded when a configuration says enable_dbus.
+# The D-Bus service org.keepalived.Vrrp1. The build needs only the headers of libsystemd: the library is loaded at run
+# time if the configuration has enable_dbus.
 libsystemd = dependency('libsystemd', required: get_option('dbus'), include_type: 'system')
 bus_sources = libsystemd.found() ? ['bus.cpp', 'bus_worker.cpp'] : ['bus_absent.cpp']
 
