@@ -13,12 +13,11 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// Not for scripts: what bends their loading or parsing, and the
-/// line to the service manager.
+/// Scripts do not inherit the variables that affect library loading or shell parsing, nor those of the service manager.
 constexpr std::array<std::string_view, 5> hidden_variables{"IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET",
                                                            "WATCHDOG_USEC"};
 
-std::chrono::seconds life_for(base::Duration timeout) {
+std::chrono::seconds max_script_lifetime(base::Duration timeout) {
   if (timeout == base::Duration::zero()) return std::chrono::seconds{0};
   return std::chrono::ceil<std::chrono::seconds>(timeout) + ScriptRunner::grace;
 }
@@ -54,7 +53,7 @@ void ScriptRunner::run(const base::Command &command, base::Duration timeout, Don
     else
       done({base::RunResult::Kind::not_started, spawned.error().code});
   };
-  starter_.start(command, life_for(timeout), notice_ == Notice::pidfd, lifeline_.guard(std::move(started)));
+  starter_.start(command, max_script_lifetime(timeout), notice_ == Notice::pidfd, lifeline_.guard(std::move(started)));
 }
 
 void ScriptRunner::begin(base::Spawned spawned, base::Duration timeout, Done done) {
@@ -74,8 +73,7 @@ void ScriptRunner::watch(Position run) {
   });
 }
 
-/// Sends `signal` to the group after `delay`, and SIGKILL after that, until the
-/// script has ended.
+/// Sends `signal` to the process group after `delay`, then SIGKILL every `kill_delay` until the script has exited.
 void ScriptRunner::arm(Position run, base::Duration delay, int signal) {
   run->lifeline.call_after(run->timer, delay, [this, run, signal] {
     run->timed_out = true;
@@ -97,11 +95,11 @@ bool ScriptRunner::collect(Position run) {
 void ScriptRunner::watch_sigchld() {
   constexpr std::array number{SIGCHLD};
   if (!sigchld_) sigchld_.emplace(io_, number, [this](const signalfd_siginfo &) { collect_all(); });
-  // The script may have ended before there was anybody to see the signal.
+  // The script may have exited before the signal watcher existed.
   boost::asio::post(io_, lifeline_.guard([this] { collect_all(); }));
 }
 
-// A callback may start and end other runs: begin afresh after each.
+// A callback may add or remove runs, so the scan restarts after each one.
 void ScriptRunner::collect_all() {
   for (auto run = runs_.begin(); run != runs_.end();) {
     const auto current = run++;

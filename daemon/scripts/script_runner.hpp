@@ -1,12 +1,11 @@
 /// Runs scripts on the event loop: base::ScriptRunner on Asio and pidfds.
 ///
-/// A run costs one vfork-fast spawn, in a thread beside this one (ScriptStarter), and
-/// one descriptor to wait on. Where the kernel has no pidfds, SIGCHLD takes their
-/// place (hold_signals() has blocked it).
+/// A run costs one vfork-style spawn in the thread of ScriptStarter, and one pidfd to wait on. On kernels without
+/// pidfds it waits for SIGCHLD, which hold_signals() has blocked.
 ///
-/// While we run, a script's timeout ends its whole process group. When we go,
-/// scripts go on: one of them may be what restarts us. Each that has a timeout
-/// also carries a timer of its own that ends it at the latest `grace` after it.
+/// On a timeout the script's whole process group is signalled. Scripts survive the daemon's exit, because one of them
+/// may be restarting it. A script with a timeout also has its own kernel timer, which ends it at most `grace` after the
+/// timeout.
 ///
 /// Thread: one. Never blocks.
 #pragma once
@@ -24,17 +23,17 @@
 
 namespace sempervivum::daemon {
 
-/// Our own environment without what scripts must not see.
+/// Returns the daemon's environment without the variables that scripts must not inherit.
 std::unique_ptr<base::Environment> script_environment();
 
 class ScriptRunner final : public base::ScriptRunner {
  public:
-  /// From SIGTERM to SIGKILL.
+  /// The delay between SIGTERM and SIGKILL.
   static constexpr std::chrono::seconds kill_delay{2};
-  /// What a script may live beyond its timeout when nobody is there to end it.
+  /// How long a script may outlive its timeout after the daemon has exited.
   static constexpr std::chrono::seconds grace{60};
 
-  /// How the end of a script is noticed.
+  /// How the exit of a script is detected.
   enum class Notice : unsigned char { pidfd, sigchld };
 
   explicit ScriptRunner(boost::asio::io_context &io, Notice notice = Notice::pidfd);
@@ -42,10 +41,10 @@ class ScriptRunner final : public base::ScriptRunner {
 
   void run(const base::Command &command, base::Duration timeout, Done done) override;
 
-  /// How many scripts have not ended, or not been started yet.
+  /// The number of scripts that are running or waiting to start.
   std::size_t running() const { return starting_ + runs_.size(); }
 
-  /// For programs that are no runs of ours, in one order with those that are.
+  /// Starts other programs through the same queue as the scripts, so that their order is kept.
   ScriptStarter &starter() { return starter_; }
 
  private:

@@ -15,7 +15,7 @@ namespace {
 
 constexpr const char *default_user = "keepalived_script";
 
-/// The execute bit that applies to this user, as the kernel looks for it.
+/// Tests the execute bit that applies to this user, as the kernel does.
 bool may_execute(const FileFacts &file, const UserFacts &user) {
   if (user.user == 0) return S_ISDIR(file.mode) || (file.mode & (S_IXUSR | S_IXGRP | S_IXOTH)) != 0;
   if (user.user == file.owner) return (file.mode & S_IXUSR) != 0;
@@ -23,7 +23,7 @@ bool may_execute(const FileFacts &file, const UserFacts &user) {
   return (file.mode & S_IXOTH) != 0;
 }
 
-/// Every directory on the way to `path`, "/" first, and then the path itself.
+/// Returns every ancestor directory of `path`, starting with "/", and then the path itself.
 std::vector<std::string> components(const std::string &path) {
   std::vector<std::string> list{"/"};
   for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1))
@@ -32,8 +32,8 @@ std::vector<std::string> components(const std::string &path) {
   return list;
 }
 
-/// Why somebody other than root may change what is here; empty: nobody may.
-std::string weakness(const FileFacts &file) {
+/// Returns why a user other than root can modify the file, or an empty string if none can.
+std::string insecure_reason(const FileFacts &file) {
   if (file.owner != 0) return fmt::format("belongs to uid {}, not to root", file.owner);
   if (S_ISDIR(file.mode) && (file.mode & S_ISVTX) != 0) return {};
   if ((file.mode & S_IWOTH) != 0) return "is writable by everybody (o+w)";
@@ -41,25 +41,25 @@ std::string weakness(const FileFacts &file) {
   return {};
 }
 
-/// Where a link leads to, not further resolved; nothing for what is no link.
-std::optional<std::string> behind_link(const SystemView &system, const std::string &path) {
+/// Returns the target of a symbolic link without resolving it further, or nothing if `path` is not a link.
+std::optional<std::string> follow_link_once(const SystemView &system, const std::string &path) {
   auto target = system.link_target(path);
   if (!target || target->starts_with('/')) return target;
   return path.substr(0, path.rfind('/') + 1) + *target;
 }
 
-/// `links` may still be followed.
-std::string unsafe_on_way(const SystemView &system, const std::string &path, unsigned links) {
+/// `links` is the number of symbolic links that may still be followed.
+std::string find_unsafe_component(const SystemView &system, const std::string &path, unsigned links) {
   for (const auto &component : components(path)) {
     const auto file = system.facts(component);
     if (!file) return component + " cannot be read";
-    const auto target = S_ISLNK(file->mode) ? behind_link(system, component) : std::nullopt;
-    // Everybody may write a link, says its mode; its folder's is what counts.
-    const auto reason = weakness(target ? FileFacts{file->owner, file->group, S_IFLNK} : *file);
+    const auto target = S_ISLNK(file->mode) ? follow_link_once(system, component) : std::nullopt;
+    // The mode of a symbolic link is always 0777. The mode of its directory decides who can replace it.
+    const auto reason = insecure_reason(target ? FileFacts{file->owner, file->group, S_IFLNK} : *file);
     if (!reason.empty()) return fmt::format("{} {}", component, reason);
-    if (target && links == 0) return component + " is one link of too many";
+    if (target && links == 0) return component + " has too many levels of symbolic links";
     if (!target) continue;
-    if (auto beyond = unsafe_on_way(system, *target, links - 1); !beyond.empty()) return beyond;
+    if (auto beyond = find_unsafe_component(system, *target, links - 1); !beyond.empty()) return beyond;
   }
   return {};
 }
@@ -69,7 +69,7 @@ bool runs_as_root(const FileFacts &file, const UserFacts &user) {
   return (file.owner == 0 && (file.mode & S_ISUID) != 0) || (file.group == 0 && (file.mode & S_ISGID) != 0);
 }
 
-/// `< FILE` and `> FILE` test whether a file can be opened; the shell does it.
+/// The commands `< FILE` and `> FILE` test whether a file can be opened. They are run by the shell.
 bool is_redirection(const std::string &word) { return word.front() == '<' || word.front() == '>'; }
 
 base::Command redirection(const parser::Command &command, const UserFacts &user) {
@@ -84,15 +84,15 @@ void fail(CheckedScript &result, ScriptProblem problem, std::string reason, std:
   result.lines.push_back(std::move(line));
 }
 
-std::string disabled_if(bool disabled, const std::string &name) {
+std::string unsafe_script_message(bool disabled, const std::string &name) {
   return disabled ? fmt::format(messages::script_unsafe_disabled, name) : fmt::format(messages::script_unsafe, name);
 }
 
 }  // namespace
 
 std::string unsafe_component(const SystemView &system, const std::string &path) {
-  constexpr unsigned most_links = 8;
-  return unsafe_on_way(system, path, most_links);
+  constexpr unsigned max_links = 8;
+  return find_unsafe_component(system, path, max_links);
 }
 
 CheckedScript ScriptSecurity::check(const parser::Command &command, const std::optional<parser::Identity> &user) {
@@ -116,13 +116,13 @@ CheckedScript ScriptSecurity::check(const parser::Command &command, const std::o
   return result;
 }
 
-/// The verdict on a program that was found.
+/// Decides whether a program that was found may run.
 bool ScriptSecurity::may_run(const base::Command &command, const FileFacts &file, const UserFacts &user,
                              CheckedScript &result) const {
   const auto &name = command.argv.front();
   const auto unsafe = runs_as_root(file, user) ? unsafe_component(system_, command.path) : std::string{};
   if (!unsafe.empty()) {
-    fail(result, ScriptProblem::insecure, unsafe, disabled_if(global_.enable_script_security, name));
+    fail(result, ScriptProblem::insecure, unsafe, unsafe_script_message(global_.enable_script_security, name));
     result.lines.push_back(fmt::format("Script '{}': {}", name, unsafe));
   }
   if (!S_ISREG(file.mode) || !may_execute(file, user)) {
@@ -157,7 +157,7 @@ UserFacts ScriptSecurity::script_user(const std::optional<UserFacts> &known) {
 std::optional<UserFacts> ScriptSecurity::default_identity(CheckedScript &result) {
   if (!default_) default_ = find_default(result);
   if (*default_) return *default_;
-  fail(result, ScriptProblem::no_identity, "there is no user to run it",
+  fail(result, ScriptProblem::no_identity, "the default script user does not exist",
        std::string{global_.script_user ? messages::script_user_unknown : messages::default_user_refused});
   return std::nullopt;
 }
@@ -201,13 +201,14 @@ std::optional<std::string> ScriptSecurity::find_in_path(const std::string &name,
   return std::nullopt;
 }
 
-/// The path without links (but see use_symlink_paths), if the user may search every directory on the way.
+/// Returns the resolved path, or the absolute path as written with use_symlink_paths. Fails unless the user may search
+/// every directory of the resolved path.
 base::Expected<std::string, int> ScriptSecurity::reachable(const std::string &path, const UserFacts &user) const {
   auto resolved = system_.real_path(path);
   if (!resolved) return resolved;
-  auto way = components(*resolved);
-  way.pop_back();
-  const bool open = std::ranges::all_of(way, [&](const auto &directory) {
+  auto directories = components(*resolved);
+  directories.pop_back();
+  const bool open = std::ranges::all_of(directories, [&](const auto &directory) {
     const auto facts = system_.facts(directory);
     return facts && may_execute(*facts, user);
   });

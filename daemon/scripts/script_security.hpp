@@ -1,14 +1,12 @@
-/// May this command be run, as whom, and where is it? keepalived's rules, as a
-/// function of what a SystemView says.
+/// Decides by keepalived's rules whether a command may run, as which user, and from which path. All information about
+/// the system comes from a SystemView.
 ///
-/// The program is found first (by PATH if its name has no slash) and its links
-/// are resolved; the resolved path is what is checked and what will be executed,
-/// so that a path through /bin on a merged-/usr system is as good as any. With
-/// use_symlink_paths the path as it is written is checked and executed, and what
-/// its links lead to is checked too. A
-/// program that would run as root must not be replaceable by anybody else:
-/// every component of its path belongs to root and is writable neither by others
-/// nor by a group other than root's (sticky directories excepted).
+/// The program is located first (through PATH if its name has no slash) and its symbolic links are resolved. The
+/// resolved path is checked and executed, so a path through /bin is accepted on a merged-/usr system. With
+/// use_symlink_paths the path as written is checked and executed, and the targets of its links are checked too.
+///
+/// Only root may be able to replace a program that runs as root: every component of its path must belong to root and
+/// be writable neither by others nor by a group other than root's. Sticky directories may be writable.
 #pragma once
 
 #include <cstdint>
@@ -27,33 +25,32 @@ enum class ScriptProblem : std::uint8_t {
   /// The user or group does not exist.
   no_identity,
   not_found,
-  /// Somebody else could change it; disabled only under enable_script_security.
+  /// A user other than root could modify the program. It is disabled only with enable_script_security.
   insecure,
   not_executable,
 };
 
 struct CheckedScript {
-  /// Set if it may run.
+  /// Set if the script may run.
   std::optional<base::Command> command;
   ScriptProblem problem = ScriptProblem::none;
-  /// The problem in few words: "/opt/x is writable by everybody (o+w)".
+  /// A short description of the problem: "/opt/x is writable by everybody (o+w)".
   std::string reason;
-  /// What there is to say about it, in order.
+  /// The lines to log, in order.
   std::vector<std::string> lines;
 };
 
 class ScriptSecurity {
  public:
-  /// Both must outlive it.
+  /// Both arguments must outlive this object.
   ScriptSecurity(const SystemView &system, const parser::GlobalDefs &global) : system_{system}, global_{global} {}
 
-  /// `user` is the script's own keyword; a user on the command line outweighs it.
+  /// `user` comes from the script's `user` keyword. A user named after the command takes precedence.
   CheckedScript check(const parser::Command &command, const std::optional<parser::Identity> &user);
-  /// The identity named, else that of scripts without one of their own; nothing if
-  /// it does not exist.
+  /// Looks up `identity`, or the default script user if none is given. Returns nothing if the user does not exist.
   std::optional<UserFacts> user(const std::optional<parser::Identity> &identity);
-  /// Who scripts without a user of their own run as; we ourselves where that user does not exist.
-  /// As long as there is no such script it is only shown, and `known` saves a name service's time.
+  /// Returns the default script user, or the daemon's own user if it does not exist. While script_user is not set and
+  /// no script needs the default, the result is only displayed, so `known` is returned to avoid a name service lookup.
   UserFacts script_user(const std::optional<UserFacts> &known);
 
  private:
@@ -66,18 +63,18 @@ class ScriptSecurity {
   std::optional<std::string> find_in_path(const std::string &name, const UserFacts &user, CheckedScript &result) const;
   base::Expected<std::string, int> reachable(const std::string &path, const UserFacts &user) const;
   bool may_run(const base::Command &command, const FileFacts &file, const UserFacts &user, CheckedScript &result) const;
-  /// Of the file at the end of all links.
+  /// Returns the owner and mode of the file after all symbolic links are resolved.
   std::optional<FileFacts> facts_behind(const std::string &path) const;
   bool is_program(const std::string &path, const UserFacts &user) const;
 
   const SystemView &system_;
   const parser::GlobalDefs &global_;
-  /// Asked for at most once.
+  /// The default script user, looked up at most once.
   std::optional<std::optional<UserFacts>> default_;
 };
 
-/// Which component of `path` (absolute), or of where links on it lead, lets somebody other than
-/// root change the program, and by which bit; empty: none does.
+/// Names the component of the absolute `path`, or of a link target on it, that lets a user other than root modify the
+/// program, and the reason. Returns an empty string if the path is secure.
 std::string unsafe_component(const SystemView &system, const std::string &path);
 
 }  // namespace sempervivum::daemon

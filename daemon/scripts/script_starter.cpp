@@ -16,9 +16,9 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds starting_patience{1};
+constexpr std::chrono::seconds starter_close_timeout{1};
 
-struct StartOrder {
+struct SpawnJob {
   base::Command command;
   std::chrono::seconds life;
   bool want_pidfd;
@@ -26,26 +26,26 @@ struct StartOrder {
 
 }  // namespace
 
-/// What both threads work on.
+/// State shared by both threads.
 struct ScriptStarter::Channel {
-  /// None: there will be no more.
-  event::MessageQueue<std::optional<StartOrder>> orders;
+  /// An empty job stops the thread.
+  event::MessageQueue<std::optional<SpawnJob>> jobs;
   event::MessageQueue<base::SystemResult<base::Spawned>> results;
   std::unique_ptr<base::Environment> environment = script_environment();
   base::UniqueFd null{open("/dev/null", O_RDWR | O_CLOEXEC)};
   base::Spawner spawner;
 
-  /// False when there will be no more.
-  bool carry_out(const std::optional<StartOrder> &order) {
-    if (!order) return false;
-    results.put(spawner.spawn({&order->command, environment.get(), null.borrow(), order->life, order->want_pidfd}));
+  /// Returns false for the empty job.
+  bool execute(const std::optional<SpawnJob> &job) {
+    if (!job) return false;
+    results.put(spawner.spawn({&job->command, environment.get(), null.borrow(), job->life, job->want_pidfd}));
     return true;
   }
 
   void work() {
     for (bool open = true; open;) {
-      orders.wait();
-      for (const auto &order : orders.take()) open = carry_out(order);
+      jobs.wait();
+      for (const auto &job : jobs.take()) open = execute(job);
     }
   }
 };
@@ -55,20 +55,20 @@ ScriptStarter::ScriptStarter(boost::asio::io_context &io)
       results_{io, fcntl(channel_->results.descriptor().number(), F_DUPFD_CLOEXEC, 0)} {}
 
 ScriptStarter::~ScriptStarter() {
-  channel_->orders.put(std::nullopt);
-  thread_.ended_within(starting_patience);
+  channel_->jobs.put(std::nullopt);
+  thread_.ended_within(starter_close_timeout);
   tell();
 }
 
 void ScriptStarter::start(const base::Command &command, std::chrono::seconds life, bool want_pidfd, Started started) {
   if (asked_.empty()) listen();
   asked_.push_back(std::move(started));
-  const StartOrder order{command, life, want_pidfd};
-  // Without a thread the loop waits for the exec, which is better than a check that always fails.
+  const SpawnJob job{command, life, want_pidfd};
+  // If no thread can be started, the event loop waits for the exec. That is better than a check that always fails.
   if (begin_work())
-    channel_->orders.put(order);
+    channel_->jobs.put(job);
   else
-    channel_->carry_out(order);
+    channel_->execute(job);
 }
 
 base::SystemResult<void> ScriptStarter::begin_work() {
@@ -80,14 +80,14 @@ void ScriptStarter::listen() {
   lifeline_.when_readable(results_, [this] { tell(); });
 }
 
-// The loop has work as long as a program is being started. Who is called may ask for more.
+// The wait is renewed only while a start is pending, so an idle event loop can return. A callback may call start().
 void ScriptStarter::tell() {
   auto results = channel_->results.take();
   const auto end = asked_.begin() + static_cast<std::ptrdiff_t>(results.size());
-  const std::vector<Started> told{std::make_move_iterator(asked_.begin()), std::make_move_iterator(end)};
+  const std::vector<Started> callbacks{std::make_move_iterator(asked_.begin()), std::make_move_iterator(end)};
   asked_.erase(asked_.begin(), end);
   if (!asked_.empty()) listen();
-  for (std::size_t at = 0; at < told.size(); ++at) told[at](std::move(results[at]));
+  for (std::size_t at = 0; at < callbacks.size(); ++at) callbacks[at](std::move(results[at]));
 }
 
 }  // namespace sempervivum::daemon

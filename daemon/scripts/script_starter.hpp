@@ -1,12 +1,11 @@
-/// Starts programs in a thread of its own, beside the protocol's.
+/// Starts programs from a separate thread, so that the event loop never waits for an exec.
 ///
-/// Who starts a program stands still until the new process has executed it
-/// (base::Spawner): on a busy machine, or from a slow disk, longer than an advert may
-/// be late. So the protocol thread leaves a job for a side thread, which is made with
-/// the first one, and hears from it through the event loop. No lock is shared: the
-/// protocol thread never waits for the other, which may not be scheduled either.
+/// base::Spawner blocks its caller until the new process has called exec. On a busy host or a slow disk that takes
+/// longer than an advert may be delayed. The event loop therefore queues a job for a side thread, which is created with
+/// the first job, and receives the result through a descriptor. The threads share no lock, because the side thread
+/// might be descheduled while it holds one.
 ///
-/// Jobs are started one after the other in the order of their asking.
+/// Jobs are started one at a time, in the order of the calls.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -27,12 +26,10 @@ class ScriptStarter {
   using Started = std::function<void(base::SystemResult<base::Spawned> spawned)>;
 
   explicit ScriptStarter(boost::asio::io_context &io);
-  /// All that was asked for is started, and told, if that does not take longer than a
-  /// second.
+  /// Waits up to one second for the queued jobs to start, and calls their callbacks.
   ~ScriptStarter();
 
-  /// `started` is called once, from the event loop or the destructor. `life` and `want_pidfd` as in
-  /// base::SpawnRequest.
+  /// `started` is called once, from the event loop or the destructor. base::SpawnRequest describes the other arguments.
   void start(const base::Command &command, std::chrono::seconds life, bool want_pidfd, Started started);
 
  private:
@@ -44,7 +41,7 @@ class ScriptStarter {
 
   std::shared_ptr<Channel> channel_;
   boost::asio::posix::stream_descriptor results_;
-  /// Who waits for a result, in order.
+  /// The callbacks of the pending jobs, in order.
   std::deque<Started> asked_;
   event::SideThread thread_;
   base::Lifeline lifeline_;
