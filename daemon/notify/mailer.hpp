@@ -1,10 +1,8 @@
-/// Hands mails to the server of smtp_server, one after the other, without ever
-/// keeping anybody waiting.
+/// Delivers mails to smtp_server, one at a time and without blocking.
 ///
-/// Mails wait in a queue of `most_waiting`; beyond that the oldest are lost. Each
-/// has a connection of its own. A step that takes longer than smtp_connect_timeout
-/// ends it; what cannot be delivered is logged and dropped, as keepalived does. While
-/// the server's address is not known they wait.
+/// The queue holds `most_waiting` mails and drops the oldest on overflow. Each mail uses its own connection, which is
+/// closed if a step exceeds smtp_connect_timeout. An undeliverable mail is logged and dropped, as in keepalived. Mails
+/// stay queued until the server's name is resolved.
 ///
 /// Thread: one. A server that hangs costs a descriptor and a timer.
 #pragma once
@@ -25,17 +23,17 @@
 namespace sempervivum::daemon {
 
 struct MailSettings {
-  /// None: not known yet.
+  /// Empty until the server's name is resolved.
   std::optional<base::IpAddress> server;
   std::uint16_t port = 25;
-  /// Of each step: connecting, each answer.
+  /// The timeout for connecting and for each reply.
   base::Duration timeout = std::chrono::seconds{30};
-  /// router_id, in front of every subject.
+  /// The router_id, which prefixes every subject.
   std::string router;
   /// The name in HELO.
   std::string host;
   std::string from;
-  /// At least one.
+  /// At least one recipient.
   std::vector<std::string> to;
 };
 
@@ -48,7 +46,7 @@ class Mailer {
   Mailer &operator=(const Mailer &) = delete;
   ~Mailer();
 
-  /// From now on; what waits goes to the new server.
+  /// Replaces the settings. Queued mails go to the new server.
   void configure(MailSettings settings);
   void send(const base::Mail &mail);
 
@@ -67,7 +65,7 @@ class Mailer {
   MailSettings settings_;
   std::deque<Waiting> queue_;
   std::uint64_t lost_ = 0;
-  /// Of the front of the queue.
+  /// The delivery of the first mail in the queue.
   std::unique_ptr<Delivery> delivery_;
 };
 

@@ -8,8 +8,8 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::uint16_t standard_port = 25;
-constexpr std::chrono::seconds standard_timeout{30};
+constexpr std::uint16_t default_smtp_port = 25;
+constexpr std::chrono::seconds default_smtp_timeout{30};
 
 void add_fifo(std::vector<FifoSettings> &fifos, const parser::NotifyFifo &fifo, bool read,
               const Configuration &configuration) {
@@ -29,9 +29,9 @@ std::optional<MailSettings> mail_settings(const Configuration &configuration) {
   if (!global.smtp_server || global.notification_email.empty()) return std::nullopt;
   return MailSettings{
       .server = names.mail_server,
-      .port = global.smtp_server_port.value_or(standard_port),
+      .port = global.smtp_server_port.value_or(default_smtp_port),
       .timeout =
-          std::max<base::Duration>(global.smtp_connect_timeout.value_or(standard_timeout), std::chrono::seconds{1}),
+          std::max<base::Duration>(global.smtp_connect_timeout.value_or(default_smtp_timeout), std::chrono::seconds{1}),
       .router = global.router_id.value_or(names.host),
       .host = global.smtp_helo_name.value_or(names.host),
       .from = global.notification_email_from.value_or(fmt::format("{}@{}", names.user, names.host)),
@@ -51,7 +51,7 @@ MessengerSettings messenger_settings(const Configuration &configuration, const p
 void Messenger::configure(const MessengerSettings &settings) {
   std::vector<std::unique_ptr<NotifyFifo>> kept;
   for (const auto &fifo : settings.fifos) kept.push_back(take(fifo));
-  // What is no longer there goes before anything of the same path comes.
+  // Destroy the obsolete FIFOs first, because a new one may have the same path.
   fifos_ = std::move(kept);
   for (std::size_t at = 0; at < fifos_.size(); ++at)
     if (fifos_[at])
@@ -67,7 +67,7 @@ void Messenger::configure_mail(const std::optional<MailSettings> &settings) {
   mailer_->configure(*settings);
 }
 
-/// The one there is with these settings; else null.
+/// Moves the FIFO with these settings out of `fifos_`. Returns null if there is none.
 std::unique_ptr<NotifyFifo> Messenger::take(const FifoSettings &settings) {
   const auto same = [&](const auto &fifo) { return fifo && fifo->settings() == settings; };
   const auto at = std::ranges::find_if(fifos_, same);

@@ -1,6 +1,6 @@
-/// base::Messenger over the FIFOs and the mail server of the configuration.
+/// Implements base::Messenger with the configured notify FIFOs and mail server.
 ///
-/// A reload leaves alone what stays the same: its readers see no end of file.
+/// A reload keeps unchanged FIFOs open, so their readers see no end of file.
 ///
 /// Thread: one. Never blocks.
 #pragma once
@@ -25,23 +25,23 @@ struct MessengerSettings {
   std::optional<MailSettings> mail;
 };
 
-/// Nothing where none are to be sent.
+/// Returns nothing if no mail server or no recipient is configured.
 std::optional<MailSettings> mail_settings(const Configuration &configuration);
 
-/// What the process of that kind tells: everything to notify_fifo, and its own part
-/// to its own FIFO. `reads_global`: the script of notify_fifo is this process's to run.
+/// Returns the settings of a child process, which writes to both notify_fifo and its `own` FIFO. `reads_global` is true
+/// if this process runs the script of notify_fifo.
 MessengerSettings messenger_settings(const Configuration &configuration, const parser::NotifyFifo &own,
                                      bool reads_global);
 
 class Messenger final : public base::Messenger {
  public:
-  /// `starter` is for the FIFOs' scripts.
+  /// `starter` starts the scripts that read the FIFOs.
   Messenger(boost::asio::io_context &io, base::Log log, ScriptStarter &starter)
       : io_{io}, log_{log}, starter_{starter} {}
 
   void configure(const MessengerSettings &settings);
   void configure_mail(const std::optional<MailSettings> &settings);
-  /// At a handover: the FIFOs stay in the file system.
+  /// Leaves the FIFOs in the file system at exit, for a handover.
   void keep_fifos() {
     for (const auto &fifo : fifos_) fifo->keep();
   }

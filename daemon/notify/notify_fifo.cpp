@@ -14,7 +14,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds time_to_end{1};
+constexpr std::chrono::seconds fifo_script_kill_delay{1};
 constexpr std::chrono::milliseconds poll_interval{10};
 
 base::SystemError fifo_error(const char *action) { return {errno, action}; }
@@ -52,10 +52,10 @@ void FifoReader::restart(std::function<void()> ended) {
 void FifoReader::end_script() {
   pidfd_.close();
   if (pid_ > 0) kill(-pid_, SIGTERM);
-  await_end(base::Clock::now() + time_to_end);
+  await_end(base::Clock::now() + fifo_script_kill_delay);
 }
 
-// It polls, because old kernels have no pidfds.
+// This function polls, because old kernels have no pidfds.
 void FifoReader::await_end(base::Instant kill_at) {
   if (pid_ > 0 && !base::reap(pid_)) {
     if (base::Clock::now() >= kill_at) kill(-pid_, SIGKILL);
@@ -110,14 +110,14 @@ NotifyFifo::~NotifyFifo() {
 base::SystemResult<base::UniqueFd> NotifyFifo::open() {
   const auto *path = settings_.path.c_str();
   made_ = mkfifo(path, 0666) == 0;
-  if (!made_ && errno != EEXIST) return base::unexpected(fifo_error("make it"));
+  if (!made_ && errno != EEXIST) return base::unexpected(fifo_error("create it"));
   base::UniqueFd fifo{::open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW)};
   if (!fifo) return base::unexpected(fifo_error("open it"));
   struct stat facts {};
-  if (fstat(fifo.number(), &facts) != 0) return base::unexpected(fifo_error("look at it"));
-  if (!S_ISFIFO(facts.st_mode)) return base::unexpected(base::SystemError{EINVAL, "use what is no FIFO"});
+  if (fstat(fifo.number(), &facts) != 0) return base::unexpected(fifo_error("stat it"));
+  if (!S_ISFIFO(facts.st_mode)) return base::unexpected(base::SystemError{EINVAL, "use a file that is not a FIFO"});
   if (facts.st_uid != geteuid() && facts.st_uid != settings_.owner.user)
-    return base::unexpected(base::SystemError{EPERM, "use a FIFO of somebody else"});
+    return base::unexpected(base::SystemError{EPERM, "use a FIFO that belongs to another user"});
   if (fchown(fifo.number(), settings_.owner.user, settings_.owner.group) != 0)
     return base::unexpected(fifo_error("change its owner"));
   return fifo;
@@ -137,7 +137,7 @@ void NotifyFifo::restart_reader() {
   });
 }
 
-/// A line is shorter than PIPE_BUF: it is written whole or not at all.
+/// A line is shorter than PIPE_BUF, so the write is atomic.
 bool NotifyFifo::put(std::string_view bytes) {
   while (::write(fifo_.native_handle(), bytes.data(), bytes.size()) < 0) {
     if (errno == EINTR) continue;
@@ -151,7 +151,8 @@ void NotifyFifo::queue(std::string line) {
   if (waiting_.size() == 1) wait();
   if (waiting_.size() <= most_waiting) return;
   waiting_.pop_front();
-  if (lost_++ == 0) log_.warning("Nobody reads notify FIFO {}: lines are being lost", settings_.path);
+  if (lost_++ == 0)
+    log_.warning("Notify FIFO {} is full because it is not being read: dropping the oldest lines", settings_.path);
 }
 
 void NotifyFifo::wait() {

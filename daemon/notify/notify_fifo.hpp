@@ -1,13 +1,11 @@
-/// A FIFO that is told what happens, line by line (keywords notify_fifo,
-/// vrrp_notify_fifo, lvs_notify_fifo).
+/// A FIFO that receives one line for each event (keywords notify_fifo, vrrp_notify_fifo, lvs_notify_fifo).
 ///
-/// It is made if it does not exist, and then removed at the end. What is there
-/// already must be a FIFO that belongs to us or to the owner configured: anything
-/// else is not written to. We keep it open for reading as well, so that writing
-/// does not depend on a reader.
+/// If the FIFO does not exist, it is created, and removed at exit. An existing file is used only if it is a FIFO that
+/// belongs to the daemon's user or to the configured owner. It is opened for reading too, so that writing does not
+/// depend on a reader.
 ///
-/// Writing never blocks. While the FIFO is full, lines wait; of those that wait the
-/// oldest are lost beyond `most_waiting`, and the log says how many.
+/// Writing never blocks. While the FIFO is full, up to `most_waiting` lines are queued. Beyond that the oldest are
+/// dropped, and their number is logged.
 ///
 /// Thread: one.
 #pragma once
@@ -33,12 +31,10 @@
 
 namespace sempervivum::daemon {
 
-/// The script that reads a notify FIFO: runs as long as we do, and gets the FIFO's
-/// path as its last argument.
+/// The long-running script that reads a notify FIFO. Its last argument is the FIFO's path.
 ///
-/// Each reload ends it and starts it anew, as keepalived does: some scripts read their own settings
-/// only at their start. It is not restarted when it ends by itself. At our end it gets SIGTERM, and
-/// may go on reading what is still in the FIFO.
+/// Each reload restarts the script, as in keepalived, because some scripts read their settings only at startup. It is
+/// not restarted if it exits by itself. When the daemon exits, the script gets SIGTERM and may still drain the FIFO.
 ///
 /// Thread: one. Never blocks.
 class FifoReader {
@@ -46,7 +42,7 @@ class FifoReader {
   FifoReader(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, base::Command command);
   ~FifoReader();
 
-  /// Sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old script reads no more.
+  /// Sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old script has exited.
   void restart(std::function<void()> ended);
   bool is_restarting() const { return ended_ != nullptr; }
 
@@ -72,7 +68,7 @@ class FifoReader {
 struct FifoSettings {
   std::string path;
   UserFacts owner;
-  /// Without the path as its last argument.
+  /// The script that reads the FIFO, without the path that is appended as its last argument.
   std::optional<base::Command> reader;
 
   bool operator==(const FifoSettings &) const = default;
@@ -82,17 +78,17 @@ class NotifyFifo {
  public:
   static constexpr std::size_t most_waiting = 4096;
 
-  /// What does not work is logged, and lines go nowhere then.
+  /// If the FIFO cannot be opened, logs the error and discards all lines.
   NotifyFifo(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, FifoSettings settings);
   ~NotifyFifo();
 
   const FifoSettings &settings() const { return settings_; }
-  /// One line, without its newline.
+  /// Writes `line` and a newline.
   void write(std::string_view line);
-  /// For a reload. The FIFO stays open, so other readers see no end of file. Lines wait until the
-  /// old script has ended, because it would read them and not act on them.
+  /// Restarts the script at a reload. The FIFO stays open, so other readers see no end of file. Lines are queued until
+  /// the old script has exited, because it would consume them without acting on them.
   void restart_reader();
-  /// The FIFO is not removed at the end, because a successor and its readers go on with it.
+  /// Leaves the FIFO in the file system at exit, because the successor and the readers continue to use it.
   void keep() { made_ = false; }
 
  private:

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view line_end = "\r\n";
 
-/// A dot at the beginning of a line would end the message.
+/// Dot-stuffing (RFC 5321 section 4.5.2): a line with a single dot would end the message.
 std::string with_dots_doubled(std::string_view message) {
   std::string safe{message.starts_with('.') ? "." : ""};
   for (std::size_t at = 0; at < message.size(); ++at) {
@@ -30,14 +30,14 @@ std::string with_line_ends(std::string_view text) {
   return lines;
 }
 
-/// In as many lines as it takes: longer ones than 998 characters are refused by mail servers.
+/// Returns the value of the To header, folded because mail servers reject lines of more than 998 characters.
 std::string recipients(const std::vector<std::string> &to) {
-  constexpr std::size_t usual_length = 78;
+  constexpr std::size_t fold_length = 78;
   std::string text;
   std::size_t length = std::string_view{"To: "}.size();
   for (const auto &address : to) {
     if (!text.empty()) {
-      const bool fits = length + address.size() + 3 <= usual_length;
+      const bool fits = length + address.size() + 3 <= fold_length;
       text += fits ? ", " : ",\r\n ";
       length = fits ? length + 2 : 1;
     }
@@ -65,14 +65,14 @@ SmtpDialog::SmtpDialog(Letter letter) : letter_{std::move(letter)} {}
 
 std::string SmtpDialog::hear(std::string_view line) {
   if (line.ends_with('\r')) line.remove_suffix(1);
-  const bool goes_on = line.size() > 3 && line[3] == '-';
-  if (outcome_ != Outcome::open || goes_on) return {};
+  const bool is_continuation = line.size() > 3 && line[3] == '-';
+  if (outcome_ != Outcome::open || is_continuation) return {};
   return advance(base::leading_number<int>(line), line);
 }
 
 std::string SmtpDialog::advance(int code, std::string_view line) {
-  const auto said = std::exchange(step_, static_cast<Step>(static_cast<int>(step_) + 1));
-  switch (said) {
+  const auto answered = std::exchange(step_, static_cast<Step>(static_cast<int>(step_) + 1));
+  switch (answered) {
     case Step::greeting: return code == 220 ? fmt::format("HELO {}{}", letter_.host, line_end) : fail(line);
     case Step::hello:
       return code == 250 ? fmt::format("MAIL FROM:<{}>{}", bare_address(letter_.from), line_end) : fail(line);

@@ -1,7 +1,7 @@
-/// What we say to a mail server, as a function of what it says: pure (RFC 5321).
+/// The client side of an SMTP session (RFC 5321): maps each reply of the server to the next command. Pure.
 ///
-/// HELO, MAIL FROM, one RCPT TO for each recipient, DATA, the message, QUIT. A
-/// recipient who is refused does not keep the others from their mail.
+/// The sequence is HELO, MAIL FROM, one RCPT TO for each recipient, DATA, the message and QUIT. If the server rejects a
+/// recipient, the others still get the mail.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +17,14 @@ struct Letter {
   /// As configured: `a@b`, or `Some Name <a@b>`, of which the envelope uses a@b.
   std::string from;
   std::vector<std::string> to;
-  /// Headers and body, lines ended by "\r\n", no dot doubled.
+  /// Headers and body with "\r\n" line endings, before dot-stuffing.
   std::string message;
 };
 
-/// The part of an address that goes on the envelope.
+/// Returns the part of an address that is used in the envelope.
 std::string_view bare_address(std::string_view address);
 
-/// The whole message; `date` as in RFC 5322 section 3.3.
+/// Returns the headers and the body. `date` has the format of RFC 5322 section 3.3.
 std::string compose(const Letter &letter, std::string_view date, std::string_view subject, std::string_view body);
 
 class SmtpDialog {
@@ -33,12 +33,12 @@ class SmtpDialog {
 
   explicit SmtpDialog(Letter letter);
 
-  /// One line from the server, without its end. Returns what to send now: nothing
-  /// within an answer of several lines, or at the end.
+  /// Handles one line from the server, without its newline. Returns the text to send, which is empty within a multiline
+  /// reply and after the session has ended.
   std::string hear(std::string_view line);
 
   Outcome outcome() const { return outcome_; }
-  /// Why it failed: the server's own line.
+  /// The server's reply that caused the failure.
   const std::string &reason() const { return reason_; }
 
  private:
