@@ -18,7 +18,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// One check with what it belongs to.
+/// A check with its virtual server and real server.
 struct ListedCheck {
   const checkers::ServicePlan *service;
   const checkers::ServerPlan *server;
@@ -32,7 +32,7 @@ struct ListedCheck {
     return std::get_if<Probe>(&plan->probe);
   }
 
-  /// The block of the configuration that the check was made of.
+  /// Returns the configuration block that defines this check.
   template <class Block>
   const Block &given(const std::vector<Block> &blocks) const {
     return *std::ranges::find_if(blocks, [this](const Block &block) {
@@ -41,7 +41,7 @@ struct ListedCheck {
   }
 };
 
-/// In keepalived's order: that of the configuration, with the FILE_CHECKs at the end.
+/// Lists the checks as keepalived does: in configuration order, with the FILE_CHECKs last.
 std::vector<ListedCheck> list_checks(const parser::Config &config, const checkers::Details &details) {
   std::vector<ListedCheck> checks;
   for (std::size_t index = 0; index < details.services.size(); ++index) {
@@ -79,7 +79,8 @@ std::int64_t in_microseconds(base::Duration time) {
   return std::chrono::duration_cast<std::chrono::microseconds>(time).count();
 }
 
-/// keepalived starts its counter at the limit, so that the first failure counts, and HTTP and SMTP leave it above.
+/// keepalived starts its retry counter at the limit, so that the first failure takes effect. A failed HTTP or SMTP
+/// check leaves the counter one above the limit.
 unsigned retry_iterations(const ListedCheck &check) {
   const auto retry = check.plan->verdict.retry;
   if (!check.details->has_run) return retry;
@@ -126,7 +127,7 @@ class ChecksPage {
 
   void write_timing(const ListedCheck &check) {
     const auto &verdict = check.plan->verdict;
-    // A BFD_CHECK has no timing: keepalived shows its marks for "not set".
+    // A BFD_CHECK has no timing, and keepalived prints its sentinel values for "not set".
     const bool is_timed = checkers::is_probed(check.plan->probe);
     const auto time = [=](base::Duration value) {
       return is_timed ? static_cast<std::uint64_t>(in_microseconds(value)) : std::numeric_limits<std::uint64_t>::max();
@@ -251,7 +252,7 @@ class ChecksPage {
       page_.line("     Regex stack start {}, max {}", *given.regex_stack_start, *given.regex_stack_max);
   }
 
-  /// In rising order, with ranges that touch joined.
+  /// Prints the ranges in ascending order, and merges those that overlap or are adjacent.
   void write_statuses(std::vector<parser::StatusRange> ranges) {
     std::ranges::sort(ranges, {}, &parser::StatusRange::first);
     for (auto next = ranges.begin(); next != ranges.end();) {

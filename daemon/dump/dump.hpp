@@ -1,12 +1,10 @@
-/// The files the dump signals ask for: their names, and writing them safely.
+/// Names the files that the dump signals request, and writes them safely.
 ///
-/// A dump is written beside its place under a name nobody can guess and then moved
-/// there: whoever reads finds a whole file or none, and no link is followed. Its mode
-/// is 0666 less the umask, by default 0600.
+/// A dump is written to an unpredictable temporary name in the same directory and then renamed, so a reader never sees
+/// a partial file and no symbolic link is followed. Its mode is 0666 less the umask, by default 0600.
 ///
-/// Whoever waits for the file to be closed after writing (IN_CLOSE_WRITE), be it through the
-/// folder or through the file of the last dump, hears of each dump: that file is written
-/// again, while nobody has it open, and gets its place back.
+/// Each dump causes an IN_CLOSE_WRITE event, for a watch on the directory and for a watch on the previous dump file. To
+/// achieve this, the previous file is rewritten while no other process has it open, and then moved back.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -22,19 +20,19 @@
 
 namespace sempervivum::daemon {
 
-/// By signal: SIGUSR1, SIGUSR2, SIGRTMIN+2 and SIGRTMAX-1.
+/// The signals are, in this order, SIGUSR1, SIGUSR2, SIGRTMIN+2 and SIGRTMAX-1.
 enum class DumpKind : std::uint8_t { data, statistics, json, statistics_and_clear };
 std::optional<DumpKind> dump_of_signal(int number);
 
-/// keepalived{who}.data and its like in TMPDIR (/tmp), with the instance's name under
-/// data_use_instance; or where state_dump_file, stats_dump_file, json_dump_file say.
-/// `who`: "", "_parent", "_check".
+/// Returns keepalived{who}.data, .stats or .json in TMPDIR (default /tmp), with the instance name if data_use_instance
+/// is set. state_dump_file, stats_dump_file and json_dump_file override the path. `who` is a suffix such as "",
+/// "_parent" or "_check".
 std::string dump_path(DumpKind kind, const std::string &who, const Options &options, const parser::Config &config);
 
 base::SystemResult<void> write_dump(const std::string &path, const std::string &text);
 
-/// Writes dumps from a thread of its own, so that a disk that hangs keeps nobody
-/// waiting, at the end neither. Of dumps that wait for one file, the last is written.
+/// Writes dumps from a separate thread, so that a hung disk blocks neither the event loop nor the exit. If several
+/// dumps are queued for one file, only the last is written.
 class DumpWriter {
  public:
   DumpWriter(boost::asio::io_context &io, base::Log log);

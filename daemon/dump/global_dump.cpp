@@ -25,18 +25,18 @@ using vrrp::DumpPage;
 using vrrp::enabled;
 using vrrp::true_false;
 
-std::int64_t whole(const std::optional<base::Duration> &duration) {
+std::int64_t truncated_seconds(const std::optional<base::Duration> &duration) {
   return std::chrono::duration_cast<std::chrono::seconds>(duration.value_or(base::Duration::zero())).count();
 }
 double seconds_or_zero(const std::optional<base::Duration> &duration) {
   return base::in_seconds(duration.value_or(base::Duration::zero()));
 }
-const char *set_words(const std::optional<bool> &value) { return !value ? "unset" : *value ? "on" : "off"; }
+const char *on_off_unset(const std::optional<bool> &value) { return !value ? "unset" : *value ? "on" : "off"; }
 
-/// What keepalived prints for a number that has not been given its default yet.
+/// The value that keepalived prints for a number whose default has not been applied yet.
 constexpr std::uint32_t unset_number = 0xffffffff;
 /// One row per parser::FlushOnStop.
-constexpr std::array flush_words{"disabled", "full", "VS"};
+constexpr std::array flush_on_stop_names{"disabled", "full", "VS"};
 
 bool needs_nftables(const parser::VrrpInstance &instance) { return instance.use_vmac || !vrrp::accepts(instance); }
 
@@ -93,22 +93,22 @@ class GlobalPage {
       page_.line(" Smtp server = {}", names.mail_server ? names.mail_server->to_string() : *global_.smtp_server);
       page_.line(" Smtp server port = {}", global_.smtp_server_port.value_or(25));
     }
-    // The defaults exist only with a server.
+    // keepalived applies the mail defaults only if a server is configured.
     const bool mails = global_.smtp_server.has_value();
     if (mails || global_.smtp_helo_name)
       page_.line(" Smtp HELO name = {}", global_.smtp_helo_name.value_or(names.host));
     if (mails || global_.smtp_connect_timeout)
       page_.line(" Smtp server connection timeout = {}",
-                 global_.smtp_connect_timeout ? whole(global_.smtp_connect_timeout) : 30);
+                 global_.smtp_connect_timeout ? truncated_seconds(global_.smtp_connect_timeout) : 30);
     if (mails || global_.notification_email_from) {
       page_.line(" Email notification from = {}",
                  global_.notification_email_from.value_or(fmt::format("{}@{}", names.user, names.host)));
       page_.line(" Email notification to:");
       for (const auto &address : global_.notification_email) page_.line("   {}", address);
     }
-    page_.line(" Default smtp_alert = {}", set_words(global_.smtp_alert));
-    page_.line(" Default smtp_alert_vrrp = {}", set_words(global_.smtp_alert_vrrp));
-    page_.line(" Default smtp_alert_checker = {}", set_words(global_.smtp_alert_checker));
+    page_.line(" Default smtp_alert = {}", on_off_unset(global_.smtp_alert));
+    page_.line(" Default smtp_alert_vrrp = {}", on_off_unset(global_.smtp_alert_vrrp));
+    page_.line(" Default smtp_alert_checker = {}", on_off_unset(global_.smtp_alert_checker));
     page_.line(" Checkers log all failures = {}", true_false(global_.checker_log_all_failures));
   }
 
@@ -134,7 +134,7 @@ class GlobalPage {
     if (!given) return;
     if (const auto script = configuration_.commands.find(*given, std::nullopt))
       page_.line(" {} script = {}, uid:gid {}:{}{} timeout {}", title, vrrp::dump_words(*script), script->user,
-                 script->group, comma, timeout ? whole(timeout) : 10);
+                 script->group, comma, timeout ? truncated_seconds(timeout) : 10);
   }
 
   void write_general() {
@@ -168,7 +168,7 @@ class GlobalPage {
   void write_balancing() {
     if (global_.lvs_sync_daemon) write_sync_daemon(*global_.lvs_sync_daemon);
     page_.line(" LVS flush = {}", true_false(global_.lvs_flush));
-    page_.line(" LVS flush on stop = {}", flush_words[static_cast<std::size_t>(global_.lvs_flush_on_stop)]);
+    page_.line(" LVS flush on stop = {}", flush_on_stop_names[static_cast<std::size_t>(global_.lvs_flush_on_stop)]);
   }
 
   void write_fifo(std::string_view title, const parser::NotifyFifo &fifo, bool runs_script = true) {
@@ -195,17 +195,19 @@ class GlobalPage {
     const auto &garp = global_.garp;
     page_.line(" VRRP IPv4 mcast group = {}", global_.vrrp_mcast_group4.value().to_string());
     page_.line(" VRRP IPv6 mcast group = {}", global_.vrrp_mcast_group6.value().to_string());
-    page_.line(" Gratuitous ARP delay = {}", whole(garp.master_delay));
+    page_.line(" Gratuitous ARP delay = {}", truncated_seconds(garp.master_delay));
     page_.line(" Gratuitous ARP repeat = {}", garp.master_repeat.value_or(0));
-    page_.line(" Gratuitous ARP refresh timer = {}", whole(garp.master_refresh));
+    page_.line(" Gratuitous ARP refresh timer = {}", truncated_seconds(garp.master_refresh));
     page_.line(" Gratuitous ARP refresh repeat = {}", garp.master_refresh_repeat.value_or(0));
-    page_.line(" Gratuitous ARP lower priority delay = {}",
-               in_vrrp_ || garp.lower_prio_delay_span.is_set() ? whole(garp.lower_prio_delay) : unset_number);
+    page_.line(" Gratuitous ARP lower priority delay = {}", in_vrrp_ || garp.lower_prio_delay_span.is_set()
+                                                                ? truncated_seconds(garp.lower_prio_delay)
+                                                                : unset_number);
     page_.line(" Gratuitous ARP lower priority repeat = {}",
                in_vrrp_ || garp.lower_prio_repeat_span.is_set() ? garp.lower_prio_repeat.value_or(0) : unset_number);
     page_.line(" Num adverts before down = {}", global_.vrrp_down_timer_adverts.value_or(0));
     const auto extra = global_.vrrp_garp_extra_if.value_or(parser::ExtraInterfaces{});
-    page_.line(" Gratuitous ARP for each secondary {} = {}s", extra.all ? "i/f" : "VMAC", whole(extra.interval));
+    page_.line(" Gratuitous ARP for each secondary {} = {}s", extra.all ? "i/f" : "VMAC",
+               truncated_seconds(extra.interval));
     page_.line(" Send advert after receive lower priority advert = {}", true_false(!global_.vrrp_lower_prio_no_advert));
     page_.line(" Send advert after receive higher priority advert = {}",
                true_false(global_.vrrp_higher_prio_send_advert));
@@ -227,7 +229,7 @@ class GlobalPage {
       page_.line(" ipvs nftables start fwmark = {}", given.nftables_ipvs_start_fwmark.value_or(1000));
     }
     page_.line(" nftables {} counters", given.nftables_counters ? "with" : "without");
-    // We do not use the library. The line keeps the others in their places.
+    // We do not use libnftnl. The line is printed so that the following lines keep their positions.
     page_.line(" libnftnl version 0.0.0");
   }
 
@@ -250,8 +252,8 @@ class GlobalPage {
     page_.line(" {} process priority = {}", name, tuning.priority.value_or(0));
     page_.line(" {} don't swap = {}", name, true_false(tuning.no_swap));
     page_.line(" {} realtime priority = {}", name, tuning.rt_priority.value_or(0));
-    if (const std::set processors(tuning.cpu_affinity.begin(), tuning.cpu_affinity.end()); !processors.empty())
-      page_.line(" {} CPU Affinity = {} ", name, fmt::join(processors, " "));
+    if (const std::set cpus(tuning.cpu_affinity.begin(), tuning.cpu_affinity.end()); !cpus.empty())
+      page_.line(" {} CPU Affinity = {} ", name, fmt::join(cpus, " "));
     page_.line(" {} realtime limit = {}", name, tuning.rlimit_rttime.value_or(10000));
   }
 

@@ -1,4 +1,4 @@
-/// The Global definitions of every data dump, with keepalived's names and order.
+/// The "Global definitions" section of every data dump, with keepalived's names and order.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace sempervivum::daemon {
 
 /// keepalived_parent.data
 std::string parent_dump(const Configuration &configuration, const Options &options);
-/// For a child. `in_vrrp`: the VRRP process shows a little more than the others.
+/// Returns the section for a child process. With `in_vrrp` it has the additional lines of the VRRP process.
 std::string global_dump(const Configuration &configuration, const Options &options, bool in_vrrp);
 
 /// --dump-conf: writes each line of a dump to the log.
