@@ -1,7 +1,7 @@
-"""The article's two-node setup, live: nginx stops on the master, the address moves.
+"""A live failover of the setup in test/data/article: nginx stops on the master, and the VIP moves.
 
-Everything shown is observed from outside: states from the daemons' own syslog
-lines, mastership from the wire, the address from netlink, requests by a client.
+Everything is observed from outside the daemons: their states from syslog, the master
+from captured adverts, the VIP from netlink, and the requests from a web client.
 """
 
 import argparse
@@ -21,48 +21,48 @@ from lab.watch import Overdue  # noqa: E402
 from lab.web_client import WebClient, gaps  # noqa: E402
 
 STATE = re.compile(r"Entering (MASTER|BACKUP|FAULT) STATE|^(Stopped)")
-WORDS = {"MASTER": "MASTER", "BACKUP": "backup", "FAULT": "fault", "Stopped": "stopped"}
-# The state of A and of B, and who has the address.
-Seen = tuple[str, str, str]
-NOTICED_GAP = 0.1
-SETTLING = 0.03
-PICTURE = """
+STATE_LABELS = {"MASTER": "MASTER", "BACKUP": "backup", "FAULT": "fault", "Stopped": "stopped"}
+# The states of A and B, and the node that holds the VIP.
+Snapshot = tuple[str, str, str]
+MIN_OUTAGE = 0.1
+MERGE_WINDOW = 0.03
+DIAGRAM = """
   client ── .100 ──┬── A .10  priority 200 ──┬── web .13  weight 1
                    └── B .11  priority 100 ──┴── web .14  weight 2
 
   192.168.11.0/24 on enp0s3; keepalived.conf (nopreempt), ha_nginx.sh and
-  nginx.conf are the article's own files.
+  nginx.conf are a real setup, unchanged (test/data/article).
 """
 
 
 def state_of(balancer: Balancer) -> str:
-    """The state its last word in the system log means."""
+    """Returns the state that the daemon last logged."""
     for _, text in reversed(balancer.syslog.lines):
         if match := STATE.search(text):
-            return WORDS[match[1] or match[2]]
+            return STATE_LABELS[match[1] or match[2]]
     return "–"
 
 
 class Show:
-    """Runs the story and draws a row whenever a state or the address's place changes."""
+    """Draws a row whenever a state changes or the VIP moves."""
 
     def __init__(self, lab: Laboratory, article: Article, screen: Screen) -> None:
         self.lab, self.article, self.screen = lab, article, screen
         self.begin = time.time()
-        self.shown: Seen | None = None  # what the last row said
-        self.changed: float | None = None  # since when that is no longer true
+        self.shown: Snapshot | None = None  # the snapshot in the last row
+        self.changed: float | None = None  # when the first change after that row was seen
         self.client: WebClient | None = None
 
     def row(self, what: str) -> None:
-        """A row for what the demo itself does or has seen."""
+        """Draws a row for an action or an observation of the demo."""
         self.draw_changes(settled=True)
         self._draw(time.time(), self.now(), what)
 
-    def _draw(self, moment: float, seen: Seen, what: str) -> None:
+    def _draw(self, moment: float, seen: Snapshot, what: str) -> None:
         self.shown, self.changed = seen, None
         self.screen.row(moment - self.begin, *seen, what)
 
-    def now(self) -> Seen:
+    def now(self) -> Snapshot:
         holders = [one.name for one in self.balancers() if one.node.holds(VIRTUAL_ADDRESS)]
         a, b = self.balancers()
         return state_of(a), state_of(b), "+".join(holders) or "–"
@@ -71,18 +71,18 @@ class Show:
         return self.article.a, self.article.b
 
     def until(self, predicate: Callable[[], object], within: float, what: str) -> None:
-        """Waits, drawing each change on the way."""
-        def look() -> object:
+        """Waits until the predicate is true, and draws each change meanwhile."""
+        def poll() -> object:
             self.draw_changes()
             return predicate()
-        self.lab.watch.until(look, within, what)
+        self.lab.watch.until(poll, within, what)
 
     def draw_changes(self, settled: bool = False) -> None:
-        """One row for changes that belong together, at the time of the first of them."""
+        """Draws one row for all changes within MERGE_WINDOW, with the time of the first."""
         seen, now = self.now(), time.time()
         if self.shown is not None and seen != self.shown:
             self.changed = self.changed or now
-            if settled or now - self.changed > SETTLING:
+            if settled or now - self.changed > MERGE_WINDOW:
                 self._draw(self.changed, seen, describe(self.shown, seen))
         if self.client:
             self.screen.status(f"{now - self.begin:6.2f} s  {self.tally()}")
@@ -92,8 +92,8 @@ class Show:
         web = {last: sum(page == f"192.168.11.{last}" for page in pages) for last in (13, 14)}
         return f"answered: {web[13]:,} by web .13, {web[14]:,} by web .14; lost: {pages.count(None):,}"
 
-    def quietly(self, seconds: float) -> None:
-        """Lets time pass, drawing what changes."""
+    def wait(self, seconds: float) -> None:
+        """Waits for a fixed time, and draws each change meanwhile."""
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             self.lab.watch.observe(min(0.1, max(0.0, end - time.monotonic())))
@@ -103,12 +103,12 @@ class Show:
         return self.client is not None and len(self.client.answered(moment)) >= count
 
 
-def describe(before: Seen, after: Seen) -> str:
-    """What a change of (state of A, state of B, holder) means, in words."""
+def describe(before: Snapshot, after: Snapshot) -> str:
+    """Describes the difference between two snapshots."""
     names = ("A", "B")
     changed = [became(name, old, new) for name, old, new in zip(names, before, after) if old != new]
     if before[2] != after[2]:
-        changed.append(f"{VIRTUAL_ADDRESS} is on {after[2]}" if after[2] != "–" else "the address is on neither")
+        changed.append(f"{VIRTUAL_ADDRESS} is on {after[2]}" if after[2] != "–" else "no node holds the VIP")
     return ", ".join(changed)
 
 
@@ -118,56 +118,56 @@ def became(name: str, old: str, new: str) -> str:
     return f"{name} runs again, as {new}" if old == "stopped" else f"{name} is {new}"
 
 
-def tell(show: Show) -> None:
-    """The story; raises Overdue when the next thing does not happen."""
+def run_scenario(show: Show) -> None:
+    """Runs the failover. Raises Overdue if a step times out."""
     article, (a, b) = show.article, show.balancers()
     show.row("service keepalived start, on A and B")
     show.shown = None
     article.start()
     show.until(lambda: show.now()[:2] == ("backup", "backup"), 10, "both daemons up")
     show.row("both begin as backup and listen")
-    show.until(lambda: a.node.holds(VIRTUAL_ADDRESS), 15, "the address on A")
+    show.until(lambda: a.node.holds(VIRTUAL_ADDRESS), 15, "the VIP on A")
     show.client = WebClient(article.client.namespace, VIRTUAL_ADDRESS, show.lab.watch)
     show.until(lambda: show.answered_since(0, 1), 5, "a first answer")
-    show.row("a client requests page after page")
-    show.quietly(2)
+    show.row("a client sends requests continuously")
+    show.wait(2)
     show.row("nginx -s stop, on A")
     a.stop_nginx()
-    show.until(lambda: a.monitor_log(), 10, "the check script's word")
+    show.until(lambda: a.monitor_log(), 10, "the check script's log line")
     show.row("A's check script finds no nginx, starts it and calls service keepalived restart")
-    show.until(lambda: b.node.holds(VIRTUAL_ADDRESS), 15, "the address on B")
+    show.until(lambda: b.node.holds(VIRTUAL_ADDRESS), 15, "the VIP on B")
     moved = time.time()
     show.until(lambda: show.answered_since(moved, 100), 10, "answers through B")
     show.row("requests are answered again, through B")
     show.until(lambda: a.syslog.said(r"Entering BACKUP STATE", 2), 15, "keepalived running again on A")
-    show.quietly(5)
-    show.row("A is healthy again; nopreempt: B keeps the address")
+    show.wait(5)
+    show.row("A is healthy again; nopreempt: B keeps the VIP")
 
 
-def summary(show: Show, story_ended: bool) -> bool:
-    """Figures and verdicts; True if all is as the article has it."""
+def summary(show: Show, finished: bool) -> bool:
+    """Prints the statistics and the results. Returns True if the failover went as the article describes."""
     screen, requests = show.screen, show.client.requests if show.client else []
     screen.rule()
     if show.client:
         screen.figure("requests", f"{len(requests):,}", show.tally())
-    for begin, end, _ in gaps(requests, NOTICED_GAP):
+    for begin, end, _ in gaps(requests, MIN_OUTAGE):
         screen.figure("outage", f"{(end - begin) * 1000:,.0f} ms", f"at {begin - show.begin:.2f} s: {reason(show, begin, end)}")
     screen.line()
-    verdicts = list(judge(show, story_ended))
+    verdicts = list(evaluate(show, finished))
     for good, text in verdicts:
         screen.verdict(good, text)
     return all(good for good, _ in verdicts)
 
 
 def reason(show: Show, begin: float, end: float) -> str:
-    """Why answers failed: the address had not moved yet, just moved, or it is long there."""
+    """Explains an outage by whether it was before, during or after the failover."""
     first = min((advert.stamp for advert in show.lab.capture.adverts(node="B")), default=float("inf"))
     if end < first:
         return "nginx is down until the next check (interval 2)"
-    return "the address moves; B's skew time is 609 ms" if begin < first else "a slow answer, the machine is busy"
+    return "failover; B's skew time is 609 ms" if begin < first else "a slow response on a busy host"
 
 
-def judge(show: Show, story_ended: bool) -> Iterator[tuple[bool, str]]:
+def evaluate(show: Show, finished: bool) -> Iterator[tuple[bool, str]]:
     a, b = show.balancers()
     taken = [advert.stamp for advert in show.lab.capture.adverts(node="B")]
     moved = b.node.holds(VIRTUAL_ADDRESS) and not a.node.holds(VIRTUAL_ADDRESS)
@@ -176,14 +176,14 @@ def judge(show: Show, story_ended: bool) -> Iterator[tuple[bool, str]]:
     yield len(pages) == len(show.article.webs), "requests are answered again, by both web servers"
     yield (a.syslog.said(r"Entering BACKUP STATE", 2),
            "the restart called from inside the check script completed: A runs again")
-    yield story_ended and moved, "nopreempt: A is healthy with priority 200, B keeps the address with 100"
+    yield finished and moved, "nopreempt: A is healthy with priority 200, B keeps the VIP with 100"
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="contrib/demo", description=__doc__.splitlines()[0])
-    parser.add_argument("--plain", action="store_true", help="no colours, no moving line")
+    parser.add_argument("--plain", action="store_true", help="print no colours and no status line")
     parser.add_argument("--daemon", default=str(ROOT / "build/daemon/keepalived"), metavar="PATH",
-                        help="any keepalived to show instead of ours")
+                        help="run this keepalived binary instead of the built one")
     return parser.parse_args()
 
 
@@ -191,20 +191,20 @@ def main() -> int:
     options = arguments()
     screen = Screen(options.plain)
     screen.line()
-    screen.line(screen.paint("  Sempervivum: the article's pair, live", "head"))
-    screen.line(PICTURE)
+    screen.line(screen.paint("  Sempervivum: a live failover between two nodes", "head"))
+    screen.line(DIAGRAM)
     screen.line()
     with Laboratory() as lab:
         article = Article(lab, options.daemon, ROOT / "contrib/sysv/keepalived")
         show = Show(lab, article, screen)
         screen.heading()
         try:
-            tell(show)
-            story_ended = True
+            run_scenario(show)
+            finished = True
         except Overdue as overdue:
             show.row(str(overdue).splitlines()[0])
-            story_ended = False
-        good = summary(show, story_ended)
+            finished = False
+        good = summary(show, finished)
         if show.client:
             show.client.close()
         article.close()

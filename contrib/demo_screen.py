@@ -1,4 +1,4 @@
-"""How the demo's timeline is drawn: at most 80 columns, with or without colours."""
+"""Draws the demo's timeline in at most 80 columns, with or without colours."""
 
 import shutil
 import sys
@@ -32,11 +32,11 @@ class Screen:
         self.line(self.paint("  " + "─" * (WIDTH - 2), "dim"))
 
     def heading(self) -> None:
-        self.line(self.paint("  " + self._cells(("time", "A", "B", "address")) + "what happened", "head"))
+        self.line(self.paint("  " + self._cells(("time", "A", "B", "VIP")) + "what happened", "head"))
         self.rule()
 
     def row(self, seconds: float, a: str, b: str, holder: str, what: str) -> None:
-        """One moment: both daemons' states, where the address is, and what happened."""
+        """Draws the time, the states of both daemons, the holder of the VIP and the event."""
         first, *more = textwrap.wrap(what, TEXT_WIDTH) or [""]
         cells = (f"{seconds:6.2f} s", a, b, holder)
         painted = "".join(self.paint(cell.ljust(width), cell) for cell, width in zip(cells, COLUMNS))
@@ -45,7 +45,7 @@ class Screen:
             self.line("  " + self._cells(("",) * len(COLUMNS)) + text)
 
     def status(self, text: str) -> None:
-        """A line that the next one replaces; only on a terminal."""
+        """Draws a status line that the next output replaces. Does nothing without a terminal."""
         if self._live:
             self._clear_status()
             self._out.write("  " + self.paint(text[:WIDTH - 2], "dim"))

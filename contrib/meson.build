@@ -7,8 +7,8 @@ else
 endif
 subdir('docs')
 
-# Where the service looks for keepalived/keepalived.conf and sysconfig/keepalived, in the order of the daemon's
-# usual_config_files().
+# The directories in which the service looks for keepalived/keepalived.conf and sysconfig/keepalived, in the order of
+# the daemon's usual_config_files().
 is_system_prefix = get_option('prefix') in ['/usr', '/']
 first_etc = is_system_prefix ? sysconfdir : get_option('prefix') / 'etc'
 second_etc = is_system_prefix ? '/usr/local/etc' : sysconfdir
@@ -73,7 +73,7 @@ install_data('samples/both-at-work.conf', 'samples/ipv6.conf', 'samples/load-bal
   'samples/router.conf', 'samples/unicast.conf', 'samples/web-server.conf',
   install_dir: datadir / 'doc/sempervivum/samples')
 
-# The names of what our SNMP subagent answers, for those who ask.
+# The MIB files, which let SNMP clients show names instead of numeric OIDs.
 if netsnmp.found()
   foreach module : ['KEEPALIVED-MIB', 'VRRP-MIB', 'VRRPv3-MIB']
     custom_target(module,

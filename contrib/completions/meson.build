@@ -4,13 +4,13 @@ completions = {
   'fish': ['@0@.fish', datadir / 'fish/vendor_completions.d'],
 }
 foreach program : ['keepalived', 'keepalivedctl']
-  foreach shell, place : completions
+  foreach shell, target : completions
     custom_target('completion of ' + program + ' for ' + shell,
-      output: place[0].format(program),
+      output: target[0].format(program),
       command: [generate, shell, program],
       capture: true,
       build_by_default: true,
       install: true,
-      install_dir: place[1])
+      install_dir: target[1])
   endforeach
 endforeach

@@ -69,7 +69,7 @@ std::string runtime_file_paragraphs() {
   const auto file = [](const std::string &path, const std::string &text) {
     return paragraph(".I " + troff(path), text);
   };
-  auto text = file(parent_pid_path(options, settings), "the pid of the parent process, which takes the signals");
+  auto text = file(parent_pid_path(options, settings), "the pid of the parent process, to which signals are sent");
   for (const auto &child : daemon::child_table)
     text += file(child_pid_path(child.kind, options, settings), fmt::format("the pid of the {} process", child.name));
   return text + file(settings_memory_path(options, settings),

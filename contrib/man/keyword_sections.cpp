@@ -1,4 +1,3 @@
-
 #include "keyword_sections.hpp"
 
 #include <fmt/format.h>
@@ -19,22 +18,22 @@ namespace {
 
 using namespace parser;
 
-/// Of keepalived, when the tables were made: what is newer is in none yet.
+/// The newest keepalived release that the schema covers. A keyword with a later version is unreleased.
 constexpr std::string_view newest_release = "2.4.3";
 
-/// What every row has that was there when they were made.
+/// The version given to every keyword that keepalived 2.2.7 already had.
 constexpr std::string_view oldest_release = "2.2.7";
 
-/// A place of more rows has a section of its own, others stand where they are used.
-constexpr std::size_t most_in_place = 10;
+/// A block with more keywords gets its own section. Smaller blocks are described where they are used.
+constexpr std::size_t max_inline_keywords = 10;
 
-/// The blocks in the order of the page; what is not named here follows.
+/// The order of the blocks in the page. Blocks that are not listed come last.
 constexpr std::array<std::string_view, 14> first_blocks{
     "vrrp_instance",    "vrrp_sync_group", "vrrp_script",          "track_file", "vrrp_track_process",
     "bfd_instance",     "virtual_server",  "virtual_server_group", "SSL",        "global_defs",
     "static_ipaddress", "static_routes",   "static_rules",         "track_group"};
 
-/// A part of global_defs: the keywords whose names have one of these in them.
+/// A subsection of global_defs, with the keywords whose names contain one of the `marks`.
 struct Topic {
   std::string_view title;
   std::array<std::string_view, 8> marks;
@@ -45,7 +44,7 @@ struct Topic {
   }
 };
 constexpr std::array topics{
-    Topic{"Mails", {"smtp", "email", "router_id"}},
+    Topic{"Email", {"smtp", "email", "router_id"}},
     Topic{"Scripts and FIFOs", {"script", "fifo", "notif", "symlink"}},
     Topic{"Gratuitous ARP", {"garp", "gna"}},
     Topic{"Load balancing", {"lvs_", "checker_log"}},
@@ -70,33 +69,33 @@ bool are_lines(const Place &place) { return place.path.ends_with("/ (line)"); }
 
 std::string bold(std::string_view text) { return fmt::format("\\fB{}\\fR", troff(text)); }
 
-/// "url" of "virtual_server/real_server/HTTP_GET/url", "static_routes" of "static_routes/ (line)".
+/// Returns "url" for "virtual_server/real_server/HTTP_GET/url", and "static_routes" for "static_routes/ (line)".
 std::string_view title(const Place &place) {
   auto path = place.path.substr(0, place.path.find(" (line)"));
   if (path.ends_with('/')) path.remove_suffix(1);
   return path.substr(path.rfind('/') + 1);
 }
 
-/// Whether two rows say the same.
+/// Whether two keywords have the same documentation.
 bool same_keyword(const Keyword &a, const Keyword &b) {
   return a.name == b.name && a.help == b.help && a.otherwise == b.otherwise && a.needless == b.needless &&
          a.inside == b.inside && describe(a.takes) == describe(b.takes);
 }
 
-bool is_old(const Keyword &row) { return row.deprecated || row.discouraged; }
+bool is_deprecated(const Keyword &row) { return row.deprecated || row.discouraged; }
 
-std::string other_names(const Place &place, const Keyword &row, std::string_view word, bool old) {
+std::string alias_text(const Place &place, const Keyword &row, std::string_view word, bool old) {
   std::string names;
   for (const auto &other : place.rows)
-    if (other.alias_of == row.name && is_old(other) == old)
+    if (other.alias_of == row.name && is_deprecated(other) == old)
       names += fmt::format("{} {}", names.empty() ? word : ",", bold(other.name));
   return names.empty() ? names : names + ".\n";
 }
 
-/// Whether `model` has that row of `place` too, with the same other names.
+/// Whether `model` has the same keyword as `place`, with the same deprecated aliases.
 bool has_same(const Place &model, const Place &place, const Keyword &row) {
   return std::ranges::any_of(model.rows, [&](const Keyword &other) {
-    return same_keyword(row, other) && other_names(model, other, "", true) == other_names(place, row, "", true);
+    return same_keyword(row, other) && alias_text(model, other, "", true) == alias_text(place, row, "", true);
   });
 }
 
@@ -104,7 +103,7 @@ bool has_name(const Place &place, std::string_view name) {
   return std::ranges::find(place.rows, name, &Keyword::name) != place.rows.end();
 }
 
-/// What may stand on a line: "PATH [USER]", "INTERFACE [OPTION ...]".
+/// Returns the syntax of a line, such as "PATH [USER]" or "INTERFACE [OPTION ...]".
 std::string synopsis(const Place &place) {
   std::string text;
   bool options = false;
@@ -134,7 +133,7 @@ std::string argument_text(const Keyword &row) {
   return row.takes.optional && !text.starts_with('[') ? fmt::format(" [{}]", text) : " " + text;
 }
 
-/// Of a word that its place on the line introduces: "METHOD: NAT|DR|TUN".
+/// Returns the heading of a positional argument, such as "METHOD: NAT|DR|TUN".
 std::string positional_heading(const Keyword &row) {
   auto text = describe(row.takes);
   if (text.find(row.name) != std::string::npos) return text;
@@ -147,7 +146,7 @@ std::string default_text(std::string_view text) {
   return fmt::format("Default: {}{}\n", troff(text), text.ends_with('.') ? "" : ".");
 }
 
-/// The release that a row came with, unless its whole place did.
+/// Names the keepalived release that introduced a keyword, unless the whole block came with that release.
 std::string release(const Place &place, const Keyword &row) {
   if (row.since.empty()) return "keepalived has no such keyword.\n";
   const bool all = std::ranges::all_of(place.rows, [&](const Keyword &other) { return other.since == row.since; });
@@ -156,12 +155,12 @@ std::string release(const Place &place, const Keyword &row) {
                                     : fmt::format("Since keepalived {}.\n", row.since);
 }
 
-/// What there is to say of a row besides its help.
+/// Returns the text after a keyword's help: its default, aliases, deprecation and release.
 std::string remarks(const Place &place, const Keyword &row) {
   std::string text;
   if (!row.otherwise.empty()) text += default_text(row.otherwise);
-  text += other_names(place, row, "Also", false) + other_names(place, row, "Formerly", true);
-  if (is_old(row)) text += "Deprecated.\n";
+  text += alias_text(place, row, "Also", false) + alias_text(place, row, "Formerly", true);
+  if (is_deprecated(row)) text += "Deprecated.\n";
   if (row.since != oldest_release) text += release(place, row);
   return text;
 }
@@ -170,7 +169,7 @@ class Sections {
  public:
   std::string run() {
     const auto blocks = ordered_blocks();
-    out_ += ".SH BLOCKS\nAll there are; each has a section below.\n";
+    out_ += ".SH BLOCKS\nThese are all top-level blocks. Each has a section below.\n";
     for (const auto *row : blocks) put(".TP\n.B {}\n{}\n", troff(row->name), troff(row->help));
     for (const auto *row : blocks) chapter(*row);
     out_ += ".SH \"OUTSIDE ANY BLOCK\"\n";
@@ -207,17 +206,20 @@ class Sections {
     }
   }
 
-  /// All of a place that is not said elsewhere already.
+  /// Prints the keywords of a block, and refers to an earlier block for those that both have.
   void body(const Place &place) {
     if (are_lines(place)) put("Each line:\n.IR {} .\n", troff_argument(synopsis(place).substr(1)));
     const auto *model = model_of(place);
     printed_.push_back(&place);
     if (model != nullptr) refer(place, *model);
     const auto rows = own_rows(place, model);
-    place.path == "global_defs" ? by_topic(place, rows) : entries(place, rows);
+    if (place.path == "global_defs")
+      by_topic(place, rows);
+    else
+      entries(place, rows);
   }
 
-  /// Those that the model does not have.
+  /// Returns the keywords of `place` that `model` does not have.
   static Rows own_rows(const Place &place, const Place *model) {
     Rows rows;
     for (const auto &row : place.rows)
@@ -225,17 +227,17 @@ class Sections {
     return rows;
   }
 
-  /// The place before this one that has most of the same rows, if that is worth a reference.
+  /// Returns the printed block that shares the best_count keywords with `place`, or null if none shares enough.
   const Place *model_of(const Place &place) const {
-    constexpr std::size_t least = 5;
+    constexpr std::size_t threshold = 5;
     const Place *best = nullptr;
-    std::size_t most = least;
+    std::size_t best_count = threshold;
     for (const auto *other : printed_) {
       const auto common = static_cast<std::size_t>(
           std::ranges::count_if(place.rows, [&](const Keyword &row) { return has_same(*other, place, row); }));
-      if (common <= most || common * 3 < other->rows.size() * 2) continue;
+      if (common <= best_count || common * 3 < other->rows.size() * 2) continue;
       best = other;
-      most = common;
+      best_count = common;
     }
     return best;
   }
@@ -244,8 +246,9 @@ class Sections {
     std::string missing;
     for (const auto &row : model.rows)
       if (!has_name(place, row.name)) missing += fmt::format("{}{}", missing.empty() ? "" : ", ", bold(row.name));
-    put("{} what {} has", are_lines(place) ? "It may have" : "It has", labels_.at(&model));
-    if (!missing.empty()) put(", without {}", missing);
+    put("{} the same {} as {}", are_lines(place) ? "A line takes" : "This block takes",
+        are_lines(place) ? "options" : "keywords", labels_.at(&model));
+    if (!missing.empty()) put(", except {}", missing);
     const bool more = std::ranges::any_of(place.rows, [&](const Keyword &row) { return !has_same(model, place, row); });
     out_ += more ? ", and:\n" : ".\n";
   }
@@ -262,7 +265,7 @@ class Sections {
       put(".SS {}\n", topic.title);
       part(&topic);
     }
-    out_ += ".SS \"Without effect\"\n";
+    out_ += ".SS \"Keywords without effect\"\n";
     needless(rows);
   }
 
@@ -271,7 +274,7 @@ class Sections {
     for (const auto *row : rows)
       if (row->needless.empty() && !is_alias(*row)) entry(place, *row);
     needless(rows);
-    // The simplest first, since others refer to it.
+    // The smallest block comes first, because the others refer to it.
     std::stable_sort(waiting_.begin() + static_cast<std::ptrdiff_t>(before), waiting_.end(),
                      [](const Place *a, const Place *b) { return a->rows.size() < b->rows.size(); });
   }
@@ -286,11 +289,11 @@ class Sections {
     if (row.inside != nullptr) inside(place, row);
   }
 
-  /// What may stand in a block or line: here, or where it is said.
+  /// Prints the content of a block or line inline, or a reference to its section.
   void inside(const Place &place, const Keyword &row) {
     const auto &target = *row.inside;
     if (const auto known = labels_.find(&target); known != labels_.end()) return put("See {}.\n", known->second);
-    if (own_rows(target, model_of(target)).size() > most_in_place) {
+    if (own_rows(target, model_of(target)).size() > max_inline_keywords) {
       waiting_.push_back(&target);
       labels_.emplace(&target, bold(title(target)));
       return put("See {} below.\n", bold(title(target)));
@@ -301,7 +304,7 @@ class Sections {
     out_ += ".RE\n";
   }
 
-  /// Rows that have no effect, together where the reason is the same.
+  /// Prints the keywords that have no effect, grouped by reason.
   void needless(const Rows &rows) {
     std::vector<std::pair<std::string_view, std::string>> reasons;
     for (const auto *row : rows) {
@@ -312,14 +315,14 @@ class Sections {
       else
         found->second += ", " + bold(row->name);
     }
-    for (const auto &[reason, names] : reasons) put(".TP\n{}\nNothing is to be done: {}.\n", names, troff(reason));
+    for (const auto &[reason, names] : reasons) put(".TP\n{}\nAccepted but has no effect: {}.\n", names, troff(reason));
   }
 
   std::string out_;
   std::vector<const Place *> printed_;
-  /// Those with a section to come in this chapter.
+  /// The blocks whose sections are still to be printed in this chapter.
   std::deque<const Place *> waiting_;
-  /// How the text refers to a place.
+  /// The label by which the text refers to each block.
   std::map<const Place *, std::string> labels_;
 };
 

@@ -1,4 +1,4 @@
-/// Text for manual pages: man(7) macros.
+/// Escapes text for manual pages that use the man(7) macros.
 #pragma once
 
 #include <string>
@@ -6,11 +6,10 @@
 
 namespace sempervivum::manual {
 
-/// `text` as it stands: no line of it begins a request, nothing is an escape, and a hyphen is
-/// the one that is typed.
+/// Escapes `text` so that it prints literally: no line is read as a request, and hyphens and quotes stay ASCII.
 std::string troff(std::string_view text);
 
-/// The same within double quotes, as one argument of a macro.
+/// Escapes `text` and puts it in double quotes, as one argument of a macro.
 std::string troff_argument(std::string_view text);
 
 }  // namespace sempervivum::manual

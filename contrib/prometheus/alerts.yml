@@ -1,10 +1,10 @@
-# Alerts on what `keepalivedctl metrics` serves. In prometheus.yml:
+# Alerts on the metrics of `keepalivedctl metrics`. In prometheus.yml:
 #
 #   rule_files: [/usr/share/sempervivum/prometheus/*.yml]
 #   scrape_configs: [{job_name: keepalived, static_configs: [{targets: ["lb1:9165", "lb2:9165"]}]}]
 #
-# All nodes of an address have to be scraped, at least twice a minute. Sites that use the same private
-# addresses need a label to tell them apart, named in each `by`.
+# Scrape all nodes that share a VIP, at least twice a minute. If several sites use the same private addresses,
+# give them a label that distinguishes them, and add it to each `by` clause.
 groups:
   - name: keepalived
     rules:
@@ -18,14 +18,14 @@ groups:
         annotations:
           summary: "keepalived does not answer on {{ $labels.instance }}"
 
-      # Link-local addresses are the same in many virtual routers, and some instances have none.
+      # Link-local VIPs are excluded because many virtual routers use the same one. So are instances without a VIP.
       - alert: KeepalivedTwoMasters
         expr: count by (ip_address) (keepalived_vrrp_state{ip_address!~"|fe80:.*"} == 2) > 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} nodes answer for {{ $labels.ip_address }}"
-          description: "`keepalivedctl -H lb1,lb2` says why."
+          summary: "Split brain: {{ $value }} nodes are master of VIP {{ $labels.ip_address }}"
+          description: "Run `keepalivedctl -H lb1,lb2` with the names of your nodes to find the cause."
 
       - alert: KeepalivedNoMaster
         expr: >
@@ -34,7 +34,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node is master of {{ $labels.ip_address }}"
+          summary: "Outage: no node is master of VIP {{ $labels.ip_address }}"
 
       - alert: KeepalivedFault
         expr: >
@@ -43,14 +43,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.iname }} on {{ $labels.instance }} cannot take over: fault"
+          summary: "{{ $labels.iname }} on {{ $labels.instance }} is in FAULT state and cannot take over"
 
       - alert: KeepalivedCheckFails
         expr: keepalived_script_status == 0 unless on (instance) keepalived_vrrp_maintenance == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.name }} fails on {{ $labels.instance }}"
+          summary: "Check script {{ $labels.name }} is failing on {{ $labels.instance }}"
 
       - alert: KeepalivedLongMaintenance
         expr: max by (instance) (keepalived_vrrp_maintenance) == 1
@@ -67,7 +67,7 @@ groups:
           }, "severity", "$1", "level", "(.*)") > 0
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} has a problem of the kind {{ $labels.kind }}"
+          summary: "{{ $labels.instance }} reports the health problem {{ $labels.kind }}"
           description: "`keepalivedctl health` on that node has the details."
 
       - alert: KeepalivedNearly
@@ -80,18 +80,18 @@ groups:
         expr: increase(keepalived_second_masters_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.iname }} on {{ $labels.instance }} has heard a second master"
+          summary: "Split brain in the last hour: {{ $labels.iname }} on {{ $labels.instance }} saw a second master"
 
       - alert: KeepalivedReloadRefused
         expr: keepalived_config_last_reload_successful == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs an older configuration than its file has"
+          summary: "The last reload failed on {{ $labels.instance }}: the previous configuration is still running"
 
       - alert: KeepalivedServerDown
         expr: keepalived_lvs_server_up == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.server }} of {{ $labels.service }} is down for {{ $labels.instance }}"
+          summary: "Real server {{ $labels.server }} of {{ $labels.service }} is down, seen from {{ $labels.instance }}"

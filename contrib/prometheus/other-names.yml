@@ -2,7 +2,7 @@
 groups:
   - name: keepalived-other-names
     rules:
-      # Which state an instance is in, as a label.
+      # The state of each instance, as a label.
       - record: keepalived:vrrp_state:info
         expr: >
           sum without (iname) (label_replace(max without (ip_address, intf) (keepalived_vrrp_state) == 0,
@@ -79,7 +79,7 @@ groups:
         expr: >
           sum without (iname) (label_replace(keepalived_priority_zero_sent_total, "name", "$1", "iname", "(.*)"))
           * on (job, instance, name, vrid) group_left (state) keepalived:vrrp_state:info
-      # Of real servers: [10.0.1.11]:tcp:443 is 10.0.1.11:443 there, and the protocol its number.
+      # Real servers: that exporter writes [10.0.1.11]:tcp:443 as 10.0.1.11:443, and the protocol as a number.
       - record: keepalived_lvs_rs_conn
         expr: >
           sum without (service, server) (
