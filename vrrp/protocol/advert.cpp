@@ -23,7 +23,7 @@ constexpr std::uint16_t max_v3_interval = 0x0fff;
 constexpr std::array<RejectText, reject_reason_count> reject_texts{{
     {"packet_len_err", "packet too short"},
     {"packet_len_err", "packet too long"},
-    {"ip_ttl_err", "TTL or hop limit is not as it must be"},
+    {"ip_ttl_err", "invalid TTL or hop limit"},
     {"version_err", "wrong VRRP version"},
     {"invalid_type_rcvd", "not an advertisement"},
     {"vrid_err", "invalid virtual router id"},
@@ -37,7 +37,7 @@ constexpr std::array<RejectText, reject_reason_count> reject_texts{{
     {"auth_ext_malformed", "malformed authentication trailer"},
     {"auth_ext_unknown_key", "authentication trailer with an unknown key"},
     {"auth_ext_invalid_hmac", "authentication trailer with a wrong HMAC"},
-    {"auth_ext_stale", "authentication trailer out of its time"},
+    {"auth_ext_stale", "authentication trailer outside the time window"},
     {"auth_ext_replay", "authentication trailer seen before"},
     {"addr_list_err", "address count mismatch"},
     {"addr_list_err", "address list mismatch"},
@@ -66,13 +66,13 @@ bool has_pseudo_header(Version version, Family family, ChecksumScope scope) {
   return family == Family::ipv6 || (version == Version::v3 && scope == ChecksumScope::with_pseudo_header);
 }
 
-/// What the checksum is over, of a message with its trailer.
-Bytes summed(Bytes message, std::size_t trailer, Family family) {
+/// Returns the bytes that the checksum covers. `message` includes a trailer of `trailer` bytes.
+Bytes checksummed_bytes(Bytes message, std::size_t trailer, Family family) {
   return family == Family::ipv6 ? message : message.first(message.size() - trailer);
 }
 
-/// Over a message that carries its checksum, a right one makes all ones.
-bool checksum_holds(Bytes message, Version version, const Arrival &arrival) {
+/// The sum over a message with a correct checksum is all ones.
+bool has_valid_checksum(Bytes message, Version version, const Arrival &arrival) {
   const auto sum = sum_words(message);
   const bool ipv4 = arrival.source.family() == Family::ipv4;
   const bool holds_alone = ipv4 && fold_sum(sum) == 0xffff;
@@ -82,7 +82,7 @@ bool checksum_holds(Bytes message, Version version, const Arrival &arrival) {
 
 bool has_auth_data(Version version, Family family) { return version == Version::v2 && family == Family::ipv4; }
 
-/// Header and authentication data.
+/// Returns the size of the header and the authentication data.
 std::size_t bare_size(Version version, Family family) {
   return header_size + (has_auth_data(version, family) ? auth_data_size : 0);
 }
@@ -93,8 +93,8 @@ std::size_t message_size(Version version, Family family, std::size_t addresses) 
 
 constexpr std::size_t ip_header_size(Family family) { return family == Family::ipv4 ? ipv4_header_size : 40; }
 
-/// How many addresses go into `room` bytes and into the count.
-std::size_t count_in(std::size_t room, std::size_t taken, Family family) {
+/// Returns how many addresses fit into `room` bytes, of which `taken` are in use, and into the count field.
+std::size_t addresses_fitting(std::size_t room, std::size_t taken, Family family) {
   return room < taken ? 0 : std::min((room - taken) / base::address_size(family), max_addresses);
 }
 
@@ -108,7 +108,7 @@ bool is_known(std::uint8_t version) {
 
 std::uint8_t version_of(Bytes message) { return octet(message, 0) >> 4; }
 
-/// The bytes the message's own address count asks for.
+/// Returns the size that the message's address count implies.
 std::size_t claimed_size(Bytes message, Family family) {
   return message_size(static_cast<Version>(version_of(message)), family, octet(message, 3));
 }
@@ -143,7 +143,7 @@ std::optional<RejectReason> header_fault(Bytes message, const Arrival &arrival) 
   return std::nullopt;
 }
 
-/// Reads a message whose length and header are sound.
+/// Decodes a message whose length and header are valid.
 Advert read(Bytes message, Family family) {
   Advert advert;
   advert.version = static_cast<Version>(version_of(message));
@@ -159,7 +159,7 @@ Advert read(Bytes message, Family family) {
   return advert;
 }
 
-/// Bytes 4 and 5, where the versions differ.
+/// Writes bytes 4 and 5, in which the versions differ.
 void put_interval(const Advert &advert, std::span<std::byte> message) {
   if (advert.version == Version::v3) {
     put_word(message, 4, static_cast<unsigned>(advert.interval.count()) & max_v3_interval);
@@ -172,7 +172,7 @@ void put_interval(const Advert &advert, std::span<std::byte> message) {
 void put_checksum(const Advert &advert, const IpAddress &source, const IpAddress &destination,
                   std::span<std::byte> message, ChecksumScope scope) {
   put_word(message, checksum_offset, 0);
-  const auto covered = summed(message, advert.trailer.size(), source.family());
+  const auto covered = checksummed_bytes(message, advert.trailer.size(), source.family());
   auto sum = sum_words(covered);
   if (has_pseudo_header(advert.version, source.family(), scope))
     sum += sum_pseudo_header(source, destination, ip_protocol, covered.size());
@@ -270,8 +270,8 @@ base::Expected<Advert, RejectReason> decode(Bytes message, const Arrival &arriva
   const auto size = claimed_size(message, family);
   auto advert = read(message.first(size), family);
   if (has_trailer(message, family, trailer)) advert.trailer = message.subspan(size);
-  const auto covered = summed(message.first(size + advert.trailer.size()), advert.trailer.size(), family);
-  if (!checksum_holds(covered, advert.version, arrival)) return base::unexpected(RejectReason::checksum);
+  const auto covered = checksummed_bytes(message.first(size + advert.trailer.size()), advert.trailer.size(), family);
+  if (!has_valid_checksum(covered, advert.version, arrival)) return base::unexpected(RejectReason::checksum);
   if (advert.vrid.value() == 0) return base::unexpected(RejectReason::vrid);
   return advert;
 }
@@ -279,7 +279,8 @@ base::Expected<Advert, RejectReason> decode(Bytes message, const Arrival &arriva
 base::Vrid claimed_vrid(Bytes message) { return base::Vrid{message.size() < 2 ? std::uint8_t{0} : octet(message, 1)}; }
 
 std::size_t address_room(std::size_t mtu, Version version, Family family, std::size_t around) {
-  return count_in(mtu, ethernet_header_size + ip_header_size(family) + bare_size(version, family) + around, family);
+  return addresses_fitting(mtu, ethernet_header_size + ip_header_size(family) + bare_size(version, family) + around,
+                           family);
 }
 
 std::size_t encoded_size(const Advert &advert) {
@@ -292,7 +293,7 @@ std::size_t encode(const Advert &advert, const IpAddress &source, const IpAddres
   const auto family = advert.addresses.family();
   const auto around = bare_size(advert.version, family) + advert.trailer.size();
   if (buffer.size() < around) return 0;
-  const auto addresses = advert.addresses.first(count_in(buffer.size(), around, family));
+  const auto addresses = advert.addresses.first(addresses_fitting(buffer.size(), around, family));
   const auto message = buffer.first(around + addresses.packed().size());
   put_octet(message, 0, static_cast<unsigned>(advert.version) << 4 | advertisement_type);
   put_octet(message, 1, advert.vrid.value());

@@ -1,18 +1,16 @@
 /// VRRP advertisements on the wire: VRRPv2 (RFC 3768) and VRRPv3 (RFC 9568).
 ///
-/// A decoded Advert is a value whose address list is a view into the packet, so
-/// that neither direction allocates. Decoding checks what the packet alone can
-/// tell (version, type, length, checksum, VRID, TTL); whether it suits an
-/// instance (interval, authentication, addresses) is `mismatch()`. Every packet
-/// that is not used has exactly one RejectReason.
+/// The address list of a decoded Advert is a view into the packet, so neither direction allocates. decode() checks the
+/// packet itself (version, type, length, checksum, VRID, TTL); mismatch() checks it against an instance (interval,
+/// authentication, addresses). Every rejected packet has exactly one RejectReason.
 ///
 /// VRRPv2, RFC 3768 section 5.1 (32 bits a row):
 ///     version 4 | type 4 | virtual router id 8 | priority 8 | address count 8
 ///     auth type 8 | advertisement interval 8 (s) | checksum 16
 ///     address 1 .. address n (IPv4)
 ///     authentication data (8 bytes)
-/// Over IPv6, which the RFC does not have, as keepalived speaks it: IPv6 addresses, no
-/// authentication data, and IPv6's checksum with its pseudo header.
+/// VRRPv2 over IPv6 is not in the RFC. As in keepalived, it has IPv6 addresses, no authentication data, and the IPv6
+/// checksum with its pseudo header.
 /// VRRPv3, RFC 9568 section 5.1:
 ///     version 4 | type 4 | virtual router id 8 | priority 8 | address count 8
 ///     reserved 4 | max advertise interval 12 (cs) | checksum 16
@@ -41,11 +39,11 @@ enum class AuthType : std::uint8_t { none = 0, pass = 1, ah = 2 };
 inline constexpr std::uint8_t ip_protocol = 112;
 /// The TTL or hop limit every multicast advert must arrive with (RFC 9568 5.1.1.3).
 inline constexpr std::uint8_t required_ttl = 255;
-/// What auth_hmac appends to an advert (vrrp/auth/auth_hmac.hpp).
+/// The size of the trailer that auth_hmac appends to an advert (vrrp/auth/auth_hmac.hpp).
 inline constexpr std::size_t hmac_trailer_size = 28;
-/// The most addresses an advert can count: its field has one octet.
+/// The address count of an advert has one octet.
 inline constexpr std::size_t max_addresses = 255;
-/// Header, all IPv6 addresses and a trailer fit.
+/// The size of a header, the maximum number of IPv6 addresses, and a trailer.
 inline constexpr std::size_t max_advert_size = 8 + max_addresses * 16 + hmac_trailer_size;
 
 /// Addresses packed in network order, `address_size(family)` bytes each; a view.
@@ -58,7 +56,7 @@ class AddressList {
   std::size_t size() const { return packed_.size() / base::address_size(family_); }
   base::IpAddress operator[](std::size_t index) const;
   bool contains(const base::IpAddress &address) const;
-  /// The first `count`, or all if there are fewer.
+  /// Returns the first `count` addresses, or all if there are fewer.
   AddressList first(std::size_t count) const;
   std::span<const std::byte> packed() const { return packed_; }
 
@@ -79,30 +77,30 @@ struct Advert {
   AuthType auth = AuthType::none;
   AuthData auth_data{};
   AddressList addresses;
-  /// What follows the message under auth_hmac; a view, empty where nothing does.
+  /// A view of the auth_hmac trailer; empty if there is none.
   std::span<const std::byte> trailer{};
 };
 
 inline constexpr std::size_t ipv4_header_size = 20;
 using Ipv4Header = std::array<std::byte, ipv4_header_size>;
 
-/// How a packet came in: what its IP header and the socket tell.
+/// The metadata of a received packet, from its IP header and the socket.
 struct Arrival {
   base::IpAddress source;
   base::IpAddress destination;
   std::uint8_t ttl = required_ttl;
-  /// It came behind an authentication header that was found right (vrrp/auth/auth_ah.hpp).
+  /// The packet had a valid authentication header (vrrp/auth/auth_ah.hpp).
   bool authenticated = false;
-  /// When it reached this host, as far as is known: what the protocol counts from.
+  /// The best known time of arrival at this host. The protocol timers count from it.
   base::Instant at{};
-  /// The same by the kernel's stamp, since 1970: good for telling which of two came first.
+  /// The kernel's timestamp, since 1970. It orders packets by arrival.
   std::chrono::nanoseconds stamp{0};
-  /// As received, which authentication headers are about; zeros for IPv6.
+  /// The IPv4 header as received, which the authentication header covers; zeros for IPv6.
   Ipv4Header ip_header{};
 };
 
-/// Why a packet was not used, or for the two about addresses what is odd about
-/// it. The table in advert.cpp gives each its counter name and its words.
+/// The reason why a packet was rejected. address_count and address_list are warnings only. The table in advert.cpp has
+/// the counter name and the log text of each.
 enum class RejectReason : std::uint8_t {
   truncated,  // shorter than its headers or than its address count needs
   length,     // longer than expected, beyond Ethernet padding
@@ -117,65 +115,59 @@ enum class RejectReason : std::uint8_t {
   auth_failure,
   auth_sequence,         // AH: not newer than the last
   auth_ext_missing,      // auth_hmac is enforced and there is no trailer
-  auth_ext_malformed,    // not the trailer we know
-  auth_ext_unknown_key,  // its key id is none of ours
+  auth_ext_malformed,    // unknown trailer format
+  auth_ext_unknown_key,  // the key id is not configured
   auth_ext_invalid_hmac,
   auth_ext_stale,   // its time differs from ours by more than the window
   auth_ext_replay,  // not newer than the sender's last
-  address_count,    // a remark: not as many addresses as ours
-  address_list,     // a remark: one of ours is missing
+  address_count,    // warning only: the number of addresses differs from ours
+  address_list,     // warning only: one of our addresses is missing
   family,           // not the instance's address family
   kind,             // multicast where unicast is configured, or the other way
   unicast_source,   // not a configured peer
-  own_packet,       // our own advert heard again
+  own_packet,       // our own advert, looped back
 };
 inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(RejectReason::own_packet) + 1;
 
-/// Counter name ("ip_ttl_err" style where keepalived has one; reasons that it
-/// counts as one share a name) and words for the log.
+/// The counter name and the log text of a reason. The name is keepalived's where it has one ("ip_ttl_err"); reasons
+/// that keepalived counts together share a name.
 struct RejectText {
   std::string_view counter;
   std::string_view words;
 };
 RejectText describe(RejectReason reason);
-/// Whether what is rejected so may well be the advert of a router that is configured
-/// otherwise than we are, and master while we are.
+/// Returns whether a packet rejected for this reason may be the advert of a second master with another configuration.
 bool may_be_a_master(RejectReason reason);
 
-/// How the v3 IPv4 checksum is formed when sending. RFC 9568 section 5.2.8 leaves the
-/// pseudo header out; RFC 5798 was read the other way by keepalived and others, and so
-/// we send with it unless v3_checksum_as_v2 says otherwise. Either is accepted.
+/// Selects the VRRPv3 IPv4 checksum for sending. RFC 9568 section 5.2.8 omits the pseudo header, but keepalived and
+/// others read RFC 5798 as including it. We include it unless v3_checksum_as_v2 is set, and accept both forms.
 enum class ChecksumScope : std::uint8_t { with_pseudo_header, message_only };
 
-/// Whether a trailer of auth_hmac may follow the message. It is not part of the
-/// IPv4 checksum; the IPv6 one, which the kernel makes, covers it.
+/// Selects whether an auth_hmac trailer may follow the message. The IPv4 checksum excludes the trailer; the IPv6
+/// checksum, which the kernel computes, includes it.
 enum class Trailer : std::uint8_t { none, hmac };
 
-/// Reads one VRRP message (the IP payload). Never reads outside `message`.
-/// Bytes beyond the message are accepted where a sender filled a minimal
-/// Ethernet frame: in fours, up to 46 bytes with the IP header. Under
-/// Trailer::hmac exactly 28 bytes more are the trailer, which is not judged here.
+/// Decodes one VRRP message (the IP payload), and never reads outside `message`. Extra bytes are accepted as the
+/// padding of a minimal Ethernet frame: a multiple of four, up to 46 bytes with the IP header. With Trailer::hmac,
+/// exactly 28 extra bytes are the trailer, which is not verified here.
 base::Expected<Advert, RejectReason> decode(std::span<const std::byte> message, const Arrival &arrival,
                                             Trailer trailer = Trailer::none);
 
-/// The VRID a message claims, without judging the rest: for dispatch.
-/// 0 when the message is too short to have one.
+/// Returns the VRID of a message for dispatch, without validating the rest; 0 if the message is too short.
 base::Vrid claimed_vrid(std::span<const std::byte> message);
 
-/// How many addresses an advert on a link of this MTU has room for, with `around` bytes
-/// of authentication. Routers must agree on the number, as keepalived drops adverts with
-/// another count than its own; it leaves room for an Ethernet header as well.
+/// Returns how many addresses fit into an advert at this MTU, with `around` bytes of authentication. Like keepalived,
+/// it also subtracts an Ethernet header: keepalived drops adverts whose address count differs from its own.
 std::size_t address_room(std::size_t mtu, Version version, base::Family family, std::size_t around = 0);
 
-/// Writes `advert` as sent from `source` to `destination` and returns the bytes
-/// used, at most encoded_size(advert). Addresses that the count or `buffer` has no
-/// room for are left out; 0 if not even the rest fits. Of its trailer, if it has
-/// one, the message before it tells all: encode once without, seal, encode again.
+/// Encodes `advert` as sent from `source` to `destination`, and returns its size, at most encoded_size(advert).
+/// Addresses that exceed the count field or `buffer` are omitted; the result is 0 if not even the rest fits. A trailer
+/// depends only on the message before it: encode without it, compute the trailer, and encode again.
 std::size_t encode(const Advert &advert, const base::IpAddress &source, const base::IpAddress &destination,
                    std::span<std::byte> buffer, ChecksumScope scope = ChecksumScope::with_pseudo_header);
 std::size_t encoded_size(const Advert &advert);
 
-/// A unicast peer, and within what limits the TTL or hop limit of its adverts must be.
+/// A unicast peer, and the accepted range of the TTL or hop limit of its adverts.
 struct Peer {
   base::IpAddress address;
   std::uint8_t min_ttl = 0;
@@ -184,33 +176,31 @@ struct Peer {
   bool operator==(const Peer &) const = default;
 };
 
-/// What an instance expects of the adverts it hears; views into its owner.
+/// The settings against which an instance checks received adverts. The views point into the instance.
 struct Expectation {
   Version version = Version::v3;
   base::Family family = base::Family::ipv4;
-  /// Our own interval. v2 requires the same, v3 only remarks on another.
+  /// Our own interval. v2 rejects a different one; v3 only reports it.
   base::Centiseconds interval{100};
   AuthType auth = AuthType::none;
   AuthData auth_data{};
-  /// Whether adverts come behind an authentication header: AuthType::ah.
+  /// Whether adverts must have an authentication header (AuthType::ah).
   bool authenticated = false;
   /// The source address of our own adverts.
   base::IpAddress own_address;
-  /// The priority of our own adverts. What comes from our address with it, or
-  /// with 0, is our own; with another one it is a router that has our
-  /// address. Unknown: whatever comes from our address is our own.
+  /// The priority of our own adverts. An advert from our address with this priority or 0 is our own; any other priority
+  /// means that another router uses our address. If unset, every advert from our address is our own.
   std::optional<base::Priority> own_priority = std::nullopt;
   /// Whether adverts come to our own address instead of the multicast group.
   bool unicast = false;
-  /// The only senders listened to; empty: any.
+  /// The only accepted senders; empty accepts all.
   std::span<const Peer> peers;
   AddressList addresses;
-  /// Whether the list is compared; skip_check_adv_addr leaves it out for a known sender.
+  /// Whether the address list is compared. skip_check_adv_addr skips that for a known sender.
   bool check_addresses = true;
 };
 
-/// What mismatch() found: why the advert is not used, if so, and what is only
-/// worth a counter and a log line.
+/// The result of mismatch(): the reason to reject the advert, if any, and differences that are only counted and logged.
 struct Mismatch {
   std::optional<RejectReason> reject;
   /// address_count or address_list.
@@ -221,7 +211,7 @@ struct Mismatch {
   bool operator==(const Mismatch &) const = default;
 };
 
-/// Whether a decoded advert suits an instance.
+/// Checks a decoded advert against the settings of an instance.
 Mismatch mismatch(const Advert &advert, const Arrival &arrival, const Expectation &expected);
 
 }  // namespace sempervivum::vrrp

@@ -35,7 +35,7 @@ base::IpAddress destination_group(const Announcement &announcement) {
   return base::IpAddress{base::Family::ipv6, octets};
 }
 
-// RFC 826; with sender and target address alike it is an announcement (RFC 5227).
+// RFC 826. A request with equal sender and target addresses is an announcement (RFC 5227).
 std::size_t build_arp(const Announcement &announcement, std::span<std::byte> frame) {
   const auto hardware = announcement.hardware.bytes();
   ByteWriter writer{frame};
@@ -52,7 +52,7 @@ std::size_t build_arp(const Announcement &announcement, std::span<std::byte> fra
   return writer.used();
 }
 
-/// With its header, in units of eight bytes (RFC 4861 section 4.6.1).
+/// Returns the size of the option with its header, in units of eight bytes (RFC 4861 section 4.6.1).
 std::size_t option_units(std::size_t hardware_size) { return (2 + hardware_size + 7) / 8; }
 
 void put_ipv6_header(ByteWriter &writer, const base::IpAddress &source, const base::IpAddress &group,

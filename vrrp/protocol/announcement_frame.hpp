@@ -1,10 +1,7 @@
-/// Telling the neighbours where a virtual address lives now, on the wire:
-/// gratuitous ARP for IPv4 (RFC 5227 section 3, in request form) and unsolicited
-/// neighbour advertisements for IPv6 (RFC 4861 sections 4.4 and 7.2.6).
+/// Builds the packets that announce a VIP to the neighbours: GARP for IPv4 (RFC 5227 section 3, in request form) and
+/// unsolicited neighbour advertisements for IPv6 (RFC 4861 sections 4.4 and 7.2.6).
 ///
-/// Frames are built as they follow the link-layer header; that header is the
-/// kernel's work, so that any link type with hardware addresses of up to 20 bytes
-/// does.
+/// The kernel adds the link-layer header, so any link type with hardware addresses of up to 20 bytes works.
 #pragma once
 
 #include <array>
@@ -42,7 +39,7 @@ inline constexpr std::size_t max_announcement_size = 88;
 using AnnouncementFrame = std::array<std::byte, max_announcement_size>;
 
 /// Writes the ARP packet or the IPv6 packet for `announcement` and returns the
-/// bytes used; the frame holds any.
+/// bytes used; `frame` is large enough for either.
 ///   ARP: request; sender and target protocol address are the virtual address,
 ///   sender hardware address the interface's, target the broadcast address.
 ///   NA: from the virtual address to ff02::1, hop limit 255, override set.

@@ -1,4 +1,4 @@
-/// What an instance counts, and which rejected packets it still logs.
+/// The counters of an instance, and the rate limit for logging rejected packets.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@
 
 namespace sempervivum::vrrp {
 
-/// Since start; a reload keeps them.
+/// The counters run from the start, and a reload keeps them.
 struct Counters {
   std::uint64_t adverts_sent = 0;
   std::uint64_t adverts_received = 0;
@@ -21,20 +21,20 @@ struct Counters {
   std::uint64_t zero_priority_sent = 0;
   std::uint64_t zero_priority_received = 0;
   std::uint64_t send_errors = 0;
-  /// Of state, init among them.
+  /// State changes, including those from and to init.
   std::uint64_t transitions = 0;
-  /// As backup: one more missed advert and it would have taken over.
+  /// The times that a backup was one missed advert away from a takeover.
   std::uint64_t near_failovers = 0;
-  /// Adverts of other masters heard while master, also those that were rejected.
+  /// Adverts received from other masters while master, including rejected ones.
   std::uint64_t second_master_adverts = 0;
-  /// Times that such a second master appeared.
+  /// The times that a second master appeared.
   std::uint64_t second_masters = 0;
-  /// The longest time that a deadline of the instance's was served too late.
+  /// The longest delay with which a timer of the instance has fired.
   base::Duration worst_lag{0};
-  /// By reason; there once a packet has been.
+  /// Rejected packets by reason; allocated at the first rejection.
   using Rejected = std::array<std::uint64_t, reject_reason_count>;
   base::Rare<Rejected> rejected{};
-  /// Why a packet was last not used.
+  /// The reason of the last rejection.
   std::optional<RejectReason> last_rejected{};
 
   std::uint64_t of(RejectReason reason) const { return rejected ? (*rejected)[static_cast<std::size_t>(reason)] : 0; }
@@ -46,7 +46,7 @@ struct Counters {
 
 using base::LineLimit;
 
-/// One line a minute for each reason: a flood of bad packets must not become a flood of lines.
+/// Allows one log line a minute for each reason, so that bad packets cannot flood the log.
 class RejectLog {
  public:
   std::optional<std::uint64_t> admit(RejectReason reason, base::Instant now) {

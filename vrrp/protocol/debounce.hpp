@@ -1,5 +1,5 @@
-/// A yes-or-no observation that counts only when it has lasted: the state of a link under
-/// interface_up_down_delays, or of a process under fork_delay and terminate_delay. Pure.
+/// Debounces a boolean: the state of a link under interface_up_down_delays, or of a process under fork_delay and
+/// terminate_delay. Pure.
 #pragma once
 
 #include <optional>

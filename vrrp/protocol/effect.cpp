@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::array<std::string_view, state_count> state_words{"INIT", "BACKUP", "MASTER", "FAULT"};
 
-/// One row per Why.
+/// One row per Why. Reports store these texts and a replay compares them, so they must not change.
 constexpr std::array<std::string_view, why_count> why_words{
     "started with priority {own}",
     "owns the addresses: priority 255",

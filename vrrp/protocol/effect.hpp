@@ -1,4 +1,4 @@
-/// What a virtual router asks its driver to do: plain values, in order.
+/// The effects that a Router asks its driver to carry out, in order. They are plain values.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,7 @@ namespace sempervivum::vrrp {
 /// `init`: before start() or while a tracker has not reported yet.
 enum class State : std::uint8_t { init, backup, master, fault };
 inline constexpr std::size_t state_count = 4;
-/// "MASTER", as notify scripts and the log say it.
+/// Returns the name that notify scripts and the log use, such as "MASTER".
 std::string_view to_words(State state);
 
 enum class Timer : std::uint8_t {
@@ -49,36 +49,35 @@ struct CancelTimer {
 struct AddAddresses {};
 struct RemoveAddresses {};
 
-/// Gratuitous ARP and unsolicited neighbour advertisements, `rounds` times over
-/// all addresses.
+/// Send GARP or unsolicited neighbour advertisements for all VIPs, `rounds` times.
 struct Announce {
   unsigned rounds;
 };
 
-/// What notify scripts, FIFOs and mail are told. `stop` and `deleted` end an instance;
-/// of a second master (heard_routers.hpp) only FIFOs are told.
+/// The events for notify scripts, FIFOs and mail. `stop` and `deleted` end an instance. second_master
+/// (heard_routers.hpp) runs no script and sends no mail.
 enum class Event : std::uint8_t { master, backup, fault, stop, deleted, master_rx_lower_priority, second_master };
 inline constexpr std::size_t event_count = 7;
 
-/// What entering a state tells; init tells nothing.
+/// Returns the event for entering a state; init has none.
 std::optional<Event> event_of(State state);
 
 struct Notify {
   Event event;
 };
 
-/// Why something was decided, for exactly one log line.
+/// The reason of a decision. Each decision gets exactly one log line.
 enum class Why : std::uint8_t {
   started,              // -> backup
   owner,                // -> master at once: priority 255
   master_silent,        // -> master: the master down timer expired
-  preempted,            // -> master: it expired while a lower priority master went on
-  master_resigned,      // backup heard priority 0 and waits its skew time only
+  preempted,            // -> master: it expired while a lower priority master was advertising
+  master_resigned,      // backup received priority 0 and waits only its skew time
   higher_priority,      // master -> backup
   higher_address,       // master -> backup: equal priority
   kept_lower_priority,  // stays master against this sender
   kept_lower_address,   // stays master: equal priority
-  rival_resigned,       // master heard priority 0
+  rival_resigned,       // master received priority 0
   preempting,           // backup ignores a lower priority master
   following,            // backup accepted a (new) master
   priority_changed,
@@ -88,21 +87,21 @@ enum class Why : std::uint8_t {
   stopped,
   stalled,         // master -> backup: silent for so long that a peer may be master
   woke_late,       // backup: waits once more, adverts may be unread
-  awaiting_group,  // backup would be master, but not all of its sync group
-  group_faulted,   // -> fault: another member is
+  awaiting_group,  // backup is ready to take over, but its sync group is not
+  group_faulted,   // -> fault: another member is in fault
   group_left,      // master -> backup: another member stepped down
   group_lost,      // master -> backup: another member lost to a better master
-  inherited,       // -> whatever it was in the process before
-  nearly_silent,   // backup: one more missed advert, and it would have taken over
-  stalled_alone,   // master: the same as stalled, but it knows of no peer, and keeps its addresses
-  heard_nobody,    // master: so it goes on
-  stalled_owner,   // master: the same as stalled, but it owns the addresses
-  retiring,        // master: resigned, and answers until another one is there
-  succeeded,       // master -> init: it is
-  not_succeeded,   // master -> init: nobody came
-  master_lost,     // backup: BFD finds the master gone, only the skew time is waited for
-  relieved,        // master -> backup or fault: it has made room for this sender
-  unrelieved,      // the same, and nobody has come
+  inherited,       // -> the state in the previous process (handover)
+  nearly_silent,   // backup: it was one missed advert away from a takeover
+  stalled_alone,   // master: stalled, but knows no peer and keeps its VIPs
+  heard_nobody,    // master: no other master was heard, so it resumes its adverts
+  stalled_owner,   // master: stalled, but is the address owner
+  retiring,        // master: has resigned, and keeps its VIPs until a successor advertises
+  succeeded,       // master -> init: a successor has taken over
+  not_succeeded,   // master -> init: no successor appeared
+  master_lost,     // backup: BFD has lost the master, so it waits only its skew time
+  relieved,        // master -> backup or fault: switchover to this sender
+  unrelieved,      // master -> backup or fault: forced switchover without a successor
   master_left,     // -> master: the skew time after a resignation has passed
 };
 inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::master_left) + 1;
@@ -122,16 +121,16 @@ struct Explain {
 using Effect =
     std::variant<SendAdvert, SetTimer, CancelTimer, AddAddresses, RemoveAddresses, Announce, Notify, Explain>;
 
-/// What cannot wait: what peers are told, and when to look again. See deferred_effects.hpp.
+/// Returns whether the effect must not be deferred: adverts and timers. See deferred_effects.hpp.
 inline bool is_urgent(const Effect &effect) {
   return std::holds_alternative<SendAdvert>(effect) || std::holds_alternative<SetTimer>(effect) ||
          std::holds_alternative<CancelTimer>(effect);
 }
 
-/// Reused by its owner from input to input: cleared, not freed.
+/// The owner clears and reuses the vector for each input.
 using Effects = std::vector<Effect>;
 
-/// "lost to 10.0.0.8: priority 102 > 101"
+/// Returns a text such as "lost to 10.0.0.8: priority 102 > 101".
 std::string to_words(const Explain &decision);
 
 }  // namespace sempervivum::vrrp

@@ -1,4 +1,4 @@
-/// What keeps an instance from taking part: a set of named reasons.
+/// The reasons that put an instance into the FAULT state.
 ///
 /// The set is recomputed from the facts whenever one changes and compared with
 /// the previous one; nothing is ever counted up or down.
@@ -15,9 +15,9 @@ enum class FaultReason : std::uint8_t {
   interface_missing,
   interface_down,
   no_source_address,
-  /// A configured one; the subject is the address.
+  /// The configured source address is not on this host; the subject is the address.
   source_not_here,
-  /// It can neither hear nor speak; the subject says where and why.
+  /// The instance cannot send or receive; the subject names the interface and the error.
   no_socket,
   tracked_interface_down,
   tracked_script_failed,
@@ -26,10 +26,10 @@ enum class FaultReason : std::uint8_t {
   tracked_file,
   tracked_process,
   tracked_bfd_down,
-  /// An operator has said so; the subject is who.
+  /// The subject is the operator who started the maintenance.
   maintenance,
 };
-/// With "{}" where the subject stands, if that is not behind it.
+/// Returns the text of a reason. "{}" marks the position of the subject; without it the subject is appended.
 std::string_view to_words(FaultReason reason);
 
 struct Fault {
@@ -40,16 +40,16 @@ struct Fault {
   auto operator<=>(const Fault &) const = default;
 };
 
-/// Sorted and without repetition.
+/// Sorted and without duplicates.
 using FaultSet = std::vector<Fault>;
 
-/// Whether its end may come without news of an interface, so that one has to look.
+/// Returns whether the fault can end without a notification about the interface, so that it must be polled.
 bool may_end_silently(FaultReason reason);
 
-/// Whether it can neither hear others nor be heard, whatever is tracked.
+/// Returns whether the fault prevents sending and receiving adverts, whatever is tracked.
 bool cuts_off(FaultReason reason);
 
-/// "interface down (eth0), tracked script failed (chk)"
+/// Returns a text such as "interface down (eth0), tracked script failed (chk)".
 std::string describe(const FaultSet &faults);
 
 }  // namespace sempervivum::vrrp

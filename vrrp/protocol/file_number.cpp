@@ -7,7 +7,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 constexpr std::int64_t fault_at = -254;
-constexpr std::int64_t most = 253;
+constexpr std::int64_t max_file_weight = 253;
 
 }  // namespace
 
@@ -20,7 +20,7 @@ Track file_track(std::string_view name, int weight, bool reverse, int number) {
   }
   const auto added = std::int64_t{number} * (reverse ? -weight : weight);
   track.verdict = added < 0 ? Verdict::bad : Verdict::good;
-  track.weight = added <= fault_at ? 0 : static_cast<int>(std::min(added, most));
+  track.weight = added <= fault_at ? 0 : static_cast<int>(std::min(added, max_file_weight));
   return track;
 }
 

@@ -12,10 +12,10 @@ constexpr std::string_view instance_mark = "instance";
 constexpr std::string_view group_mark = "group";
 constexpr std::string_view script_mark = "script";
 constexpr std::string_view setting_mark = "setting";
-// Of an instance, by name and VRID; since the first release that reads them.
+// Flags of an instance, which is identified by name and VRID. Older releases ignore them.
 constexpr std::string_view peer_mark = "knows a peer";
 constexpr std::string_view listening_mark = "listens";
-// Since the first release that runs BFD.
+// Releases without BFD ignore this record.
 constexpr std::string_view session_mark = "session";
 constexpr std::string_view end_mark = "end";
 
@@ -36,7 +36,7 @@ class Writer {
   std::string text_;
 };
 
-/// Once a field is missing or not what it should be, everything is zero and good() false.
+/// A missing or invalid field reads as zero or empty, and makes good() return false from then on.
 class Reader {
  public:
   explicit Reader(std::string_view text) : rest_{text} {}
@@ -45,7 +45,10 @@ class Reader {
 
   std::string_view text() {
     const auto end = rest_.find('\0');
-    if (end == std::string_view::npos) return fail(), std::string_view{};
+    if (end == std::string_view::npos) {
+      fail();
+      return {};
+    }
     const auto field = rest_.substr(0, end);
     rest_.remove_prefix(end + 1);
     return field;
@@ -95,7 +98,7 @@ void write(Writer &out, const RouterState &memory) {
   if (memory.master) out.number(memory.master->priority.value()).time(memory.master->interval);
 }
 
-RouterState read_memory(Reader &in) {
+RouterState read_router_state(Reader &in) {
   RouterState memory;
   memory.state = in.one_of(State::fault);
   memory.master_interval = in.duration();
@@ -115,12 +118,12 @@ HandoverState::Instance read_instance(Reader &in) {
   instance.name = in.text();
   instance.vrid = base::Vrid{static_cast<std::uint8_t>(in.number(1, 255))};
   instance.sequence = static_cast<std::uint32_t>(in.number(0, std::numeric_limits<std::uint32_t>::max()));
-  instance.memory = read_memory(in);
+  instance.memory = read_router_state(in);
   return instance;
 }
 
-/// What was added: a mark that an instance of before has.
-bool read_trait(Reader &in, std::string_view mark, HandoverState &handover_state) {
+/// Reads a flag of an instance that was read earlier. Returns false for any other record.
+bool read_instance_flag(Reader &in, std::string_view mark, HandoverState &handover_state) {
   if (mark != peer_mark && mark != listening_mark) return false;
   const auto name = in.text();
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
@@ -132,7 +135,7 @@ bool read_trait(Reader &in, std::string_view mark, HandoverState &handover_state
   return in.good();
 }
 
-/// One record; false at the end, or where there is none.
+/// Reads one record. Returns false at the end, at an unknown record and after an error.
 bool read_record(Reader &in, HandoverState &handover_state) {
   const auto mark = in.text();
   if (mark == session_mark) {
@@ -140,9 +143,12 @@ bool read_record(Reader &in, HandoverState &handover_state) {
     handover_state.sessions[name] = in.number(0, 1) == 1;
     return in.good();
   }
-  if (mark == instance_mark) return handover_state.instances.push_back(read_instance(in)), in.good();
+  if (mark == instance_mark) {
+    handover_state.instances.push_back(read_instance(in));
+    return in.good();
+  }
   const bool known = mark == group_mark || mark == script_mark || mark == setting_mark;
-  if (!known) return read_trait(in, mark, handover_state);
+  if (!known) return read_instance_flag(in, mark, handover_state);
   const std::string name{in.text()};
   if (mark == group_mark) handover_state.groups[name] = in.one_of(State::fault);
   if (mark == script_mark) handover_state.scripts[name] = in.one_of(Verdict::bad);
@@ -150,13 +156,13 @@ bool read_record(Reader &in, HandoverState &handover_state) {
   return in.good();
 }
 
-void write_traits(Writer &out, const HandoverState::Instance &instance) {
+void write_instance_flags(Writer &out, const HandoverState::Instance &instance) {
   const auto &[name, vrid, memory, sequence] = instance;
   if (memory.knows_peer) out.text(peer_mark).text(name).number(vrid.value());
   if (memory.phase == MasterPhase::listening) out.text(listening_mark).text(name).number(vrid.value());
 }
 
-bool ends_well(std::string_view text) {
+bool has_end_mark(std::string_view text) {
   using namespace std::string_view_literals;
   return text.ends_with("\0end\0"sv);
 }
@@ -181,14 +187,14 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &[name, verdict] : handover_state.scripts)
     out.text(script_mark).text(name).number(static_cast<int>(verdict));
   for (const auto &[path, value] : handover_state.settings) out.text(setting_mark).text(path).number(value);
-  for (const auto &instance : handover_state.instances) write_traits(out, instance);
+  for (const auto &instance : handover_state.instances) write_instance_flags(out, instance);
   for (const auto &[name, up] : handover_state.sessions) out.text(session_mark).text(name).number(up ? 1 : 0);
   return out.text(end_mark).take();
 }
 
 std::optional<HandoverState> decode_handover_state(std::string_view text) {
   Reader in{text};
-  if (in.text() != version || !ends_well(text)) return std::nullopt;
+  if (in.text() != version || !has_end_mark(text)) return std::nullopt;
   HandoverState handover_state;
   while (read_record(in, handover_state)) continue;
   return in.good() ? std::optional{std::move(handover_state)} : std::nullopt;

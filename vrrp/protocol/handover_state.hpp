@@ -1,14 +1,12 @@
-/// What one VRRP process leaves to the next at a handover (option --handover).
+/// The state that one VRRP process passes to its successor at a handover (option --handover).
 ///
-/// Both run the same configuration, and steady_clock is the same in both: what is
-/// left is the state of the routers, what the trackers said last, and which kernel
-/// settings have to be put back one day. Addresses, routes, virtual links and
-/// packet filters stay in the kernel, where the heir finds them.
+/// Both processes run the same configuration and share steady_clock. The state consists of the routers, the last
+/// results of the trackers, and the original values of the sysctls. Addresses, routes, virtual links and packet filter
+/// rules stay in the kernel, where the successor finds them.
 ///
-/// On the wire it is text: fields that end in NUL, the first of which names the
-/// version. Another version, or anything that is not whole, is no handover state. What comes
-/// after a record that a reader does not know is passed over: so what is added to the
-/// format follows all that was there before, and an heir of either age understands.
+/// The format is a sequence of NUL-terminated text fields, the first of which is the version. Another version or an
+/// incomplete text is rejected. A reader ignores everything from the first unknown record on. New record types must
+/// therefore follow all existing ones, so that both older and newer releases can read the text.
 #pragma once
 
 #include <cstdint>
@@ -29,15 +27,15 @@ struct HandoverState {
     std::string name;
     base::Vrid vrid;
     RouterState memory;
-    /// Of the authentication header.
+    /// The sequence number of the authentication header.
     std::uint32_t sequence = 0;
   };
 
   std::vector<Instance> instances;
-  /// Of sync groups.
+  /// The states of the sync groups.
   std::map<std::string, State> groups;
   std::map<std::string, Verdict> scripts;
-  /// By path below /proc/sys/net: what each was before we set it.
+  /// The original value of each sysctl that we have changed, by its path below /proc/sys/net.
   std::map<std::string, std::int64_t> settings;
 
   /// Whether BFD sessions were up.

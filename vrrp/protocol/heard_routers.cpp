@@ -16,7 +16,7 @@ void HeardRouters::note_rejected(const base::IpAddress &sender, RejectReason rea
   if (auto *router = meet(sender, at)) router->rejected = reason;
 }
 
-/// Null if it has been heard later than that.
+/// Returns the sender's entry, adding it if necessary; null if the advert is older than the entry it would overwrite.
 HeardRouter *HeardRouters::meet(const base::IpAddress &sender, std::chrono::nanoseconds at) {
   auto found = std::ranges::find(heard_, sender, &HeardRouter::address);
   if (found == heard_.end() && heard_.size() < most) {

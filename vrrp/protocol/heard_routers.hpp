@@ -1,7 +1,7 @@
-/// Which other routers an instance has heard, and when last: also those whose adverts it
-/// does not use, for that is what one looks for when both are master.
+/// The other routers from which an instance has received adverts, and when. Senders of rejected adverts are included,
+/// because they explain a split brain.
 ///
-/// A few are remembered; who was silent for longest makes room.
+/// The list is bounded: a new sender replaces the one that has been silent for longest.
 #pragma once
 
 #include <chrono>
@@ -20,11 +20,11 @@ namespace sempervivum::vrrp {
 
 struct HeardRouter {
   base::IpAddress address;
-  /// Since 1970, by the kernel's stamp.
+  /// The kernel's timestamp of the last advert, since 1970.
   std::chrono::nanoseconds at{0};
-  /// Of its last advert that was used; nothing: none was.
+  /// The priority of the last accepted advert, if there was one.
   std::optional<base::Priority> priority{};
-  /// Why its last advert was not used.
+  /// The reason why the last advert was rejected, if it was.
   std::optional<RejectReason> rejected{};
 };
 
@@ -32,7 +32,7 @@ class HeardRouters {
  public:
   static constexpr std::size_t most = 8;
 
-  /// They may be told of in any order: what is older than the last one changes nothing.
+  /// Adverts may be recorded in any order; one that is older than the sender's last is ignored.
   void note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at);
   void note_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at);
   std::span<const HeardRouter> all() const { return heard_; }
@@ -43,26 +43,25 @@ class HeardRouters {
   std::vector<HeardRouter> heard_;
 };
 
-/// Whether a second master has just appeared: while we are master, some advert says
-/// that another router is, too.
+/// Detects the start of a split brain: while we are master, another router advertises too.
 ///
-/// All that is heard without a pause of a master down interval is one appearance,
-/// whoever sends it: it is to be said once, aloud, and not once for each advert.
+/// Adverts from any sender belong to one incident until there is a pause of a master down interval. The warning is
+/// logged once per incident and not for each advert.
 class SecondMaster {
  public:
-  /// How long a preempted master may take to hear our first advert.
+  /// The time that a preempted master may take to receive our first advert.
   static constexpr std::chrono::seconds time_to_yield{1};
 
   void note_preempted(const base::IpAddress &master, base::Instant now) {
     preempted_ = master;
     yields_by_ = now + time_to_yield;
   }
-  /// Whether an advert is one of the master just preempted that has crossed ours. It is no split brain.
+  /// Returns whether an advert of the master just preempted has crossed ours, which is not a split brain.
   bool has_crossed(const base::IpAddress &sender, base::Instant now) const {
     return sender == preempted_ && now < yields_by_;
   }
-  /// Such an advert has come; returns whether it begins an appearance. `pause` is the
-  /// master down interval.
+  /// Records an advert of another master, and returns whether it starts an incident. `pause` is the master down
+  /// interval.
   bool appears(base::Instant now, base::Duration pause) {
     const auto before = std::exchange(last_heard_, now);
     return !before || now - *before >= pause;

@@ -12,16 +12,17 @@ void InputRecord::note(std::string_view name, Place &place, const Router &before
     ++number_;
   }
   Entry entry{life_of(name, place, before), {input}};
-  auto &[told, unsaid, last] = entry.recorded;
-  // What has no time of its own comes with what is told next.
-  const bool timed = told.at != base::Instant{};
-  if (!timed) told.at = place.last_;
+  auto &[stored, skipped_adverts, last] = entry.recorded;
+  // An input without a time gets that of the previous one; the next timed input counts the adverts.
+  const bool timed = stored.at != base::Instant{};
+  if (!timed) stored.at = place.last_;
   const auto renewed = before.renewed();
   if (timed && renewed && *renewed > place.last_) {
-    unsaid = static_cast<std::uint32_t>(std::max<std::uint64_t>(adverts - std::min(adverts, place.adverts_), 1));
-    last = std::min(*renewed, told.at);
+    skipped_adverts =
+        static_cast<std::uint32_t>(std::max<std::uint64_t>(adverts - std::min(adverts, place.adverts_), 1));
+    last = std::min(*renewed, stored.at);
   }
-  if (timed) place.last_ = told.at;
+  if (timed) place.last_ = stored.at;
   place.adverts_ = adverts;
   newer_.inputs.push_back(std::move(entry));
 }

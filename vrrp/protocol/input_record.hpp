@@ -1,8 +1,8 @@
-/// What the routers of a process were told lately: enough to live it again (replay.hpp).
+/// Records the recent inputs of a process's routers, so that they can be replayed (replay.hpp).
 ///
-/// There are two halves. When the newer one is full it becomes the older, and what that had is
-/// gone. Each has, of every router it tells of, a snapshot from before its first input there; so a
-/// half stands for itself, and whoever is told nothing costs nothing.
+/// The record has two halves. When the newer half is full it replaces the older one. Each half has a snapshot of each
+/// of its routers from before that router's first input in it. So a half can be replayed alone, and a router without
+/// inputs uses no space.
 ///
 /// Pure; one record for all routers of a thread.
 #pragma once
@@ -19,16 +19,15 @@
 
 namespace sempervivum::vrrp {
 
-/// An input, and what went before it unsaid: adverts that changed nothing, of the master that is
-/// followed or our own.
+/// An input, and a summary of the routine adverts before it: those of the current master, or our own.
 struct RecordedInput {
   RouterInput input;
-  /// Since the input before; 0: none.
+  /// The number of routine adverts since the previous input.
   std::uint32_t adverts = 0;
   base::Instant last_advert{};
 };
 
-/// What befell one router, in order.
+/// The initial state of one router and its inputs, in order.
 struct RecordedLife {
   std::string name;
   RouterState before;
@@ -37,7 +36,7 @@ struct RecordedLife {
 
 class InputRecord {
  public:
-  /// Of one router: where the record has it.
+  /// The position of one router in the record.
   class Place {
     friend InputRecord;
     std::uint32_t half_ = 0;
@@ -46,20 +45,20 @@ class InputRecord {
     base::Instant last_{};
   };
 
-  /// Of each half.
+  /// The limits of each half.
   static constexpr std::size_t most_inputs = 1024;
   static constexpr std::size_t most_lives = 512;
 
-  /// `adverts`: how many the router has heard and sent so far.
+  /// Records an input. `adverts` is the number of adverts that the router has received and sent so far.
   void note(std::string_view name, Place &place, const Router &before, const RouterInput &input, std::uint64_t adverts);
-  /// By the order in which they began.
+  /// Returns the runs of all routers in the order in which they began.
   std::vector<RecordedLife> lives() const;
 
  private:
   struct Beginning {
     std::string name;
     RouterState before;
-    /// In the older half; it goes on from there.
+    /// The index of the run in the older half that this one continues.
     std::optional<std::uint32_t> earlier;
   };
   struct Entry {
@@ -74,7 +73,7 @@ class InputRecord {
 
   Half older_;
   Half newer_;
-  /// Of the newer; no router has a place in 0.
+  /// The serial number of the newer half; 0 is never used.
   std::uint32_t number_ = 1;
 };
 

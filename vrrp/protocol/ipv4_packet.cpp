@@ -33,7 +33,7 @@ Ipv4Header build_ipv4_header(const base::IpAddress &source, const base::IpAddres
   writer.put8(IPTOS_CLASS_CS6);
   writer.put16(static_cast<unsigned>(ipv4_header_size + payload_size));
   writer.put16(identification);
-  writer.put16(0);  // neither fragment nor forbidden to become one
+  writer.put16(0);  // no flags, fragment offset 0
   writer.put8(ttl);
   writer.put8(protocol);
   writer.put16(0);  // checksum, below

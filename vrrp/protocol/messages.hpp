@@ -1,5 +1,5 @@
-/// Lines of the VRRP process that are keepalived's own words, marked [k]: monitoring greps
-/// them, and they must not change. The others are those that several places log.
+/// Log lines of the VRRP process. Those marked [k] are keepalived's and must not change, because monitoring searches
+/// for them. The others are logged from several places.
 #pragma once
 
 #include <string_view>
@@ -31,16 +31,16 @@ inline constexpr Text lower_priority_discarded =
 inline constexpr Text backup_resigned = "({}) Backup received priority 0 advertisement";  // [k]
 inline constexpr Text master_resigned = "({}) Master received priority 0 message";        // [k]
 
-// What follows the master.
+// Routes, rules and other resources of a master.
 inline constexpr Text setting_routes = "({}) setting Virtual Routes";    // [k] -D
 inline constexpr Text removing_routes = "({}) removing Virtual Routes";  // [k] -D
 inline constexpr Text setting_rules = "({}) setting Virtual Rules";      // [k] -D
 inline constexpr Text removing_rules = "({}) removing Virtual Rules";    // [k] -D
-/// The words before the parenthesis are keepalived's.
+/// The text before the parenthesis is keepalived's.
 inline constexpr Text netlink_error = "Netlink: error: {}({}), type={} ({}) cannot {} {}{}";
 inline constexpr Text static_restored = "Restoring deleted static {}";  // [k]
 inline constexpr Text setting_failed = "Cannot {}";
-inline constexpr Text left_removed = "Removing {}, which an earlier run has left";
+inline constexpr Text left_removed = "Removing {}, left over from an earlier run";
 
 // Virtual links.
 inline constexpr Text vmac_made = "({}): Success creating VMAC interface {}";    // [k]

@@ -1,4 +1,4 @@
-/// Fills a packet from its front, in network order, and makes its checksum.
+/// Writes a packet sequentially in network byte order, and computes its checksum.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace sempervivum::vrrp {
 
-/// The caller provides room for everything that is put.
+/// The caller must provide a buffer that is large enough.
 class ByteWriter {
  public:
   explicit ByteWriter(std::span<std::byte> room) : room_{room} {}
@@ -24,7 +24,7 @@ class ByteWriter {
     std::ranges::copy(bytes, room_.subspan(used_).begin());
     used_ += bytes.size();
   }
-  /// `bytes`, cut or filled up with zeros to `size`.
+  /// Writes `bytes`, truncated or padded with zeros to `size`.
   void put_padded(std::span<const std::byte> bytes, std::size_t size) {
     const auto shown = bytes.first(std::min(bytes.size(), size));
     put(shown);
@@ -40,19 +40,18 @@ class ByteWriter {
 
 // The Internet checksum (RFC 1071) in the two steps that pseudo headers need.
 
-/// The running sum of 16 bit words in network order, not yet folded; a last odd
-/// byte counts as the high half of a word.
+/// Returns the unfolded sum of 16-bit words in network order. A last odd byte is the high half of a word.
 std::uint64_t sum_words(std::span<const std::byte> bytes);
 
-/// What the pseudo header adds to the sum: IPv4 (RFC 793) and IPv6 (RFC 8200
-/// section 8.1) come to the same, addresses, protocol and length.
+/// Returns the sum of the pseudo header: addresses, protocol and length, for IPv4 (RFC 793) and IPv6 (RFC 8200 section
+/// 8.1) alike.
 std::uint64_t sum_pseudo_header(const base::IpAddress &source, const base::IpAddress &destination,
                                 std::uint8_t protocol, std::size_t length);
 
-/// Folded, not complemented: over data that holds a right checksum it is 0xffff.
+/// Folds the sum without complementing it. Data with a correct checksum gives 0xffff.
 std::uint16_t fold_sum(std::uint64_t sum);
 
-/// The number that goes into the checksum field, which counted as 0.
+/// Returns the value for the checksum field, which must have been summed as 0.
 inline std::uint16_t finish_checksum(std::uint64_t sum) { return static_cast<std::uint16_t>(~fold_sum(sum)); }
 
 }  // namespace sempervivum::vrrp

@@ -26,7 +26,7 @@ class PeerHealth {
 
   /// `weights`: the absolute values of the instance's weights that are not 0.
   void note(const HeardAdvert &advert, std::span<const int> weights);
-  /// `advert` has been noted. `own`: our priority while our checks pass.
+  /// `advert` must have been passed to note(). `own` is our priority while our checks pass.
   bool seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
 
  private:

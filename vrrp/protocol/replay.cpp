@@ -5,17 +5,17 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// The first slot of a schedule after `now`.
+/// Returns the first slot of a schedule after `now`.
 base::Instant slot_after(base::Instant due, base::Duration period, base::Instant now) {
   return due > now ? due : due + period * ((now - due) / period + 1);
 }
 
-/// Adverts have come, or left, until then, and nothing else has happened.
-void go_on(Router &router, base::Instant last) {
+/// Advances the router's timers as if only routine adverts had been received or sent until `last`.
+void skip_routine_adverts(Router &router, base::Instant last) {
   const auto renewed = router.renewed();
   if (!renewed) return;
   auto snapshot = router.snapshot();
-  // A reload to a shorter interval leaves a master the longer patience it had: `last` may be earlier.
+  // After a reload to a shorter interval a master keeps its later stall deadline, so `last` may precede `renewed`.
   auto &down = snapshot.deadlines[static_cast<std::size_t>(Timer::master_down)];
   if (down != never && last > *renewed) down += last - *renewed;
   if (auto &advert = snapshot.deadlines[static_cast<std::size_t>(Timer::advert)]; advert <= last) {
@@ -32,7 +32,7 @@ std::vector<ReplayedDecision> replay(const RecordedLife &life) {
   Router router{life.before};
   Effects effects;
   for (const auto &[input, adverts, last] : life.inputs) {
-    if (adverts > 0) go_on(router, last);
+    if (adverts > 0) skip_routine_adverts(router, last);
     effects.clear();
     tell(router, input, effects);
     for (const auto &effect : effects)

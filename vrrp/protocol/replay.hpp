@@ -1,4 +1,4 @@
-/// A router's recorded life, lived again by a router: what it decides, and when.
+/// Replays the recorded inputs of a router, and returns its decisions with their times.
 ///
 /// The clock is that of the record. Pure.
 #pragma once

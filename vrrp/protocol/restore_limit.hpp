@@ -1,8 +1,7 @@
-/// How long we insist on an address that somebody else removes while we are master.
+/// Limits how often a master restores a VIP that another program removes.
 ///
-/// It is put back at once, without an election; but when it is removed for the
-/// third time within ten seconds somebody means it, and we step down as
-/// keepalived does at the first removal.
+/// The VIP is restored at once, without an election. The third removal within ten seconds is considered deliberate, and
+/// the master steps down, as keepalived does at the first removal.
 #pragma once
 
 #include <algorithm>
@@ -17,13 +16,13 @@ namespace sempervivum::vrrp {
 
 enum class Restore : std::uint8_t { put_back, step_down };
 
-/// One per address; forgets when the address is given up.
+/// There is one per VIP. It is reset when the VIP is released.
 class RestoreLimit {
  public:
   static constexpr std::size_t limit = 3;
   static constexpr base::Duration window = std::chrono::seconds{10};
 
-  /// The address was removed at `now`. After `step_down` the count begins anew.
+  /// Records a removal at `now`. After `step_down` the count restarts.
   Restore removed(base::Instant now) {
     const auto oldest = removals_.front();
     if (oldest && now - *oldest <= window) {
@@ -37,7 +36,7 @@ class RestoreLimit {
   void forget() { removals_ = {}; }
 
  private:
-  /// The last removals but the current one, oldest first.
+  /// The previous removals, oldest first.
   std::array<std::optional<base::Instant>, limit - 1> removals_{};
 };
 

@@ -191,7 +191,7 @@ Router::Handler Router::handler_of(Input input) const {
   return phase_table[row][static_cast<std::size_t>(vars_.phase) - 1];
 }
 
-/// Follows from what is known: a fault outweighs everything, then readiness.
+/// Applies the fault and ready flags. A fault takes precedence.
 void Router::settle(Step step) {
   if (vars_.faulted)
     take(Input::fault, step);
@@ -205,21 +205,21 @@ Router::Input Router::rank(const HeardAdvert &advert) const {
   return advert.priority == vars_.priority ? Input::hear_equal : Input::hear_higher;
 }
 
-/// What comes from our own address is a router that has it too, unless it says
-/// what only we would: then it is an echo.
+/// An advert from our own address with our priority or with 0 is an echo. With any other priority it comes from a
+/// router that uses the same address.
 bool Router::is_of_use(const HeardAdvert &advert) const {
   if (is_owner() && vars_.config.owner_ignore_adverts && !awaits_successor()) return false;
   if (advert.sender != vars_.own_address) return true;
   return advert.priority != vars_.priority && advert.priority != base::resign_priority;
 }
 
-/// Of one that takes no part, or does not yet, an advert changes no more than what it knows of others.
+/// In init, in fault and during the startup delay an advert can only change `knows_peer` or end an owner conflict.
 bool Router::is_worth_telling(const HeardAdvert &advert, Instant now) const {
   const bool listens = now >= vars_.held_back_until && (vars_.state == State::backup || vars_.state == State::master);
   return listens || vars_.conflict || vars_.knows_peer != (advert.priority != base::resign_priority);
 }
 
-// Initial and faulty.
+// Init and fault.
 
 void Router::begin(Step &step) {
   if (is_owner() && vars_.gate_open && !is_held_back(step)) return become_master(step, Why::owner);
@@ -267,8 +267,8 @@ void Router::become_master(Step &step, Why why) {
   step.effects.push_back(Notify{Event::master});
 }
 
-/// How much sooner the second advert leaves. A late wake-up delays a whole turn, so turns
-/// are small; each turn costs a wake-up, so those of frequent adverts are not as small.
+/// Returns how much earlier the second advert is sent. Batches are small because a late wake-up delays a whole batch;
+/// they are larger at short intervals because each batch costs a wake-up.
 Duration Router::lead() const {
   const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 128 : 32;
   return time_for_each * (vars_.place - vars_.place % in_a_turn) % (vars_.config.advert_interval / 2);
@@ -286,12 +286,12 @@ void Router::become_backup(Step &step, Why why) {
   step.effects.push_back(Notify{Event::backup});
 }
 
-/// What a new backup waits before it takes over.
+/// Returns how long a new backup waits before it takes over.
 Duration Router::first_wait(const Step &step) const {
   return is_owner() && is_held_back(step) ? vars_.config.advert_interval : master_down_interval();
 }
 
-/// `after_another`: it may have the addresses a moment longer.
+/// `after_another` is true if a previous master may keep the VIPs a little longer.
 void Router::arm_announcements(Step &step, bool after_another) {
   const auto &policy = vars_.config.announce;
   const bool twice = policy.repeat > 0 && policy.delay.count() > 0;
@@ -303,7 +303,7 @@ void Router::arm_announcements(Step &step, bool after_another) {
   if (policy.refresh.count() > 0) arm(Timer::announce_refresh, step.now + policy.delay + policy.refresh, step);
 }
 
-/// And then when the next burst is due, if ever.
+/// Schedules an early repeat of the announcements. `next` is the time of the regular burst after it, or `never`.
 void Router::announce_in_a_moment(Instant next, Step &step) {
   if (vars_.config.announce.repeat == 0) return;
   if (!vars_.next_burst) vars_.next_burst = next;
@@ -311,7 +311,7 @@ void Router::announce_in_a_moment(Instant next, Step &step) {
 }
 
 void Router::resign(Step &step) {
-  // Who makes room for another one has done so.
+  // A master in a switchover has already sent priority 0.
   if (std::exchange(vars_.phase, MasterPhase::normal) != MasterPhase::making_room)
     step.effects.push_back(SendAdvert{base::resign_priority});
   step.effects.push_back(RemoveAddresses{});
@@ -323,13 +323,13 @@ void Router::leave_master(Step &step) {
   vars_.wants_master = false;
 }
 
-/// An advert with our priority; peers now wait for the next.
+/// Sends an advert with our priority, which restarts the peers' master down timers.
 void Router::speak(Step &step) {
   step.effects.push_back(SendAdvert{vars_.priority});
   vars_.patience_ends = step.now + patience();
 }
 
-/// The master down interval of the first peer that would take over from us.
+/// Returns the master down interval of the first peer that would take over from us.
 Duration Router::patience() const {
   const auto interval = vars_.config.advert_interval;
   return interval * vars_.config.down_timer_adverts + skew_of(vars_.config.rival_priority, interval);
@@ -352,7 +352,7 @@ void Router::learn(const HeardAdvert &advert) {
   if (vars_.config.version == Version::v3) vars_.master_interval = advert.interval;
 }
 
-/// A router in fault does not follow adverts, so what it knew of the master would become stale.
+/// A router in fault ignores adverts, so its record of the master would become stale.
 void Router::forget_master() {
   if (vars_.config.revision > 0) vars_.master.reset();
 }

@@ -1,39 +1,34 @@
 /// The virtual router: RFC 9568 section 6.4 as a pure state machine.
 ///
-/// Time and events come in as arguments, effects go out as values; there is no
-/// clock or socket of its own, and no allocation in an election. One Router is one
-/// vrrp_instance. InstanceDriver drives it, in the daemon and in the simulation.
+/// Time and events are arguments, and effects are returned as values. A Router has no clock or socket, and allocates
+/// nothing in an election. One Router is one vrrp_instance. InstanceDriver drives it, in the daemon and in the
+/// simulation.
 ///
 /// Times (RFC 9568 section 6.1, as keepalived has them):
 ///   skew time            v2: (256 - priority) / 256 s
 ///                        v3: (256 - priority) * master advert interval / 256
 ///   master down interval down_timer_adverts * master advert interval + skew
-/// v3 backups use the master's interval as heard, v2 ones their own.
+/// v3 backups use the master's advertised interval; v2 backups use their own.
 ///
-/// What each state makes of each input is the table in router.cpp; an input
-/// without a row entry is ignored on purpose. Every decision yields exactly one
-/// Explain; what only keeps things as they are (an advert of the known master, a
-/// periodic advert) yields none.
+/// The state table is in router.cpp; an input without an entry is ignored on purpose. Every decision produces exactly
+/// one Explain. Routine inputs (an advert of the known master, a periodic advert) produce none.
 ///
-/// Order on becoming master: SendAdvert, AddAddresses, Announce, timers, Explain,
-/// then Notify. On leaving it for a fault or stop: one SendAdvert{0},
-/// RemoveAddresses, timers, Explain, Notify; to a better master: no resignation.
-/// A member of a sync group becomes master only through its gate; see sync_group.hpp.
+/// The effects of becoming master are, in order: SendAdvert, AddAddresses, Announce, timers, Explain, Notify. Those of
+/// leaving for a fault or a stop are: one SendAdvert{0}, RemoveAddresses, timers, Explain, Notify. A master that loses
+/// to a better one does not resign. A member of a sync group needs the group's permission (sync_group.hpp).
 ///
-/// A master that was not scheduled for too long listens before it speaks again (router_master.cpp).
-/// A backup that wakes an advert interval or more after its master down timer was due
-/// waits its skew time once more: the adverts that came meanwhile may be unread.
+/// A master that was not scheduled for too long listens before it advertises again (router_master.cpp). A backup whose
+/// master down timer fires an advert interval or more late waits its skew time once more, because adverts may be
+/// unread.
 ///
-/// Where another master is told to go, or has just gone, its kernel may still have the
-/// addresses when ours are announced, and answers for them, with a virtual MAC even from
-/// our own hardware address. So they are announced once more a moment later.
+/// After a preemption or a resignation the previous master may still have the VIPs when we announce them. It then
+/// answers for them, with a VMAC even from our hardware address. So the announcements are repeated shortly afterwards.
 ///
-/// An operator may want another router to be master (router_reserve.cpp): who makes room for it is
-/// its reserve from then on, and preempts nobody until it has been master again. Its skew time is longer than that
-/// of any ordinary backup, unless it has a single unicast peer.
+/// After a manual failover (router_reserve.cpp) the router is a held backup: it does not preempt until it has been
+/// master again. Its skew time is longer than that of any ordinary backup, unless it has a single unicast peer.
 ///
-/// RemoveAddresses is also the first effect of start() unless the router becomes
-/// master at once: an earlier life may have left them behind.
+/// RemoveAddresses is also the first effect of start() unless the router becomes master at once, because a previous run
+/// may have left VIPs behind.
 #pragma once
 
 #include <array>
@@ -55,125 +50,119 @@ class Router {
   /// `own_address` is the source address of our adverts, for the tie-break; it
   /// may be replaced by set_own_address() when the interface's changes.
   Router(const RouterConfig &config, const base::IpAddress &own_address);
-  /// As another one was at that moment.
+  /// Restores a router from a snapshot.
   explicit Router(RouterState snapshot) : vars_{std::move(snapshot)} {}
   const RouterState &snapshot() const { return vars_; }
 
-  /// Who hears from now on what it is told and what it decides; null: nobody. Outlives it.
+  /// Sets the observer of inputs and decisions, which must outlive the router; null removes it.
   void set_observer(RouterObserver *observer) { observer_ = observer; }
-  /// As master: when it said so last; as backup: from when on it waits for the next advert.
-  /// In other states nothing.
+  /// Returns when a master last advertised, or when a backup's master down timer started; nothing in other states.
   std::optional<base::Instant> renewed() const;
 
-  /// vrrp_startup_delay: until `end` adverts are not heard, and nobody becomes master
-  /// before it has waited from then on: a backup its master down interval, an owner
-  /// one advert interval. To be said before start().
+  /// Implements vrrp_startup_delay; call it before start(). Adverts are ignored until `end`. From then on a backup
+  /// waits its master down interval, and an owner one advert interval, before it becomes master.
   void hold_back(base::Instant end) { vars_.held_back_until = end; }
 
-  /// Of thousands that become masters together, all would for ever send at one time, and
-  /// whatever keeps the machine busy just then would delay them all. So they have turns,
-  /// by their `place` among all: the second advert of those of a later turn leaves earlier,
-  /// by less than half an interval, and the following at times of their own.
+  /// Staggers the adverts of routers that become master together, so that one busy moment of the host cannot delay them
+  /// all. The index `place` assigns the router to a batch. A later batch sends its second advert earlier, by less than
+  /// half an interval, and keeps that phase.
   void set_place(std::uint16_t place) { vars_.place = place; }
 
-  /// Begins the protocol; `ready` is false while a weight-0 script has not yet
-  /// reported (the instance stays in init, or in fault, until set_ready()).
-  /// Before start() adverts, timers, yield() and stop() are ignored, and what is
-  /// set has no effects yet.
+  /// Starts the protocol. `ready` is false while a weight-0 script has no result; the instance then stays in init or
+  /// fault until set_ready(). Before start(), adverts, timers, yield() and stop() are ignored, and setters produce no
+  /// effects.
   void start(bool ready, bool faulted, base::Instant now, Effects &effects);
   void set_ready(base::Instant now, Effects &effects);
 
-  /// Instead of start(), in a process that takes over: as if nothing had been. The
-  /// addresses of a master are where they were. Health follows with set_fault().
+  /// Replaces start() after a handover: continues from `before`, with a master's VIPs still configured. The caller then
+  /// reports the health with set_fault().
   void resume(const RouterState &before, base::Instant now, Effects &effects);
 
   void hear(const HeardAdvert &advert, base::Instant now, Effects &effects);
-  /// The driver's timer fired; one that was cancelled or re-armed since is ignored.
+  /// Handles an expired timer. One that has since been cancelled or re-armed is ignored.
   void expire(Timer timer, base::Instant now, Effects &effects);
 
-  /// Something faster than adverts finds the master gone: a backup takes over after its skew
-  /// time, unless an advert comes before that.
+  /// BFD has lost the master: a backup takes over after its skew time, unless an advert arrives first.
   void lose_master(base::Instant now, Effects &effects);
 
   /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
   void set_link_passes(bool passes, base::Instant now, Effects &effects);
   bool awaits_link() const { return vars_.link_blocked_at != never; }
 
-  /// A new effective priority (1..254; an owner's 255 never changes).
+  /// Sets the effective priority (1..254). An owner's 255 never changes.
   void set_priority(base::Priority effective, base::Instant now, Effects &effects);
-  /// `why`: faulted, or group_faulted where another member is.
+  /// `why` is Why::faulted, or Why::group_faulted if the fault is another member's.
   void set_fault(bool faulted, base::Instant now, Effects &effects, Why why = Why::faulted);
   void set_own_address(const base::IpAddress &address);
 
-  /// Steps down from master although nothing is wrong with us: resigns, removes
-  /// the addresses and waits a full election. Ignored in other states. `why`:
-  /// yielded, or group_left where another member did.
+  /// Steps down from master without a fault: resigns, removes the VIPs and waits for a full election. Ignored in other
+  /// states. `why` is Why::yielded, or Why::group_left if another member stepped down.
   void yield(base::Instant now, Effects &effects, Why why = Why::yielded);
 
   // For sync groups.
 
-  /// Whether it may become master when its turn comes. Behind a closed gate it
-  /// notes that it wants to and goes on as backup; an owner as well.
+  /// Sets whether the router may become master. If not, it stays backup and sets wants_master() instead. This also
+  /// applies to an owner.
   void set_gate(bool open);
-  /// Backup whose turn has come, and who has heard nobody to follow since.
+  /// Returns whether this backup would have taken over, and has accepted no master since.
   bool wants_master() const { return vars_.wants_master; }
   bool started() const { return vars_.started; }
-  /// The group becomes master: from backup to master. Ignored in other states.
+  /// Goes from backup to master with the group. Ignored in other states.
   void join_master(base::Instant now, Effects &effects);
-  /// The group has lost mastership: from master to backup, without resigning, for
-  /// somebody else is master already. Ignored in other states.
+  /// Goes from master to backup with the group, without resigning, because another node is already master. Ignored in
+  /// other states.
   void join_backup(base::Instant now, Effects &effects);
-  /// Another member heard a lower priority rival: announces the addresses as for
-  /// a rival of its own. Ignored in other states.
+  /// Announces the VIPs because another member has heard a lower priority master. Ignored in other states.
   void join_announcement(base::Instant now, Effects &effects);
 
-  /// Ends the protocol: resigns if master. `event` is stop or deleted.
+  /// Stops the protocol; a master resigns. `event` is stop or deleted.
   void stop(Event event, base::Instant now, Effects &effects);
-  /// The same, but a master keeps its addresses until another one is there (router_retire.cpp).
+  /// Like stop(), but a master keeps its VIPs until a successor advertises (router_retire.cpp).
   void retire(Event event, base::Instant now, Effects &effects);
   bool retires() const { return vars_.phase == MasterPhase::retiring; }
 
-  /// Another router is to be master, and we are its reserve; or, as master, to have a fault
-  /// from the moment when it is. If no other comes, a master stays what it is.
+  /// Begins a switchover. Once another router is master, this one is a held backup, or in fault with `for_fault`. If
+  /// none takes over, it stays master unless the switchover is forced.
   void make_room(const Room &room, base::Instant now, Effects &effects);
-  /// As master: it has resigned, and answers until it hears another one.
+  /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
+  /// advertises.
   bool makes_room() const { return vars_.phase == MasterPhase::making_room; }
-  /// How long it takes until another router is master, at most.
+  /// Returns the maximum time that another router needs to take over.
   base::Duration succession_time() const;
   bool is_reserve() const { return vars_.reserve; }
-  /// It is none until another router has been master.
+  /// Returns whether, after a forced switchover, it must not take over until another router has been master.
   bool awaits_other() const { return vars_.awaits_other; }
-  /// As it was in an earlier life; for who is not master.
+  /// Restores the hold of a previous process. The router must not be master.
   void recall_reserve(bool awaits_other);
-  /// From now on it preempts as configured; one that makes room stays master.
+  /// Ends the hold, so that the router preempts as configured. A switchover that is under way is cancelled.
   void end_reserve(base::Instant now, Effects &effects);
-  /// Backup of a master with a lower priority.
+  /// Returns whether it is the backup of a master with a lower priority.
   bool outranks_master() const;
-  /// Such a one takes over now.
+  /// Takes over at once if outranks_master().
   void preempt(base::Instant now, Effects &effects);
 
-  /// A reload. State and running timers stay; what depends on changed values
-  /// (interval, skew) is moved by the difference. A new base priority shifts the
-  /// effective one alike; where weights clamp it, set_priority() follows.
+  /// Applies a reload. The state and the timers are kept; deadlines that depend on changed values (interval, skew) move
+  /// by the difference. A new base priority shifts the effective one likewise; if weights clamp it, the caller follows
+  /// with set_priority().
   void reconfigure(const RouterConfig &config, base::Instant now, Effects &effects);
 
   State state() const { return vars_.state; }
   base::Priority priority() const { return vars_.priority; }
-  /// A master that says nothing until it knows that there is no other.
+  /// Returns whether it is a master that sends no adverts until it knows that there is no other.
   bool listens() const { return vars_.phase == MasterPhase::listening; }
   const RouterConfig &config() const { return vars_.config; }
   std::optional<base::Instant> deadline(Timer timer) const {
     const auto at = vars_.deadlines[static_cast<std::size_t>(timer)];
     return at == never ? std::nullopt : std::optional{at};
   }
-  /// The master followed; none as master, in fault, and before one has been heard.
+  /// Returns the current master; nothing in the states master and fault, and before the first advert.
   const std::optional<HeardAdvert> &master() const { return vars_.master; }
   base::Duration skew_time() const;
   base::Duration master_down_interval() const;
 
  private:
-  /// The rows of the state table. How an advert ranks against our own
-  /// priority decides its row; a tie is decided by address where it matters.
+  /// The rows of the state table. An advert's row depends on how its priority compares with ours; the handler breaks a
+  /// tie by address where that matters.
   enum class Input : std::uint8_t {
     start,
     fault,
@@ -196,7 +185,7 @@ class Router {
   };
   static constexpr std::size_t input_count = static_cast<std::size_t>(Input::stop) + 1;
 
-  /// One input with what came along; lives for one call.
+  /// One input with its arguments, for the duration of one call.
   struct Step {
     base::Instant now;
     Effects &effects;
@@ -204,28 +193,27 @@ class Router {
     /// When the timer that fired was due.
     base::Instant due{};
     Event ending = Event::stop;
-    /// For faults and for yielding: whose it is.
+    /// For a fault or a yield: whether this router or its sync group is the cause.
     Why why = Why::faulted;
   };
-  /// What adverts of the master do from now on, if they are as its last and nothing
-  /// else happens: they move its deadline.
+  /// The fast path: an advert equal to the master's previous one only restarts the master down timer with `wait`.
   struct Routine {
     base::Duration wait;
-    /// With less than this left, it nearly came too late.
+    /// An advert that arrives with less time left than this is a near failover, and takes the full path.
     base::Duration spare;
   };
-  /// What a turn lasts for each in it: 32 have half a millisecond. A third of it is work, so
-  /// that a late turn does not delay the next, and the processor does not fall asleep in between.
+  /// The time per router in a batch of adverts: half a millisecond for 32. A third of it is work, so a late batch does
+  /// not delay the next, and the CPU does not go to sleep between batches.
   static constexpr std::chrono::nanoseconds time_for_each{15625};
 
-  /// By then another master has removed its addresses.
+  /// The time within which a previous master removes its VIPs.
   static constexpr std::chrono::milliseconds moment{20};
 
   using Handler = void (Router::*)(Step &);
-  /// Per input, what init, backup, master and fault do.
+  /// The handlers of each input in the states init, backup, master and fault.
   using Table = std::array<std::array<Handler, state_count>, input_count>;
   static const Table table;
-  /// Per input, what a master does that is listening, making room or retiring.
+  /// The handlers of each input for a master that is listening, in a switchover, or stopping gracefully.
   using PhaseTable = std::array<std::array<Handler, 3>, input_count>;
   static const PhaseTable phase_table;
 
@@ -233,7 +221,7 @@ class Router {
     if (observer_ != nullptr) observer_->note_input(*this, input);
   }
   bool is_worth_telling(const HeardAdvert &advert, base::Instant now) const;
-  /// Whether it is a master as usual, whose timers decide nothing.
+  /// Returns whether it is a master in the normal phase that has not stalled. Its timers then decide nothing.
   bool is_steady_master(base::Instant now) const {
     return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.patience_ends;
   }
@@ -247,7 +235,7 @@ class Router {
   bool is_held_back(const Step &step) const { return step.now < vars_.held_back_until; }
   base::Duration first_wait(const Step &step) const;
 
-  // Initial and faulty.
+  // Init and fault.
   void begin(Step &step);
   void enter_fault(Step &step);
   void end(Step &step);
@@ -289,7 +277,7 @@ class Router {
   void reclaim(Step &step);
 
   bool awaits_successor() const { return retires() || makes_room(); }
-  /// An advert that was under way when we resigned proves nothing.
+  /// An advert that was in flight when we resigned does not prove a takeover.
   bool is_successor(const Step &step) const { return step.now > vars_.resigned_at; }
   void retire_now(Step &step);
   void retire_alone(Step &step);
@@ -325,7 +313,7 @@ class Router {
   void learn(const HeardAdvert &advert);
   void forget_master();
   base::Duration lead() const;
-  /// From a master's last sign of life, or its waking, to the next.
+  /// Returns the time from a master's last advert, or from the end of its stall, to its next advert.
   base::Duration silence() const { return listens() ? master_down_interval() : vars_.config.advert_interval; }
   base::Duration down_wait() const { return vars_.resigned ? skew_time() : master_down_interval(); }
   void note(Step &step, Why why, State from) const;
@@ -337,7 +325,7 @@ class Router {
   base::Instant &deadline_of(Timer timer) { return vars_.deadlines[static_cast<std::size_t>(timer)]; }
 
   RouterState vars_;
-  /// Ended by every other input.
+  /// Reset by every input that is not a routine advert.
   std::optional<Routine> routine_;
   RouterObserver *observer_ = nullptr;
 };

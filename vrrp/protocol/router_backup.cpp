@@ -1,4 +1,4 @@
-// What a backup makes of adverts, of their absence, and of a master that leaves.
+// The backup state: adverts, the master down timer, and a master that resigns.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -60,14 +60,14 @@ void Router::accept(Step &step) {
   if (was_near) note(step, Why::nearly_silent, vars_.state);
 }
 
-/// Half an interval decides whether one advert or none was left to be missed. Where
-/// the first missed advert is a take-over, every one is the last.
+/// Returns the remaining time below which an advert was the last one before a takeover, with half an interval of
+/// tolerance. With down_timer_adverts 1 every advert is the last one, so none is reported.
 Duration Router::spare() const {
   return vars_.config.down_timer_adverts < 2 ? Duration::min() : skew_time() + vars_.master_interval / 2;
 }
 
-/// A backup that hears its master again when only the next advert's loss was missing
-/// says so (nearly_silent): a network or a master that is close to a take-over.
+/// Returns whether the loss of this advert would have caused a takeover. That is reported (Why::nearly_silent) as a
+/// sign of an unreliable network or master.
 bool Router::nearly_took_over(const Step &step) const {
   const auto due = deadline(Timer::master_down);
   return due && !vars_.resigned && *due - step.now < spare();
@@ -80,7 +80,7 @@ bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
 
 void Router::allow_preemption(Step &) { vars_.may_preempt = true; }
 
-// The master down timer starts anew at each change. A link that passes at once does not delay the election.
+// Each change restarts the master down timer. A link that passes packets at once does not delay the election.
 void Router::set_link_passes(bool passes, Instant now, Effects &effects) {
   if (passes != awaits_link()) return;
   report({.what = RouterInput::What::link_passes, .yes = passes, .at = now});

@@ -1,4 +1,4 @@
-/// What a virtual router is configured to do, and what it hears.
+/// The configuration of a Router, and the arguments of its inputs.
 #pragma once
 
 #include <cstdint>
@@ -55,7 +55,7 @@ struct RouterConfig {
   bool operator==(const RouterConfig &) const = default;
 };
 
-/// What the state machine needs of an advert that passed all checks.
+/// The fields that the state machine needs of an accepted advert.
 struct HeardAdvert {
   base::IpAddress sender;
   base::Priority priority;
@@ -64,13 +64,13 @@ struct HeardAdvert {
   bool operator==(const HeardAdvert &) const = default;
 };
 
-/// How a master makes room for another one (router_reserve.cpp).
+/// The parameters of a switchover (router_reserve.cpp).
 struct Room {
-  /// How long another one may take at least; a router's own succession_time() if that is longer.
+  /// How long to wait for a successor. The router waits at least its succession_time().
   base::Duration patience{0};
-  /// If nobody comes it goes all the same.
+  /// The master releases the VIPs even if no router takes over.
   bool forced = false;
-  /// It goes to fault, where it has a reason to be from then on, and not to backup.
+  /// The router goes to fault instead of backup. The caller must then give it a fault, such as maintenance.
   bool for_fault = false;
 };
 

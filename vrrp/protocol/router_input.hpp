@@ -1,7 +1,7 @@
-/// What a Router is told, as a value: each input can be kept, and said again to another router.
+/// The inputs of a Router as values, so that they can be recorded and replayed.
 ///
-/// An advert or a timer that only keeps things as they are is none: an advert as the master's
-/// last, and a master's own adverts and announcements. Router::renewed() has the time of the last.
+/// Routine events are not recorded: an advert equal to the master's previous one, and a master's own adverts and
+/// announcements. Router::renewed() returns the time of the last such advert.
 #pragma once
 
 #include <cstddef>
@@ -42,41 +42,41 @@ struct RouterInput {
     recall_reserve,
   };
   What what = What::start;
-  /// start: whether it is ready; fault: whether there is one; gate: whether it is open;
-  /// recall_reserve: whether it awaits another master; link_passes: whether it does.
+  /// The flag of the input. `start`: the router is ready; `fault`: it has a fault; `gate`: it may become master;
+  /// `recall_reserve`: it waits for another master; `link_passes`: the link passes packets.
   bool yes = false;
-  /// start: whether it is in fault.
+  /// For `start`: whether the router has a fault.
   bool faulted = false;
-  /// fault, yield.
+  /// For `fault` and `yield`.
   Why why = Why::faulted;
   Timer timer = Timer::advert;
-  /// stop, retire.
+  /// For `stop` and `retire`.
   Event event = Event::stop;
-  /// Of `source` and `gate`, which have no time, it is 0.
+  /// 0 for `source`, `gate` and `recall_reserve`, which have no time.
   base::Instant at{};
-  /// priority and source have it in the place of what others say.
+  /// The received advert. The inputs `priority` and `source` store their value here too.
   HeardAdvert advert{};
-  /// reload.
+  /// For `reload`.
   std::shared_ptr<const RouterConfig> config{};
-  /// make_room.
+  /// For `make_room`.
   Room room{};
 };
 inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::recall_reserve) + 1;
 
-/// "advert", "timer", "master lost" ...
+/// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view to_words(RouterInput::What what);
 
-/// Says it to a router.
+/// Calls the Router function that corresponds to the input.
 void tell(Router &router, const RouterInput &input, Effects &effects);
 
-/// Who follows a router: neither call may come back to it.
+/// Observes a router. Neither function may call back into it.
 class RouterObserver {
  public:
   RouterObserver() = default;
   RouterObserver(const RouterObserver &) = delete;
   RouterObserver &operator=(const RouterObserver &) = delete;
 
-  /// Before the router makes anything of it.
+  /// Called before the router handles the input.
   virtual void note_input(const Router &router, const RouterInput &input) = 0;
   virtual void note_decision(const Explain &decision, base::Instant at) = 0;
 

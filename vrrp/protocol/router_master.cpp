@@ -1,4 +1,4 @@
-// What a master does: the column of the state table in router.cpp.
+// The master state: the handlers of its column of the state table in router.cpp.
 #include <algorithm>
 #include <utility>
 
@@ -11,8 +11,7 @@ using base::Duration;
 using base::Instant;
 using base::Priority;
 
-/// The first slot of a schedule after `now`; slots missed in a stall are left out
-/// instead of being made up for in a burst.
+/// Returns the first slot of a schedule after `now`. Slots missed in a stall are skipped, to avoid a burst.
 Instant next_slot(Instant due, Duration period, Instant now) { return due + period * ((now - due) / period + 1); }
 
 }  // namespace
@@ -33,16 +32,15 @@ void Router::stay_master(Step &step) {
 void Router::announce_against_rival(Step &step) {
   const auto &policy = vars_.config.announce;
   announce(policy.lower_priority_repeat, step);
-  // Armed anew by every such advert: the last burst comes after the rival's last word.
+  // Each such advert restarts the timer, so the last burst follows the other master's last advert.
   if (policy.lower_priority_repeat > 0 && policy.lower_priority_delay.count() > 0)
     arm(Timer::announce_lower, step.now + policy.lower_priority_delay, step);
   if (policy.lower_priority_repeat > 0) announce_in_a_moment(deadline_of(Timer::announce_again), step);
 }
 
-/// Two owners (priority 255) of one address are a mistake that the protocol cannot
-/// settle. The one with the lower address yields; if it does not, the other one
-/// lowers itself to 254 after two adverts of its own and a bit, and is owner again
-/// when it becomes master or hears anything else.
+/// Two owners (priority 255) of one address are a configuration error that the protocol cannot resolve. The one with
+/// the lower address steps down. If it does not, the other one lowers its priority to 254 after two of its own
+/// intervals and a margin. It returns to 255 when it becomes master or receives any other advert.
 void Router::settle_tie(Step &step) {
   if (step.advert->sender > vars_.own_address) return lose(step);
   if (!is_owner() || !outlasts_us(step)) return stay_master(step);
@@ -50,8 +48,8 @@ void Router::settle_tie(Step &step) {
   lose(step);
 }
 
-/// Whether the other owner has had every chance to hear us and goes on. Its
-/// adverts count as one conflict as long as it is not taken for dead in between.
+/// Returns whether the other owner has had time to receive our adverts and still advertises. Its adverts belong to one
+/// conflict until it is silent for a master down interval.
 bool Router::outlasts_us(const Step &step) {
   const auto &[sender, priority, interval] = *step.advert;
   const auto &known = vars_.conflict;
@@ -84,9 +82,8 @@ void Router::send_scheduled(Step &step) {
   arm(Timer::advert, next_slot(step.due, vars_.config.advert_interval, step.now), step);
 }
 
-/// Another master that was slow has still answered, and switches then look for a shared hardware
-/// address at its port. So until our next advert shows them the way, each burst is followed by
-/// one ten times as late.
+/// A slow previous master may still have answered, so that switches have learned the VMAC on its port. Until our next
+/// advert corrects that, each burst is followed by another, ten times as long after our last advert.
 void Router::announce_again(Step &step) {
   announce(vars_.config.announce.repeat, step);
   const auto spoke = vars_.patience_ends - patience();
@@ -118,17 +115,13 @@ void Router::fall_back(Step &step) {
 
 // After a stall.
 //
-// A process that was not scheduled may wake to a world that went on without it.
-// A master that has been silent for so long that a peer may have taken over listens
-// before it speaks, for a master down interval:
-//   * One that knows of a peer falls back to backup, in silence, before it does
-//     anything else.
-//   * One that knows of none, for it never heard one or the last word was a
-//     resignation, stays master and keeps its addresses meanwhile, or a pause of the
-//     only router would cost them. Whoever it hears makes it a backup as above, and
-//     so does whatever else befalls it; it says nothing before it has listened.
-//   * An owner (priority 255) has nobody to give way to: it goes on, and announces
-//     its addresses again.
+// A peer may have taken over while the process was not scheduled. A master that has been silent for that long listens
+// for a master down interval before it advertises again:
+//   * If it knows a peer, it first becomes backup, without sending anything.
+//   * If it knows none (it has never received an advert, or the last was a resignation), it stays master and keeps its
+//     VIPs, so that a pause of the only router causes no outage. An advert of a peer, a fault, a yield or a stop makes
+//     it a backup as above.
+//   * An owner (priority 255) does not listen: it stays master and announces its VIPs again.
 
 /// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
 /// Returns false if the input is to be dropped, because the master has just begun to listen.
@@ -158,7 +151,7 @@ void Router::listen_first(Step &step) {
   become_backup(own, Why::stalled);
 }
 
-/// As long as a backup would.
+/// Listens for as long as a backup would wait.
 void Router::listen_as_master(Step &step) {
   vars_.phase = MasterPhase::listening;
   disarm_all(step);
@@ -167,13 +160,13 @@ void Router::listen_as_master(Step &step) {
   note(own, Why::stalled_alone, vars_.state);
 }
 
-/// An interval later it is a stall as well.
+/// If the timer fires an advert interval late, that is another stall.
 void Router::listen_until(Instant end, Step &step) {
   arm(Timer::advert, end, step);
   vars_.patience_ends = end + vars_.config.advert_interval;
 }
 
-/// Another master has resigned. Its successor, if there is one, speaks within the skew time.
+/// Another master has resigned. Its successor, if there is one, advertises within the skew time.
 void Router::listen_for_successor(Step &step) { listen_until(step.now + skew_time(), step); }
 
 void Router::speak_again(Step &step) {
@@ -185,7 +178,7 @@ void Router::speak_again(Step &step) {
   note(step, Why::heard_nobody, vars_.state);
 }
 
-/// A peer may have announced the addresses meanwhile.
+/// Announces the VIPs of an owner after a stall, because a peer may have announced them meanwhile.
 void Router::reclaim(Step &step) {
   vars_.patience_ends = step.now + patience();
   announce(vars_.config.announce.repeat, step);

@@ -1,4 +1,4 @@
-// A reload: what a running router makes of another configuration.
+// Applies a new configuration to a running router.
 #include <algorithm>
 #include <utility>
 
@@ -23,12 +23,12 @@ void Router::reconfigure(const RouterConfig &config, Instant now, Effects &effec
   const auto silent_for = silence();
   const auto old = std::exchange(vars_.config, config);
   vars_.conflict.reset();
-  // An owner is nobody's reserve.
+  // An owner cannot be held.
   if (config.priority == base::owner_priority) vars_.reserve = vars_.awaits_other = false;
   if (!has_learned_interval()) vars_.master_interval = vars_.config.advert_interval;
   const auto priority = std::exchange(vars_.priority, rebased(old.priority));
   shift(Timer::master_down, down_wait() - waited, step);
-  // What was promised under the shorter interval is no sign of a stall.
+  // The next advert moves with a longer interval, which must not look like a stall.
   vars_.patience_ends += std::max(patience() - waited_for, Duration::zero());
   shift(Timer::advert, silence() - silent_for, step);
   move_refresh(old.announce.refresh, step);

@@ -1,9 +1,8 @@
-// A planned move: another router is to be master, and this one its reserve.
+// Manual failover (switchover): the master hands the VIPs to another router and becomes a held backup.
 //
-// A master resigns and goes on answering for its addresses until it hears who follows it, as
-// one that retires (router_retire.cpp). If nobody has come in time it is master as before, and
-// its clients have noticed nothing; under `forced` it goes all the same, and stays away until
-// another router has been master.
+// As in a graceful stop (router_retire.cpp), the master resigns and keeps its VIPs until a successor advertises. If
+// none does in time, it stays master and clients notice nothing. With `forced` it releases the VIPs anyway, and does
+// not take over until another router has been master.
 #include <algorithm>
 #include <utility>
 
@@ -14,7 +13,7 @@ namespace sempervivum::vrrp {
 using base::Duration;
 using base::Instant;
 
-/// Who is master first waits its skew time, which is an interval or a second at most.
+/// The successor first waits its skew time, which is at most an interval (v3) or a second (v2).
 Duration Router::succession_time() const { return vars_.config.advert_interval + std::chrono::seconds{1}; }
 
 void Router::make_room(const Room &room, Instant now, Effects &effects) {
@@ -28,7 +27,7 @@ void Router::make_room(const Room &room, Instant now, Effects &effects) {
   Step step{.now = now, .effects = effects, .why = Why::yielded};
   if (!room.for_fault) set_reserve(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
-  // One that is silent, or has been for too long, knows nothing of who has the addresses.
+  // A listening or stalled master cannot know whether a peer has the VIPs, so it does not keep them.
   if (!is_steady_master(now)) return take(Input::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
@@ -85,7 +84,7 @@ void Router::leave_room(Step &step, Why why) {
   step.effects.push_back(Notify{Event::fault});
 }
 
-/// One that comes to this late may have been told of a master that it has not heard yet.
+/// If the timer fired an interval late, a new master's advert may be unread: listen first.
 void Router::stay(Step &step) {
   const bool late = step.now - step.due >= vars_.config.advert_interval;
   vars_.reserve = false;

@@ -1,19 +1,18 @@
-// A master that retires: it has resigned, and still answers for its addresses until it hears
-// whoever follows it. Then, at a fault, and in any case when nobody has come within the time
-// that any successor needs, it gives them up and ends. Until then it is master, and silent.
+// Graceful stop: the master resigns, sends no more adverts, and keeps its VIPs until a successor advertises. It also
+// releases them and stops at a fault, or when stop_hold has passed without a successor.
 #include "vrrp/protocol/router.hpp"
 
 namespace sempervivum::vrrp {
 
 using base::Instant;
 
-/// One that is silent, or has been for too long, knows nothing of who has the addresses.
+/// A listening or stalled master cannot know whether a peer has the VIPs, so it stops at once.
 void Router::retire(Event event, Instant now, Effects &effects) {
   report({.what = RouterInput::What::retire, .event = event, .at = now});
   Step step{.now = now, .effects = effects, .ending = event};
   if (!makes_room() && !is_steady_master(now)) return take(Input::stop, step);
   routine_.reset();
-  // Who makes room for another one has resigned already.
+  // A master in a switchover has already sent priority 0.
   if (!makes_room()) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + vars_.config.stop_hold, step);

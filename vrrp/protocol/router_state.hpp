@@ -20,11 +20,11 @@ enum class MasterPhase : std::uint8_t {
   listening,
   /// Has resigned for a switchover, and keeps the VIPs until it hears the new master.
   making_room,
-  /// The same, but it stops afterwards.
+  /// Has resigned for a graceful stop, and keeps the VIPs until it hears the new master.
   retiring,
 };
 
-/// Another owner of our address.
+/// A conflict with another router of priority 255.
 struct OwnerConflict {
   base::IpAddress rival;
   base::Instant patience_ends;
@@ -39,17 +39,17 @@ struct RouterState {
   MasterPhase phase = MasterPhase::normal;
   base::Priority priority{};
   std::uint16_t place = 0;
-  /// v3: as heard from the master, else our own.
+  /// The master's advertised interval with v3, otherwise our own.
   base::Duration master_interval{};
   std::optional<HeardAdvert> master{};
-  /// While making room or retiring: when it resigned, and how it is to go on.
+  /// In a switchover or a graceful stop: the time of the resignation, and what follows it.
   base::Instant resigned_at{};
   Room room{};
   Event ending = Event::stop;
-  /// Of timers; `never` where one does not run.
+  /// The deadline of each timer; `never` if it is not running.
   std::array<base::Instant, timer_count> deadlines{never, never, never, never, never, never};
   bool started = false;
-  /// No weight-0 script is without a result.
+  /// Every weight-0 script has a result.
   bool ready = false;
   bool faulted = false;
   /// The master resigned: only the skew time is left to wait.
@@ -60,20 +60,22 @@ struct RouterState {
   bool may_preempt = false;
   bool gate_open = true;
   bool wants_master = false;
-  /// A late wake-up has been granted its second wait.
+  /// The master down timer fired late, and has been extended once.
   bool listened = false;
-  /// The last word of any other router was no resignation.
+  /// The last advert of another router was not a resignation.
   bool knows_peer = false;
-  /// Until when no peer can have taken over from us as master.
+  /// The earliest time at which a peer can take over from us. A master that reaches it has stalled.
   base::Instant patience_ends{};
   base::Instant held_back_until{};
   base::Instant link_blocked_at = never;
-  /// While announcements are due in a moment: when the next ones are, if ever.
+  /// While an early repeat of the announcements is pending: the time of the next regular burst, or `never`.
   std::optional<base::Instant> next_burst{};
   base::Rare<OwnerConflict> conflict{};
-  /// The lower priority master that the running master down timer ends.
+  /// The lower priority master that is preempted when the master down timer expires.
   std::optional<HeardAdvert> preempting{};
+  /// The router is a held backup after a manual failover.
   bool reserve = false;
+  /// After a forced failover: it must not take over until another router has been master.
   bool awaits_other = false;
 };
 static_assert(timer_count == 6, "every deadline starts as `never`");

@@ -1,4 +1,4 @@
-/// When scripts run, so that they do not all fire at once.
+/// Staggers the runs of track scripts.
 #pragma once
 
 #include <cstddef>
@@ -7,12 +7,9 @@
 
 namespace sempervivum::vrrp {
 
-/// Every script runs at once when it starts and again after this offset; from then on
-/// each `interval`. The offsets of `count` scripts of one interval lie evenly around
-/// it, between half of it and one and a half, so that their later runs are
-/// interval/count apart, and no second run comes so soon that the first cannot have
-/// ended. A script alone keeps its interval.
-/// `index` is 0..count-1.
+/// Returns the delay between the first and the second run of script `index` (0..count-1); later runs follow every
+/// `interval`. The delays of `count` scripts are spread evenly between 0.5 and 1.5 intervals. So their runs are
+/// interval/count apart, and the first run has time to finish. A single script keeps its interval.
 constexpr base::Duration second_run_offset(std::size_t index, std::size_t count, base::Duration interval) {
   const auto slot = static_cast<base::Duration::rep>(2 * index + 1);
   const auto slots = static_cast<base::Duration::rep>(2 * count);

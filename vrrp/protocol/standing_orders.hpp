@@ -1,7 +1,7 @@
-/// What operators have said and what holds until it is ended: which instances are held as a
-/// reserve (`keepalivedctl failover`), and which take no part (`keepalivedctl maintenance on`).
+/// The lasting effects of operator commands: the instances that are held (`keepalivedctl failover`), and those in
+/// maintenance (`keepalivedctl maintenance on`).
 ///
-/// Both outlive reloads, restarts and crashes; a reboot ends the holds. Pure.
+/// Both survive reloads, restarts and crashes; a reboot ends the holds. Pure.
 #pragma once
 
 #include <functional>
@@ -16,17 +16,17 @@
 namespace sempervivum::vrrp {
 
 struct StandingOrder {
-  /// Empty: all there are and will be.
+  /// Empty for the whole node, including instances that are added later.
   std::string instance;
-  /// "root (login anna)"
+  /// The operator, such as "root (login anna)".
   std::string by;
   /// Seconds since 1970.
   double since = 0;
-  /// When it ends by itself; 0: never.
+  /// The time at which it expires; 0 for never.
   double until = 0;
-  /// Of a hold: until another router has been master.
+  /// For a hold: the instance must not take over until another router has been master.
   bool awaits_other = false;
-  /// Of a hold: the master that the instance follows, and the highest priority heard from it.
+  /// For a hold: the master that the instance follows, and the highest priority received from it.
   std::optional<base::IpAddress> master{};
   base::Priority master_priority{};
 
@@ -40,26 +40,26 @@ class StandingOrders {
   const List &held() const { return held_; }
   const List &maintenance() const { return maintenance_; }
 
-  /// Each replaces what was said of the same instance. The maintenance of the whole node and that of an instance
-  /// are kept side by side, and each has its own end.
+  /// Each function replaces the entry of the same instance. The maintenance of the whole node and that of an instance
+  /// are separate entries, each with its own end.
   void hold(StandingOrder order);
   void maintain(StandingOrder order);
-  /// Null: none.
+  /// Returns null if the instance is not held.
   const StandingOrder *hold_of(std::string_view instance) const;
-  /// The instance's own or the whole node's, whichever lasts longer.
+  /// Returns the maintenance of the instance or of the whole node, whichever lasts longer; null if there is none.
   const StandingOrder *maintenance_of(std::string_view instance) const;
   bool maintains_node() const { return !maintenance_.empty() && maintenance_.front().instance.empty(); }
 
   // All of these return whether anything has changed.
 
   bool release(std::string_view instance);
-  /// Empty: all of them.
+  /// An empty name ends all maintenance.
   bool end_maintenance(std::string_view instance);
-  /// What a reload removes has no orders, should it ever come back.
+  /// Drops the entries of instances that no longer exist, so that they do not apply if the name is used again.
   bool retain(const std::function<bool(std::string_view instance)> &exists);
-  /// Ends what has had its time at `now`.
+  /// Ends the maintenance that has expired at `now`.
   bool expire(double now);
-  /// When expire() has something to do next; 0: never.
+  /// Returns the time of the next expiry; 0 if there is none.
   double next_end() const;
 
   bool operator==(const StandingOrders &) const = default;

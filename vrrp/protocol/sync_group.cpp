@@ -10,7 +10,7 @@ namespace {
 
 using base::Instant;
 
-/// What a group is told on entering a state; nothing ends in init but a stop.
+/// The event for entering each state. Only a stop leads to init.
 constexpr std::array<Event, state_count> events{Event::stop, Event::backup, Event::master, Event::fault};
 
 bool is_announcement(const GroupEffect &effect) { return std::holds_alternative<Announce>(effect.effect); }
@@ -23,7 +23,7 @@ bool is_owner(const SyncGroup::Member &member) { return member.router->priority(
 
 SyncGroup::SyncGroup(std::vector<Member> members, State state) : members_{std::move(members)}, state_{state} {}
 
-/// Gives an input to one member and takes over its effects.
+/// Passes an input to one member and collects its effects.
 template <class Input>
 void SyncGroup::pass(std::size_t member, GroupEffects &effects, Input input) {
   scratch_.clear();
@@ -31,7 +31,7 @@ void SyncGroup::pass(std::size_t member, GroupEffects &effects, Input input) {
   for (const auto &effect : scratch_) effects.push_back({member, effect});
 }
 
-/// The one that is the cause first, the others in list order.
+/// Passes an input to the member that caused it, then to the others in list order.
 template <class Input>
 void SyncGroup::pass_to_all(std::size_t first, GroupEffects &effects, Input input) {
   pass(first, effects, [&](Router &router, Effects &own) { input(router, own, true); });
@@ -141,8 +141,8 @@ void SyncGroup::make_room(const Room &room, Instant now, GroupEffects &effects) 
   if (!makes_room()) tell(before, mark, effects);
 }
 
-/// What one member has come to: the end of the move when the last one has gone, and if one
-/// stays master all do.
+/// Continues a switchover after an input to one member. It ends when the last member has left; if one member stays
+/// master, all do.
 void SyncGroup::go_on_making_room(std::size_t mark, Instant now, GroupEffects &effects) {
   const auto stays = [](const Member &member) { return is_master(member) && !member.router->makes_room(); };
   if (std::ranges::any_of(members_, stays))
@@ -169,9 +169,9 @@ void SyncGroup::end_with_last(GroupEffects &effects) {
   effects.push_back({std::nullopt, Notify{*std::exchange(ending_, std::nullopt)}});
 }
 
-// Moving as one.
+// Keeping the members in one state.
 
-/// After an input to one member: the others follow where it went.
+/// If an input has changed the state of one member, the others follow.
 void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffects &effects) {
   const auto after = members_[leader].router->state();
   if (before == after) return;
@@ -190,7 +190,7 @@ void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffec
   tell(group_before, mark, effects);
 }
 
-/// A rival of one master confuses the network about the others' addresses as well.
+/// A second master for one member has probably announced the VIPs of the other members too.
 void SyncGroup::share_announcement(std::size_t leader, std::size_t mark, Instant now, GroupEffects &effects) {
   const auto heard = effects.begin() + static_cast<std::ptrdiff_t>(mark);
   if (members_[leader].router->state() != State::master || std::none_of(heard, effects.end(), is_announcement)) return;
@@ -199,7 +199,7 @@ void SyncGroup::share_announcement(std::size_t leader, std::size_t mark, Instant
       pass(member, effects, [&](Router &router, Effects &own) { router.join_announcement(now, own); });
 }
 
-/// After a start, some members may be fresh and others have run before.
+/// Brings new members and those that ran before a reload into one state.
 void SyncGroup::bring_together(bool running_are_masters, Instant now, GroupEffects &effects) {
   const bool join = all_want() || (running_are_masters && health().ready);
   if (!join && !is_split()) return;
@@ -212,7 +212,7 @@ void SyncGroup::bring_together(bool running_are_masters, Instant now, GroupEffec
     });
 }
 
-/// One that found itself stalled takes the others along.
+/// If one member has stalled and left master, the others go to backup too.
 void SyncGroup::level(Instant now, GroupEffects &effects) {
   if (!is_split()) return;
   for (std::size_t member = 0; member < members_.size(); ++member)
@@ -233,7 +233,7 @@ void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effec
   tell(before, mark, effects);
 }
 
-/// Who retires answers for its own health alone.
+/// In a graceful stop a fault ends only the member that has it.
 void SyncGroup::end_faulty(std::size_t member, Instant now, GroupEffects &effects) {
   if (!members_[member].health.faulted) return;
   pass(member, effects, [&](Router &router, Effects &own) { router.set_fault(true, now, own); });
@@ -244,12 +244,12 @@ void SyncGroup::set_gates(bool open) {
   for (const auto &member : members_) member.router->set_gate(open);
 }
 
-/// Where all are owners nobody has to wait for anybody.
+/// A group of owners becomes master without waiting.
 void SyncGroup::open_for_owners() {
   if (std::ranges::all_of(members_, is_owner)) set_gates(true);
 }
 
-/// There are such, and all of them are.
+/// Returns whether at least one member is running, and all running members are master.
 bool SyncGroup::running_are_masters() const {
   const auto is_other = [](const Member &member) { return member.router->started() && !is_master(member); };
   return std::ranges::any_of(members_, is_master) && std::ranges::none_of(members_, is_other);
@@ -259,7 +259,7 @@ bool SyncGroup::is_split() const {
   return std::ranges::any_of(members_, is_master) && !std::ranges::all_of(members_, is_master);
 }
 
-/// Whether all members, or all others, are master or would be.
+/// Returns whether all members except `but` are master or ready to take over.
 bool SyncGroup::all_want(std::optional<std::size_t> but) const {
   for (std::size_t member = 0; member < members_.size(); ++member) {
     const auto &one = members_[member];
@@ -273,7 +273,7 @@ MemberHealth SyncGroup::health() const {
           .faulted = std::ranges::any_of(members_, [](const Member &member) { return member.health.faulted; })};
 }
 
-/// Notifies the group if it has changed; at start before its members.
+/// Notifies the group if its state has changed. At the start this precedes the members' effects.
 void SyncGroup::tell(State before, std::size_t mark, GroupEffects &effects) {
   state_ = members_.front().router->state();
   if (state_ == before) return;

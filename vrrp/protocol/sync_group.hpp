@@ -1,32 +1,26 @@
 /// vrrp_sync_group: virtual routers that change state together.
 ///
-/// A SyncGroup stands between its driver and its members' Routers: whatever
-/// befalls a member goes through here, and what comes out is what every member has
-/// to do, in the order it has to be done. Within one call all members are brought
-/// to one side; between calls they never differ:
-///   * A member whose turn has come becomes master only if every other member
-///     wants to as well; then all do, it first, the others in list order. Until
-///     then it goes on as backup, and keeps wanting while it hears nobody to follow.
-///     Owners want to from the start, and are master at once where all are owners.
-///   * A member that loses to a better master, or finds that it was stalled, takes
-///     all others to backup. They do not resign: somebody else is master.
-///   * One that steps down, or is in fault, takes all others along, and each of
-///     them resigns. The group is in fault as long as any member has a fault, and
-///     in init until no member waits for a tracker any more.
-///   * A lower priority rival of one master member makes all announce.
+/// A SyncGroup sits between its driver and the members' Routers. It receives every input of a member, and returns the
+/// effects of all members in order. After each call all members are in the same state:
+///   * A member whose master down timer has expired becomes master only if all others are ready to. Then it goes first,
+///     and the others follow in list order. Until then it stays backup, and remains ready until it accepts a master.
+///     Owners are ready from the start, so a group of owners becomes master at once.
+///   * A member that loses to a better master, or has stalled, takes all others to backup. They do not resign, because
+///     another node is master.
+///   * A member that steps down or has a fault makes all others resign too. The group is in fault while any member has
+///     a fault, and in init while any member waits for a tracker.
+///   * If one member hears a lower priority master, all announce their VIPs.
 ///
-/// One that retires waits for nobody: each member keeps its addresses until it hears who
-/// has them next (router.hpp).
+/// In a graceful stop the members are independent: each keeps its VIPs until its own successor advertises (router.hpp).
 ///
-/// One that makes room for another router does so as well, member by member; but if nobody
-/// comes for one of them, all are master again. It is a reserve as a whole, too.
+/// A switchover also proceeds member by member, but if one member finds no successor, all become master again. The hold
+/// applies to the whole group.
 ///
-/// The group is notified after its members; only at start, before them, of backup
-/// or fault. Of stepping down to backup, which is on its way back to master, it is
-/// not notified.
+/// The group is notified after its members, except for backup or fault at the start. It is not notified when it yields
+/// to backup, because it normally returns to master.
 ///
-/// Pure, like Router. Members are borrowed and outlive the group. What a member's
-/// Router can be told directly is set_own_address().
+/// Pure, like Router. The members must outlive the group. Only set_own_address() may be called directly on a member's
+/// Router.
 #pragma once
 
 #include <cstddef>
@@ -40,14 +34,14 @@ namespace sempervivum::vrrp {
 
 /// One effect of an input to a group.
 struct GroupEffect {
-  /// Place in the group's list; none: the group's own, a Notify.
+  /// The index of the member; empty for the group's own Notify.
   std::optional<std::size_t> member;
   Effect effect;
 };
-/// In order; reused by its owner from input to input.
+/// The effects in order. The owner reuses the vector for each input.
 using GroupEffects = std::vector<GroupEffect>;
 
-/// What trackers say of one member.
+/// The result of one member's trackers.
 struct MemberHealth {
   bool ready = true;
   bool faulted = false;
@@ -55,20 +49,19 @@ struct MemberHealth {
 
 class SyncGroup {
  public:
-  /// In the order of the group's list, each with its health; at least one. After a
-  /// reload `state` is what the group of that name was before.
+  /// The constructor takes at least one member, in the order of the configuration. After a reload, its `state` is the
+  /// previous state of the group of that name.
   struct Member {
     Router *router;
     MemberHealth health;
   };
   explicit SyncGroup(std::vector<Member> members, State state = State::init);
 
-  /// Begins: starts the members that are not yet running, and brings those that
-  /// are, after a reload, to one side: newcomers join masters, but running members
-  /// that differ all go to backup.
+  /// Starts the members that are not running, and brings all into one state. After a reload, new members join running
+  /// masters; if the running members differ, all go to backup.
   void start(base::Instant now, GroupEffects &effects);
 
-  // As Router's, for one member.
+  // The inputs of Router, for one member.
   void hear(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects);
   void expire(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
   void lose_master(base::Instant now, GroupEffects &effects);
@@ -78,17 +71,17 @@ class SyncGroup {
   void yield(std::size_t member, base::Instant now, GroupEffects &effects);
   void reconfigure(std::size_t member, const RouterConfig &config, base::Instant now, GroupEffects &effects);
 
-  /// Ends all members, then the group. `event` is stop or deleted.
+  /// Stops all members, then the group. `event` is stop or deleted.
   void stop(Event event, base::Instant now, GroupEffects &effects);
-  /// Each member goes when its addresses have another master, the group with the last.
+  /// Each member stops when its VIPs have another master, and the group stops with the last member.
   void retire(Event event, base::Instant now, GroupEffects &effects);
-  // As Router's, for all members.
+  // The inputs of Router, for all members.
   void make_room(const Room &room, base::Instant now, GroupEffects &effects);
-  /// No reserve any more; takes over now if every member outranks its master.
+  /// Ends the hold, and takes over at once if every member has a higher priority than its master.
   void call_back(base::Instant now, GroupEffects &effects);
 
   State state() const { return state_; }
-  /// Whether any member still waits for its successor.
+  /// Returns whether any member still waits for its successor.
   bool makes_room() const;
   std::size_t size() const { return members_.size(); }
 
@@ -115,7 +108,7 @@ class SyncGroup {
 
   std::vector<Member> members_;
   State state_;
-  /// Set while members retire.
+  /// Set during a graceful stop.
   std::optional<Event> ending_;
   Effects scratch_;
 };

@@ -1,4 +1,4 @@
-/// Tracking: from what is observed to a priority, a set of faults and readiness.
+/// Computes an instance's priority, faults and readiness from the results of its trackers.
 ///
 /// Everything here is recomputed from facts whenever one of them changes; no
 /// count is kept up or down, so nothing can drift. Manual: vrrp_script,
@@ -14,25 +14,24 @@
 
 namespace sempervivum::vrrp {
 
-/// What a tracked object says. Before its first result it is `unknown`, or under
-/// init_fail `assumed_bad`: a fault where bad is one, and otherwise weightless.
+/// The result of a tracked object. Before the first result it is `unknown`, or `assumed_bad` with init_fail.
+/// `assumed_bad` is a fault wherever `bad` is one, and adds no weight.
 enum class Verdict : std::uint8_t { unknown, assumed_bad, good, bad };
 
 /// A vrrp_script's history as one number, 0..rise+fall-1: good from `rise` up.
 ///
-/// Turning good lifts it to the maximum and turning bad drops it to 0, so that
-/// `fall` failures in a row, or `rise` successes in a row, turn the verdict.
-/// The first result decides alone, under init_fail too.
+/// A change to good sets it to the maximum and a change to bad sets it to 0, so it takes `fall` consecutive failures or
+/// `rise` consecutive successes to change the result. The first run decides alone, also with init_fail.
 class ScriptTracker {
  public:
   /// `rise` and `fall` are at least 1.
   ScriptTracker(unsigned rise, unsigned fall, bool init_fail);
 
-  /// One run ended. Returns whether the verdict changed.
+  /// Records one run, and returns whether verdict() changed.
   bool report(bool success);
-  /// A reload: the verdict stays, the history begins anew if the limits differ.
+  /// Applies a reload: the result is kept, and the history restarts if the limits differ.
   void set_limits(unsigned rise, unsigned fall);
-  /// Goes on with a verdict that is known from before.
+  /// Restores a result that is already known.
   void recall(Verdict verdict);
 
   Verdict verdict() const { return verdict_; }
@@ -50,7 +49,7 @@ class ScriptTracker {
 /// A tracked object as one instance sees it: scripts, interfaces, processes and
 /// BFD sessions are alike.
 struct Track {
-  /// The fault it is with weight 0.
+  /// The fault that it causes with weight 0.
   FaultReason reason = FaultReason::tracked_script_failed;
   std::string_view subject;
   /// -253..253. Positive: added while good. Negative: added while bad. 0: bad is a fault.
@@ -78,16 +77,16 @@ struct Facts {
   std::span<const Fault> others;
 };
 
-/// Where an instance stands.
+/// The result of evaluate().
 struct Health {
   /// 1..254, or an owner's 255.
   base::Priority priority;
-  /// The same before clamping, for dumps.
+  /// The priority before clamping, for dumps.
   int unclamped = 0;
   FaultSet faults;
   /// No weight-0 tracker is `unknown`.
   bool ready = true;
-  /// Nothing that is tracked is bad or unknown, whatever it weighs, and the interface is up.
+  /// The interface is up, and no tracker of any weight fails or is unknown.
   bool sound = true;
 
   bool operator==(const Health &) const = default;
