@@ -79,7 +79,7 @@ bool GroupDriver::follows(const GroupEffect &effect, std::size_t cause) const {
   const auto *decision = std::get_if<Explain>(&effect.effect);
   if (decision == nullptr || decision->from == decision->to) return false;
   if (decision->from == State::init || decision->to == State::init) return false;
-  // In a switchover each member leaves on its own input, so the last one stands for the group.
+  // In a switchover each member leaves on its own input, so the last one represents the group.
   const bool handed_over = decision->why == Why::relieved || decision->why == Why::unrelieved;
   return effect.member != cause || (handed_over && members_.size() > 1 && !core_.makes_room());
 }

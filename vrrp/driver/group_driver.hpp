@@ -26,7 +26,7 @@ class GroupDriver {
 
   /// Starts the members that are not running, and brings the others into one state.
   void start(base::Instant now);
-  /// The daemon stops. The members keep their VIPs until a successor speaks only if all of them may.
+  /// Stops the group at shutdown. The members keep their VIPs until a successor advertises only if all of them may.
   void shut_down(Hold hold, base::Instant now);
   /// Sets another name or other scripts for the same members.
   void rename(GroupPlan plan) { plan_ = std::move(plan); }

@@ -9,7 +9,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// Whether its packets get to the listener's socket at all.
+/// Returns whether the sender's packets reach the listener's socket.
 bool reaches(const Speaker &speaker, const Speaker &listener) {
   const auto &from = speaker.plan;
   const auto &to = listener.plan;

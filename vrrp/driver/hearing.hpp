@@ -1,4 +1,4 @@
-/// What instances say to each other, and who hears whom, by the daemon's own codec. Pure.
+/// Determines, with the daemon's own codec, whether one instance accepts the adverts of another. Pure.
 #pragma once
 
 #include <cstddef>
@@ -12,18 +12,18 @@ namespace sempervivum::vrrp {
 
 struct Speaker {
   const InstancePlan &plan;
-  /// Where its adverts come from.
+  /// The source address of its adverts.
   const base::IpAddress &source;
 };
 
 /// Writes an advert of this priority, and returns its size.
 std::size_t write_advert(const Speaker &speaker, base::Priority priority, const base::IpAddress &destination,
                          std::span<std::byte> packet);
-/// What an instance hears of a packet; nothing: it has no use for it.
+/// Decodes a packet for an instance; returns nothing if the instance rejects it.
 std::optional<HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
                                        const Arrival &arrival);
 
-/// Whether an instance uses the adverts of another node's.
+/// Returns whether an instance accepts the adverts of an instance on another node.
 bool hears(const Speaker &listener, const Speaker &speaker);
 
 }  // namespace sempervivum::vrrp

@@ -135,7 +135,7 @@ void InstanceDriver::call_back(Instant now) {
   if (group_ == nullptr) apply({.what = What::preempt, .at = now});
 }
 
-// This moves a timer at most, so a sync group need not know.
+// This at most moves a timer, so it bypasses the sync group.
 void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
   on_hold_ending(master);
   Effects effects;

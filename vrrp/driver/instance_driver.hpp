@@ -26,7 +26,7 @@ class GroupDriver;
 /// script or FIFO is notified of the stop, because those may rely on running before the peer's scripts.
 enum class Hold : std::uint8_t { never, unless_told, always };
 
-/// What `hold` comes to under this plan, whose FIFOs concern all instances.
+/// Returns the policy that applies under this plan, whose FIFOs concern all instances.
 Hold effective_hold(Hold hold, const Plan &plan);
 
 class InstanceDriver {
@@ -42,7 +42,7 @@ class InstanceDriver {
   MemberHealth member_health() const { return {.ready = health_.ready, .faulted = !health_.faults.empty()}; }
   /// Null if the instance is in no sync group.
   GroupDriver *group() const { return group_; }
-  /// The last advert that was no resignation, and when it came. Unlike Router::master() it is kept in every state.
+  /// The last advert other than a resignation, and its time. Unlike Router::master() it is kept in every state.
   const std::optional<HeardAdvert> &last_advert() const { return last_advert_; }
   base::Instant last_advert_at() const { return last_advert_at_; }
   /// Whether the priority of this advert suggests that its sender's checks fail (protocol/peer_health.hpp).
@@ -53,7 +53,7 @@ class InstanceDriver {
   void start(base::Instant now);
   /// Instead of start(): continues from the state that another process has handed over.
   void resume(const RouterState &memory, base::Instant now);
-  /// After resume(), or when a reload has dissolved its sync group: only its own health counts from now on.
+  /// Makes the instance depend on its own health only: after resume(), or when a reload has dissolved its sync group.
   void go_alone(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);
 
@@ -64,7 +64,7 @@ class InstanceDriver {
   void set_link_passes(bool passes, base::Instant now);
   void expire(Timer timer, base::Instant now);
   void set_health(const Health &health, base::Instant now);
-  /// Steps down although nothing is wrong with the node.
+  /// Steps down from master without a fault.
   void yield(base::Instant now);
   /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
   void lose(const base::IpAddress &neighbour, base::Instant now);
@@ -75,12 +75,12 @@ class InstanceDriver {
   void call_back(base::Instant now);
   /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.
   void end_hold(const HeardAdvert &master, base::Instant now);
-  /// Has on_peer_news() called for the next advert, whatever it says.
+  /// Requests a call of on_peer_news() for the next advert, even if it is unchanged.
   void watch_next_advert() { watches_advert_ = true; }
 
   /// Whether it is a healthy master that may keep its VIPs through a stop.
   bool may_retire(Hold hold) const;
-  /// The daemon stops. For an instance that is in no sync group.
+  /// Stops an instance that is in no sync group at shutdown.
   void shut_down(Hold hold, base::Instant now);
   void stop(Event event, base::Instant now);
 
@@ -92,7 +92,7 @@ class InstanceDriver {
   InstanceDriver(InstancePlan plan, Effects &scratch);
 
   virtual void carry_out(const Effect &effect) = 0;
-  // These are called before the Router is told.
+  // These are called before the Router receives the input.
   virtual void on_new_plan() {}
   virtual void on_new_health(const Health & /*before*/) {}
   /// A master is about to resign, and will keep its VIPs for a moment.
@@ -110,7 +110,7 @@ class InstanceDriver {
   base::Instant link_proven_at_ = base::Instant::min();
   Effects &scratch_;
   GroupDriver *group_ = nullptr;
-  /// In the list of the sync group.
+  /// The index in the sync group.
   std::size_t member_index_ = 0;
   std::optional<HeardAdvert> last_advert_;
   base::Instant last_advert_at_{};

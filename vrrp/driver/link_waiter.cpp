@@ -9,12 +9,12 @@ namespace sempervivum::vrrp {
 namespace {
 
 constexpr std::array probed_families{base::Family::ipv4, base::Family::ipv6};
-constexpr std::size_t most_targets = 3;
+constexpr std::size_t max_probe_targets = 3;
 constexpr unsigned ticks_per_second = 4;
 constexpr auto probe_tick = std::chrono::milliseconds{1000} / ticks_per_second;
 /// After these ticks without an answer there is one probe per second.
 constexpr unsigned fast_ticks = 5 * ticks_per_second;
-constexpr std::chrono::seconds longest_silence{1};
+constexpr std::chrono::seconds silence_timeout{1};
 
 }  // namespace
 
@@ -68,7 +68,7 @@ void LinkWaiter::expire(base::Instant now) {
 
 void LinkWaiter::tick(const std::string &interface, Link &link, base::Instant now) {
   link.next_tick = now + probe_tick;
-  if (link.answered_at && now - *link.answered_at >= longest_silence) {
+  if (link.answered_at && now - *link.answered_at >= silence_timeout) {
     link.answered_at.reset();
     link.passes = false;
   }
@@ -85,7 +85,7 @@ void LinkWaiter::find_targets(Link &link) const {
   auto &targets = link.targets;
   for (const auto &wait : link.waits)
     for (const auto &target : site_.targets(wait.instance->plan())) {
-      if (targets.size() == most_targets) return;
+      if (targets.size() == max_probe_targets) return;
       if (std::ranges::find(targets, target) == targets.end()) targets.push_back(target);
     }
 }
@@ -110,18 +110,18 @@ bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
   instance.set_link_passes(!holds, now);
   if (holds) {
     if (!wait.held_at) wait.held_at = now;
-    if (now - *wait.held_at >= longest_silence && !std::exchange(wait.reported, true))
-      site_.report(plan.name, fmt::format("{} has a carrier, but nobody is heard on it and {} does not answer: "
-                                          "waiting, {} s at most",
-                                          interface, link.targets.front().to_string(), longest_wait.count()));
+    if (now - *wait.held_at >= silence_timeout && !std::exchange(wait.reported, true))
+      site_.report(plan.name,
+                   fmt::format("{} has a carrier, but receives nothing and {} does not answer: waiting up to {} s",
+                               interface, link.targets.front().to_string(), longest_wait.count()));
     return true;
   }
   if (wait.reported && passes)
     site_.report(plan.name, fmt::format("{} passes packets after {:.1f} s: listening for a master", interface,
                                         base::in_seconds(now - wait.began)));
   if (wait.reported && !passes && timed_out)
-    site_.report(plan.name,
-                 fmt::format("nobody was heard on {} for {} s: going on without", interface, longest_wait.count()));
+    site_.report(plan.name, fmt::format("timeout: nothing received on {} for {} s, continuing anyway", interface,
+                                        longest_wait.count()));
   wait.held_at.reset();
   wait.reported = false;
   return !is_over;

@@ -1,13 +1,13 @@
 /// Keeps an instance from becoming master while its link has a carrier but passes no packets (--await-link).
 ///
-/// Silence means that there is no master only if other hosts can be heard. So the next hops on the interface are
-/// probed from the start of an instance, and from each return of its carrier. The wait ends when the instance
-/// receives an advert or becomes master, and after 60 s at the latest. An instance with nobody to probe is not held.
+/// Silence proves that there is no master only if other hosts can be heard. So the next hops on the interface are
+/// probed when an instance starts and whenever its carrier returns. The wait ends when the instance receives an advert
+/// or becomes master, and after 60 s at the latest. An instance without a neighbour to probe does not wait.
 ///
 /// A link passes packets from the first ARP packet of another host, or the first answer of a probed neighbour. It
 /// stops passing when the neighbours have answered and are then silent for a second.
 ///
-/// Pure: the time is an argument, and the Site sends the probes.
+/// Pure: the time is an argument, and a callback sends the probes.
 #pragma once
 
 #include <chrono>
@@ -53,7 +53,7 @@ class LinkWaiter {
   struct Wait {
     InstanceDriver *instance;
     base::Instant began;
-    /// Since when the instance is held, and whether that has been reported.
+    /// Since when the takeover is blocked, and whether that has been reported.
     std::optional<base::Instant> held_at{};
     bool reported = false;
   };

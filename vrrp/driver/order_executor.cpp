@@ -26,7 +26,7 @@ bool has_owner(InstanceDriver &instance) {
 }
 
 /// The switchover of a sync group ends with that of its last member.
-bool is_on_its_way(InstanceDriver &instance) {
+bool is_switching_over(InstanceDriver &instance) {
   return std::ranges::any_of(moving_with(instance), [](const InstanceDriver *it) { return it->router().makes_room(); });
 }
 
@@ -35,8 +35,8 @@ InstanceDriver *instance_named(const OrderExecutor::Instances &all, std::string_
   return found == all.end() ? nullptr : *found;
 }
 
-/// Where an instance is that is not master.
-std::string whereabouts(const Router &router, std::string_view when) {
+/// Describes the state of an instance that is not master.
+std::string describe_non_master(const Router &router, std::string_view when) {
   if (router.state() == State::backup && router.master())
     return fmt::format("{} is master {} ({})", router.master()->sender.to_string(), when,
                        router.master()->priority.value());
@@ -44,22 +44,22 @@ std::string whereabouts(const Router &router, std::string_view when) {
                                          : fmt::format("this node is in {}", to_words(router.state()));
 }
 
-std::string words_of_return(const Router &router) {
+std::string describe_failback(const Router &router) {
   if (router.state() == State::master) return "this node is master";
   if (router.state() != State::backup || !router.master())
-    return whereabouts(router, "still") + "; it is held no longer";
+    return describe_non_master(router, "still") + "; the hold has ended";
   return fmt::format("{} stays master: its priority {} is not below {}", router.master()->sender.to_string(),
                      router.master()->priority.value(), router.priority().value());
 }
 
-/// The latest word of the master that a backup follows. Router::master() lags behind while the backup preempts.
+/// Returns the last advert of a backup's master. Router::master() is out of date while the backup preempts.
 std::optional<HeardAdvert> current_master(const InstanceDriver &instance) {
   if (instance.router().state() != State::backup || !instance.router().master()) return std::nullopt;
   return instance.last_advert();
 }
 
-/// Whether the instance follows a master that it has not heard after `since`, and would replace it.
-bool doubts_master(InstanceDriver &instance, Instant since) {
+/// Returns whether the instance follows a master that has not advertised after `since`, and may replace it.
+bool is_master_unconfirmed(InstanceDriver &instance, Instant since) {
   return std::ranges::all_of(moving_with(instance), [since](const InstanceDriver *member) {
     const auto &router = member->router();
     return router.state() == State::backup && router.master() && !router.awaits_other() &&
@@ -67,7 +67,7 @@ bool doubts_master(InstanceDriver &instance, Instant since) {
   });
 }
 
-/// The master, if its checks fail while ours pass and only this hold keeps us from preempting it.
+/// Returns the master if its checks fail while ours pass, and only this hold keeps us from preempting it.
 std::optional<HeardAdvert> failing_master(const StandingOrder &hold, InstanceDriver &instance) {
   const auto master = current_master(instance);
   if (!master || master->priority >= instance.router().priority()) return std::nullopt;
@@ -78,7 +78,7 @@ std::optional<HeardAdvert> failing_master(const StandingOrder &hold, InstanceDri
   return fails ? master : std::nullopt;
 }
 
-/// The hold with what the instance knows now.
+/// Returns the hold, updated with the instance's current master.
 StandingOrder updated(StandingOrder hold, const InstanceDriver &instance) {
   hold.awaits_other = instance.router().awaits_other();
   const auto master = current_master(instance);
@@ -86,15 +86,15 @@ StandingOrder updated(StandingOrder hold, const InstanceDriver &instance) {
   if (hold.master == master->sender) {
     hold.master_priority = std::max(hold.master_priority, master->priority);
   } else if (instance.health().sound && !instance.seems_to_fail(*master)) {
-    // A new master is judged by our own priority, which is no measure while our checks fail.
+    // A new master is compared with our own priority, which is meaningless while our checks fail.
     hold.master = master->sender;
     hold.master_priority = master->priority;
   }
   return hold;
 }
 
-std::string words_of_rejection(const HeardAdvert &successor, const Router &router) {
-  return fmt::format("the checks of {} seem to fail (priority {}): this node is {}; --force fails over all the same",
+std::string describe_rejected_failover(const HeardAdvert &successor, const Router &router) {
+  return fmt::format("the checks of {} seem to fail (priority {}): this node is {}; use --force to fail over anyway",
                      successor.sender.to_string(), successor.priority.value(),
                      router.state() == State::master ? "master again" : "not held");
 }
@@ -118,7 +118,7 @@ std::optional<std::string> OrderExecutor::unknown(const Order &order) const {
   const auto all = site_.instances();
   for (const auto &name : order.names) {
     const auto has_it = [&](const auto &one) { return one->plan().name == name || group_of(*one) == name; };
-    // Who is in no group is in none without a name either.
+    // An empty name would match every instance that is in no sync group.
     if (name.empty() || std::ranges::none_of(all, has_it)) return name;
   }
   return std::nullopt;
@@ -151,14 +151,15 @@ void OrderExecutor::begin(Pending &pending, InstanceDriver &instance, Instant no
   const auto &name = instance.plan().name;
   if (pending.order.kind == Order::Kind::failover && has_owner(instance))
     return pending.outcomes.push_back(
-        {name, false, "priority 255 owns its addresses and cannot be a reserve; maintenance takes it out"});
+        {name, false, "the address owner (priority 255) cannot be held as backup; use maintenance instead"});
   switch_over(pending, pending.instances.emplace_back(Waiting{.instance = name}), instance, now);
 }
 
 void OrderExecutor::switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
   const auto &order = pending.order;
   const bool for_maintenance = order.kind == Order::Kind::maintenance;
-  if (for_maintenance && !order.forced && doubts_master(instance, pending.begun)) return instance.watch_next_advert();
+  if (for_maintenance && !order.forced && is_master_unconfirmed(instance, pending.begun))
+    return instance.watch_next_advert();
   waiting.begun = now;
   waiting.was_master = is_master(instance);
   instance.make_room({.forced = order.forced, .for_fault = for_maintenance}, now);
@@ -171,7 +172,7 @@ void OrderExecutor::switch_over(const Pending &pending, Waiting &waiting, Instan
   standing_.hold(std::move(hold));
 }
 
-/// Without a name only who is held.
+/// A command without names applies only to held instances.
 void OrderExecutor::call_back(Pending &pending, InstanceDriver &instance, Instant now) {
   const auto &name = instance.plan().name;
   if (pending.order.names.empty() && standing_.hold_of(name) == nullptr) return;
@@ -185,10 +186,11 @@ void OrderExecutor::end_maintenance(Pending &pending, Instant now) {
   for (auto *instance : chosen(pending.order)) {
     const auto &name = instance->plan().name;
     if (!whole && standing_.maintains_node()) {
-      pending.outcomes.push_back({name, false, "the whole node is in maintenance: end that, without a name"});
+      pending.outcomes.push_back(
+          {name, false, "the whole node is in maintenance: use 'maintenance off' without a name"});
       continue;
     }
-    if (standing_.maintenance_of(name) != nullptr) pending.outcomes.push_back({name, true, "takes part again"});
+    if (standing_.maintenance_of(name) != nullptr) pending.outcomes.push_back({name, true, "back in service"});
     if (!whole) standing_.end_maintenance(name);
   }
   if (whole) standing_.end_maintenance({});
@@ -210,17 +212,18 @@ void OrderExecutor::poll(Instant now) {
   for (const auto &pending : over) pending.done(pending.outcomes);
 }
 
-/// Whether nothing is left to wait for.
+/// Returns whether the command is complete.
 bool OrderExecutor::advance(Pending &pending, Instant now) {
   const auto all = site_.instances();
   for (auto &waiting : pending.instances) {
     if (waiting.told) continue;
     auto *instance = instance_named(all, waiting.instance);
     if (instance != nullptr && !waiting.begun) switch_over(pending, waiting, *instance, now);
-    if (instance != nullptr && (!waiting.begun || is_on_its_way(*instance))) continue;
+    if (instance != nullptr && (!waiting.begun || is_switching_over(*instance))) continue;
     waiting.told = true;
-    pending.outcomes.push_back(instance == nullptr ? Outcome{waiting.instance, false, "a reload has removed it"}
-                                                   : conclude(pending, waiting, *instance, now));
+    pending.outcomes.push_back(instance == nullptr
+                                   ? Outcome{waiting.instance, false, "a reload has removed the instance"}
+                                   : conclude(pending, waiting, *instance, now));
   }
   if (!std::ranges::all_of(pending.instances, &Waiting::told)) return false;
   const auto &order = pending.order;
@@ -237,21 +240,21 @@ Outcome OrderExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriv
   const auto &name = waiting.instance;
   const auto &router = instance.router();
   const auto after = base::in_seconds(now - *waiting.begun);
-  if (kind == Order::Kind::back) return {name, true, words_of_return(router)};
+  if (kind == Order::Kind::back) return {name, true, describe_failback(router)};
   if (kind == Order::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
-  if (waiting.rejected) return {name, false, words_of_rejection(*waiting.rejected, router)};
+  if (waiting.rejected) return {name, false, describe_rejected_failover(*waiting.rejected, router)};
   if (router.state() == State::master)
     return {name, false,
-            fmt::format("nobody took over within {:.1f} s: this node is master as before, and has answered all the "
-                        "time; --force gives the VIPs up all the same",
+            fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs; use "
+                        "--force to release them anyway",
                         after)};
   if (kind == Order::Kind::maintenance) record_maintenance(pending, name, now);
   if (!waiting.was_master)
     return {name, true,
-            kind == Order::Kind::maintenance ? "takes no part from now on" : whereabouts(router, "already")};
+            kind == Order::Kind::maintenance ? "now in maintenance" : describe_non_master(router, "already")};
   const auto &successor = instance.last_advert();
   if (!successor || instance.last_advert_at() <= *waiting.begun)
-    return {name, true, "nobody has taken over: its addresses are nowhere"};
+    return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
   return {name, true,
           fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
                       successor->priority.value(), after)};
@@ -304,7 +307,7 @@ void OrderExecutor::review_holds(Instant now) {
   const auto held = standing_.held();
   for (const auto &hold : held) {
     auto *instance = instance_named(all, hold.instance);
-    if (instance == nullptr || !instance->router().is_reserve() || is_on_its_way(*instance)) continue;
+    if (instance == nullptr || !instance->router().is_reserve() || is_switching_over(*instance)) continue;
     if (const auto master = failing_master(hold, *instance))
       for (auto *member : moving_with(*instance)) member->end_hold(*master, now);
   }

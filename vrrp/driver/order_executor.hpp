@@ -31,19 +31,19 @@ namespace sempervivum::vrrp {
 struct Order {
   enum class Kind : std::uint8_t { failover, back, maintenance, end_maintenance };
   Kind kind = Kind::failover;
-  /// Of instances and sync groups; empty: all.
+  /// The names of instances and sync groups; empty for all.
   std::vector<std::string> names{};
-  /// Also if nobody takes over.
+  /// The VIPs are released even if no peer takes over.
   bool forced = false;
   std::string by{};
-  /// When maintenance ends, in seconds since 1970; 0: when somebody says so.
+  /// The end of the maintenance in seconds since 1970; 0 if only a command ends it.
   double until = 0;
 };
 
 struct Outcome {
   std::string instance;
   bool done = false;
-  /// "10.0.0.8 is master now (90), after 0.65 s"
+  /// A text such as "10.0.0.8 is master now (90), after 0.65 s".
   std::string text;
 };
 
@@ -51,9 +51,9 @@ class OrderExecutor {
  public:
   using Instances = std::vector<InstanceDriver *>;
   struct Site {
-    /// In the order of the configuration.
+    /// Returns the instances in the order of the configuration.
     std::function<Instances()> instances;
-    /// The time of day at `now`, in seconds since 1970.
+    /// Returns the time of day at `now`, in seconds since 1970.
     std::function<double(base::Instant now)> time_of_day;
     /// Maintenance has begun or ended: the health of all instances has to be evaluated again.
     std::function<void(base::Instant now)> refresh;
@@ -65,12 +65,12 @@ class OrderExecutor {
   explicit OrderExecutor(Site site) : site_{std::move(site)} {}
 
   const StandingOrders &standing() const { return standing_; }
-  /// Restores what an earlier process has stored; before the instances get ready.
+  /// Restores the holds and the maintenance that a previous process has stored. Call it before get_ready().
   void recall(StandingOrders orders, base::Instant now);
-  /// Applies the restored holds; before the instances start, or when they have been resumed.
+  /// Applies the restored holds. Call it before the instances start, or after they have been resumed.
   void recall_reserves(base::Instant now);
 
-  /// The first name of the command that is neither an instance nor a sync group.
+  /// Returns the first name in the command that is neither an instance nor a sync group.
   std::optional<std::string> unknown(const Order &order) const;
   void execute(Order order, Done done, base::Instant now);
   /// Whether poll() has to be called after the decisions of a router.
@@ -83,7 +83,7 @@ class OrderExecutor {
 
   /// A reload has removed the instance.
   void forget(std::string_view instance) { standing_.release(instance); }
-  /// After a start or a reload: drops what concerns instances that do not exist.
+  /// Drops the entries of instances that do not exist, after a start or a reload.
   void retain(base::Instant now);
   /// Before a handover: cancels the switchovers that are under way.
   void call_off(base::Instant now);
@@ -91,7 +91,7 @@ class OrderExecutor {
  private:
   struct Waiting {
     std::string instance;
-    /// When the instance was told; nothing while a backup waits for the advert of its master.
+    /// When the command was applied to the instance; empty while a backup waits for the advert of its master.
     std::optional<base::Instant> begun{};
     bool was_master = false;
     bool told = false;
@@ -104,7 +104,7 @@ class OrderExecutor {
     base::Instant begun;
     std::vector<Waiting> instances;
     std::vector<Outcome> outcomes;
-    /// The instances that are in maintenance by name only until all others have followed.
+    /// The instances that have their own maintenance entry only until all others are in maintenance too.
     std::vector<std::string> provisional{};
   };
 

@@ -11,7 +11,7 @@
 
 namespace sempervivum::vrrp {
 
-/// The advertised VIPs as they stand in a packet.
+/// Returns the advertised VIPs in wire format.
 std::vector<std::byte> packed_addresses(const InstancePlan &plan);
 
 /// The results refer to `plan` and to `addresses`, which are its packed_addresses().
@@ -24,8 +24,8 @@ inline std::uint8_t advert_protocol(const InstancePlan &plan) {
   return plan.auth == AuthType::ah ? ah_protocol : ip_protocol;
 }
 
-/// Whether an advert that is rejected so may come from a keepalived before 1.3.6, which summed over the multicast
-/// group.
+/// Returns whether a rejected advert may come from keepalived before 1.3.6, which computed the checksum of unicast
+/// adverts with the multicast address.
 inline bool may_have_old_checksum(const InstancePlan &plan, RejectReason reason) {
   return reason == RejectReason::checksum && plan.unicast() && plan.family == base::Family::ipv4 &&
          plan.router.version == Version::v3 && plan.old_checksum != OldChecksum::never;
