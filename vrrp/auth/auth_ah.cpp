@@ -33,7 +33,7 @@ void clear(Ipv4Header &ip, std::size_t offset, std::size_t size) {
   std::ranges::fill(std::span{ip}.subspan(offset, size), std::byte{0});
 }
 
-/// Without what routers may change on the way.
+/// Returns the header with zeros in the fields that may change in transit.
 Ipv4Header immutable_part(Ipv4Header ip) {
   clear(ip, tos_offset, 1);
   clear(ip, fragment_offset, 2);
@@ -42,7 +42,7 @@ Ipv4Header immutable_part(Ipv4Header ip) {
   return ip;
 }
 
-/// All of the header but the digest.
+/// Writes all fields except the digest.
 void put_fields(AhHeader &header, const Ipv4Header &ip, std::uint32_t sequence) {
   ByteWriter writer{header};
   writer.put8(ip_protocol);
@@ -84,7 +84,7 @@ base::Expected<Bytes, RejectReason> AhAuth::open(const Ipv4Header &ip, Bytes pay
   const auto received = payload.first(ah_header_size);
   const auto advert = payload.subspan(ah_header_size);
   const auto sequence = read_ah_sequence(received);
-  // What it would look like from a peer: anything else in any field is not one's.
+  // Build the header that a peer would have sent, and compare all fields.
   AhHeader expected{};
   put_fields(expected, ip, sequence);
   const auto digest = ah_digest_of(digest_, ip, expected, advert);

@@ -11,9 +11,8 @@
 /// advert. Of the IPv4 header TOS, flags, fragment offset and checksum count as 0,
 /// the TTL only where the destination is unicast: a multicast advert's is fixed.
 ///
-/// All routers of a virtual router share one run of sequence numbers: a backup
-/// keeps up with its master's and goes on from there when it takes over. A number
-/// that is not greater than the last one sent or heard is refused.
+/// All routers of a virtual router share one series of sequence numbers: a backup tracks the master's number and
+/// continues from it after a takeover. A number that is not greater than the last one sent or received is rejected.
 ///
 /// Thread: one at a time.
 #pragma once
@@ -34,29 +33,28 @@ inline constexpr std::uint8_t ah_protocol = 51;
 inline constexpr std::size_t ah_header_size = 24;
 using AhHeader = std::array<std::byte, ah_header_size>;
 
-/// One instance's authentication header. Its sequence outlives a reload.
+/// The authentication header of one instance. Its sequence number survives a reload.
 class AhAuth {
  public:
   /// Throws what KeyedDigest throws.
   explicit AhAuth(const AuthData &password);
 
-  /// A new advert begins: its sequence number is the same for all unicast peers.
+  /// Advances the sequence number once per advert; all unicast peers get the same number.
   void next_advert() { ++sequence_; }
-  /// The header for `advert` behind the IPv4 header `ip`, which is complete but
-  /// for its checksum: protocol 51, and a length that includes this header.
+  /// Returns the header for `advert`. The IPv4 header `ip` must be complete except for its checksum, with protocol 51
+  /// and a length that includes this header.
   AhHeader seal(const Ipv4Header &ip, std::span<const std::byte> advert);
 
-  /// The advert behind the authentication header with which the payload of a
-  /// packet of protocol 51 begins. truncated: too short; auth_failure: not our
-  /// header, or not our password; auth_sequence: a replay.
+  /// Verifies the payload of a packet of protocol 51, and returns the advert after the authentication header. The
+  /// errors are truncated, auth_failure (an unexpected header or a wrong password) and auth_sequence (a replay).
   base::Expected<std::span<const std::byte>, RejectReason> open(const Ipv4Header &ip,
                                                                 std::span<const std::byte> payload);
 
-  /// After a reload that changes the password.
+  /// Applies a password that a reload has changed.
   void set_password(const AuthData &password);
-  /// The last number sent or heard.
+  /// Returns the last number sent or received.
   std::uint32_t sequence() const { return sequence_; }
-  /// Goes on from a number that another process was at.
+  /// Continues from the number of the previous process after a handover.
   void resume(std::uint32_t sequence) { sequence_ = sequence; }
 
  private:

@@ -16,15 +16,15 @@ constexpr std::size_t reserved_offset = 2;
 constexpr std::size_t sequence_offset = 4;
 constexpr std::size_t digest_offset = 12;
 constexpr std::size_t digest_size = hmac_trailer_size - digest_offset;
-constexpr std::size_t address_room = 16;
-/// Where a message carries its checksum, and what follows.
+constexpr std::size_t source_field_size = 16;
+/// The start and the end of the checksum field in a message.
 constexpr std::size_t vrrp_checksum_offset = 6;
 constexpr std::size_t checksum_end = 8;
 constexpr unsigned fraction_bits = 32;
 
 std::uint8_t octet(Bytes bytes, std::size_t index) { return std::to_integer<std::uint8_t>(bytes[index]); }
 
-/// How far `left` is ahead of `right`; negative: behind (RFC 1982).
+/// Returns how far `left` is ahead of `right`; negative if it is behind (RFC 1982).
 std::int64_t distance(HmacSequence left, HmacSequence right) { return static_cast<std::int64_t>(left - right); }
 
 HmacSequence window_of(const HmacConfig &config) {
@@ -41,7 +41,7 @@ HmacSequence read_sequence(Bytes trailer) {
   return sequence;
 }
 
-/// The fields before the digest.
+/// Writes the fields before the digest.
 void put_fields(HmacTrailer &trailer, std::uint8_t key, HmacSequence sequence) {
   ByteWriter writer{trailer};
   writer.put8(extension_type);
@@ -55,14 +55,14 @@ bool is_well_formed(Bytes trailer) {
          octet(trailer, reserved_offset) == 0 && octet(trailer, reserved_offset + 1) == 0;
 }
 
-std::array<std::byte, 4 + address_room> pseudo_header(Bytes message, const base::IpAddress &source) {
-  std::array<std::byte, 4 + address_room> header{};
+std::array<std::byte, 4 + source_field_size> pseudo_header(Bytes message, const base::IpAddress &source) {
+  std::array<std::byte, 4 + source_field_size> header{};
   ByteWriter writer{header};
   writer.put8(static_cast<unsigned>(source.family()));
   writer.put8(octet(message, 0) >> 4U);
   writer.put8(octet(message, 1));
   writer.put8(0);
-  writer.put_padded(source.bytes(), address_room);
+  writer.put_padded(source.bytes(), source_field_size);
   return header;
 }
 
@@ -88,8 +88,8 @@ HmacSequenceSource::HmacSequenceSource(const HmacConfig &config)
 
 HmacSequence HmacSequenceSource::next(WallTime now) {
   const auto clock = sequence_at(now);
-  const bool out_of_reach = anti_replay_ == AntiReplay::time && last_ && is_beyond(*last_, clock, window_);
-  const bool by_clock = !last_ || out_of_reach || distance(clock, *last_) > 0;
+  const bool too_far_ahead = anti_replay_ == AntiReplay::time && last_ && is_beyond(*last_, clock, window_);
+  const bool by_clock = !last_ || too_far_ahead || distance(clock, *last_) > 0;
   last_ = by_clock ? clock : *last_ + 1;
   return *last_;
 }
@@ -104,7 +104,7 @@ bool ReplayGuard::admit(const base::IpAddress &sender, HmacSequence sequence, Wa
   return true;
 }
 
-/// The sender's own, or the one that is to become it.
+/// Returns the sender's slot, or else the least recently used one.
 ReplayGuard::Slot &ReplayGuard::slot_of(const base::IpAddress &sender) {
   const auto own = std::ranges::find(slots_, sender, &Slot::sender);
   return own != slots_.end() ? *own : *std::ranges::min_element(slots_, {}, &Slot::used);

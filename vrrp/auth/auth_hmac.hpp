@@ -5,7 +5,7 @@
 ///     extension type 8 (1) | key id 8 | reserved 16 (0)
 ///     sequence 64: UTC seconds 32 | binary fraction 16 | counter 16
 ///     first half of the HMAC, 16 bytes
-/// It stands outside the IPv4 checksum and inside the IPv6 one. The HMAC is over
+/// The IPv4 checksum excludes it and the IPv6 checksum includes it. The HMAC is over
 ///     family 8 (4 or 6) | VRRP version 8 | virtual router id 8 | 0 | source, 16 bytes
 ///     the message with its checksum taken as 0
 ///     the trailer with its HMAC taken as 0
@@ -43,19 +43,18 @@ struct HmacKey {
   bool operator==(const HmacKey &) const = default;
 };
 
-/// enforce: sends trailers, drops adverts without. permissive: sends trailers,
-/// takes adverts without. receive_only: sends none, takes adverts without. A
-/// trailer that is there must be right in every mode.
+/// enforce sends trailers and drops adverts without one. permissive sends trailers and accepts adverts without one.
+/// receive_only sends none and accepts adverts without one. A trailer that is present must be valid in every mode.
 enum class HmacMode : std::uint8_t { enforce, permissive, receive_only };
 
-/// What makes an advert stale. time: a clock that differs by more than the
-/// window, and whatever is not newer than the last. monotonic: only the latter.
+/// Selects the replay protection. Both modes reject an advert that is not newer than the sender's last; `time` also
+/// rejects one whose timestamp differs from our clock by more than the window.
 enum class AntiReplay : std::uint8_t { time, monotonic };
 
 struct HmacConfig {
-  /// No id twice.
+  /// The ids are unique.
   std::vector<HmacKey> keys;
-  /// The id of one of the keys: the one we send with.
+  /// The id of the key that is used for sending.
   std::uint8_t active_key = 0;
   HmacMode mode = HmacMode::enforce;
   AntiReplay anti_replay = AntiReplay::time;
@@ -65,21 +64,20 @@ struct HmacConfig {
   bool operator==(const HmacConfig &) const = default;
 };
 
-/// A place in the order of a sender's adverts.
+/// The sequence number of an advert.
 using HmacSequence = std::uint64_t;
 HmacSequence sequence_at(WallTime now);
 
 using HmacTrailer = std::array<std::byte, hmac_trailer_size>;
 
-/// Makes the sequence numbers of one sender: the time, or one more than the last
-/// where the time is not later than that.
+/// Generates the sequence numbers of one sender: the current time, or the last number plus one if the time is not
+/// later.
 class HmacSequenceSource {
  public:
   explicit HmacSequenceSource(const HmacConfig &config);
 
-  /// Greater than all before it; but in time mode, if a clock set back has left
-  /// the last one further ahead than the window, it is the clock's again:
-  /// receivers would find everything else stale.
+  /// Returns a number greater than all before. The exception is time mode after the clock was set back by more than the
+  /// window: the number then follows the clock, because receivers would reject any other as stale.
   HmacSequence next(WallTime now);
 
  private:
@@ -88,17 +86,15 @@ class HmacSequenceSource {
   std::optional<HmacSequence> last_;
 };
 
-/// Remembers the newest sequence of each sender, in a fixed number of slots of
-/// which the one unused for longest is given to a new sender: as many as there
-/// are unicast peers, or `multicast_replay_slots`.
+/// Stores the newest sequence number of each sender. There is one slot per unicast peer, or `multicast_replay_slots`; a
+/// new sender gets the least recently used one.
 class ReplayGuard {
  public:
   /// `slots` is at least 1.
   ReplayGuard(const HmacConfig &config, std::size_t slots);
 
-  /// Whether `sequence` is newer than all of this sender's before; if so it is
-  /// remembered. In time mode a mark further ahead than the window no longer
-  /// counts: the sender's clock has been set back.
+  /// Returns whether `sequence` is newer than the sender's last, and if so stores it. In time mode a stored number that
+  /// is more than the window ahead of the clock is ignored, because the sender's clock has been set back.
   bool admit(const base::IpAddress &sender, HmacSequence sequence, WallTime now);
 
  private:
@@ -118,22 +114,21 @@ class ReplayGuard {
 
 inline constexpr std::size_t multicast_replay_slots = 4;
 
-/// Both halves for one instance. Its state (sequence, replay marks) outlives a
-/// reload that leaves the configuration as it is.
+/// Signs and verifies the adverts of one instance. Its state (sequence numbers sent and received) survives a reload
+/// that does not change the configuration.
 class HmacAuth {
  public:
-  /// `senders` is how many unicast peers there are, 0 for multicast. Throws what
-  /// KeyedDigest throws, and std::invalid_argument where active_key names no key.
+  /// `senders` is the number of unicast peers, 0 for multicast. Throws what KeyedDigest throws, and
+  /// std::invalid_argument if active_key names no key.
   HmacAuth(const HmacConfig &config, std::size_t senders);
 
   /// Whether trailers are sent at all.
   bool seals() const { return config_.mode != HmacMode::receive_only; }
-  /// The trailer of one advert, to be given to encode(); takes a sequence number.
+  /// Returns the trailer of one advert for encode(), and uses up a sequence number.
   HmacTrailer seal(std::span<const std::byte> message, const base::IpAddress &source, WallTime now);
 
-  /// Why an advert is not to be believed, if so: one of the auth_ext reasons.
-  /// `trailer` is empty where there is none. A stale stamp is found before the
-  /// digest is computed, a replay after.
+  /// Returns the auth_ext reason for rejecting an advert, if any. `trailer` is empty if the advert has none. A stale
+  /// timestamp is detected before the digest is computed, a replay after.
   std::optional<RejectReason> judge(std::span<const std::byte> message, std::span<const std::byte> trailer,
                                     const base::IpAddress &source, WallTime now);
 

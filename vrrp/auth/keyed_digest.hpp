@@ -1,7 +1,7 @@
 /// HMAC (RFC 2104) through libcrypto, keyed once and used for every packet.
 ///
-/// The only place of the VRRP core that knows OpenSSL; only auth_hmac and auth_ah
-/// (library vrrp_auth) use it. A digest costs no allocation of ours.
+/// This is the only VRRP code that calls OpenSSL; only auth_hmac and auth_ah (library vrrp_auth) use it. Our code
+/// allocates nothing per digest.
 ///
 /// Thread: one at a time.
 #pragma once
@@ -18,15 +18,15 @@ namespace sempervivum::vrrp {
 class KeyedDigest {
  public:
   enum class Algorithm : std::uint8_t { md5, sha256 };
-  /// Room for the longest of them; an HMAC-MD5 fills the first half.
+  /// Large enough for SHA-256; an HMAC-MD5 fills the first half.
   using Value = std::array<std::byte, 32>;
   using Piece = std::span<const std::byte>;
 
-  /// Throws std::runtime_error where libcrypto offers no such algorithm (a FIPS
-  /// build without MD5): the configuration cannot be run then.
+  /// Throws std::runtime_error if libcrypto lacks the algorithm (a FIPS build without MD5). The configuration then
+  /// cannot run.
   KeyedDigest(Algorithm algorithm, std::span<const std::byte> key);
 
-  /// Over the pieces one after the other.
+  /// Returns the HMAC of the concatenated pieces.
   Value of(std::initializer_list<Piece> pieces);
 
  private:
@@ -36,8 +36,7 @@ class KeyedDigest {
   std::unique_ptr<void, Free> context_;
 };
 
-/// Compares in a time that does not depend on where the two differ; pieces of
-/// different size are different.
+/// Compares in constant time. Digests of different sizes are unequal.
 bool same_digest(std::span<const std::byte> left, std::span<const std::byte> right);
 
 }  // namespace sempervivum::vrrp

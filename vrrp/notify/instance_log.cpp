@@ -7,7 +7,7 @@ namespace {
 
 using base::Log;
 
-/// keepalived's line for what an advert did; those it only writes under -D too.
+/// Logs keepalived's line for the effect of an advert, including the lines that need -D.
 void log_heard(const Log &log, const std::string &name, const Explain &decision) {
   const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
   const auto theirs = decision.their_priority.value();
@@ -39,8 +39,8 @@ void log_release(const Log &log, const std::string &name, const Explain &decisio
   log.detail(messages::removing_vips, name);
 }
 
-/// What keepalived's own line says already, or what is said elsewhere.
-bool self_evident(Why why) {
+/// Returns whether keepalived's line or another one already gives the reason.
+bool needs_no_reason_line(Why why) {
   return why == Why::preempting || why == Why::priority_changed || why == Why::rival_resigned || why == Why::started;
 }
 
@@ -53,7 +53,7 @@ void log_decision(const Log &log, const std::string &name, const Explain &decisi
   if (decision.from != decision.to && decision.to != State::init) log_state(log, name, decision);
   if (decision.from == State::master && decision.to != State::master) log_release(log, name, decision);
   if (decision.to == State::master && decision.from != State::master) log.detail(messages::setting_vips, name);
-  if (!self_evident(decision.why)) log.info(messages::decision, name, to_words(decision));
+  if (!needs_no_reason_line(decision.why)) log.info(messages::decision, name, to_words(decision));
 }
 
 void log_priority(const Log &log, const std::string &name, base::Priority before, base::Priority after) {

@@ -1,5 +1,4 @@
-/// What an instance says: keepalived's lines for those who grep them, and for
-/// each decision one line that says why.
+/// The log lines of an instance: keepalived's lines, which monitoring searches for, and the reason of each decision.
 #pragma once
 
 #include <string>
@@ -12,7 +11,7 @@ namespace sempervivum::vrrp {
 
 void log_decision(const base::Log &log, const std::string &name, const Explain &decision);
 void log_priority(const base::Log &log, const std::string &name, base::Priority before, base::Priority after);
-/// Routes and rules that are set with, or removed before, the addresses.
+/// Log the routes and rules that are set with the VIPs, or removed before them.
 void log_setting(const base::Log &log, const InstancePlan &plan);
 void log_removing(const base::Log &log, const InstancePlan &plan);
 }  // namespace sempervivum::vrrp

@@ -8,10 +8,10 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// What scripts and FIFOs are told, by event.
+/// The name of each event for scripts and FIFOs.
 constexpr std::array<std::string_view, event_count> event_words{
     "MASTER", "BACKUP", "FAULT", "STOP", "DELETED", "MASTER_RX_LOWER_PRI", "SECOND_MASTER"};
-/// How a subject is called in scripts' arguments and FIFO lines, and in mails.
+/// The name of each kind of subject in script arguments and FIFO lines, and in mails.
 constexpr std::array<std::string_view, 2> subject_words{"INSTANCE", "GROUP"};
 constexpr std::array<std::string_view, 2> mail_kinds{"Instance", "Group"};
 
@@ -23,8 +23,8 @@ std::string_view words(const std::array<std::string_view, 2> &table, Subject::Ki
   return table[static_cast<std::size_t>(kind)];
 }
 
-/// Between changes of state.
-bool is_passing(Event event) { return event == Event::master_rx_lower_priority || event == Event::second_master; }
+/// Returns whether the event is not a change of state.
+bool keeps_state(Event event) { return event == Event::master_rx_lower_priority || event == Event::second_master; }
 
 std::string mail_subject(const Subject &subject, Event event) {
   const auto kind = words(mail_kinds, subject.kind);
@@ -47,9 +47,9 @@ Event reported(Event event, const NotifyPlan &plan) {
 std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPlan &plan) {
   std::vector<base::Command> commands;
   const auto event = reported(notice.event, plan);
-  // A deletion that is called a FAULT is none for the script of faults.
+  // A deletion does not run notify_fault, even if it is reported as FAULT.
   if (const auto *own = plan.of(notice.event)) commands.push_back(*own);
-  if (plan.any() == nullptr || is_passing(event)) return commands;
+  if (plan.any() == nullptr || keeps_state(event)) return commands;
   auto command = *plan.any();
   command.argv.insert(command.argv.end(),
                       {std::string{words(subject_words, notice.subject.kind)}, std::string{notice.subject.name},
@@ -70,7 +70,7 @@ std::string priority_line(std::string_view instance, State state, base::Priority
 
 std::optional<base::Mail> mail(const Notice &notice, const NotifyPlan &plan) {
   const auto event = reported(notice.event, plan);
-  const bool silent = event == Event::stop || is_passing(event) || (event == Event::fault && !plan.mails_faults);
+  const bool silent = event == Event::stop || keeps_state(event) || (event == Event::fault && !plan.mails_faults);
   if (!plan.mails || silent) return std::nullopt;
   return base::Mail{mail_subject(notice.subject, event), mail_body(notice.subject, event)};
 }

@@ -1,4 +1,4 @@
-/// One occasion to notify, and the words for it: pure.
+/// One notification, and its script arguments, FIFO line and mail. Pure.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace sempervivum::vrrp {
 
-/// What a notice is about.
+/// The instance or sync group that a notice concerns.
 struct Subject {
   enum class Kind : std::uint8_t { instance, group };
   Kind kind = Kind::instance;
@@ -25,27 +25,25 @@ struct Subject {
 struct Notice {
   Subject subject;
   Event event = Event::backup;
-  /// The effective one; a group has none and says 0.
+  /// The effective priority; 0 for a group.
   base::Priority priority{0};
 };
 
-/// What is told of an event: a deletion is a FAULT unless notify_deleted is
-/// configured.
+/// Returns the event to report: a deletion is reported as FAULT unless notify_deleted is configured.
 Event reported(Event event, const NotifyPlan &plan);
 
-/// The scripts to run, in this order: notify_STATE first, with its configured
-/// arguments only; then notify, with INSTANCE|GROUP NAME STATE PRIORITY appended.
-/// Hearing a lower priority runs its own script only.
+/// Returns the scripts to run, in order: notify_STATE with only its configured arguments, then notify with
+/// INSTANCE|GROUP NAME STATE PRIORITY appended. An advert of a lower priority master runs only its own script.
 std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPlan &plan);
 
-/// `INSTANCE "VI_1" MASTER 150`
+/// Returns a line such as `INSTANCE "VI_1" MASTER 150`.
 std::string fifo_line(const Notice &notice, const NotifyPlan &plan);
 
-/// `INSTANCE "VI_1" MASTER_PRIORITY 150`; in all other states BACKUP_PRIORITY.
+/// Returns a line such as `INSTANCE "VI_1" MASTER_PRIORITY 150`, with BACKUP_PRIORITY in all other states.
 std::string priority_line(std::string_view instance, State state, base::Priority priority);
 
-/// The mail about it, if it is worth one: not of a stop, which would be gone
-/// before its mail, nor of another master heard.
+/// Returns the mail for a notice, if any. There is none for the advert of another master, nor for a stop, because the
+/// process would exit before it is sent.
 std::optional<base::Mail> mail(const Notice &notice, const NotifyPlan &plan);
 
 }  // namespace sempervivum::vrrp

@@ -1,8 +1,7 @@
-/// Announces what happened: to scripts, to FIFOs, to D-Bus and SNMP, to people, in this order.
+/// Sends notifications to scripts, FIFOs, D-Bus and SNMP, and by mail, in this order.
 ///
-/// Everybody who has something to tell (instances, sync groups) holds the one
-/// Notifier of the process. A subject's scripts run one after the other; FIFO lines
-/// are written at once, so that their order over all subjects is that of the events.
+/// All instances and sync groups share the one Notifier of the process. The scripts of one subject run sequentially.
+/// FIFO lines are written at once, so they are in the order of the events across all subjects.
 ///
 /// Thread: the protocol thread only. Never blocks.
 #pragma once
@@ -16,15 +15,15 @@ namespace sempervivum::vrrp {
 
 class Notifier {
  public:
-  /// All must outlive it.
+  /// The arguments must outlive the Notifier.
   Notifier(event::NotifyScripts &scripts, base::Messenger &messenger, Observer &observer = null_observer())
       : scripts_{scripts}, messenger_{messenger}, observer_{observer} {}
 
-  /// `instance`: whom it is about; null for a group.
+  /// `instance` is the subject of the notice; null for a group.
   void tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance = nullptr);
-  /// The effective priority changed; for those who asked for it (notify_priority_changes).
+  /// Reports a new effective priority to the FIFOs, if notify_priority_changes is set.
   void tell_priority(std::string_view instance, State state, base::Priority priority, const NotifyPlan &plan);
-  /// To the FIFOs only: what has not changed (fifo_write_vrrp_states_on_reload).
+  /// Writes an unchanged state to the FIFOs only (fifo_write_vrrp_states_on_reload).
   void repeat(const Notice &notice, const NotifyPlan &plan);
 
  private:

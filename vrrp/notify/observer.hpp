@@ -1,6 +1,6 @@
-/// Who follows the instances from outside the process: D-Bus clients, SNMP managers.
+/// The interface through which D-Bus, SNMP and the event history follow the instances.
 ///
-/// Neither call ever blocks. Thread: the protocol thread.
+/// No function blocks. Thread: the protocol thread.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace sempervivum::vrrp {
 struct Plan;
 class Instance;
 
-/// What is worth knowing besides decisions, in words.
+/// An event other than a router's decision, as text.
 struct Remark {
   enum class Kind : std::uint8_t { fault, check, second_master, decision };
   Kind kind = Kind::fault;
@@ -23,7 +23,7 @@ struct Remark {
   std::string text;
 };
 
-/// One that overrides nothing is nobody.
+/// The default implementations do nothing.
 class Observer {
  public:
   Observer() = default;
@@ -31,16 +31,16 @@ class Observer {
   Observer &operator=(const Observer &) = delete;
   virtual ~Observer() = default;
 
-  /// What runs from now on: at the start before any of it, at a reload after what is
-  /// no longer there has ended.
+  /// Receives the new plan: at the start before any instance runs, at a reload after the removed instances have
+  /// stopped.
   virtual void meet(const Plan & /*plan*/) {}
-  /// After the scripts and FIFOs have been told; the event is the one
-  /// reported to them. `instance`: whom it is about; null for a group.
+  /// Called after scripts and FIFOs have been notified, with the event that was reported to them. `instance` is null
+  /// for a group.
   virtual void note(const Notice & /*notice*/, const Instance * /*instance*/) {}
-  /// An instance has decided something, at that time; nothing has come of it yet, so that
-  /// there is time for no more than to write it down.
+  /// Called for a decision before its effects are carried out. It delays a failover, so it must only record the
+  /// decision.
   virtual void note(const std::string & /*instance*/, const Explain & /*decision*/, base::Instant /*at*/) {}
-  // NOLINTNEXTLINE(performance-unnecessary-value-param): who overrides it keeps it
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides store the argument
   virtual void note(Remark /*remark*/) {}
 };
 
