@@ -10,14 +10,14 @@ namespace {
 using base::Instant;
 using Kind = Mishap::Kind;
 
-constexpr std::chrono::microseconds way{200};
+constexpr std::chrono::microseconds advert_latency{200};
 /// Longer than an advert takes to arrive.
 constexpr std::chrono::microseconds timer_lag{300};
 
 }  // namespace
 
 Cluster::Cluster(const ClusterPlan &plan) : plan_{&plan}, cut_off_(plan.nodes.size()) {
-  // Adverts count from a time that is not the clock's first.
+  // The clock starts later than 0, which stands for "no time".
   now_ = Instant{std::chrono::hours{1}};
   for (std::size_t node = 0; node < plan.nodes.size(); ++node) {
     const auto &one = plan.nodes[node];
@@ -30,7 +30,7 @@ Cluster::Cluster(const ClusterPlan &plan) : plan_{&plan}, cut_off_(plan.nodes.si
   for (const auto &router : plan.routers) share_out_sources(router);
 }
 
-/// One address that several files give as their own is the first node's.
+/// If several files configure the same source address, the first node has it and the others get a fault.
 void Cluster::share_out_sources(const VirtualRouter &router) {
   std::set<base::IpAddress> taken;
   for (const auto &place : router)
@@ -136,7 +136,7 @@ void Cluster::post(std::size_t node) {
     const vrrp::HeardAdvert advert{
         .sender = nodes_[node].source(instance), .priority = priority, .interval = plan.router.advert_interval};
     for (const auto &receiver : plan_->receivers[node][instance])
-      under_way_.push_back({now_ + way, node, receiver, advert});
+      under_way_.push_back({now_ + advert_latency, node, receiver, advert});
   }
   note(node);
 }
@@ -178,7 +178,7 @@ void Cluster::look_at_sessions() {
     const auto &sessions = plan_->nodes[node].sessions;
     for (std::size_t at = 0; at < sessions.size(); ++at) {
       const auto &other = sessions[at].node;
-      // A stopped neighbour has sent AdminDown, so the verdict holds.
+      // A stopped neighbour has sent AdminDown, so the session's last result is kept.
       if (other && stopped_.contains(*other) && is_reachable(node)) continue;
       if (ended_sessions_.contains({node, sessions[at].name})) continue;
       const bool up = is_reachable(node) && (!other || (is_reachable(*other) && connected(node, *other)));

@@ -1,4 +1,4 @@
-/// A cluster at work under a virtual clock.
+/// Simulates a cluster under a virtual clock.
 ///
 ///     Cluster cluster{plan};
 ///     for (std::size_t node = 0; node < plan.nodes.size(); ++node) cluster.befall({Mishap::Kind::starts, node});
@@ -7,7 +7,7 @@
 ///     cluster.run_for(20s);
 ///     for (const auto &moment : cluster.course()) …
 ///
-/// An advert is under way for a fifth of a millisecond, and none is lost.
+/// An advert takes 0.2 ms to arrive, and none is lost.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@
 
 namespace sempervivum::simulation {
 
-/// What befalls a node, and what mends it.
+/// An event on a node: a failure, a recovery or an operator's action.
 struct Mishap {
   enum class Kind : std::uint8_t {
     starts,
@@ -43,28 +43,28 @@ struct Mishap {
     process_returns,
     file_says_one,
     file_says_nothing,
-    session_ends,  // one that leads out of the cluster
+    session_ends,  // a BFD session to a host outside the cluster
     session_returns,
-    cut_off,  // nothing passes between it and the others
+    cut_off,  // a network partition between the node and all others
     joined,
   };
   Kind kind = Kind::dies;
   std::size_t node = 0;
   std::string object{};
-  /// For scripts: how long after it the next run is.
+  /// For scripts: the delay until the next run.
   base::Duration next_run{0};
 
   bool operator==(const Mishap &) const = default;
 };
 
-/// How an instance is from now on.
+/// The state of an instance from the time `at` on.
 struct Moment {
   base::Instant at;
   Place place;
   vrrp::State state = vrrp::State::init;
-  /// Whoever asks for its addresses gets an answer from this node.
+  /// This node answers for the instance's VIPs.
   bool answers = false;
-  /// The machine runs.
+  /// The daemon is running and not frozen.
   bool is_there = false;
 
   bool is_as(const Moment &other) const {
@@ -74,7 +74,7 @@ struct Moment {
 
 class Cluster {
  public:
-  /// `plan` outlives it.
+  /// `plan` must outlive the cluster.
   explicit Cluster(const ClusterPlan &plan);
   Cluster(const Cluster &) = delete;
   Cluster &operator=(const Cluster &) = delete;
@@ -83,19 +83,19 @@ class Cluster {
   /// From now on the timers of all other nodes fire a little late, each later than the one before it, so
   /// that `node` wins every race.
   void favour(std::size_t node) { favoured_ = node; }
-  /// Calls action(node, now) for what no Mishap can say, such as a command and its answer.
+  /// Calls action(node, now) for anything that a `Mishap` cannot express, such as a command and its reply.
   void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
   void run_until(base::Instant end);
-  /// Until just after the next advert of this instance; no longer than `limit`.
+  /// Runs until just after the next advert of this instance, but for no longer than `limit`.
   void run_to_advert(const Place &place, base::Duration limit);
 
   base::Instant now() const { return now_; }
   const ClusterPlan &plan() const { return *plan_; }
   const Node &node(std::size_t node) const { return nodes_[node]; }
-  /// Every change, in order.
+  /// Returns every change, in order.
   const std::vector<Moment> &course() const { return course_; }
-  /// How an instance is now.
+  /// Returns the current state of an instance.
   const Moment &stand(const Place &place) const { return stands_[place.node][place.instance]; }
 
  private:
@@ -130,7 +130,7 @@ class Cluster {
   std::vector<bool> cut_off_;
   std::optional<std::size_t> favoured_;
   std::deque<Packet> under_way_;
-  /// Whether each session has both its ends, and what is still to be told.
+  /// Whether each BFD session is up, and the changes that the nodes have yet to detect.
   std::vector<std::vector<bool>> sessions_;
   std::vector<Word> words_;
   /// The sessions to hosts outside the cluster that are down, by node and name.
@@ -139,7 +139,7 @@ class Cluster {
   std::set<std::size_t> stopped_;
   std::vector<std::vector<Moment>> stands_;
   std::vector<Moment> course_;
-  /// Who spoke last.
+  /// The time of the last advert, by node and instance.
   std::vector<std::vector<base::Instant>> spoke_;
   base::Instant now_{};
 };

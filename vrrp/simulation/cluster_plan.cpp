@@ -29,7 +29,7 @@ struct Sessions {
 };
 
 /// A cluster before it is divided.
-struct Whole {
+struct UndividedCluster {
   std::vector<std::string> names;
   std::vector<Sessions> sessions;
   std::vector<vrrp::Plan> plans;
@@ -40,8 +40,8 @@ std::size_t place_in(const parser::Config &config, const parser::VrrpInstance &i
   return static_cast<std::size_t>(&instance - config.instances.data());
 }
 
-Whole to_whole(const parser::Cluster &cluster) {
-  Whole whole;
+UndividedCluster undivided_cluster(const parser::Cluster &cluster) {
+  UndividedCluster whole;
   for (const auto *node : cluster.nodes) {
     whole.names.push_back(node->name());
     whole.sessions.emplace_back(node->config());
@@ -58,15 +58,15 @@ Whole to_whole(const parser::Cluster &cluster) {
   return whole;
 }
 
-Whole lone(const parser::NodeFile &file) {
-  Whole whole{
+UndividedCluster single_node_cluster(const parser::NodeFile &file) {
+  UndividedCluster whole{
       .names = {file.name}, .sessions = {Sessions{file.loaded->config}}, .plans = {plan_of(file.loaded->config)}};
   for (std::size_t at = 0; at < whole.plans.front().instances.size(); ++at) whole.routers.push_back({{0, at}});
   return whole;
 }
 
-/// Which routers move together, by the first of them: sync groups tie them on any node.
-parser::Groups ties(const Whole &whole) {
+/// Groups the virtual routers that a sync group on any node ties together.
+parser::Groups ties(const UndividedCluster &whole) {
   parser::Groups ties{whole.routers.size()};
   std::map<Place, std::size_t> router_of;
   for (std::size_t at = 0; at < whole.routers.size(); ++at)
@@ -91,7 +91,7 @@ std::vector<base::IpAddress> known_addresses(const ClusterPlan &plan, const Plac
   return known;
 }
 
-/// Returns an address that belongs to no network. It is the higher, the higher `rank` is.
+/// Returns an address that belongs to no network. A higher `rank` gives a higher address.
 base::IpAddress placeholder(base::Family family, std::size_t rank) {
   std::array<std::byte, 16> bytes{};
   const bool ipv4 = family == base::Family::ipv4;
@@ -135,7 +135,8 @@ const parser::BfdInstance *session_with(const Sessions &sessions, const std::vec
 
 /// The detection time is the neighbour's multiplier times the slower of both intervals (RFC 5880, 6.8.4). A neighbour
 /// that is in no file is assumed to have our settings.
-Session session(const Whole &whole, const ClusterPlan &plan, std::size_t node, const vrrp::SessionPlan &planned) {
+Session session(const UndividedCluster &whole, const ClusterPlan &plan, std::size_t node,
+                const vrrp::SessionPlan &planned) {
   Session session{.name = planned.name, .node = std::nullopt};
   for (std::size_t other = 0; other < plan.nodes.size(); ++other) {
     const auto &addresses = plan.nodes[other].sources;
@@ -185,7 +186,8 @@ ClusterPlan excerpt(std::span<const PlanIndex> nodes, const std::vector<VirtualR
   return plan;
 }
 
-ClusterPlan part_of(const Whole &whole, std::span<const PlanIndex> nodes, const std::vector<VirtualRouter> &routers) {
+ClusterPlan part_of(const UndividedCluster &whole, std::span<const PlanIndex> nodes,
+                    const std::vector<VirtualRouter> &routers) {
   auto plan = excerpt(nodes, routers);
   for (const auto &router : plan.routers) assign_sources(plan, router);
   for (std::size_t node = 0; node < nodes.size(); ++node) {
@@ -201,7 +203,7 @@ ClusterPlan part_of(const Whole &whole, std::span<const PlanIndex> nodes, const 
   return plan;
 }
 
-std::vector<ClusterPlan> divide(const Whole &whole) {
+std::vector<ClusterPlan> divide(const UndividedCluster &whole) {
   std::map<std::size_t, std::vector<VirtualRouter>> parts;
   const auto home = ties(whole);
   for (std::size_t at = 0; at < whole.routers.size(); ++at) parts[home.of(at)].push_back(whole.routers[at]);
@@ -215,12 +217,12 @@ std::vector<ClusterPlan> divide(const Whole &whole) {
 }  // namespace
 
 std::vector<ClusterPlan> cluster_plans(std::span<const parser::NodeFile> files) {
-  if (files.size() == 1) return divide(lone(files.front()));
+  if (files.size() == 1) return divide(single_node_cluster(files.front()));
   std::vector<parser::Node> nodes;
   for (const auto &file : files) nodes.emplace_back(file, 0);
   std::vector<ClusterPlan> plans;
   for (const auto &cluster : parser::find_clusters(nodes))
-    for (auto &plan : divide(to_whole(cluster))) plans.push_back(std::move(plan));
+    for (auto &plan : divide(undivided_cluster(cluster))) plans.push_back(std::move(plan));
   return plans;
 }
 

@@ -1,12 +1,12 @@
-/// What of a cluster's files stays the same however often it is simulated: who runs what, and who hears whom.
+/// The static model of a cluster, built from its files: the instances of each node, and which accept whose adverts.
 ///
 ///     const auto plans = cluster_plans(nodes);  // parser::NodeFile, loaded without the host's facts
 ///     Cluster cluster{plans.front()};
 ///
-/// Virtual routers that do not touch each other are plans of their own: those of different sync groups.
+/// Independent virtual routers get separate plans; only sync groups tie them together.
 ///
-/// Who hears whom is found with the daemon's own codec: an advert of each instance is encoded, and whoever
-/// would use it hears the instance. So files that do not match make two masters here as well.
+/// The daemon's own codec determines the receivers: an advert of each instance is encoded, and checked as each peer
+/// would check it. So mismatched files cause a split brain in the simulation too.
 #pragma once
 
 #include <cstddef>
@@ -24,12 +24,12 @@ namespace sempervivum::simulation {
 /// A BFD session that instances track.
 struct Session {
   std::string name;
-  /// Whose end it tells; none: it leads out of the cluster, to one that is always there.
+  /// The node at the other end; empty for a host outside the cluster, which is always up.
   std::optional<std::size_t> node;
-  /// From the last packet until it is noticed that none comes, and between two packets.
+  /// The detection time, and the interval between two packets.
   base::Duration detection{0};
   base::Duration interval{0};
-  /// Until a session is up again.
+  /// The time that the session needs to come up again.
   base::Duration set_up{0};
 
   bool operator==(const Session &) const = default;
@@ -38,7 +38,7 @@ struct Session {
 struct NodePlan {
   std::string name;
   vrrp::Plan plan;
-  /// Where the adverts of each instance come from; made up where no file says it.
+  /// The source address of each instance's adverts; guessed if no file configures it.
   std::vector<base::IpAddress> sources{};
   std::vector<Session> sessions{};
 };
@@ -51,13 +51,13 @@ struct Place {
   auto operator<=>(const Place &) const = default;
 };
 
-/// Its instances, at most one on each node, in the order of the nodes.
+/// The instances of a virtual router, at most one on each node, in the order of the nodes.
 using VirtualRouter = std::vector<Place>;
 
 struct ClusterPlan {
   std::vector<NodePlan> nodes;
   std::vector<VirtualRouter> routers;
-  /// By node and instance: who hears its adverts.
+  /// The instances that accept the adverts, by sending node and instance.
   std::vector<std::vector<std::vector<Place>>> receivers;
 
   const vrrp::InstancePlan &instance(const Place &place) const {

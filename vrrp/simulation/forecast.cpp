@@ -13,23 +13,23 @@ namespace {
 using base::Duration;
 using base::Instant;
 
-/// When within an interval something happens, but for the moments next to its ends.
+/// The fractions of an interval at which an event is injected. part_of() keeps a margin at both ends.
 constexpr std::array parts{0.0, 0.25, 0.5, 0.75, 1.0};
-/// An advert has arrived by then.
+/// An advert arrives within this time.
 constexpr std::chrono::milliseconds arrival{1};
 
-/// When things happen in one life, as parts of the intervals they belong to.
+/// The timing of one run, as fractions of the advert and check intervals.
 struct Phases {
   double advert = 0;
   double first_check = 0;
   double second_check = 0;
-  /// A network is whole again at its time, or right after an advert of the node with this number, from 1.
+  /// 0: a partition ends on schedule. Otherwise it ends right after an advert of this node, counted from 1.
   std::size_t end = 0;
   /// The node that wins ties from the event on.
   std::size_t favoured = 0;
 };
 
-/// How it went for one virtual router.
+/// The result of one run for one virtual router.
 struct Outcome {
   Holders before;
   Succession masters;
@@ -64,7 +64,7 @@ Duration check_interval(const ClusterPlan &plan, const Mishap &mishap) {
   return found == scripts.end() ? Duration{0} : found->interval;
 }
 
-/// Goes on until so much of the interval since the master's last advert is over.
+/// Runs until the master's next advert, and then for this fraction of its interval.
 void await_phase(Cluster &cluster, double part) {
   const auto &routers = cluster.plan().routers;
   const auto holds = [&](const Place &place) { return cluster.stand(place).answers; };
@@ -80,7 +80,7 @@ void await_advert(Cluster &cluster, const Place &place) {
   cluster.run_for(arrival);
 }
 
-void strike(Cluster &cluster, const std::vector<Mishap> &event, const Phases &phases) {
+void inject_events(Cluster &cluster, const std::vector<Mishap> &event, const Phases &phases) {
   auto check = phases.first_check;
   for (auto mishap : event) {
     if (is_check(mishap)) {
@@ -91,19 +91,19 @@ void strike(Cluster &cluster, const std::vector<Mishap> &event, const Phases &ph
   }
 }
 
-Course live(const ClusterPlan &plan, const Scenario &scenario, const Phases &phases) {
+Course run_scenario(const ClusterPlan &plan, const Scenario &scenario, const Phases &phases) {
   Cluster cluster{plan};
   Course course;
   prepare(cluster, scenario.before);
   cluster.favour(phases.favoured);
   await_phase(cluster, phases.advert);
   course.event_at = cluster.now();
-  strike(cluster, scenario.event, phases);
+  inject_events(cluster, scenario.event, phases);
   if (!scenario.end.empty()) {
     cluster.run_for(scenario.length);
     if (phases.end > 0) await_advert(cluster, plan.routers.front()[phases.end - 1]);
     course.over_at = cluster.now();
-    strike(cluster, scenario.end, phases);
+    inject_events(cluster, scenario.end, phases);
   }
   cluster.run_for(time_to_settle(plan));
   course.end = cluster.now();
@@ -115,7 +115,7 @@ Course live(const ClusterPlan &plan, const Scenario &scenario, const Phases &pha
   return course;
 }
 
-/// Follows who has the addresses of one virtual router.
+/// Tracks which nodes have the VIPs of one virtual router.
 class Observer {
  public:
   Observer(const VirtualRouter &router, const Course &course, bool is_parting)
@@ -125,23 +125,23 @@ class Observer {
     for (const auto &moment : course_.moments) {
       if (std::ranges::find(router_, moment.place) == router_.end()) continue;
       if (moment.at >= course_.event_at) begin();
-      spend(moment.at);
+      account_until(moment.at);
       take(moment);
     }
     begin();
-    spend(course_.end);
-    settle_masters();
+    account_until(course_.end);
+    drop_transients();
     return outcome_;
   }
 
  private:
-  /// Now comes what the event brings.
+  /// Records the holders at the time of the event.
   void begin() {
     if (!std::exchange(has_begun_, true)) outcome_.before = holders_;
   }
 
-  /// From the last change until now it was as it was.
-  void spend(Instant until) {
+  /// Accounts for the time from the last change to `until`.
+  void account_until(Instant until) {
     const auto from = std::max(since_, course_.event_at);
     since_ = until;
     if (until <= course_.event_at) return;
@@ -169,8 +169,8 @@ class Observer {
 
   const Holders &before() const { return outcome_.before; }
 
-  /// Nobody and two are for a moment only, unless it ends so.
-  void settle_masters() {
+  /// Drops outages and split brains from the succession, unless the run ends with one.
+  void drop_transients() {
     auto &all = outcome_.masters;
     Succession lasting;
     for (std::size_t at = 0; at < all.size(); ++at) {
@@ -190,8 +190,8 @@ class Observer {
   Outcome outcome_;
 };
 
-/// The same cluster where BFD is as fast as it may be: sessions are up at once, and the next packet was due when the
-/// last one's sender was lost. Nothing if it has none.
+/// Returns the cluster with the fastest possible BFD timing: sessions come up at once, and a node fails just before its
+/// next packet is due. Returns nothing if the cluster has no sessions.
 std::optional<ClusterPlan> with_fast_sessions(const ClusterPlan &plan) {
   if (std::ranges::all_of(plan.nodes, [](const NodePlan &node) { return node.sessions.empty(); })) return std::nullopt;
   auto fast = plan;
@@ -203,7 +203,7 @@ std::optional<ClusterPlan> with_fast_sessions(const ClusterPlan &plan) {
   return fast;
 }
 
-/// A kernel that has lost a unicast peer asks for it once a second (arp(7), retrans_time_ms).
+/// The kernel retries the resolution of a lost unicast peer once a second (arp(7), retrans_time_ms).
 Duration neighbour_delay(const ClusterPlan &plan) {
   const bool is_unicast = plan.instance(plan.routers.front().front()).unicast();
   return is_unicast ? std::chrono::seconds{1} : Duration{0};
@@ -232,7 +232,7 @@ Holders at_rest(const ClusterPlan &plan) {
   return holders;
 }
 
-/// One master after the other dies.
+/// Returns the order in which nodes become master when each master in turn dies.
 std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t favoured) {
   Cluster cluster{plan};
   prepare(cluster, {}, favoured);
@@ -295,11 +295,11 @@ Forecast foresee(const ClusterPlan &plan, const Scenario &scenario) {
   };
   const auto fast = with_fast_sessions(plan);
   for (const auto &one : phases(scenario, plan.routers.front().size())) {
-    take(live(plan, scenario, one));
-    if (fast) take(live(*fast, scenario, one));
+    take(run_scenario(plan, scenario, one));
+    if (fast) take(run_scenario(*fast, scenario, one));
   }
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    take(live(with_highest_address(plan, node), scenario, {.advert = 0.5, .favoured = node}));
+    take(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .favoured = node}));
   if (scenario.is_parting && forecast.may_end_with(2))
     forecast.two = {Duration{0}, forecast.two.most + neighbour_delay(plan)};
   return forecast;

@@ -1,13 +1,13 @@
-/// What a failure will do: who is master then, and how long nobody and how long two are, as ranges over the
-/// moment at which it happens.
+/// Predicts the result of a failure: the new master, and the duration of outage and split brain. The durations are
+/// ranges, because they depend on when the failure happens.
 ///
 ///     for (const auto &outlook : outlooks(cluster_plans(nodes)))
 ///       for (const auto &forecast : outlook.forecasts)
 ///         if (forecast.after) …
 ///
-/// Each scenario is lived through several times: right after an advert of the master, right before the next,
-/// and in between, and likewise for the runs of the checks that fail. It is also run once for each node with that
-/// node winning every tie, so a result that depends on chance is listed with all its alternatives.
+/// Each scenario is run several times: right after an advert of the master, right before the next, and in between, and
+/// likewise relative to the runs of the failing checks. It is also run once for each node with that node winning every
+/// tie, so a result that depends on chance is listed with all its alternatives.
 #pragma once
 
 #include <optional>
@@ -26,44 +26,45 @@ struct Range {
   bool operator==(const Range &) const = default;
 };
 
-/// Nodes that have the addresses at one time: one, unless something is wrong.
+/// The nodes that have the VIPs at one time; exactly one in a healthy cluster.
 using Holders = std::vector<std::size_t>;
-/// One after the other, without what lasts for a moment only.
+/// The successive holders of the VIPs, without transient outages and overlaps.
 using Succession = std::vector<Holders>;
 
-/// One life of the cluster.
+/// One simulated run of the cluster.
 struct Course {
-  /// From its beginning; what is drawn begins shortly before the event.
+  /// All changes from the start of the run. A diagram begins shortly before the event.
   std::vector<Moment> moments;
   /// By node.
   std::vector<std::vector<Decision>> decisions;
-  /// In the end, by node and instance; none where the daemon does not run.
+  /// The final priorities by node and instance; empty for a node whose daemon is not running.
   std::vector<std::vector<base::Priority>> priorities;
   base::Instant event_at{};
-  /// When the scenario's end came, if it has one.
+  /// The time of the scenario's end, if it has one.
   std::optional<base::Instant> over_at;
   base::Instant end{};
 };
 
 struct Forecast {
   Scenario scenario;
-  /// Something is worse than before, so that the master ought to change.
+  /// The event degrades the cluster, so a failover is expected.
   bool is_failure = true;
-  /// Who has them before.
+  /// The holders of the VIPs before the event.
   Holders before{};
-  /// Who has them from then on, each way in which it may go once; an empty one in the end: nobody.
+  /// Each possible succession after the event, once. An empty last entry is a lasting outage.
   std::vector<Succession> masters{};
-  /// Until another node has them; nothing if none ever has.
+  /// The time until another node has the VIPs; empty if none ever does.
   std::optional<Range> after{};
+  /// The duration of the outage.
   Range nobody{};
-  /// When the network fell apart: from its end on.
+  /// The duration of the split brain. For a partition it counts from the end of the partition.
   Range two{};
-  /// The one with the longest time without a master, or else until another one.
+  /// The run with the longest outage, or else with the slowest failover.
   Course worst{};
 
-  /// Whether somebody else has the addresses then, or nobody.
+  /// Returns whether the holders of the VIPs may change.
   bool moves() const;
-  /// How it may be in the end, for ever.
+  /// Returns whether the scenario may end with this number of holders.
   bool may_end_with(std::size_t holders) const;
 };
 
@@ -75,7 +76,7 @@ struct RouterName {
   std::vector<base::IpAddress> addresses;
 };
 
-/// All that can happen to a cluster, and what comes of it: what `keepalivedctl simulate` shows.
+/// The forecasts of all scenarios of a cluster, which `keepalivedctl simulate` shows.
 struct Outlook {
   /// The cluster that was simulated.
   ClusterPlan plan;

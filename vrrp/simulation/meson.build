@@ -1,4 +1,4 @@
-# A cluster without machines: the pure core, run from configuration files under a virtual clock.
+# The cluster simulation: the pure core, run from configuration files under a virtual clock.
 simulation_lib = static_library('simulation',
   'cluster.cpp',
   'cluster_plan.cpp',

@@ -51,11 +51,11 @@ void Node::handle(Instant now, Input input) {
   now_ = now;
   input();
   if (orders_->is_watching()) orders_->poll(now);
-  // The process ends when no router holds on to its VIPs any more.
+  // The process exits when all routers have stopped.
   if (std::ranges::none_of(instances_, [](const RunningInstance &one) { return one.router().started(); })) kill();
 }
 
-// Its life.
+// Start, stop and commands.
 
 void Node::start(Instant now) {
   if (running_ && !stopping_) return;
@@ -69,7 +69,7 @@ void Node::start(Instant now) {
   begin({}, {});
 }
 
-/// Each script runs at once and is then seen in its interval.
+/// Each script runs at once, and then at its interval.
 void Node::begin_checks(Instant now) {
   for (const auto &script : plan_->scripts)
     checks_.push_back({.tracker = vrrp::ScriptTracker{script.rise, script.fall, script.init_fail}, .next = now});
@@ -179,14 +179,14 @@ void Node::execute(vrrp::Order order, vrrp::OrderExecutor::Done done, Instant no
   handle(now, [&] { orders_->execute(std::move(order), std::move(done), now); });
 }
 
-/// What came meanwhile is read before the clock is looked at.
+/// The adverts that arrived during the freeze are read before the timers fire.
 void Node::wake(Instant now) {
   if (!std::exchange(frozen_, false)) return;
   for (const auto &[instance, advert] : std::exchange(backlog_, {})) hear(instance, advert, now);
   look(now);
 }
 
-// What it finds out.
+// Trackers and adverts.
 
 void Node::set_link(const std::string &interface, bool up, Instant now) {
   set_member(dead_links_, interface, !up);
@@ -318,7 +318,7 @@ void Node::run_check(std::size_t script, Instant now) {
   if (check.tracker.report(!failing_.contains(plan.name))) look(now);
 }
 
-// What comes of it.
+// Effects.
 
 void Node::carry_out(std::size_t instance, const vrrp::Effect &effect) {
   using namespace vrrp;
@@ -330,7 +330,7 @@ void Node::carry_out(std::size_t instance, const vrrp::Effect &effect) {
   if (const auto *decision = std::get_if<Explain>(&effect)) decisions_.push_back({now_, instance, *decision});
 }
 
-// What others see.
+// Queries.
 
 State Node::state(std::size_t instance) const { return running_ ? router(instance).state() : State::init; }
 

@@ -1,5 +1,4 @@
-/// One daemon without a machine: the routers, sync groups and trackers that ship, run from a plan under
-/// whatever clock its caller has.
+/// One simulated daemon: the production routers, sync groups and trackers, run from a plan under the caller's clock.
 ///
 ///     const auto plan = simulation::plan_of(loaded.config);
 ///     Node node{plan, sources};
@@ -8,13 +7,13 @@
 ///     while (node.next() <= end) node.run(node.next());
 ///     for (const auto &decision : node.decisions()) fmt::print("{}\n", to_words(decision.explanation));
 ///
-/// What befalls the machine are its inputs: links, check results, files, processes, BFD sessions, adverts,
-/// and that it stands still. Adverts it sends wait in outbox(). It runs the daemon's own drivers (vrrp/driver),
-/// and stands in only for sockets, netlink, scripts and timers.
+/// Its inputs are links, check results, files, processes, BFD sessions, adverts and freezes. The adverts that it sends
+/// are queued in outbox(). It runs the daemon's own drivers (vrrp/driver), and replaces only sockets, netlink, scripts
+/// and timers.
 ///
-/// Who wants to know more than a plan can say, as test/sim, has tell() and set_fault(), and an observer.
+/// test/sim uses tell(), set_fault() and an observer for cases that a plan cannot express.
 ///
-/// A check takes no time and is run when its interval says so.
+/// A check runs at its interval and takes no time.
 #pragma once
 
 #include <cstddef>
@@ -39,12 +38,12 @@
 
 namespace sempervivum::simulation {
 
-/// Of a configuration alone: every script may run, and no file is read.
+/// Builds a plan without the host: every script is allowed, and no file is read.
 vrrp::Plan plan_of(const parser::Config &config);
 
-/// An advert that leaves a node.
+/// An advert that a node has sent.
 struct Sent {
-  /// Place of the instance in the plan.
+  /// The index of the instance in the plan.
   std::size_t instance = 0;
   base::Priority priority;
 };
@@ -57,22 +56,22 @@ struct Decision {
 
 class Node {
  public:
-  /// `plan` outlives it; `sources` are the addresses its adverts come from, one for each instance.
+  /// `plan` must outlive the node. `sources` has the source address of each instance.
   Node(const vrrp::Plan &plan, std::vector<base::IpAddress> sources);
   Node(const Node &) = delete;
   Node &operator=(const Node &) = delete;
 
-  // What befalls it.
+  // Inputs.
 
-  /// The daemon is started, if need be once the one before has ended; it restores holds and maintenance.
+  /// Starts the daemon, which restores holds and maintenance. A daemon that is still stopping is killed first.
   void start(base::Instant now);
-  /// The machine is gone at once, and its holds with it.
+  /// The host fails at once, and its holds are lost.
   void crash();
-  /// The daemon is killed, and the machine goes on.
+  /// The daemon is killed, and the host keeps running.
   void kill();
   /// As a restart with --handover: a new daemon continues with the state of the old one.
   void hand_over(base::Instant now);
-  /// As `systemctl stop`: resigns, and keeps its addresses until another one has them where it may.
+  /// As `systemctl stop`: resigns and, if allowed, keeps the VIPs until a successor advertises.
   void stop(base::Instant now);
   /// A command of keepalivedctl. The time of day is the virtual clock's. `done` is not called if the daemon
   /// does not run, or ends before it has answered.
@@ -83,43 +82,43 @@ class Node {
   void set_link(const std::string &interface, bool up, base::Instant now);
   /// Sets whether the gateway answers the probes of --await-link. It does at first.
   void set_gateway(bool answers) { gateway_answers_ = answers; }
-  /// What a check finds from now on; it is run next at `next`, and then in its interval.
+  /// Sets the result of a script from now on. It runs at `next`, and then at its interval.
   void set_script(const std::string &script, bool succeeds, base::Instant next);
   void set_file(const std::string &file, int number, base::Instant now);
   void set_process(const std::string &process, bool runs, base::Instant now);
   void set_session(const std::string &session, base::BfdEvent event, base::Instant now);
   void hear(std::size_t instance, const vrrp::HeardAdvert &advert, base::Instant now);
-  /// What else keeps its instances from taking part, from now on or no longer; it outlives the daemon.
+  /// Adds or removes a further fault of all instances. It survives a restart of the daemon.
   void set_fault(const vrrp::Fault &fault, bool there, base::Instant now);
-  /// Whatever else a router can be told.
+  /// Passes any other input to a router.
   void tell(std::size_t instance, const vrrp::RouterInput &input);
-  /// The instances of the plan have other settings now.
+  /// Applies changes that the caller has made to the instances of the plan.
   void reload(base::Instant now);
 
-  /// When something is due; far away if nothing is.
+  /// Returns the next deadline, or the maximum time if there is none.
   base::Instant next();
-  /// Does one thing that is due.
+  /// Handles one deadline that is due.
   void run(base::Instant now);
 
   std::vector<Sent> &outbox() { return outbox_; }
   const std::vector<Decision> &decisions() const { return decisions_; }
 
-  /// Who hears what the routers of its next life are told and decide; outlives it.
+  /// Sets the observer of the routers from the next start on. It must outlive the node.
   void set_observer(vrrp::RouterObserver *observer) { observer_ = observer; }
 
   const vrrp::Plan &plan() const { return *plan_; }
   const base::IpAddress &source(std::size_t instance) const { return sources_[instance]; }
   bool is_running() const { return running_; }
   bool is_frozen() const { return frozen_; }
-  /// init also while it is not running.
+  /// Returns init while the daemon is not running.
   vrrp::State state(std::size_t instance) const;
-  /// While it is running.
+  /// These require a running daemon.
   const vrrp::Router &router(std::size_t instance) const { return instances_[instance].router(); }
   const vrrp::Health &health(std::size_t instance) const { return instances_[instance].health(); }
   base::Priority priority(std::size_t instance) const { return router(instance).priority(); }
-  /// Of all instances; none while it is not running.
+  /// Returns the priorities of all instances; empty while the daemon is not running.
   std::vector<base::Priority> priorities() const;
-  /// Whether anybody who asks for the instance's addresses gets an answer from this node.
+  /// Returns whether this node answers for the instance's VIPs.
   bool answers(std::size_t instance) const;
   bool is_link_up(std::string_view interface) const { return !dead_links_.contains(interface); }
 
@@ -164,7 +163,7 @@ class Node {
   std::vector<base::IpAddress> sources_;
   vrrp::RouterObserver *observer_ = nullptr;
 
-  // The machine.
+  // The host.
   std::set<std::string, std::less<>> dead_links_;
   /// Scripts that fail.
   std::set<std::string, std::less<>> failing_;
@@ -189,7 +188,7 @@ class Node {
   /// The interface and the target of each probe that is on its way.
   std::vector<std::pair<std::string, base::IpAddress>> probes_;
   base::Instant held_back_until_{};
-  /// As the plan's scripts.
+  /// One for each script of the plan, in its order.
   std::vector<Check> checks_;
   Debounced links_;
   Debounced processes_;

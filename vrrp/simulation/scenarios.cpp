@@ -16,14 +16,14 @@ using Steps = std::vector<std::vector<Mishap>>;
 
 /// One tracked object of a node.
 struct Tracked {
-  /// What puts it into its bad state (a script fails, a link goes down), and what puts it into its good state.
+  /// The events that put the object into its bad state (a script fails, a link goes down) and into its good state.
   Mishap to_bad;
   Mishap to_good;
   /// All instances track it with `reverse`, so the node is healthy while the object is bad.
   bool is_reversed = true;
 };
 
-bool leads_out(const NodePlan &node, const std::string &session) {
+bool is_external_session(const NodePlan &node, const std::string &session) {
   const auto found = std::ranges::find(node.sessions, session, &Session::name);
   return found != node.sessions.end() && !found->node;
 }
@@ -48,7 +48,8 @@ std::vector<Tracked> tracked_objects(const ClusterPlan &plan, std::size_t node) 
     for (const auto &one : instance.files)
       add(Kind::file_says_one, Kind::file_says_nothing, one.name, one.reverse && one.weight == 0);
     for (const auto &one : instance.bfds)
-      if (leads_out(plan.nodes[node], one.name)) add(Kind::session_ends, Kind::session_returns, one.name, one.reverse);
+      if (is_external_session(plan.nodes[node], one.name))
+        add(Kind::session_ends, Kind::session_returns, one.name, one.reverse);
   }
   return all;
 }
@@ -64,24 +65,24 @@ std::optional<std::size_t> master_after(const ClusterPlan &plan, const Steps &be
   return master_of(cluster);
 }
 
-/// Writes the lines for one node as master.
-class Author {
+/// Builds the scenarios for one node as master.
+class ScenarioBuilder {
  public:
-  Author(const ClusterPlan &plan, std::size_t master, Steps before)
+  ScenarioBuilder(const ClusterPlan &plan, std::size_t master, Steps before)
       : plan_{plan}, master_{master}, before_{std::move(before)}, next_{after({{Kind::dies, master}})} {}
 
   std::vector<Scenario> write() {
     add({{Kind::dies, master_}});
     add({{Kind::stops, master_}});
-    if (may_give_way()) add({{Kind::gives_way, master_}});
+    if (allows_manual_failover()) add({{Kind::gives_way, master_}});
     add({{Kind::starts, master_}}, {{Kind::dies, master_}});
     add_late_port();
     for (const auto &link : links_of(plan_.nodes[master_].plan)) add({{Kind::link_fails, master_, link}});
     for (const auto &failure : tracked_failures(master_)) add_failure(failure);
     add_stall();
-    add_parting();
+    add_partition();
     if (plan_.nodes.size() > 2 && next_) add_pairs();
-    return std::move(lines_);
+    return std::move(scenarios_);
   }
 
  private:
@@ -93,16 +94,16 @@ class Author {
     return master_after(plan_, steps);
   }
 
-  /// `before`: what has happened to the master already.
+  /// `before` are the events that have already happened to the master.
   Scenario &add(std::vector<Mishap> event, std::vector<Mishap> before = {}) {
-    auto &line = lines_.emplace_back(Scenario{.name = words_of(plan_, event.front()), .before = before_});
+    auto &line = scenarios_.emplace_back(Scenario{.name = words_of(plan_, event.front()), .before = before_});
     line.event = std::move(event);
     if (!before.empty()) line.before.push_back(std::move(before));
     return line;
   }
 
-  /// Who owns the addresses cannot be a reserve.
-  bool may_give_way() const {
+  /// An owner (priority 255) cannot be held, so it refuses a manual failover.
+  bool allows_manual_failover() const {
     const auto owns = [](const vrrp::InstancePlan &one) { return one.router.priority == base::owner_priority; };
     return std::ranges::none_of(plan_.nodes[master_].plan.instances, owns);
   }
@@ -114,7 +115,7 @@ class Author {
     return failures;
   }
 
-  /// On the master, and then on the next one too.
+  /// Adds the failure on the master, and the same failure on the next master after it.
   void add_failure(const Mishap &failure) {
     add({failure});
     if (!next_) return;
@@ -122,7 +123,7 @@ class Author {
       if (other.kind == failure.kind && other.object == failure.object) add({other}, {failure}).name += " as well";
   }
 
-  /// For longer than anybody waits.
+  /// Returns a time that is longer than every master down interval.
   std::chrono::seconds long_enough() const {
     Duration longest{0};
     for (const auto &node : plan_.nodes)
@@ -148,8 +149,8 @@ class Author {
     line.length = length;
   }
 
-  void add_parting() {
-    // Of two it is the same whoever is master.
+  void add_partition() {
+    // With two nodes the partition is the same whichever is master.
     if (plan_.nodes.size() < 2 || (plan_.nodes.size() == 2 && !before_.empty())) return;
     auto &line = add({{Kind::cut_off, master_}});
     line.end = {{Kind::joined, master_}};
@@ -175,9 +176,9 @@ class Author {
   const ClusterPlan &plan_;
   std::size_t master_;
   Steps before_;
-  /// Who is master when it is gone.
+  /// The node that takes over when the master dies.
   std::optional<std::size_t> next_;
-  std::vector<Scenario> lines_;
+  std::vector<Scenario> scenarios_;
 };
 
 }  // namespace
@@ -263,11 +264,11 @@ std::optional<std::size_t> master_of(const Cluster &cluster) {
 std::vector<Scenario> scenarios(const ClusterPlan &plan) {
   const auto master = master_after(plan, {});
   if (!master) return {};
-  auto lines = Author{plan, *master, {}}.write();
+  auto lines = ScenarioBuilder{plan, *master, {}}.write();
   const Steps away_and_back{{{Kind::dies, *master}}, {{Kind::starts, *master}}};
   const auto later = master_after(plan, away_and_back);
   if (later && later != master)
-    for (auto &line : Author{plan, *later, away_and_back}.write()) lines.push_back(std::move(line));
+    for (auto &line : ScenarioBuilder{plan, *later, away_and_back}.write()) lines.push_back(std::move(line));
   return lines;
 }
 

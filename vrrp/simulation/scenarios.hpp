@@ -1,9 +1,9 @@
-/// What can happen to a cluster: the lines of a forecast, from its configuration alone.
+/// Derives the scenarios to simulate from the configuration of a cluster.
 ///
-/// For each node that is master while all is well: it dies, is stopped, gives way by order, comes back, loses its
-/// link, stands still, is cut off, and each object it tracks fails, on the next node as well. A node that stays master
-/// when a better one comes back (nopreempt) has lines of its own. With three nodes or more two things happen at once to
-/// the master and the next one.
+/// The scenarios of the master of a healthy cluster are: crash, stop, manual failover, return, link failure, freeze,
+/// partition, and the failure of each tracked object, also on the next master. A node that stays master when a better
+/// one returns (nopreempt) gets the same scenarios. With three or more nodes there are also simultaneous failures of
+/// the master and its successor.
 #pragma once
 
 #include <optional>
@@ -17,30 +17,30 @@ namespace sempervivum::simulation {
 struct Scenario {
   /// Identifies the event in JSON and for `--event`, as in "lb1 dies". Programs compare it.
   std::string name;
-  /// What has happened before, one after the other, each with time to settle.
+  /// The preceding steps, in order. The cluster settles after each.
   std::vector<std::vector<Mishap>> before{};
-  /// At once.
+  /// The simultaneous events that start the scenario.
   std::vector<Mishap> event{};
-  /// What ends it after `length`; none: it lasts.
+  /// The events that end it after `length`; empty if it is permanent.
   std::vector<Mishap> end{};
   base::Duration length{0};
-  /// The network fell apart: what counts is who is master until the end, and how long two are from then on.
+  /// The scenario is a partition: masters are recorded until its end, and the split brain is timed from its end.
   bool is_parting = false;
 };
 
 /// Returns a text such as "lb1 dies", which is empty for the end of a freeze or partition.
 std::string words_of(const ClusterPlan &plan, const Mishap &mishap);
 
-/// Returns what tables and pictures call an event.
+/// Returns the title of a scenario in tables and diagrams.
 std::string title_of(const ClusterPlan &plan, const Scenario &scenario);
 
-/// By when a cluster has come to rest, whatever has befallen it.
+/// Returns the time within which the cluster settles after any event.
 base::Duration time_to_settle(const ClusterPlan &plan);
 
 /// Starts all nodes healthy and then runs the steps of `before`. The node `favoured` wins every tie.
 void prepare(Cluster &cluster, const std::vector<std::vector<Mishap>> &before, std::size_t favoured = 0);
 
-/// Who has the addresses of the first virtual router; nothing if nobody has, or several.
+/// Returns the node that has the VIPs of the first virtual router; nothing if none or several have them.
 std::optional<std::size_t> master_of(const Cluster &cluster);
 
 std::vector<Scenario> scenarios(const ClusterPlan &plan);
