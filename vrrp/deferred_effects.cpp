@@ -25,7 +25,7 @@ void DeferredEffects::run() { run_until(base::Clock::now() + budget); }
 
 void DeferredEffects::finish() { run_until(base::Instant::max()); }
 
-/// One deferred effect may give others, and finish() may be called by one.
+/// An effect may queue further effects, or call finish().
 void DeferredEffects::run_until(base::Instant end) {
   if (idle() || running_) return;
   running_ = true;

@@ -1,14 +1,10 @@
-/// What follows a decision and takes time: addresses, announcements, log lines,
-/// notifications.
+/// Queues the slow effects of decisions: VIP changes, announcements, log lines and notifications.
 ///
-/// A virtual router's word to its peers, its adverts and timers, is given at once.
-/// Everything else its decisions ask for waits here until all that is due in the
-/// loop's turn has been decided and the adverts have left; it is then done, a few
-/// milliseconds a turn: first what clients wait for, addresses and announcements, then
-/// log lines and notifications, each in the order in which it was asked for,
-/// whoever asked. So of a thousand routers that become master together the last has said
-/// so before the first one's address is set, nobody's advert waits for anybody's
-/// addresses, and nobody's addresses for log lines.
+/// Adverts and timers are handled at once. All other effects wait here until the current turn of the event loop has
+/// made its decisions and sent its adverts. They then run for a few milliseconds per turn: first VIP changes and
+/// announcements, which clients wait for, then log lines and notifications, each in FIFO order across all instances. So
+/// when a thousand routers take over together, all advertise before the first VIP is set, and no VIP waits for a log
+/// line.
 ///
 /// Thread: the protocol thread only. The queues keep their capacity, so an effect normally allocates nothing.
 #pragma once
@@ -28,7 +24,7 @@ namespace sempervivum::vrrp {
 
 class DeferredEffects {
  public:
-  /// Who asks, and does it when its turn comes. forget() comes before its end.
+  /// Queues effects and executes them when they are due. It must call forget() before it is destroyed.
   class Executor {
    public:
     Executor() = default;
@@ -36,7 +32,7 @@ class DeferredEffects {
     Executor &operator=(const Executor &) = delete;
     virtual ~Executor() = default;
 
-    /// `priority` is what it was when the deferred effect was given.
+    /// `priority` is the instance's priority at the time when the effect was queued.
     virtual void execute(const Effect &effect, base::Priority priority) = 0;
   };
 
@@ -47,13 +43,13 @@ class DeferredEffects {
 
   void give(Executor &executor, const Effect &effect, base::Priority priority);
 
-  /// Does what waits for as long as a turn may take; the rest in further turns.
+  /// Runs queued effects until the time budget of a turn is used up; the rest runs in later turns.
   void run();
-  /// Does all that waits now.
+  /// Runs all queued effects now.
   void finish();
-  /// What this one has given is not done any more.
+  /// Cancels the queued effects of `executor`.
   void forget(const Executor &executor);
-  /// Calls `done` when nothing waits any more, at once if nothing does.
+  /// Calls `done` when the queues are empty, or at once if they already are.
   void then(std::function<void()> done);
 
  private:
@@ -62,10 +58,10 @@ class DeferredEffects {
     Effect effect;
     base::Priority priority;
   };
-  /// First come, first served.
+  /// A FIFO queue.
   struct Queue {
     std::vector<Deferred> waiting;
-    /// The first that is not yet done.
+    /// The index of the next effect to run.
     std::size_t next = 0;
 
     bool idle() const { return next == waiting.size(); }

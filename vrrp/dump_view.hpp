@@ -1,4 +1,4 @@
-/// What the dumps show: everything that runs, read only, for the length of one call.
+/// A read-only view of everything that runs, for the dumps. It is valid for one call.
 #pragma once
 
 #include <memory>

@@ -14,7 +14,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-constexpr auto look_again_after = std::chrono::seconds{1};
+constexpr auto fault_poll_interval = std::chrono::seconds{1};
 
 const netlink::Link *changed_link(const netlink::Change &change) {
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) return &added->link;
@@ -33,7 +33,7 @@ base::Duration since_boot() {
   return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
 }
 
-/// -D names the addresses that the interfaces of the instances have at the start.
+/// With -D, logs the addresses that the instances' interfaces have at the start.
 void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Picture &picture,
                        const OwnAddresses &own) {
   if (!log.detailed()) return;
@@ -47,7 +47,7 @@ void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Pi
   }
 }
 
-/// What is left of vrrp_startup_delay and vrrp_delay_after_boot.
+/// Returns the remaining time of vrrp_startup_delay and vrrp_delay_after_boot.
 base::Duration startup_wait(const Plan &plan) {
   return std::max({plan.startup_delay, plan.delay_after_boot - since_boot(), base::Duration::zero()});
 }
@@ -56,13 +56,13 @@ base::Duration startup_wait(const Plan &plan) {
 
 base::SystemResult<std::unique_ptr<Engine>> Engine::open(boost::asio::io_context &io, base::Log log,
                                                          base::ScriptRunner &runner, const Options &options) {
-  netlink::Monitor::Options hearing;
-  hearing.receive_buffer = std::max(hearing.receive_buffer, static_cast<int>(options.monitor_buffer));
-  auto monitor = netlink::Monitor::open(io, hearing);
+  netlink::Monitor::Options monitor_options;
+  monitor_options.receive_buffer = std::max(monitor_options.receive_buffer, static_cast<int>(options.monitor_buffer));
+  auto monitor = netlink::Monitor::open(io, monitor_options);
   if (!monitor) return base::unexpected(std::move(monitor.error()));
-  netlink::Socket::Options asking;
-  asking.receive_buffer = std::max(asking.receive_buffer, static_cast<int>(options.command_buffer));
-  auto socket = netlink::Socket::open(io, asking);
+  netlink::Socket::Options socket_options;
+  socket_options.receive_buffer = std::max(socket_options.receive_buffer, static_cast<int>(options.command_buffer));
+  auto socket = netlink::Socket::open(io, socket_options);
   if (!socket) return base::unexpected(std::move(socket.error()));
   auto announcer = Announcer::open(io);
   if (!announcer) return base::unexpected(std::move(announcer.error()));
@@ -157,7 +157,7 @@ void Engine::start_instances(Plan plan) {
   orders_.recall(std::move(options_.orders));
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) take_place(*instance);
-  // From here to the end nobody sends the adverts of what is inherited.
+  // In a handover neither process sends adverts from here to the end of this function.
   const auto handover_state = options_.inherit();
   if (handover_state) recall(*handover_state);
   for (const auto &instance : instances_) instance->get_ready(health(*instance), now);
@@ -178,7 +178,7 @@ void Engine::start_instances(Plan plan) {
   keep(std::move(plan));
 }
 
-/// What has gone into instances takes no room here.
+/// Stores the plan, and frees the entries that were moved into the instances.
 void Engine::keep(Plan plan) {
   plan.instances = std::vector<InstancePlan>{};
   plan_ = std::move(plan);
@@ -199,7 +199,7 @@ void Engine::adopt_settings(Plan &plan) {
   for (const auto &line : remarks_) log_.info("{}", line);
 }
 
-/// To those who have to know all instances before one of them acts.
+/// Passes the plan to the components that must know all instances before any of them acts.
 void Engine::make_known(const Plan &plan) {
   options_.observer.meet(plan);
   own_.adopt(plan);
@@ -233,17 +233,17 @@ void Engine::take_place(Instance &instance) {
   instance.take_place(find_place(instance.plan(), monitor_.picture(), own_));
 }
 
-/// After take_place().
+/// Must be called after take_place().
 Health Engine::health(const Instance &instance) {
   const Host host{.picture = monitor_.picture(), .own = own_, .sends_from_anywhere = sends_from_anywhere};
   auto health = judge(instance.plan(), host, trackers_.results(scripts_),
                       {instance.socket_trouble(), orders_.standing().maintenance_of(instance.plan().name)});
-  const bool has_to_look = std::ranges::any_of(health.faults, may_end_silently, &Fault::reason);
-  if (has_to_look && !std::exchange(looks_again_, true)) again_.arm(base::Clock::now() + look_again_after);
+  const bool must_poll = std::ranges::any_of(health.faults, may_end_silently, &Fault::reason);
+  if (must_poll && !std::exchange(looks_again_, true)) again_.arm(base::Clock::now() + fault_poll_interval);
   return health;
 }
 
-/// Returns whether anything is watched otherwise than before.
+/// Returns whether the trackers have changed.
 bool Engine::watch(const TrackerPlan &plan, bool at_start) {
   if (!at_start && plan == plan_.trackers) return false;
   trackers_.watch(plan, at_start);
@@ -279,7 +279,7 @@ void Engine::clear_counters() {
   for (const auto &instance : instances_) instance->clear_counters();
 }
 
-// News.
+// Notifications.
 
 void Engine::note_place(const netlink::Change &change) {
   own_.note(change);

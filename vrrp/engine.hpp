@@ -1,15 +1,14 @@
-/// The VRRP process at work: sockets, timers and netlink around the pure core.
+/// The runtime of the VRRP process: sockets, timers and netlink around the pure core.
 ///
-/// An Engine runs a Plan. What it does is routing: packets to the instance whose
-/// VRID they carry, deadlines to their alarms, news about links, addresses and
-/// scripts to the instances they concern. Facts that changed are gathered for one
-/// turn of the loop and then each instance concerned gets its health once.
+/// An Engine runs a Plan. It dispatches packets to the instance with their VRID, deadlines to their alarms, and changes
+/// of links, addresses and scripts to the instances concerned. Interface changes are collected for one turn of the
+/// loop; then the health of each affected instance is evaluated once.
 ///
 /// reload() applies the difference between two plans: instances that stay keep
 /// their state, timers, sockets and addresses; reload(the same plan) does nothing.
 ///
-/// Thread: the one that runs the io_context. Nothing here blocks, but open(),
-/// which reads the kernel's links and addresses before the loop runs.
+/// Thread: the one that runs the io_context. Only open() blocks: it reads the kernel's links and addresses before the
+/// loop runs.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -64,30 +63,30 @@ class Engine {
   struct Options {
     /// -V: leave addresses where they are at stop, and send no resignation.
     bool keep_addresses_at_stop = false;
-    /// -a: log every address that comes or goes.
+    /// -a: log every address that is added or removed.
     bool log_addresses = false;
-    /// Told by how much a deadline was served too late, beyond a millisecond.
+    /// Called with the lag of each timer that fires more than a millisecond late.
     std::function<void(base::Duration lag)> late = {};
-    /// Of netlink, in bytes; at least as much as we want ourselves.
+    /// The netlink receive buffers in bytes. Values below our defaults are ignored.
     std::uint32_t command_buffer = 0;
     std::uint32_t monitor_buffer = 0;
-    /// Where the host's own settings of interfaces are written down while ours hold; empty: nowhere.
+    /// The file that stores the original values of the interface sysctls that we change; empty for none.
     std::string settings_memory = {};
-    /// Of ProcessEvents::open_socket(), outlives the engine; or none.
+    /// The socket from ProcessEvents::open_socket(), if any. It must outlive the engine.
     base::Fd process_events = {};
-    /// Who is told what happens, besides scripts.
+    /// Receives the FIFO lines and the mails.
     base::Messenger &messenger = base::null_messenger();
-    /// Who looks on from outside.
+    /// Receives the events for D-Bus, SNMP and the event history.
     Observer &observer = null_observer();
-    /// Told how many instances are in which state when that changes.
+    /// Called when the number of instances in each state changes.
     StateCounter::Report report = {};
-    /// Asked once, when all is ready to run, for what a process before has left.
+    /// Called once, when everything is ready to run, for the handover state of a previous process.
     std::function<std::optional<HandoverState>()> inherit = [] { return std::nullopt; };
     /// Called when the plan of a start or a reload is in force.
     std::function<void()> applied = [] {};
-    /// Told of every change of an instance's state; must not come back to the engine.
+    /// Called for every state change of an instance. It must not call back into the engine.
     StateCounter::Follower follower = {};
-    /// What operators have said in an earlier life, and who remembers what they say in this.
+    /// The holds and the maintenance from a previous process, and the callback that stores their changes.
     StandingOrders orders = {};
     std::function<void(const StandingOrders &orders)> keep_orders = [](const StandingOrders &) {};
   };
@@ -100,28 +99,26 @@ class Engine {
 
   void start(Plan plan);
   void reload(Plan plan);
-  /// nullptr if there is none of that name.
+  /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
-  /// Resigns, removes addresses and runs the stop scripts. Under Hold::unless_told a master
-  /// keeps its addresses until another one has them, if neither scripts nor FIFOs hear of
-  /// the stop, for they may rely on a head start. `done` is called when the kernel has
-  /// confirmed and the scripts have ended, or after a second.
+  /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_told a master keeps its VIPs until a peer
+  /// has them, unless scripts or FIFOs are notified of the stop: those may rely on running before the peer's. `done` is
+  /// called when the kernel has confirmed and the scripts have ended; the scripts get a second at most.
   void stop(Hold hold, std::function<void()> done);
-  /// For the process that takes over, which has as long as any peer waits: each master
-  /// sends an advert. From now on nothing may happen here, and the destructor leaves
-  /// everything in the kernel as it is.
+  /// Returns the state for the successor. Each master first sends an advert, which gives the successor a full master
+  /// down interval. The engine must not run afterwards, and its destructor leaves the kernel's state unchanged.
   HandoverState hand_over();
-  /// Everything that runs, for the dumps; `config` is what it runs by.
+  /// Returns the view for the dumps. `config` is the running configuration.
   DumpView view(const IndexedConfig &config) const;
-  /// What the routers were told lately.
+  /// Returns the recent inputs of the routers.
   std::vector<RecordedLife> recorded_lives() const { return inputs_.lives(); }
   void clear_counters();
   /// Announces an instance's addresses once more if it is master; an unknown one is ignored.
   void announce(std::string_view instance);
-  /// What an operator wants (orders.hpp); `unknown` names what is not there, and then nothing is done.
+  /// Operator commands (orders.hpp). unknown() returns a name that does not exist; such a command must not be executed.
   std::optional<std::string> unknown(const Order &order) const { return orders_.unknown(order); }
   void obey(Order order, Orders::Done done) { orders_.obey(std::move(order), std::move(done)); }
-  /// What BFD finds out about a session; may come before start().
+  /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
 
  private:
@@ -182,8 +179,8 @@ class Engine {
   Options options_;
   netlink::Monitor monitor_;
   OwnAddresses own_;
-  /// Before anybody else's: who loses its source address gives its virtual ones up before the
-  /// reconciler puts them back.
+  /// Subscribed first, so that an instance that loses its source address releases its VIPs before the reconciler
+  /// restores them.
   netlink::Subscription first_subscription_;
   netlink::Socket socket_;
   event::Timers timers_;
@@ -206,24 +203,24 @@ class Engine {
   Services services_;
   ScriptMonitor scripts_;
   Trackers trackers_;
-  /// What runs: scripts and trackers, the rest has gone where it belongs.
+  /// The running plan, without the instances and groups, which have been moved out.
   Plan plan_;
   Instances instances_;
   Orders orders_;
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_}};
-  /// Instances since the start.
+  /// The number of instances created since the start.
   unsigned made_ = 0;
   Groups groups_;
   std::vector<std::string> remarks_;
   base::Instant held_back_until_{};
   bool logs_unknown_vrids_ = false;
   InterfaceChanges changes_;
-  /// For what no news tell the end of (may_end_silently).
+  /// Polls the faults that end without a notification (may_end_silently()).
   event::Alarm again_;
   bool looks_again_ = false;
   boost::asio::steady_timer stop_limit_;
   std::function<void()> stopped_;
-  /// Nobody answers for addresses any more.
+  /// The engine is stopping, and no instance waits for a successor any more.
   bool ending_ = false;
   /// When another host last announced one of our VIPs.
   base::Instant announced_at_ = base::Instant::min();

@@ -7,7 +7,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// A successor's advert, which names it in the log, gets this time to be read after its announcement.
+/// After a successor's announcement, wait this long for its advert, which identifies it in the log.
 constexpr auto advert_grace = std::chrono::milliseconds{20};
 /// A router that becomes master announces its VIPs within this time of its first advert.
 constexpr auto announcement_window = std::chrono::milliseconds{250};

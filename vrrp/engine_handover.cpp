@@ -3,8 +3,8 @@
 namespace sempervivum::vrrp {
 namespace {
 
-// Scripts and FIFOs have heard it from the predecessor; who looks on is new.
-void introduce(const Instance &instance, Observer &observer) {
+// The previous process has notified scripts and FIFOs of the state; only the observer is new.
+void report_inherited_state(const Instance &instance, Observer &observer) {
   const auto &router = instance.router();
   if (const auto event = event_of(router.state()))
     observer.note({{Subject::Kind::instance, instance.plan().name}, *event, router.priority()}, &instance);
@@ -30,7 +30,7 @@ HandoverState Engine::hand_over() {
   return handover_state;
 }
 
-/// What the trackers said last.
+/// Restores the last results of the trackers.
 void Engine::recall(const HandoverState &handover_state) {
   scripts_.recall(handover_state.scripts);
   for (const auto &[session, up] : handover_state.sessions) trackers_.recall_bfd(session, up);
@@ -43,7 +43,7 @@ void Engine::take_over(const HandoverState &handover_state, base::Instant now) {
     const auto *before = handover_state.find(instance->plan().name, instance->plan().router.vrid);
     if (before == nullptr) continue;
     instance->resume(*before, now);
-    introduce(*instance, options_.observer);
+    report_inherited_state(*instance, options_.observer);
   }
 }
 

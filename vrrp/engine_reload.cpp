@@ -1,4 +1,4 @@
-// A reload: the difference between the plan that runs and a new one, step by step.
+// Applies the difference between the running plan and a new one.
 
 #include <algorithm>
 #include <utility>
@@ -56,7 +56,8 @@ void Engine::stop_removed(const Instances &before, const PlanDiff &difference, b
   deferred_effects_.finish();
 }
 
-/// Returns those whose plan has changed. All shed first: an address may move from one to another.
+/// Returns the instances whose plan has changed. All release their obsolete resources first, because a VIP may move
+/// from one instance to another.
 std::vector<Instance *> Engine::reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
                                                  base::Instant now) {
   instances_.resize(plan.instances.size());
@@ -72,7 +73,7 @@ std::vector<Instance *> Engine::reconfigure_kept(Instances &before, Plan &plan, 
   return changed;
 }
 
-/// Members of a sync group are started by it.
+/// A sync group starts its own members.
 void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant now) {
   for (const auto at : difference.added) {
     auto &instance = *(instances_[at] = make_instance(std::move(plan.instances[at])));

@@ -1,4 +1,4 @@
-// How the engine ends: masters first, as gently as they may.
+// Stops the engine. Masters keep their VIPs until a successor advertises, where that is allowed.
 #include <algorithm>
 #include <utility>
 
@@ -21,7 +21,7 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   const bool quietly = options_.keep_addresses_at_stop;
   const bool holds =
       !quietly && std::ranges::any_of(instances_, [hold](const auto &one) { return one->may_retire(hold); });
-  // Who holds on to addresses has to see its link go.
+  // A master that keeps its VIPs must notice if its link goes down.
   if (!holds && !options_.log_addresses && !log_.detailed()) monitor_.rest();
   if (quietly)
     leave_all();
@@ -59,8 +59,8 @@ void Engine::await_end() {
   limit_stop();
 }
 
-// Addresses are not left behind because there are many: the kernel's answers are
-// awaited in any case, as long as our parent waits for us.
+// The timeout does not apply to netlink requests, so that no VIP is left behind however many there are. The parent's
+// timeout is the only limit for those.
 void Engine::limit_stop() {
   stop_limit_.expires_after(stop_grace);
   stop_limit_.async_wait([this](const boost::system::error_code &error) {

@@ -15,17 +15,17 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// A healthy peer has stepped down by then.
+/// A healthy peer steps down within this time.
 constexpr std::chrono::seconds time_to_settle{1};
 constexpr std::chrono::seconds first_repeats{10};
 constexpr std::chrono::seconds later_repeats{60};
 constexpr unsigned quick_repeats = 10;
 constexpr std::size_t examined_per_link = 8;
 constexpr std::size_t examined_at_once = 32;
-constexpr std::size_t most_announced = 4096;
-constexpr std::size_t most_announcers = 8;
+constexpr std::size_t max_announced_vips = 4096;
+constexpr std::size_t max_announcers = 8;
 
-/// Whether the former master was heard until the take-over, so that adverts evidently get through.
+/// Returns whether the previous master was heard until the takeover, which proves that adverts arrive.
 bool followed_heard_master(const Instance &instance) {
   return instance.mastered_by() == Why::master_resigned || instance.mastered_by() == Why::preempted;
 }
@@ -76,7 +76,7 @@ void Examiner::note_state(std::string_view instance, State state) {
 }
 
 void Examiner::note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender) {
-  if (announced_.size() < most_announced) announced_[address] = sender;
+  if (announced_.size() < max_announced_vips) announced_[address] = sender;
   look_at(base::Clock::now() + time_to_settle);
 }
 
@@ -110,12 +110,12 @@ void Examiner::take_announcements(base::Instant now) {
       auto &appointment = appointments_[instance->plan().name];
       if (!appointment.due) appointment.due = now;
       appointment.for_takeover = false;
-      if (appointment.announcers.size() < most_announcers) appointment.announcers.insert(found->second.to_string());
+      if (appointment.announcers.size() < max_announcers) appointment.announcers.insert(found->second.to_string());
     }
   }
 }
 
-/// Those that have waited longest come first. The appointments of instances that a reload has removed are dropped.
+/// Chooses the instances that have waited longest, and drops the entries of instances that a reload has removed.
 std::vector<const Instance *> Examiner::choose(base::Instant now) {
   auto before = std::exchange(appointments_, {});
   std::multimap<base::Instant, const Instance *> waiting;
@@ -124,7 +124,7 @@ std::vector<const Instance *> Examiner::choose(base::Instant now) {
     auto known = before.extract(name);
     if (known.empty() && instance->findings().empty()) continue;
     if (!known.empty() && known.mapped().for_takeover && followed_heard_master(*instance)) continue;
-    // An instance with findings and no appointment has been renamed by a reload.
+    // An instance with findings and no entry has been renamed by a reload.
     auto &appointment = known.empty() ? appointments_[name] : appointments_.insert(std::move(known)).position->second;
     if (!appointment.due) appointment.due = now;
     if (*appointment.due <= now) waiting.emplace(*appointment.due, instance.get());
@@ -160,12 +160,12 @@ void Examiner::finish() {
   round->thread.join();
   if (stopped_) return;
   if (!round->failure.empty() && !std::exchange(has_complained_, true))
-    site_.log.warning("A second master whose adverts are filtered cannot be noticed: {}", round->failure);
+    site_.log.warning("Cannot check for a split brain caused by filtered adverts: {}", round->failure);
   for (const auto &instance : site_.instances) {
     const auto &name = instance->plan().name;
     const auto known = appointments_.find(name);
     if (known == appointments_.end() || known->second.due) continue;
-    // After a reload that has changed the instance it is examined again.
+    // An instance that a reload has changed meanwhile is examined again.
     const auto is_current = [&](const ExaminedInstance &one) { return one.plan == instance->plan(); };
     if (std::ranges::any_of(round->instances, is_current)) conclude(*instance, std::move(round->findings[name]));
   }
@@ -179,7 +179,7 @@ void Examiner::conclude(Instance &instance, std::vector<DoctorFinding> findings)
     return one.split_brain.empty() && one.kind != FindingKind::address_in_use;
   });
   for (auto &finding : findings)
-    // Some virtual networks answer ARP in a host's place, but they do not announce.
+    // Some virtual networks answer ARP on behalf of a host, but they send no GARP.
     if (finding.kind == FindingKind::address_in_use) finding.is_error = appointment.announcers.contains(finding.other);
   appointment.due = base::Clock::now() + (++appointment.repeats < quick_repeats ? first_repeats : later_repeats);
   if (findings.empty()) appointments_.erase(instance.plan().name);

@@ -1,4 +1,4 @@
-/// Has the doctor examine masters unasked, to notice a split brain in which no advert reaches our sockets.
+/// Runs the doctor on masters automatically, to detect a split brain in which no advert reaches our sockets.
 ///
 /// A master is examined a second after it has taken over without hearing its predecessor, a second after another host
 /// has announced one of its VIPs, and again while it has a finding. Findings are only reported: no state, priority or
@@ -28,7 +28,7 @@ namespace sempervivum::vrrp {
 
 class Examiner {
  public:
-  /// All of it outlives the Examiner.
+  /// All members must outlive the Examiner.
   struct Site {
     boost::asio::io_context &io;
     base::Log log;
@@ -43,14 +43,14 @@ class Examiner {
 
   void note_state(std::string_view instance, State state);
   void note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender);
-  /// Cancels what runs, and begins nothing more.
+  /// Cancels the running examination, and starts no further one.
   void stop();
 
  private:
   struct Appointment {
-    /// Nothing while the instance is being examined.
+    /// Empty while the instance is being examined.
     std::optional<base::Instant> due{};
-    /// Only a take-over has called for it.
+    /// A takeover is the only reason for the examination.
     bool for_takeover = false;
     /// Examinations in a row that had a finding.
     unsigned repeats = 0;
@@ -71,7 +71,7 @@ class Examiner {
   boost::asio::steady_timer timer_;
   std::optional<base::Instant> armed_for_;
   std::map<std::string, Appointment, std::less<>> appointments_;
-  /// Matched with instances in one pass at the next look.
+  /// The VIPs that other hosts have announced. The next look() matches them with the instances in one pass.
   std::map<base::IpAddress, base::HardwareAddress> announced_;
   std::unique_ptr<Round> round_;
   bool has_complained_ = false;

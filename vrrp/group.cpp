@@ -25,7 +25,7 @@ Group::Group(GroupPlan plan, std::vector<InstanceDriver *> members, const Servic
 
 Group::~Group() { services_.deferred_effects.forget(*this); }
 
-/// Its own notifications, and what its members follow it to.
+/// Sends the group's own notifications, and logs the state to which its members are synchronised.
 void Group::execute(const Effect &effect, base::Priority) {
   if (const auto *notify = std::get_if<Notify>(&effect))
     services_.notifier.tell(notice(notify->event), plan().notify);
@@ -49,7 +49,7 @@ void Groups::arrange(std::vector<GroupPlan> plans, Instances instances, base::In
       if (member->group() == nullptr) member->go_alone(now);
 }
 
-/// The running group of exactly these, or null.
+/// Returns the running group with exactly these members, or null.
 GroupDriver *Groups::of_members(const std::vector<InstanceDriver *> &members) {
   auto *group = members.front()->group();
   return group != nullptr && group->members() == members ? group : nullptr;
@@ -73,7 +73,7 @@ void Groups::take_out(Instance &instance) {
   for (auto &past : past_) std::erase(past.members, &instance);
 }
 
-/// A new group, or another name for one that goes on.
+/// Creates a group, or updates the plan of the running group with the same members.
 void Groups::form(GroupPlan plan, Instances instances, base::Instant now) {
   auto members = members_of(plan, instances);
   if (auto *running = of_members(members)) return running->rename(std::move(plan));

@@ -23,19 +23,19 @@ namespace sempervivum::vrrp {
 
 class Group final : public GroupDriver, private DeferredEffects::Executor {
  public:
-  /// What it needs beside its members; outlives it.
+  /// The dependencies of a group, which must outlive it.
   struct Services {
     base::Log log;
     Notifier &notifier;
     DeferredEffects &deferred_effects;
   };
-  /// `before`: what the group of that name, or of these members, was until a reload.
+  /// `before` is the state of the group of that name, or of these members, before a reload.
   Group(GroupPlan plan, std::vector<InstanceDriver *> members, const Services &services, State before);
   Group(const Group &) = delete;
   Group &operator=(const Group &) = delete;
   ~Group() override;
 
-  /// Ends without a word to the peers (option -V): runs only the group's stop script.
+  /// Stops without resigning (option -V), and only notifies of the group's stop.
   void leave() { carry_out(Notify{Event::stop}); }
   void repeat_state();
 
@@ -47,12 +47,11 @@ class Group final : public GroupDriver, private DeferredEffects::Executor {
   Services services_;
 };
 
-/// The sync groups of the process, and what a reload makes of them.
+/// The sync groups of the process, and their changes at a reload.
 ///
-/// A group whose members stay the same, in the same order, goes on, under another
-/// name if need be. Any other change makes a new group of the members as they are
-/// (sync_group.hpp says how they come together); one of the same name knows the old
-/// one's state. Members that are in no group any more go on alone.
+/// A group with the same members in the same order keeps running, even if it is renamed. Any other change creates a new
+/// group from the members in their current states (see sync_group.hpp); it inherits the state of an old group of the
+/// same name. Members that are no longer in a group continue alone.
 ///
 /// Thread: the protocol thread only.
 class Groups {
@@ -61,14 +60,14 @@ class Groups {
 
   explicit Groups(const Group::Services &services) : services_{services} {}
 
-  /// Makes the groups what `plans` says, whose indices are those of `instances`;
-  /// newcomers must be ready (Instance::get_ready), and are started with their group.
+  /// Creates, keeps and dissolves groups to match `plans`, whose indexes refer to `instances`. New instances must be
+  /// ready (Instance::get_ready()), and are started with their group.
   void arrange(std::vector<GroupPlan> plans, Instances instances, base::Instant now);
-  /// Before the first arrange(): what groups of these names were in another process.
+  /// Restores the states of groups after a handover. Call it before the first arrange().
   void recall(const std::map<std::string, State> &states);
-  /// Before a reload deletes it: its group ends, and what is left of it awaits arrange().
+  /// Dissolves the group of an instance that a reload deletes. The next arrange() handles the other members.
   void take_out(Instance &instance);
-  /// To the FIFOs, of groups that have not changed in a reload.
+  /// Writes the state of each group to the FIFOs again after a reload.
   void repeat_states();
   const std::vector<std::unique_ptr<Group>> &all() const { return groups_; }
 
@@ -85,7 +84,7 @@ class Groups {
 
   Group::Services services_;
   std::vector<std::unique_ptr<Group>> groups_;
-  /// Dissolved since the last arrange().
+  /// The groups dissolved since the last arrange().
   std::vector<Past> past_;
 };
 

@@ -41,11 +41,11 @@ void Instance::get_ready(const Health &health, base::Instant now) {
   InstanceDriver::get_ready(health, now);
 }
 
-// A member of a group has its health told to its group.
+// For a member of a sync group, the group applies the health afterwards.
 void Instance::resume(const HandoverState::Instance &before, base::Instant now) {
   port_.resume(before.sequence);
   InstanceDriver::resume(before.memory, now);
-  // Its record begins with what it is now.
+  // The input record restarts from the resumed state.
   recorded_ = {};
   if (router().state() != State::master) return;
   claim_.hold(plan().resources(), plan().name);
@@ -101,20 +101,20 @@ void Instance::on_timer(Timer timer, base::Instant now) {
 
 void Instance::hear(const HeardAdvert &advert, base::Instant now) { InstanceDriver::hear(advert, now); }
 
-// For who asks later why.
+// Records the input for reports.
 
 void Instance::note_input(const Router &router, const RouterInput &input) {
   services_.inputs.note(plan().name, recorded_, router, input, counters_.adverts_received + counters_.adverts_sent);
 }
 
 void Instance::note_decision(const Explain &decision, base::Instant at) {
-  // Against a rival that goes on it is the same with every advert.
+  // A second master that keeps advertising causes the same decision with every advert.
   if (last_decision_ != decision) services_.observer.note(plan().name, decision, at);
 }
 
 void Instance::note_faults(const FaultSet &faults) {
   if (!faults.empty()) services_.log.info("({}) fault: {}", plan().name, describe(faults));
-  const auto text = faults.empty() ? std::string{"no fault any more"} : describe(faults);
+  const auto text = faults.empty() ? std::string{"fault cleared"} : describe(faults);
   services_.observer.note({Remark::Kind::fault, plan().name, text});
 }
 
@@ -122,13 +122,13 @@ void Instance::announce_once() {
   if (router().state() == State::master) announce(1);
 }
 
-/// Names the option for a master that meets another one soon after its start or the end of a fault.
+/// Suggests --await-link to a master that hears another one soon after its start or the end of a fault.
 void Instance::suggest_await_link() {
   if (!plan().router.nopreempt || plan().await_link != AwaitLink::off) return;
   if (std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::longest_wait < base::Clock::now()) return;
   services_.log.info(
-      "({}) became master beside another one in spite of nopreempt: if the switch port of {} forwards "
-      "late, the option --await-link prevents that",
+      "({}) became a second master despite nopreempt: if the switch port of {} starts forwarding late, use the option "
+      "--await-link",
       plan().name, plan().base_interface.view());
 }
 
@@ -175,7 +175,7 @@ void Instance::perform(const RemoveAddresses &, base::Priority) {
 
 void Instance::perform(const Announce &effect, base::Priority) { announce(effect.rounds); }
 
-/// Nobody is told of an address that is still to be set.
+/// The announcements wait until the kernel has set the VIPs.
 void Instance::announce(unsigned rounds) {
   if (router().makes_room()) return;
   claim_.when_carried_out([this, rounds] {
@@ -189,7 +189,7 @@ void Instance::announce_source() {
   burst_ = services_.pacer.announce(source_announcement(plan(), port_.source(), services_.monitor.picture()), 1);
 }
 
-/// From now on, if it is wanted.
+/// Restarts the periodic extra announcements, if they are configured.
 void Instance::announce_extra() {
   extra_.reset();
   if (plan().extra.interfaces.empty() || router().makes_room()) return;
@@ -229,7 +229,7 @@ void Instance::count(const Explain &decision) {
   if (incidents_) incidents_->findings.clear();
 }
 
-/// Of its addresses nothing more is announced; others are about to do so.
+/// Stops announcing the VIPs, because the successor is about to announce them.
 void Instance::on_resigning() {
   burst_ = {};
   extra_.reset();

@@ -1,8 +1,8 @@
 /// One running vrrp_instance: the InstanceDriver (driver/instance_driver.hpp) connected to the host.
 ///
-/// An Instance passes packets and deadlines to the driver and carries out the effects: adverts and timers at
-/// once, then, in the order they come (deferred_effects.hpp), addresses to netlink, announcements, log lines and
-/// notify scripts. It decides nothing itself.
+/// An Instance passes packets and deadlines to the driver, and decides nothing itself. It sends adverts and sets timers
+/// at once, and defers the other effects (deferred_effects.hpp): VIP changes, announcements, log lines and notify
+/// scripts.
 ///
 /// Thread: the protocol thread only. Allocates nothing per packet.
 #pragma once
@@ -40,7 +40,7 @@
 
 namespace sempervivum::vrrp {
 
-/// What all instances share; outlives them.
+/// The dependencies that all instances share. They must outlive the instances.
 struct Services {
   base::Log log;
   event::Timers &timers;
@@ -55,11 +55,11 @@ struct Services {
   InputRecord &inputs;
   StateCounter &state_counter;
   const std::function<void(base::Duration lag)> &late;
-  /// Called when a master has ended.
+  /// Called when a master has stopped.
   const std::function<void()> &ended;
   /// Called after every decision, and after an advert that differs from the one before.
   const std::function<void()> &decided;
-  /// For the effects of one input; all take turns with it.
+  /// The shared buffer for the effects of one input.
   Effects &effects;
 };
 
@@ -68,7 +68,7 @@ class Instance final : public InstanceDriver,
                        private AdvertPort::Listener,
                        private RouterObserver {
  public:
-  /// `services` outlives it.
+  /// `services` must outlive the instance.
   Instance(InstancePlan plan, const Services &services);
   Instance(const Instance &) = delete;
   Instance &operator=(const Instance &) = delete;
@@ -76,58 +76,56 @@ class Instance final : public InstanceDriver,
 
   const Counters &counters() const { return counters_; }
   void clear_counters() { counters_ = {}; }
-  /// Of its adverts.
+  /// Returns the source address of its adverts.
   const base::IpAddress &source() const { return port_.source(); }
-  /// Of its socket; -1 without one.
+  /// Returns the descriptor of its socket, or -1 if it has none.
   int descriptor() const { return port_.descriptor(); }
-  /// When the state changed last, in seconds since 1970; 0: never.
+  /// Returns the time of the last state change in seconds since 1970; 0 if there was none.
   double last_transition() const { return last_transition_; }
-  /// Why it became master last (master_resigned: it did not have to wait long);
-  /// nothing: it never did.
+  /// Returns the reason of its last takeover, if any. Why::master_resigned stands for a takeover after a resignation.
   std::optional<Why> mastered_by() const { return mastered_by_; }
-  /// What made it what it is: the last decision but remarks about priorities and near failovers.
+  /// Returns the last decision other than a priority change or a near failover.
   const std::optional<Explain> &last_decision() const { return last_decision_; }
-  /// Other routers with its VRID, whether what they say is used or not.
+  /// Returns the other routers with its VRID, including those whose adverts are rejected.
   const HeardRouters &heard() const { return port_.heard(); }
-  /// As master: when an advert of another master came last.
+  /// Returns when, as master, it last received an advert of another master.
   std::optional<base::Instant> second_master_at() const {
     return incidents_ ? incidents_->rivals.last_heard() : std::nullopt;
   }
-  /// As backup: when it had nearly taken over.
+  /// Returns when, as backup, it last nearly took over.
   std::optional<base::Instant> near_failover_at() const {
     return incidents_ ? incidents_->near_failover_at : std::nullopt;
   }
-  /// As master: what the last examination has found (examiner.hpp).
+  /// Returns the findings of the last examination of this master (examiner.hpp).
   std::span<const DoctorFinding> findings() const {
     return incidents_ ? std::span<const DoctorFinding>{incidents_->findings} : std::span<const DoctorFinding>{};
   }
-  /// Logs and counts those that are new.
+  /// Stores the findings, and logs and counts the new ones.
   void note_findings(std::vector<DoctorFinding> findings);
-  /// What the kernel refuses, in its words: addresses, routes, rules, adverts.
+  /// Returns the kernel's current errors for its addresses, routes, rules and adverts.
   std::vector<std::string> refusals() const;
 
-  /// Sets what start() needs; a member of a group is then started by its group.
+  /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void get_ready(const Health &health, base::Instant now);
-  /// Instead of start(): goes on as the same instance did in another process.
+  /// Replaces start() after a handover: continues from the state in the previous process.
   void resume(const HandoverState::Instance &before, base::Instant now);
   HandoverState::Instance remembered() const;
-  /// As master: one advert out of turn, from which the peers' patience begins anew.
+  /// Master only: sends an advert now, to restart the backups' master down timers.
   void reassure();
-  /// As backup: sends one advert, which the master answers with announcements.
+  /// Backup only: sends one advert, which the master answers with announcements.
   void prompt_master() { carry_out(SendAdvert{router().priority()}); }
-  /// As master: sets again what went with an interface that has been replaced.
+  /// Master only: restores the resources that were lost when an interface was replaced.
   void complete();
-  /// See AdvertPort::take_place.
+  /// Binds the instance to its interface and source address; see AdvertPort.
   void take_place(const Place &place);
-  /// See AdvertPort::trouble.
+  /// Returns why the instance has no socket; empty if it has one, or has no interface.
   std::string socket_trouble() const { return port_.trouble(); }
-  /// Ends without a word to the peers and leaves the addresses (option -V); only
-  /// the stop scripts are run.
+  /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
   void leave() { carry_out(Notify{Event::stop}); }
-  /// Gives up what it will not have under `fresh`. All instances do so before any of
-  /// them is reconfigured: what one gives up another may get.
+  /// Releases the resources that `fresh` does not have. All instances do this before any is reconfigured, because a
+  /// resource may move to another instance.
   void shed(const InstancePlan &fresh);
-  /// Somebody asked for it; only a master has something to announce.
+  /// Announces the VIPs once on request. Ignored unless it is master.
   void announce_once();
   /// Writes the state to the FIFOs once more.
   void repeat_state();
@@ -164,7 +162,7 @@ class Instance final : public InstanceDriver,
   void announce_extra();
   void announce_source();
   void answer_itself(bool answers);
-  // The priority is what it was when the effect was asked for.
+  // The priority is that at the time when the effect was queued.
   void perform(const SendAdvert &effect, base::Priority priority);
   void perform(const SetTimer &effect, base::Priority priority);
   void perform(const CancelTimer &effect, base::Priority priority);
@@ -180,7 +178,7 @@ class Instance final : public InstanceDriver,
   Claim claim_;
   Pacer::Burst burst_;
   InputRecord::Place recorded_;
-  /// Those that have been armed before.
+  /// Each alarm is created when it is first armed.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;
   Counters counters_;
   base::Rare<Incidents> incidents_;
@@ -190,7 +188,7 @@ class Instance final : public InstanceDriver,
   base::Instant joined_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
-  /// Whether its virtual MAC may speak to its own kernel.
+  /// Whether accept_local is set on its VMAC interface.
   bool answers_itself_ = true;
   AdvertPort port_;
 };

@@ -1,4 +1,4 @@
-// What an instance reports about other masters.
+// Detects and reports a second master (split brain).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -44,7 +44,7 @@ void Instance::note_findings(std::vector<DoctorFinding> findings) {
   if (findings.empty() && !incidents_) return;
   const auto before = std::exchange(incidents_.made().findings, findings);
   for (const auto &finding : findings) {
-    // health remembers a second master for an hour, so it needs the time of each sighting.
+    // The health check reports a second master for an hour, so it needs the time of each detection.
     if (finding.is_error) incidents_->rivals.appears(base::Clock::now(), {});
     const auto known = std::ranges::find_if(
         before, [&](const DoctorFinding &one) { return one.kind == finding.kind && one.other == finding.other; });

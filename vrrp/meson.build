@@ -1,5 +1,5 @@
 # VRRP: the pure core (codec, router, tracking) and the drivers around it.
-# The core is a library of its own that sees neither Asio, netlink nor parser,
+# The core is a separate library that does not depend on Asio, netlink or the parser,
 # so that the fuzzers link nothing else.
 vrrp_core_lib = static_library('vrrp_core',
   'protocol/advert.cpp',
@@ -34,7 +34,7 @@ vrrp_core_dep = declare_dependency(
   include_directories: include_roots['vrrp'],
   dependencies: [base_dep])
 
-# What needs libcrypto, and nothing else does.
+# Authentication is a separate library because only it needs libcrypto.
 libcrypto = dependency('libcrypto', version: '>=3.0', include_type: 'system')
 vrrp_auth_lib = static_library('vrrp_auth',
   'auth/auth_ah.cpp',

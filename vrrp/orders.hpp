@@ -1,5 +1,5 @@
-/// Runs the OrderExecutor (driver/order_executor.hpp) on the event loop: gives it the clocks, a timer, and a
-/// poll after the routers' decisions.
+/// Runs the OrderExecutor (driver/order_executor.hpp) on the event loop: supplies its clocks and its timer, and polls
+/// it after the routers' decisions.
 ///
 /// Thread: the protocol thread only.
 #pragma once

@@ -1,4 +1,4 @@
-/// What a reload would do to virtual routers, and which scripts it would run. Pure.
+/// Computes how a reload would change the instances, and which scripts it would run. Pure.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +13,10 @@ namespace sempervivum::vrrp {
 struct InstanceChange {
   enum class Kind : std::uint8_t { added, removed, changed };
   Kind kind = Kind::changed;
-  /// What it is called now, and after the reload; null: it is not there.
+  /// The instance before and after the reload; null where it does not exist.
   const InstancePlan *before = nullptr;
   const InstancePlan *after = nullptr;
-  /// "10.0.0.102/24", advertised or not.
+  /// VIPs such as "10.0.0.102/24", including excluded ones.
   std::vector<std::string> new_addresses = {};
   std::vector<std::string> lost_addresses = {};
   /// Paths, without arguments.
@@ -29,7 +29,7 @@ struct InstanceChange {
   std::vector<std::string> lost_peers = {};
 };
 
-/// Instances that are alike in both are not mentioned. Both plans must outlive the changes.
+/// Unchanged instances are omitted. Both plans must outlive the result.
 std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after);
 
 }  // namespace sempervivum::vrrp

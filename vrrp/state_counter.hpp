@@ -1,8 +1,7 @@
-/// How many instances are in which state, for whoever shows one line about us.
+/// Counts the instances in each state, for a one-line status.
 ///
-/// Changes of one turn of the loop are reported together: a take-over of a thousand
-/// instances is one line. An instance that has not started or has stopped does not count.
-/// Whoever follows single instances is told of each change as it happens.
+/// The changes of one turn of the loop are reported together, so a takeover of a thousand instances is one line. An
+/// instance that has not started or has stopped is not counted. The `Follower` is called at once for each change.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -18,10 +17,10 @@
 
 namespace sempervivum::vrrp {
 
-/// By State.
+/// Indexed by State.
 using StateCounts = std::array<unsigned, state_count>;
 
-/// "1 MASTER, 2 BACKUP"; "no instance" if there is none.
+/// Returns a text such as "1 MASTER, 2 BACKUP", or "no instance".
 std::string to_words(const StateCounts &counts);
 
 class StateCounter {
@@ -29,7 +28,7 @@ class StateCounter {
   using Report = std::function<void(const std::string &line)>;
   using Follower = std::function<void(std::string_view instance, State state)>;
 
-  /// Without a report nothing is ever posted.
+  /// If `report` is empty, nothing is posted to the loop.
   StateCounter(boost::asio::io_context &io, Report report, Follower follower = {});
   StateCounter(const StateCounter &) = delete;
   StateCounter &operator=(const StateCounter &) = delete;
