@@ -1,16 +1,16 @@
-/// What each command of keepalivedctl does. All return the exit status.
+/// The commands of keepalivedctl. All return the exit status.
 #pragma once
 
 #include "daemon/ctl/commands.hpp"
 
 namespace sempervivum::ctl {
 
-/// Reports an argument that names nothing, and returns `status`.
+/// Reports that no instance, sync group or VIP has this name, and returns `status`.
 int unknown_name(int status, std::string_view name);
 
 int show(const Invocation &invocation);
 int health(const Invocation &invocation);
-/// The same for several machines together.
+/// `show` and `health` with --hosts.
 int show_hosts(const Invocation &invocation);
 int health_of_hosts(const Invocation &invocation);
 int master(const Invocation &invocation);

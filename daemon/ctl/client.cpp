@@ -26,27 +26,27 @@ namespace {
 namespace http = boost::beast::http;
 using boost::asio::local::stream_protocol;
 
-/// What the daemon says to a client that is above its limit of connections.
+/// The daemon's reply to a client that exceeds the connection limit.
 Reply too_busy() { return {Reply::Kind::answered, 503, "too many open connections\n"}; }
 
-/// Nothing: it is connected. It does not wait for room in the backlog, which a daemon that hangs never makes.
-std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_protocol::endpoint &place) {
+/// Returns nothing on success. It does not wait while the backlog is full, because a hung daemon never empties it.
+std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_protocol::endpoint &address) {
   socket.open();
   socket.native_non_blocking(true);
-  if (connect(socket.native_handle(), place.data(), static_cast<socklen_t>(place.size())) == 0) return std::nullopt;
+  if (connect(socket.native_handle(), address.data(), static_cast<socklen_t>(address.size())) == 0) return std::nullopt;
   if (errno == EAGAIN) return Reply{Reply::Kind::silent};
   return Reply{errno == EACCES || errno == EPERM ? Reply::Kind::forbidden : Reply::Kind::nobody};
 }
 
-/// Who has called listen(2).
-pid_t daemon_of(stream_protocol::socket &socket) {
-  ucred facts{};
-  socklen_t size = sizeof facts;
-  getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &facts, &size);
-  return facts.pid;
+/// Returns the pid of the process that called listen(2).
+pid_t listener_pid(stream_protocol::socket &socket) {
+  ucred credentials{};
+  socklen_t size = sizeof credentials;
+  getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &credentials, &size);
+  return credentials.pid;
 }
 
-/// JSON and metrics pass unchanged, because their own escaping has removed all that a terminal would act on.
+/// JSON and metrics pass unchanged, because their own escaping has already removed all control characters.
 void write_lines(std::FILE *stream, std::string_view text) {
   for (auto end = text.find('\n'); !text.empty(); end = text.find('\n')) {
     const auto line = base::for_terminal(text.substr(0, end));
@@ -57,15 +57,15 @@ void write_lines(std::FILE *stream, std::string_view text) {
   }
 }
 
-/// 404 is also what a daemon says that knows no such order at all.
-int refused(const Reply &reply) {
+/// Reports a rejected command. A daemon that does not know the command also replies with 404.
+int report_rejection(const Reply &reply) {
   if (reply.status == 404 && reply.body == "there is no such order\n")
-    return give_up(exit_no_answer, "the keepalived that runs is an older one, which cannot do that: restart it");
+    return give_up(exit_no_answer, "the running keepalived is an older one without this command: restart it");
   if (reply.status == 400 || reply.status == 404) return give_up(exit_usage, reply.body);
   return give_up(reply.status == 503 ? exit_no_answer : exit_no, reply.body);
 }
 
-/// The error is a reply as well, of a daemon that has not seen the question because it has no room for it.
+/// Returns the reply as an error if the request can be retried: the daemon had no free connection and has not read it.
 base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant end) {
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
@@ -73,7 +73,7 @@ base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant en
     if (failed->kind == Reply::Kind::silent) return base::unexpected(std::move(*failed));
     return std::move(*failed);
   }
-  if (question.daemon != 0 && daemon_of(socket) != question.daemon) return Reply{Reply::Kind::stranger};
+  if (question.daemon != 0 && listener_pid(socket) != question.daemon) return Reply{Reply::Kind::stranger};
 
   http::request<http::string_body> request{http::string_to_verb(question.method), question.target, 11, question.body};
   request.set(http::field::host, "keepalived");
@@ -83,7 +83,7 @@ base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant en
   parser.body_limit(std::numeric_limits<std::uint32_t>::max());
   Reply reply{Reply::Kind::silent};
   http::async_write(socket, request, [&](const boost::system::error_code &, std::size_t) {
-    // Who is turned away at once may not have been able to ask, and gets an answer all the same.
+    // Read even if the write failed: a daemon that rejects the connection replies without reading the request.
     http::async_read(socket, buffer, parser, [&](const boost::system::error_code &failed, std::size_t) {
       if (!failed) reply = {Reply::Kind::answered, parser.get().result_int(), std::move(parser.get().body())};
     });
@@ -96,9 +96,9 @@ base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant en
 }  // namespace
 
 Reply ask(const Question &question) {
-  // The longest path that fits, and the zero behind it.
+  // The path and its terminating zero must fit.
   if (question.socket.size() >= sizeof(sockaddr_un{}.sun_path)) return {};
-  // The pauses differ between processes, so that clients that came together do not return together.
+  // The pause depends on the pid, so that concurrent clients do not retry at the same time.
   const std::chrono::milliseconds pause{10 + getpid() % 20};
   const auto end = base::Clock::now() + question.limit;
   auto reply = ask_once(question, end);
@@ -126,17 +126,19 @@ int give_up(int status, std::string_view why) {
 }
 
 std::string absence(const Reply &reply, const std::string &socket) {
-  if (reply.kind == Reply::Kind::forbidden) return fmt::format("{} is not for this user", socket);
+  if (reply.kind == Reply::Kind::forbidden)
+    return fmt::format("permission denied: this user may not connect to {}", socket);
   const auto process = daemon_behind(socket);
   if (reply.kind == Reply::Kind::silent || reply.kind == Reply::Kind::hung)
     return fmt::format("keepalived{} does not answer", process == 0 ? "" : fmt::format(" ({})", process));
   if (process == 0) {
     const auto others = running_daemons();
     if (others.empty()) return std::string{not_running};
-    return fmt::format("no keepalived listens at {}; choose one of those that run:{}", socket, daemon_list(others));
+    return fmt::format("no keepalived listens at {}; choose one of the running daemons:{}", socket,
+                       daemon_list(others));
   }
   return fmt::format(
-      "the keepalived that runs ({}) has no socket {}: it is an older one or Debian's, or was told to have none",
+      "the running keepalived ({}) has no socket {}: it is an older one or Debian's, or the socket is disabled",
       process, socket);
 }
 
@@ -146,7 +148,7 @@ std::optional<pid_t> service_pid() {
 }
 
 int unheard(const Reply &reply, const std::string &socket) {
-  if (reply.kind == Reply::Kind::forbidden) return give_up(exit_no, "only root gives keepalived orders");
+  if (reply.kind == Reply::Kind::forbidden) return give_up(exit_no, "permission denied: this command requires root");
   return give_up(exit_no_answer, absence(reply, socket));
 }
 
@@ -158,7 +160,7 @@ base::Expected<boost::json::object, int> give(const Order &order, const Invocati
                                     .limit = order.limit,
                                     .body = boost::json::serialize(order.body)});
   if (reply.kind != Reply::Kind::answered) return base::unexpected(unheard(reply, socket));
-  if (reply.status != 200) return base::unexpected(refused(reply));
+  if (reply.status != 200) return base::unexpected(report_rejection(reply));
   return as_object(read_json(reply.body));
 }
 

@@ -1,4 +1,4 @@
-/// Questions and orders to the daemon that runs here, over its sockets; and why there is no answer.
+/// Sends queries and commands to the local daemon over its sockets, and explains why there is no reply.
 #pragma once
 
 #include <sys/types.h>
@@ -19,56 +19,56 @@ struct Question {
   std::string socket;
   std::string target;
   std::string method = "GET";
-  /// From the connection to the whole answer.
+  /// The timeout, from connecting to the end of the reply.
   base::Duration limit = std::chrono::seconds{2};
-  /// The daemon it must be, by its parent's pid; 0: any.
+  /// The pid that the daemon's parent process must have; 0 accepts any daemon.
   pid_t daemon = 0;
-  /// JSON, for a POST.
+  /// The JSON body of a POST.
   std::string body = {};
 };
 
 struct Reply {
   enum class Kind : unsigned char {
     answered,
-    /// There is no socket, or nobody listens at it.
+    /// The socket does not exist, or no process listens on it.
     nobody,
     forbidden,
-    /// Another daemon's.
+    /// The socket belongs to another daemon than the requested one.
     stranger,
-    /// It took longer than the limit, or ended in the middle.
+    /// The request timed out, or the reply was truncated.
     silent,
-    /// It gave no sign of life, so the command was not sent.
+    /// The daemon did not reply to the liveness probe, so the command was not sent.
     hung,
   };
   Kind kind = Kind::nobody;
-  /// As HTTP has it, and the body that came with it.
+  /// The HTTP status and body.
   unsigned status = 0;
   std::string body = {};
 };
 
-/// Asks again while the daemon has too many connections, until the limit is over.
+/// Sends a request. While the daemon has too many connections, it retries until the timeout.
 Reply ask(const Question &question);
 
-/// For a command whose answer may take minutes: finds out first whether the daemon answers at all. The reply is
-/// `silent` only if it did so, and then never told the result; a daemon that hangs makes it `hung`.
+/// Sends a command whose reply may take minutes, after probing that the daemon replies at all. The result is `hung` if
+/// the probe times out, and `silent` if the command was sent but no result arrived.
 Reply ask_patiently(const Question &question, base::Duration sign_of_life = std::chrono::seconds{3});
 
 /// All output passes through these functions, which escape control characters. JSON is printed on one line.
 void print(std::string_view text);
 void print_json(const boost::json::value &value);
-/// On standard error.
+/// Prints to standard error.
 void complain(std::string_view text);
-/// Says why on standard error, and returns the exit status.
+/// Prints the reason to standard error and returns `status`.
 int give_up(int status, std::string_view why);
 
 inline constexpr std::string_view not_running = "keepalived is not running";
-/// Why nobody has answered at a socket.
+/// Explains why no daemon replied on a socket.
 std::string absence(const Reply &reply, const std::string &socket);
 
 /// MAINPID, which systemd and the init script set for a reload; 0 if it is empty, nothing if it is not set.
 std::optional<pid_t> service_pid();
 
-/// An order over control.sock, and what to say if it is not carried out.
+/// A command for control.sock.
 struct Order {
   /// "/v1/server"
   std::string path;
@@ -76,10 +76,10 @@ struct Order {
   base::Duration limit = std::chrono::seconds{5};
 };
 
-/// Says why an order was not heard; the status to leave with.
+/// Prints why a command did not reach the daemon, and returns the exit status.
 int unheard(const Reply &reply, const std::string &socket);
 
-/// The daemon's answer; or the status to leave with, once standard error has the reason.
+/// Sends a command and returns the reply. On failure it prints the reason and returns the exit status.
 base::Expected<boost::json::object, int> give(const Order &order, const Invocation &invocation);
 
 }  // namespace sempervivum::ctl

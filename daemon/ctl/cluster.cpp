@@ -53,10 +53,10 @@ bool hangs(const daemon::StatusPage &page) {
   return std::ranges::any_of(page.processes, [](const auto &process) { return process.silent_for.has_value(); });
 }
 
-/// What a node has to do with an address.
+/// One node's view of a VIP.
 struct View {
   const NodeAnswer *node = nullptr;
-  /// Null: it has not this address, or has not answered.
+  /// Null if the node does not have the VIP or has not replied.
   const vrrp::InstanceStatus *instance = nullptr;
 
   /// A node whose processes hang has a page without instances.
@@ -79,25 +79,25 @@ struct Address {
 };
 
 std::vector<Address> collect(const std::vector<NodeAnswer> &nodes) {
-  Views nobody;
-  for (const auto &node : nodes) nobody.push_back({&node});
+  Views empty_views;
+  for (const auto &node : nodes) empty_views.push_back({&node});
   std::vector<Address> all;
-  std::map<AddressKey, std::size_t> places;
+  std::map<AddressKey, std::size_t> indexes;
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     if (!nodes[node].page) continue;
     for (const auto &instance : nodes[node].page->instances) {
       for (const auto &vip : instance.addresses) {
-        const auto [place, fresh] = places.try_emplace(key_of(vip.address.ip, instance.vrid), all.size());
-        if (fresh) all.push_back({vip.address.to_string(), nobody});
-        all[place->second].views[node].instance = &instance;
+        const auto [entry, is_new] = indexes.try_emplace(key_of(vip.address.ip, instance.vrid), all.size());
+        if (is_new) all.push_back({vip.address.to_string(), empty_views});
+        all[entry->second].views[node].instance = &instance;
       }
     }
   }
   return all;
 }
 
-/// Why `one` does not give way to `other`. Empty if that is not known, as for a page made of keepalived's dump.
-std::string deafness(const View &one, const View &other, double split_for) {
+/// Returns why `one` does not yield to `other`. It is empty if unknown, as for a page made from keepalived's dump.
+std::string why_not_yielding(const View &one, const View &other, double split_for) {
   if (!one.instance->source || !other.instance->source) return {};
   for (const auto &router : one.instance->heard) {
     if (router.address != *other.instance->source) continue;
@@ -123,27 +123,28 @@ std::string different_vrids(const Views &views) {
   return fmt::format("virtual_router_id is {}", fmt::join(parts, ", "));
 }
 
-/// For how long there has been more than one: since the last but one came.
-double seconds_together(const Views &masters) {
+/// Returns how long the split brain has lasted, which is the age of the second oldest master.
+double split_brain_seconds(const Views &masters) {
   std::vector<double> ages;
   for (const auto &master : masters) ages.push_back(master.node->page->time - master.instance->since.value_or(0));
   std::ranges::sort(ages, std::ranges::greater{});
   return ages[1];
 }
 
-std::string judge_masters(const Views &views, const Views &masters) {
+std::string describe_split_brain(const Views &views, const Views &masters) {
   const auto count = masters.size() == 2 ? std::string{"two"} : std::to_string(masters.size());
-  auto text = fmt::format("{} masters for {}", count, duration_in_words(seconds_together(masters)));
+  auto text = fmt::format("{} masters for {}", count, duration_in_words(split_brain_seconds(masters)));
   if (vrids_of(views).size() > 1) return text + ", " + different_vrids(views);
   for (const auto &one : masters)
     for (const auto &other : masters)
-      if (const auto why = &one == &other ? "" : deafness(one, other, seconds_together(masters)); !why.empty())
+      if (const auto why = &one == &other ? "" : why_not_yielding(one, other, split_brain_seconds(masters));
+          !why.empty())
         text += ", " + why;
   return text;
 }
 
-/// Nobody has the address: what each of them says of itself.
-std::string judge_absence(const Views &views) {
+/// Describes a VIP without a master, with each node's state or first fault.
+std::string describe_no_master(const Views &views) {
   std::string text = "no master";
   for (const auto &view : views) {
     if (view.instance == nullptr) continue;
@@ -154,21 +155,21 @@ std::string judge_absence(const Views &views) {
   return text;
 }
 
-/// Who answers and is no reserve; who does not answer.
-std::vector<std::string> names_of(const Views &views, bool answering) {
+/// Returns the nodes without an instance for the VIP: those that reply if `answering` is true, otherwise the others.
+std::vector<std::string> nodes_without_instance(const Views &views, bool answering) {
   std::vector<std::string> names;
   for (const auto &view : views)
     if (view.instance == nullptr && view.answers() == answering) names.push_back(view.node->host);
   return names;
 }
 
-/// Returns why the next failure might not be survived, from each node's own verdict on its instance.
-std::vector<std::string> weaknesses(const Views &views) {
+/// Returns the reasons why the VIP might not survive the next failure, from each node's health of its instance.
+std::vector<std::string> redundancy_problems(const Views &views) {
   std::vector<std::string> found;
   const auto is_backup = [](const View &view) { return view.instance->state == vrrp::State::backup; };
   if (views.size() > 1 && std::ranges::none_of(views, is_backup)) found.emplace_back("no backup can take over");
   for (const auto &view : views) {
-    // A page that was made of keepalived's dump has only the state.
+    // A page that was made from keepalived's dump has only the state.
     const bool is_complete = view.node->page->daemon.pid || view.instance->state == vrrp::State::fault;
     const auto health = daemon::judge_instance(*view.node->page, *view.instance);
     if (is_complete && !health.problems.empty())
@@ -177,55 +178,57 @@ std::vector<std::string> weaknesses(const Views &views) {
   return found;
 }
 
-void judge(const Views &views, SharedAddress &address) {
+void evaluate_vip(const Views &views, SharedAddress &address) {
   Views masters;
   std::ranges::copy_if(views, std::back_inserter(masters), &View::is_master);
-  const auto silent = names_of(views, false);
-  const auto lacking = names_of(views, true);
-  const auto say = [&](HealthLevel level, std::string verdict) {
+  const auto silent = nodes_without_instance(views, false);
+  const auto lacking = nodes_without_instance(views, true);
+  const auto conclude_with = [&](HealthLevel level, std::string verdict) {
     address.level = level;
     address.verdict = std::move(verdict);
   };
-  if (masters.size() > 1) return say(HealthLevel::critical, judge_masters(views, masters));
-  if (masters.empty() && silent.empty()) return say(HealthLevel::critical, judge_absence(views));
+  if (masters.size() > 1) return conclude_with(HealthLevel::critical, describe_split_brain(views, masters));
+  if (masters.empty() && silent.empty()) return conclude_with(HealthLevel::critical, describe_no_master(views));
   // If a backup still receives adverts, the silent node is a working master.
   const bool has_adverts =
       std::ranges::any_of(views, [](const View &view) { return view.instance != nullptr && view.instance->master; });
   if (masters.empty() && !has_adverts)
-    return say(HealthLevel::critical,
-               fmt::format("{}, {} does not answer", judge_absence(views), fmt::join(silent, ", ")));
-  if (vrids_of(views).size() > 1) return say(HealthLevel::warning, different_vrids(views));
-  if (!lacking.empty()) return say(HealthLevel::warning, fmt::format("not configured on {}", fmt::join(lacking, ", ")));
-  if (!silent.empty()) return say(HealthLevel::warning, fmt::format("{} does not answer", fmt::join(silent, ", ")));
-  if (const auto found = weaknesses(views); !found.empty())
-    say(HealthLevel::warning, fmt::format("{}", fmt::join(found, "; ")));
+    return conclude_with(HealthLevel::critical,
+                         fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));
+  if (vrids_of(views).size() > 1) return conclude_with(HealthLevel::warning, different_vrids(views));
+  if (!lacking.empty())
+    return conclude_with(HealthLevel::warning, fmt::format("not configured on {}", fmt::join(lacking, ", ")));
+  if (!silent.empty())
+    return conclude_with(HealthLevel::warning, fmt::format("{} does not answer", fmt::join(silent, ", ")));
+  if (const auto found = redundancy_problems(views); !found.empty())
+    conclude_with(HealthLevel::warning, fmt::format("{}", fmt::join(found, "; ")));
 }
 
-SharedAddress shared(const Address &address) {
+SharedAddress to_shared_address(const Address &address) {
   SharedAddress found{address.text, fmt::format("{}", fmt::join(vrids_of(address.views), "/")), {}, {}, {}};
   for (const auto &view : address.views) {
     auto &role = found.roles.emplace_back();
     if (view.instance != nullptr)
       role = SharedAddress::Role{view.instance->state, view.instance->priority.effective, view.instance->vrid};
   }
-  judge(address.views, found);
+  evaluate_vip(address.views, found);
   return found;
 }
 
-std::string role_words(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
+std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
   if (!node.page || (!role && hangs(*node.page))) return "?";
   return role ? fmt::format("{} {}", to_words(role->state), role->priority.value()) : "-";
 }
 
-std::string verdict_words(const SharedAddress &address) {
+std::string verdict_text(const SharedAddress &address) {
   const auto level = daemon::to_words(address.level);
   return address.verdict.empty() ? std::string{level} : fmt::format("{}: {}", level, address.verdict);
 }
 
 Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address) {
   Row row{{address.address, address.vrid}};
-  for (std::size_t at = 0; at < nodes.size(); ++at) row.cells.push_back(role_words(nodes[at], address.roles[at]));
-  row.cells.push_back(verdict_words(address));
+  for (std::size_t at = 0; at < nodes.size(); ++at) row.cells.push_back(role_text(nodes[at], address.roles[at]));
+  row.cells.push_back(verdict_text(address));
   return row;
 }
 
@@ -239,10 +242,10 @@ Row heading(const std::vector<NodeAnswer> &nodes) {
 
 std::vector<SharedAddress> join(const std::vector<NodeAnswer> &nodes, const std::vector<std::string> &only) {
   std::vector<SharedAddress> all;
-  // What one of them calls so may have another name elsewhere.
+  // The instance may have another name on the other nodes, so a match on one node selects the VIP.
   const auto wanted = [&](const View &view) { return view.instance != nullptr && is_wanted(*view.instance, only); };
   for (const auto &address : collect(nodes))
-    if (std::ranges::any_of(address.views, wanted)) all.push_back(shared(address));
+    if (std::ranges::any_of(address.views, wanted)) all.push_back(to_shared_address(address));
   return all;
 }
 

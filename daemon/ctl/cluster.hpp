@@ -1,4 +1,4 @@
-/// What several nodes say of the same virtual addresses. Pure.
+/// Compares the status of several nodes, VIP by VIP. Pure.
 #pragma once
 
 #include <optional>
@@ -12,44 +12,43 @@
 namespace sempervivum::ctl {
 
 struct NodeAnswer {
-  /// As it was asked for.
+  /// The name as given to --hosts.
   std::string host;
-  /// Its status page; nothing if it has not answered.
+  /// Empty if the node has not replied.
   std::optional<daemon::StatusPage> page = {};
-  /// Why not.
+  /// The reason why there is no page.
   std::string why = {};
 };
 
-/// A status page, as far as it can be made of what keepalived writes on SIGJSON. Nothing if
-/// `dump` is not that.
+/// Builds a partial status page from the dump that keepalived writes on SIGJSON. Returns nothing for any other text.
 std::optional<daemon::StatusPage> page_from_dump(std::string_view dump);
 
 struct SharedAddress {
   std::string address;
-  /// "51"; "51/52" where the nodes do not agree.
+  /// "51", or "51/52" if the nodes disagree.
   std::string vrid;
   struct Role {
     vrrp::State state;
     base::Priority priority;
     base::Vrid vrid;
   };
-  /// Node by node; nothing where it has no such address, or has not answered.
+  /// One entry for each node; empty if the node does not have the VIP or has not replied.
   std::vector<std::optional<Role>> roles;
   daemon::HealthLevel level = daemon::HealthLevel::ok;
-  /// "two masters for 41s, lb2 drops lb1's adverts: wrong password"; empty if all is well.
+  /// "two masters for 41s, lb2 drops lb1's adverts: wrong password"; empty if the VIP is healthy.
   std::string verdict;
 };
 
-/// Every address that one of them has, in the order of their configurations.
+/// Returns every VIP that any of the nodes has, in the order of their configurations.
 std::vector<SharedAddress> join(const std::vector<NodeAnswer> &nodes, const std::vector<std::string> &only = {});
 
-/// The addresses' worst, or a node's own.
+/// Returns the problems of the VIPs and of the nodes, the worst first.
 std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
                                          const std::vector<SharedAddress> &addresses);
 
 std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses,
                           const TableStyle &style);
-/// One line.
+/// Returns one line of JSON.
 std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses);
 
 }  // namespace sempervivum::ctl

@@ -1,5 +1,4 @@
-/// What keepalivedctl can be told to do: the daemon knows these words as well, for
-/// `keepalived show` would start it.
+/// The names of keepalivedctl's commands. The daemon knows them too, so that `keepalived show` does not start it.
 #pragma once
 
 #include <algorithm>
@@ -16,8 +15,8 @@ constexpr bool is_command(std::string_view word) {
   return std::ranges::find(command_names, word) != command_names.end();
 }
 
-/// Under which name keepalivedctl starts the daemon's program to have a check tried: argv[0]; behind it stand `text` or
-/// `json`, the file, the service and the server.
+/// The argv[0] with which `keepalivedctl try` executes the daemon's program. The arguments are `text` or `json`, the
+/// file, the service and the server.
 inline constexpr const char *trial_name = "keepalivedctl-try";
 
 }  // namespace sempervivum::ctl

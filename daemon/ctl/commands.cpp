@@ -43,7 +43,7 @@ constexpr std::array command_table{
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));
 
-/// Makes a table entry of a switch.
+/// The handler of an option that sets a flag.
 template <auto Member>
 constexpr auto set = [](Invocation &invocation, std::string_view) {
   invocation.*Member = true;
@@ -56,16 +56,16 @@ constexpr auto set_style = [](Invocation &invocation, std::string_view) {
   return std::string{};
 };
 
-/// Makes a table entry of an option whose value is kept as it is.
+/// The handler of an option that stores its value unchanged.
 template <auto Member>
-constexpr auto keep = [](Invocation &invocation, std::string_view value) {
+constexpr auto store_value = [](Invocation &invocation, std::string_view value) {
   invocation.*Member = value;
   return std::string{};
 };
 
 std::string choose_json(Invocation &invocation, std::string_view value) {
   if (!value.empty() && value != "keepalived")
-    return fmt::format("--json is alone or --json=keepalived, not '{}'", value);
+    return fmt::format("--json takes no value or 'keepalived', not '{}'", value);
   invocation.format = value.empty() ? Format::json : Format::json_dump;
   return {};
 }
@@ -74,8 +74,8 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
   for (std::size_t begin = 0; begin <= value.size();) {
     const auto end = std::min(value.find(',', begin), value.size());
     const auto host = value.substr(begin, end - begin);
-    // ssh would take it for an option.
-    if (host.empty() || host.front() == '-') return fmt::format("--hosts is HOST,..., not '{}'", value);
+    // ssh would read a leading dash as an option.
+    if (host.empty() || host.front() == '-') return fmt::format("--hosts takes HOST,..., not '{}'", value);
     invocation.hosts.emplace_back(host);
     begin = end + 1;
   }
@@ -84,7 +84,7 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
 
 std::string choose_await_link(Invocation &invocation, std::string_view value) {
   const auto mode = vrrp::parse_await_link(value);
-  if (!mode) return fmt::format("--await-link is nopreempt or always, not '{}'", value);
+  if (!mode) return fmt::format("--await-link takes nopreempt or always, not '{}'", value);
   invocation.await_link = *mode;
   return {};
 }
@@ -103,7 +103,7 @@ std::string choose_wait(Invocation &invocation, std::string_view value) {
 
 std::string choose_duration(Invocation &invocation, std::string_view value) {
   const auto span = time_span(value).value_or(base::Duration::zero());
-  if (span <= base::Duration::zero()) return fmt::format("--for is a time such as 2h or 1d12h, not '{}'", value);
+  if (span <= base::Duration::zero()) return fmt::format("--for takes a time such as 2h or 1d12h, not '{}'", value);
   invocation.duration = base::in_seconds(span);
   return {};
 }
@@ -114,19 +114,19 @@ constexpr std::array option_table{
            choose_json},
     Option{'c', "csv", none, "", "print comma-separated values, without a heading", set_style<&TableStyle::csv>},
     Option{'a', "all", none, "", "show all rows", set_style<&TableStyle::all>},
-    Option{'s', "socket", required, "SOCKET", "use the daemon that has this socket", keep<&Invocation::socket>,
+    Option{'s', "socket", required, "SOCKET", "use the daemon that has this socket", store_value<&Invocation::socket>,
            "a path"},
     Option{'H', "hosts", required, "HOST,...", "show, health: query these nodes by ssh and compare them", choose_hosts},
     Option{'l', "listen", required, "[ADDRESS:]PORT",
-           "metrics: serve them on this port, with /livez, /readyz and /master/NAME", keep<&Invocation::listen>,
+           "metrics: serve them on this port, with /livez, /readyz and /master/NAME", store_value<&Invocation::listen>,
            "a port"},
     Option{'n', "lines", required, "COUNT", "events: show only the last COUNT events", choose_count},
     Option{'f', "follow", none, "", "events: keep printing new events", set<&Invocation::follow>},
     Option{'r', "replay", required, "FILE", "simulate: replay the events recorded in a report",
-           keep<&Invocation::replay>, "the file of a report"},
+           store_value<&Invocation::replay>, "the file of a report"},
     Option{'e', "event", required, "EVENT", "simulate: show the timeline of one event, such as 'lb1 dies'",
-           keep<&Invocation::event>, "words: 'lb1 dies'"},
-    Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", keep<&Invocation::picture>,
+           store_value<&Invocation::event>, "an event, such as 'lb1 dies'"},
+    Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", store_value<&Invocation::picture>,
            "the name of a file"},
     Option{'L', "await-link", optional_if_long, "nopreempt|always", "simulate: the daemons run with this option",
            choose_await_link},
@@ -140,38 +140,39 @@ constexpr std::array option_table{
     Option{'B', "back", none, "", "failover: allow this node to become master again", set<&Invocation::back>},
     Option{'T', "for", required, "TIME", "maintenance on: end it after TIME, such as 2h", choose_duration},
     Option{'C', "config", required, "FILE", "maintenance: the configuration of a daemon that is stopped",
-           keep<&Invocation::config>, "the name of a file"},
+           store_value<&Invocation::config>, "the name of a file"},
     Option{'v', "version", none, "", "print the version", nullptr},
     Option{'h', "help", none, "", "print this help", nullptr},
 };
 
-Parsed wrong(const std::string &text) {
+Parsed usage_error(const std::string &text) {
   return {.text = fmt::format("keepalivedctl: {}\nTry 'keepalivedctl --help'.\n", text), .status = exit_usage};
 }
 
-/// The words that are no options: a command and its arguments.
-Parsed choose(Invocation invocation, std::vector<std::string> words, std::span<const Option *const> given) {
+/// Selects the command and checks its arguments and options. `words` are the arguments that are not options.
+Parsed select_command(Invocation invocation, std::vector<std::string> words, std::span<const Option *const> given) {
   if (words.empty()) words.emplace_back(command_table.front().name);
   const auto *command = std::ranges::find(command_table, words.front(), &Command::name);
-  if (command == command_table.end()) return wrong(fmt::format("there is no command '{}'", words.front()));
+  if (command == command_table.end()) return usage_error(fmt::format("there is no command '{}'", words.front()));
   words.erase(words.begin());
-  if (words.size() < command->fewest) return wrong(fmt::format("{} needs {}", command->name, command->arguments));
+  if (words.size() < command->fewest) return usage_error(fmt::format("{} needs {}", command->name, command->arguments));
   if (words.size() > command->most)
-    return wrong(fmt::format("{} does not take '{}'", command->name, words[command->most]));
-  const bool joins = command->run == show || (command->run == health && words.empty());
-  if (!invocation.hosts.empty() && !joins)
-    return wrong(fmt::format("{0} is for one machine: ssh {1} keepalivedctl {0}", command->name, invocation.hosts[0]));
+    return usage_error(fmt::format("{} does not take '{}'", command->name, words[command->most]));
+  const bool supports_hosts = command->run == show || (command->run == health && words.empty());
+  if (!invocation.hosts.empty() && !supports_hosts)
+    return usage_error(fmt::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command->name,
+                                   invocation.hosts[0]));
   for (const auto *option : given)
     if (option->letter != 's' && command->options.find(option->letter) == std::string_view::npos)
-      return wrong(fmt::format("{} does not take the option --{}", command->name, option->name));
+      return usage_error(fmt::format("{} does not take the option --{}", command->name, option->name));
   invocation.arguments = std::move(words);
   return {.command = command, .invocation = std::move(invocation)};
 }
 
 std::string spelling(std::string_view word) { return std::string{word.substr(0, word.find('='))}; }
 
-/// More than anybody waits, and far from what a Duration cannot hold.
-constexpr unsigned long most_seconds = 366UL * 24 * 3600;
+/// The limit of a time span is a year, far below the overflow of a Duration.
+constexpr unsigned long max_span_seconds = 366UL * 24 * 3600;
 
 std::optional<unsigned long> seconds_in(char unit) {
   switch (unit) {
@@ -188,17 +189,17 @@ Parsed parse_words(std::span<char *const> argv) {
   Invocation invocation;
   std::vector<const Option *> given_options;
   for (const auto &given : line.options) {
-    if (!given.row) return wrong(fmt::format("there is no option {}", spelling(given.spelling)));
-    if (given.lacks_value) return wrong(fmt::format("{} needs a value", given.spelling));
+    if (!given.row) return usage_error(fmt::format("there is no option {}", spelling(given.spelling)));
+    if (given.lacks_value) return usage_error(fmt::format("{} needs a value", given.spelling));
     const auto &option = option_table[*given.row];
     if (option.letter == 'h') return {.text = usage_text()};
     if (option.letter == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
     if (given.value.empty() && !option.need.empty())
-      return wrong(fmt::format("--{} needs {}", option.name, option.need));
-    if (const auto mistake = option.apply(invocation, given.value); !mistake.empty()) return wrong(mistake);
+      return usage_error(fmt::format("--{} needs {}", option.name, option.need));
+    if (const auto mistake = option.apply(invocation, given.value); !mistake.empty()) return usage_error(mistake);
     given_options.push_back(&option);
   }
-  return choose(std::move(invocation), std::move(line.arguments), given_options);
+  return select_command(std::move(invocation), std::move(line.arguments), given_options);
 }
 
 }  // namespace
@@ -209,7 +210,7 @@ std::span<const Option> options() { return option_table; }
 Parsed parse(std::span<char *const> argv) {
   auto parsed = parse_words(argv);
   if (parsed.status != exit_usage) return parsed;
-  // Monitoring takes 2 for CRITICAL, and a mistyped check must not wake anybody.
+  // Monitoring reads exit status 2 as CRITICAL, and a mistyped check must not raise that alert.
   const auto words = argv.subspan(1);
   const auto command = std::ranges::find_if(words, is_command);
   if (command != words.end() && *command == std::string_view{"health"}) parsed.status = exit_no_answer;
@@ -228,15 +229,15 @@ std::optional<base::Duration> time_span(std::string_view text) {
   unsigned long sum = 0;
   while (!text.empty()) {
     unsigned long count = 0;
-    const auto [rest, wrong] = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (wrong != std::errc{} || count > most_seconds) return std::nullopt;
+    const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+    if (error != std::errc{} || count > max_span_seconds) return std::nullopt;
     text.remove_prefix(static_cast<std::size_t>(rest - text.data()));
     const auto unit = text.empty() ? std::optional{1UL} : seconds_in(text.front());
     if (!unit) return std::nullopt;
     sum += count * *unit;
     if (!text.empty()) text.remove_prefix(1);
   }
-  if (sum > most_seconds) return std::nullopt;
+  if (sum > max_span_seconds) return std::nullopt;
   return std::chrono::seconds{sum};
 }
 

@@ -1,5 +1,5 @@
-/// The command line of keepalivedctl: one table of commands and one of options, from which
-/// parsing, help, manual and completions are made.
+/// The command line of keepalivedctl. The parser, the help, the manual and the completions are all generated from one
+/// table of commands and one of options.
 #pragma once
 
 #include <optional>
@@ -15,8 +15,8 @@
 
 namespace sempervivum::ctl {
 
-/// Of all commands but `health`, which answers as Nagios wants it: 0 OK, 1 WARNING, 2 CRITICAL,
-/// 3 UNKNOWN, which is its status for wrong usage too.
+/// The exit statuses of all commands except `health`, which follows Nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN
+/// (also for wrong usage).
 inline constexpr int exit_yes = 0;
 inline constexpr int exit_no = 1;
 inline constexpr int exit_usage = 2;
@@ -28,38 +28,38 @@ struct Invocation {
   std::vector<std::string> arguments;
   Format format = Format::text;
   TableStyle style;
-  /// -s; empty: the one that the system's daemon has.
+  /// -s; if empty, the daemon is found automatically.
   std::string socket;
-  /// -H; empty: this machine.
+  /// -H; if empty, this node is queried.
   std::vector<std::string> hosts;
-  /// --listen; empty: metrics are printed once.
+  /// --listen; if empty, the metrics are printed once.
   std::string listen;
-  /// -n; nothing: as many as the command shows by itself.
+  /// -n; if empty, the command's default applies.
   std::optional<std::size_t> count = {};
   /// -f
   bool follow = false;
-  /// --replay; empty: none.
+  /// --replay
   std::string replay = {};
-  /// --event; empty: all.
+  /// --event; if empty, all events are shown.
   std::string event;
-  /// --svg; empty: none.
+  /// --svg
   std::string picture;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// --wait
   std::optional<base::Duration> wait = {};
   /// --dry-run
   bool dry_run = false;
-  /// --force, --back, --for (in seconds; 0: none).
+  /// --force, --back and --for (in seconds; 0 if not given).
   bool force = false;
   bool back = false;
   double duration = 0;
-  /// --config; empty: the system's file.
+  /// --config; if empty, the default configuration file is used.
   std::string config = {};
 };
 
 struct Command {
   std::string_view name;
-  /// As the help shows them.
+  /// The arguments as the help shows them.
   std::string_view arguments;
   std::size_t fewest = 0;
   std::size_t most = 0;
@@ -76,31 +76,31 @@ struct Option {
   base::Argument argument = base::Argument::none;
   std::string_view argument_name;
   std::string_view help;
-  /// Returns what is wrong with the value; empty: nothing.
+  /// Returns an error message, or an empty string if the value is valid.
   std::string (*apply)(Invocation &invocation, std::string_view value);
-  /// What its value has to be; empty: it may be empty too, or apply() says so.
+  /// Describes the expected value in the error for an empty one. If it is empty, apply() receives empty values too.
   std::string_view need = {};
 };
 
-/// The first one is the default.
+/// The first command is the default.
 std::span<const Command> commands();
 std::span<const Option> options();
 
 struct Parsed {
-  /// Null: `text` is all there is to say.
+  /// Null if there is no command to run, only `text` to print.
   const Command *command = nullptr;
   Invocation invocation = {};
-  /// Help, or what is wrong.
+  /// The help, the version or a usage error.
   std::string text = {};
   int status = exit_yes;
 };
-/// `argv` is main's, program name included. Pure.
+/// `argv` includes the program name. Pure.
 Parsed parse(std::span<char *const> argv);
 
 std::string usage_text();
 
-/// "5m", "1h30m", "90", a time as people give it: numbers with s, m, h or d behind them; a number alone is seconds.
-/// Nothing for anything else.
+/// Parses "5m", "1h30m" or "90": numbers with the unit s, m, h or d. A number without a unit is seconds. Returns
+/// nothing for any other text, or for more than 366 days.
 std::optional<base::Duration> time_span(std::string_view text);
 
 }  // namespace sempervivum::ctl

@@ -31,7 +31,7 @@ bool path_exists(const std::string &path) {
   return fs::exists(path, ignored);
 }
 
-/// The keepalived that a pid file names; 0: none.
+/// Returns the pid in a pid file if that process is a keepalived, otherwise 0.
 pid_t keepalived_in(const fs::path &pid_file) {
   std::error_code ignored;
   // Opening a FIFO would block.
@@ -55,7 +55,7 @@ std::vector<std::string> command_line_of(pid_t process) {
   return words;
 }
 
-/// Empty if we may not read it.
+/// Returns an empty path if permission is denied.
 fs::path proc_link(std::string_view process, std::string_view name) {
   std::error_code ignored;
   return fs::read_symlink(fmt::format("/proc/{}/{}", process, name), ignored);
@@ -74,7 +74,7 @@ std::vector<pid_t> keepalived_parents() {
 /// The pid file of the system's daemon with use_pid_dir.
 std::string pid_dir_path() { return daemon::pid_path_in_directory("keepalived", {}, {}); }
 
-/// The files that `instance`, `net_namespace` and `use_pid_dir` lead to, and those that command lines name.
+/// Returns the pid files that `instance`, `net_namespace` and `use_pid_dir` can produce, and those given with -p.
 std::set<std::string> possible_pid_files() {
   std::set<std::string> files{daemon::usual_pid_path()};
   const auto add_parent = [&](const fs::path &file) {
@@ -93,7 +93,7 @@ std::set<std::string> possible_pid_files() {
 SocketPaths sockets_of(const std::string &pid_file, pid_t pid) {
   auto beside = daemon::sockets_beside(pid_file);
   if (pid_file == daemon::usual_pid_path()) {
-    // With `-p /run/keepalived.pid` earlier releases had their sockets only beside that file.
+    // With `-p /run/keepalived.pid`, earlier releases had their sockets only next to that file.
     return path_exists(beside.control) && !path_exists(daemon::usual_sockets().control) ? beside
                                                                                         : daemon::usual_sockets();
   }
@@ -102,7 +102,7 @@ SocketPaths sockets_of(const std::string &pid_file, pid_t pid) {
 }
 
 /// The sockets to use without -s.
-SocketPaths chosen_sockets() {
+SocketPaths auto_detected_sockets() {
   // The usual case needs no search.
   if (keepalived_in(daemon::usual_pid_path()) != 0 && path_exists(daemon::usual_sockets().control))
     return daemon::usual_sockets();
@@ -110,14 +110,14 @@ SocketPaths chosen_sockets() {
   return daemons.size() == 1 ? daemons.front().sockets : daemon::usual_sockets();
 }
 
-std::string replaced_end(const std::string &path, std::string_view end, std::string_view fresh) {
-  return path.ends_with(end) ? path.substr(0, path.size() - end.size()).append(fresh) : path;
+std::string replace_suffix(const std::string &path, std::string_view end, std::string_view replacement) {
+  return path.ends_with(end) ? path.substr(0, path.size() - end.size()).append(replacement) : path;
 }
 
 }  // namespace
 
 std::string pid_file_option(std::span<const std::string> words) {
-  // The daemon's short options that take no value, and so may stand before the p in one word.
+  // The daemon's short options without a value, which can precede the p in one argument.
   constexpr std::string_view switches = "PCBlDGXVIRndaxme";
   std::string file;
   for (std::size_t at = 1; at < words.size(); ++at) {
@@ -160,19 +160,19 @@ pid_t daemon_behind(const std::string &socket) {
   for (const auto &one : running_daemons())
     if (one.sockets.control == control) return one.pid;
   // The socket may be named by another path than the daemon's own.
-  return keepalived_in(replaced_end(control, ".control.sock", ".pid"));
+  return keepalived_in(replace_suffix(control, ".control.sock", ".pid"));
 }
 
 std::string status_socket(const std::string &given) {
-  if (given.empty()) return chosen_sockets().status;
-  return replaced_end(replaced_end(given, "/control.sock", "/status.sock"), ".control.sock", ".sock");
+  if (given.empty()) return auto_detected_sockets().status;
+  return replace_suffix(replace_suffix(given, "/control.sock", "/status.sock"), ".control.sock", ".sock");
 }
 
 std::string control_socket(const std::string &given) {
-  if (given.empty()) return chosen_sockets().control;
+  if (given.empty()) return auto_detected_sockets().control;
   if (given.ends_with("control.sock")) return given;
-  const auto beside = replaced_end(given, "/status.sock", "/control.sock");
-  return beside != given ? beside : replaced_end(given, ".sock", ".control.sock");
+  const auto beside = replace_suffix(given, "/status.sock", "/control.sock");
+  return beside != given ? beside : replace_suffix(given, ".sock", ".control.sock");
 }
 
 std::string daemon_list(std::span<const RunningDaemon> daemons) {

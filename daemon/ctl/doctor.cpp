@@ -1,4 +1,4 @@
-// keepalivedctl doctor: why there are two masters, or why a VIP does not answer. It needs no daemon.
+// keepalivedctl doctor: finds the cause of a split brain or of a VIP that does not answer. It needs no daemon.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -46,7 +46,7 @@ base::Expected<DoctorReport, std::string> examine_host(const parser::Config &con
   if (!seen)
     return base::unexpected(seen.error().message() +
                             (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));
-  // The kernel's news of the last seconds have waited in the monitor's socket.
+  // Process the netlink notifications that were queued during the examination.
   io.poll();
   for (auto &instance : instances)
     instance.changed = std::ranges::any_of(

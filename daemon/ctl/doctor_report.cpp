@@ -15,13 +15,13 @@ namespace sempervivum::ctl {
 namespace {
 
 std::string router_table(const std::vector<DoctorRouter> &routers) {
-  constexpr std::size_t most_listed = 3;
+  constexpr std::size_t max_listed = 3;
   std::vector<Row> rows{{{"INTERFACE", "VRID", "FROM", "PRIORITY", "VERSION", "EVERY", "ADDRESSES", "INSTANCE"}}};
   for (const auto &router : routers) {
     const auto &all = router.addresses;
     std::string listed = all.empty() ? "-" : all.front().to_string();
-    for (std::size_t at = 1; at < std::min(all.size(), most_listed); ++at) listed += " " + all[at].to_string();
-    if (all.size() > most_listed) listed += fmt::format(" and {} more", all.size() - most_listed);
+    for (std::size_t at = 1; at < std::min(all.size(), max_listed); ++at) listed += " " + all[at].to_string();
+    if (all.size() > max_listed) listed += fmt::format(" and {} more", all.size() - max_listed);
     rows.push_back(
         {{router.interface, std::to_string(router.vrid.value()), router.from.to_string(),
           std::to_string(router.priority.value()), std::to_string(router.version),
@@ -67,8 +67,8 @@ std::string to_text(const DoctorReport &report) {
   if (!report.findings.empty()) return text;
   return text + fmt::format(
                     "nothing wrong was seen in {:.1f} s\n"
-                    "what the network drops beyond this host, as a cloud's check of source addresses does, cannot be "
-                    "seen here\n",
+                    "packets that are dropped outside this host, for example by a cloud's source address check, "
+                    "cannot be seen here\n",
                     report.seconds);
 }
 

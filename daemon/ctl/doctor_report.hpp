@@ -1,4 +1,4 @@
-/// What `keepalivedctl doctor` prints. The described members are its JSON keys. Pure.
+/// The output of `keepalivedctl doctor`. The described members are its JSON keys. Pure.
 #pragma once
 
 #include <optional>
@@ -26,7 +26,7 @@ struct DoctorRouter {
 };
 BOOST_DESCRIBE_STRUCT(DoctorRouter, (), (interface, vrid, from, priority, version, interval, addresses, instance))
 
-/// Something that could not be judged.
+/// A remark about something that could not be checked.
 struct DoctorNote {
   std::string instance;
   std::string text;

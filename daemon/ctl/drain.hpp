@@ -1,4 +1,4 @@
-/// How far a real server is from having no connection. Pure.
+/// The progress of draining a real server. Pure.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ struct Drain {
     /// Some connections are active, or persistence still sends clients to the server.
     busy,
     empty,
-    /// A check has failed and the server has left the kernel's table, which then counts nothing for it.
+    /// A check has failed and the server was removed from IPVS, so its connections are no longer counted.
     failed,
-    /// It is configured no longer.
+    /// A reload has removed the server.
     gone,
-    /// Somebody has made it ready again.
+    /// An operator has set the server to ready again.
     taken_back,
-    /// The kernel does not say how many there are.
+    /// The connection counters cannot be read from the kernel.
     uncounted,
-    /// The process that knows does not answer.
+    /// The daemon or its checker process does not reply.
     unknown,
   };
   Kind kind = Kind::unknown;
@@ -32,7 +32,7 @@ struct Drain {
   bool operator==(const Drain &) const = default;
 };
 
-/// By a status page, for names as the daemon gives them.
+/// Reads the progress from a status page. `service` and `server` must be spelled as the daemon reports them.
 Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::string_view server);
 
 }  // namespace sempervivum::ctl

@@ -1,4 +1,4 @@
-// The dump of keepalived that other programs read, as if it were a status page.
+// Converts keepalived's JSON dump to a status page.
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -11,7 +11,7 @@ namespace sempervivum::ctl {
 struct DumpedData {
   std::string iname{}, ifp_ifname{};
   base::Vrid vrid{};
-  /// keepalived has the numbers of vrrp::State, and higher ones for an instance that stops.
+  /// keepalived uses the numbers of vrrp::State, and higher ones for an instance that is stopping.
   std::uint8_t state = 0;
   double last_transition = 0;
   base::Priority base_priority{}, effective_priority{};

@@ -1,4 +1,4 @@
-/// What has happened, as lines for people. Pure but for the time zone.
+/// Formats events as lines of text. Pure except for the time zone.
 #pragma once
 
 #include <cstddef>
@@ -9,17 +9,17 @@
 
 namespace sempervivum::ctl {
 
-/// "03:12:07.114  VI_1  BACKUP -> MASTER  master is silent: taking over with priority 90", and
-/// before the first of a day that day, but for today.
+/// A line reads "03:12:07.114  VI_1  BACKUP -> MASTER  master is silent: taking over with priority 90". The date is
+/// printed before the first event of each day, unless the list begins today.
 class EventLines {
  public:
-  /// `now` is the time that makes a day today, in seconds since 1970.
+  /// `now`, in seconds since 1970, determines today's date.
   explicit EventLines(double now);
 
-  /// So that all names are above one another.
+  /// Widens the name column for this event, so that the lines are aligned.
   void make_room(const daemon::EventRecord &event);
   std::string line(const daemon::EventRecord &event);
-  /// A line of whatever kind is asked for.
+  /// Returns the line in the requested format: text, CSV or JSON.
   std::string text(const daemon::EventRecord &event, const Invocation &invocation);
 
  private:
@@ -27,7 +27,7 @@ class EventLines {
   std::size_t name_width_ = 1;
 };
 
-/// Time in seconds since 1970, kind, name, states and text, comma-separated.
+/// Returns the time in seconds since 1970, kind, name, states and text, comma-separated.
 std::string event_csv(const daemon::EventRecord &event);
 
 }  // namespace sempervivum::ctl

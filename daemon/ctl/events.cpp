@@ -1,4 +1,4 @@
-// keepalivedctl events: what has happened, and with -f what happens.
+// keepalivedctl events: prints past events and, with -f, new ones.
 #include <fmt/format.h>
 
 #include <boost/asio/io_context.hpp>
@@ -19,12 +19,12 @@ namespace {
 namespace http = boost::beast::http;
 using boost::asio::local::stream_protocol;
 
-/// What -f begins with.
-constexpr std::size_t usual_beginning = 10;
+/// The number of past events that -f prints by default.
+constexpr std::size_t default_follow_count = 10;
 
-/// Whole lines out of pieces of text.
+/// Passes each complete line to `take` and removes it from `text`.
 template <class Take>
-void take_lines(std::string &text, Take take) {
+void consume_lines(std::string &text, Take take) {
   std::size_t done = 0;
   for (auto end = text.find('\n'); end != std::string::npos; end = text.find('\n', done)) {
     take(std::string_view{text}.substr(done, end - done));
@@ -41,7 +41,7 @@ class Printer {
 
   void print_last(std::string text, std::size_t count) {
     std::vector<daemon::EventRecord> all;
-    take_lines(text, [&](std::string_view line) {
+    consume_lines(text, [&](std::string_view line) {
       if (auto event = record::from_json<daemon::EventRecord>(line)) all.push_back(std::move(*event));
     });
     if (!all.empty()) last_ = all.back().id.value_or(last_);
@@ -66,7 +66,7 @@ class Printer {
   std::uint64_t last_ = 0;
 };
 
-/// Prints what comes until the daemon ends; returns whether it was there, or why it refuses.
+/// Prints events until the daemon closes the connection. Returns whether the daemon replied, or why it refused.
 base::Expected<bool, std::string> follow_once(const std::string &path, Printer &printer) {
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
@@ -84,24 +84,25 @@ base::Expected<bool, std::string> follow_once(const std::string &path, Printer &
                           [&](const boost::system::error_code &failed, std::size_t) { answered = !failed; });
   io.run_for(Question{}.limit);
   if (!answered) return false;
-  if (parser.get().result() != http::status::ok) return base::unexpected(std::string{"too many follow already"});
+  if (parser.get().result() != http::status::ok)
+    return base::unexpected(std::string{"too many clients are following events"});
   std::string text{static_cast<const char *>(buffer.data().data()), buffer.data().size()};
   std::array<char, 4096> part{};
   do {
-    take_lines(text, [&](std::string_view line) { printer.print(line); });
+    consume_lines(text, [&](std::string_view line) { printer.print(line); });
     text.append(part.data(), socket.read_some(boost::asio::buffer(part), error));
   } while (!error);
   return true;
 }
 
-/// Over restarts of the daemon: whoever waits for the next trouble may see one.
+/// Follows events across restarts of the daemon, because a restart may be part of the incident under observation.
 int follow(const std::string &path, Printer &printer) {
-  bool told = false;
+  bool reported_waiting = false;
   while (!std::ferror(stdout)) {
-    const auto was_there = follow_once(path, printer);
-    if (!was_there) return give_up(exit_no, was_there.error());
-    if (*was_there) told = false;
-    if (!std::exchange(told, true)) complain("keepalivedctl: waiting for keepalived\n");
+    const auto connected = follow_once(path, printer);
+    if (!connected) return give_up(exit_no, connected.error());
+    if (*connected) reported_waiting = false;
+    if (!std::exchange(reported_waiting, true)) complain("keepalivedctl: waiting for keepalived\n");
     std::this_thread::sleep_for(std::chrono::milliseconds{200});
   }
   return exit_no;
@@ -115,7 +116,8 @@ int events(const Invocation &invocation) {
   if (reply.kind != Reply::Kind::answered) return give_up(exit_no_answer, absence(reply, socket));
   if (reply.status != 200) return give_up(exit_no_answer, "this keepalived keeps no events: it is an older one");
   Printer printer{invocation};
-  printer.print_last(reply.body, invocation.count.value_or(invocation.follow ? usual_beginning : reply.body.size()));
+  printer.print_last(reply.body,
+                     invocation.count.value_or(invocation.follow ? default_follow_count : reply.body.size()));
   return invocation.follow ? follow(socket, printer) : exit_yes;
 }
 

@@ -1,4 +1,4 @@
-// failover and maintenance: another router is to be master, or this node takes no part.
+// keepalivedctl failover and maintenance: hands the VIPs to a peer, or takes this node out of service.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,11 +17,12 @@ namespace {
 
 namespace json = boost::json;
 
-/// A successor may take an advert interval, which may be long.
-constexpr std::chrono::minutes longest_move{10};
-constexpr unsigned not_written = 507;
+/// A peer may need an advert interval to take over, and that interval can be long.
+constexpr std::chrono::minutes failover_timeout{10};
+constexpr unsigned http_insufficient_storage = 507;
 
-bool found_no_successor(const json::value &outcome) {
+/// Matches the text that vrrp/driver/order_executor.cpp writes.
+bool no_peer_took_over(const json::value &outcome) {
   return text_of(as_object(outcome), "text").starts_with("nobody took over");
 }
 
@@ -29,26 +30,33 @@ int print_outcomes(const Invocation &invocation, const Reply &reply, std::string
   const auto value = read_json(reply.body);
   const auto &result = as_object(value);
   const bool ok = truth_of(result, "ok").value_or(false);
-  if (invocation.format != Format::text) return print(reply.body), ok ? exit_yes : exit_no;
+  if (invocation.format != Format::text) {
+    print(reply.body);
+    return ok ? exit_yes : exit_no;
+  }
   const auto &outcomes = array_of(result, "outcomes");
   if (outcomes.empty()) print(fmt::format("{}\n", if_none));
   for (const auto &each : outcomes) {
     const auto &outcome = as_object(each);
     const auto line = fmt::format("{}: {}\n", text_of(outcome, "instance"), text_of(outcome, "text"));
-    truth_of(outcome, "done").value_or(false) ? print(line) : complain(line);
+    if (truth_of(outcome, "done").value_or(false))
+      print(line);
+    else
+      complain(line);
   }
-  if (!invocation.force && std::ranges::any_of(outcomes, found_no_successor))
+  if (!invocation.force && std::ranges::any_of(outcomes, no_peer_took_over))
     complain("--force gives the addresses up even if no peer takes over; 'keepalivedctl doctor' looks for the cause\n");
-  if (reply.status == not_written)
-    complain("this will be forgotten at a restart: keepalived cannot write it down, and its log says why\n");
+  if (reply.status == http_insufficient_storage)
+    complain("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
   return ok ? exit_yes : exit_no;
 }
 
-/// Whatever is not an answer in JSON says in words why nothing was done.
-int conclude(const Invocation &invocation, const std::string &socket, const Reply &reply, std::string_view if_none) {
+/// Prints the result and returns the exit status. A reply that is not JSON is the reason why nothing was done.
+int report_outcome(const Invocation &invocation, const std::string &socket, const Reply &reply,
+                   std::string_view if_none) {
   switch (reply.kind) {
     case Reply::Kind::silent:
-      return give_up(exit_no_answer, "keepalived has not said how it ended: look with 'keepalivedctl'");
+      return give_up(exit_no_answer, "keepalived did not report the result: check the state with 'keepalivedctl show'");
     case Reply::Kind::answered: break;
     default: return unheard(reply, socket);
   }
@@ -57,9 +65,9 @@ int conclude(const Invocation &invocation, const std::string &socket, const Repl
   return give_up(reply.status >= 500 ? exit_no_answer : exit_usage, line);
 }
 
-Reply order(const std::string &socket, const char *target, const json::object &body) {
+Reply post_command(const std::string &socket, const char *target, const json::object &body) {
   return ask_patiently(
-      {.socket = socket, .target = target, .method = "POST", .limit = longest_move, .body = json::serialize(body)});
+      {.socket = socket, .target = target, .method = "POST", .limit = failover_timeout, .body = json::serialize(body)});
 }
 
 /// Returns the name of the instance that has this VIP. Any other word is returned unchanged.
@@ -80,27 +88,27 @@ json::object body_of(const Invocation &invocation, const std::vector<std::string
   return body;
 }
 
-/// As with an empty variable in a script, which must not mean everything.
-bool names_nobody(const Invocation &invocation) {
+/// An empty name, as from an unset shell variable, must not select all instances.
+bool has_empty_name(const Invocation &invocation) {
   return std::ranges::find(invocation.arguments, "") != invocation.arguments.end();
 }
 
-/// `maintenance on && reboot` must not go on while a keepalived that the command has not reached may have addresses.
+/// `maintenance on && reboot` must fail while a daemon that did not receive the command may still hold VIPs.
 int fail_if_others_run(int status, pid_t reached) {
   if (status != exit_yes) return status;
   auto others = all_daemons();
   std::erase_if(others, [reached](const RunningDaemon &one) { return one.pid == reached; });
   if (others.empty()) return status;
-  return give_up(exit_no, "these daemons run, and this command has not put them in maintenance:" + daemon_list(others));
+  return give_up(exit_no, "these daemons are running and were not put in maintenance:" + daemon_list(others));
 }
 
-/// No daemon listens at the socket.
+/// Handles `maintenance` when no daemon listens on the socket.
 int maintain_stopped(const Invocation &invocation, const std::string &socket, const MaintenanceChange &change) {
   if (daemon_behind(socket) != 0) return unheard({}, socket);
-  // Without -s the user means a daemon that runs, if there is any.
+  // Without -s the user means a running daemon, if there is one.
   if (const auto others = all_daemons(); invocation.socket.empty() && !others.empty())
-    return give_up(exit_no_answer,
-                   fmt::format("no keepalived listens at {}, but these run:{}", socket, daemon_list(others)));
+    return give_up(exit_no_answer, fmt::format("no keepalived listens at {}, but these daemons are running:{}", socket,
+                                               daemon_list(others)));
   const int status = store_maintenance(invocation, change);
   return change.on ? fail_if_others_run(status, 0) : status;
 }
@@ -108,33 +116,33 @@ int maintain_stopped(const Invocation &invocation, const std::string &socket, co
 }  // namespace
 
 int failover(const Invocation &invocation) {
-  if (names_nobody(invocation)) return give_up(exit_usage, "a NAME is empty");
+  if (has_empty_name(invocation)) return give_up(exit_usage, "a NAME is empty");
   auto body = body_of(invocation, invocation.arguments);
   body["back"] = invocation.back;
   const auto socket = control_socket(invocation.socket);
-  return conclude(invocation, socket, order(socket, "/v1/failover", body),
-                  invocation.back ? "nothing is held" : "there are no instances");
+  return report_outcome(invocation, socket, post_command(socket, "/v1/failover", body),
+                        invocation.back ? "no instance is held after a manual failover" : "there are no instances");
 }
 
 int maintenance(const Invocation &invocation) {
-  if (names_nobody(invocation)) return give_up(exit_usage, "a NAME is empty");
+  if (has_empty_name(invocation)) return give_up(exit_usage, "a NAME is empty");
   const auto &word = invocation.arguments.front();
   const bool on = word == "on";
-  if (!on && word != "off") return give_up(exit_usage, fmt::format("maintenance is on or off, not '{}'", word));
-  if (!on && invocation.duration > 0) return give_up(exit_usage, "--for belongs to maintenance on");
+  if (!on && word != "off") return give_up(exit_usage, fmt::format("maintenance takes on or off, not '{}'", word));
+  if (!on && invocation.duration > 0) return give_up(exit_usage, "--for applies only to 'maintenance on'");
   const std::vector<std::string> names{invocation.arguments.begin() + 1, invocation.arguments.end()};
   const auto until = invocation.duration > 0 ? base::seconds_since_1970() + invocation.duration : 0;
   auto body = body_of(invocation, names);
   body["on"] = on;
   if (on) body["until"] = until;
   const auto socket = control_socket(invocation.socket);
-  const auto reply = order(socket, "/v1/maintenance", body);
+  const auto reply = post_command(socket, "/v1/maintenance", body);
   if (reply.kind == Reply::Kind::nobody) return maintain_stopped(invocation, socket, {names, on, until});
-  const int status =
-      conclude(invocation, socket, reply,
-               on ? "there are no instances; what a reload brings takes no part" : "nothing is in maintenance");
-  const bool whole_machine = on && names.empty() && invocation.socket.empty();
-  const auto reached = whole_machine ? daemon_behind(socket) : 0;
+  const int status = report_outcome(
+      invocation, socket, reply,
+      on ? "there are no instances; any that a reload adds will be in maintenance" : "nothing is in maintenance");
+  const bool whole_node = on && names.empty() && invocation.socket.empty();
+  const auto reached = whole_node ? daemon_behind(socket) : 0;
   // From another pid namespace we cannot tell which process has answered.
   return reached != 0 ? fail_if_others_run(status, reached) : status;
 }

@@ -1,4 +1,4 @@
-// keepalivedctl -H: several nodes in one view.
+// keepalivedctl -H: queries several nodes and shows them together.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,13 +12,12 @@
 namespace sempervivum::ctl {
 namespace {
 
-constexpr std::chrono::seconds host_patience{5};
-/// Of a shell.
+constexpr std::chrono::seconds ssh_timeout{5};
+/// A shell's exit status for "command not found".
 constexpr int no_such_program = 127;
 constexpr const char *no_keepalivedctl = "it has no keepalivedctl";
 
-/// What keepalived writes when it is told to by a signal, once the file no longer grows.
-/// Only root may tell it.
+/// Signals keepalived to write its JSON dump, and prints the file once it stops growing. The signal requires root.
 constexpr const char *dump_script = R"sh(pid=$(cat /run/keepalived.pid) || exit
 file=/tmp/keepalived.json
 before=$(stat -c %y%s $file 2>/dev/null)
@@ -38,19 +37,19 @@ std::string last_line(std::string text) {
   return text.substr(text.rfind('\n') + 1);
 }
 
-std::string why_not(const RemoteRun &run) {
-  if (run.status == -1) return fmt::format("nothing within {} s", host_patience.count());
+std::string failure_reason(const RemoteRun &run) {
+  if (run.status == -1) return fmt::format("timeout after {} s", ssh_timeout.count());
   // keepalivedctl gives its reason in the first line; ssh gives it in the last.
-  const auto words = run.error.empty() ? run.output.substr(0, run.output.find('\n')) : last_line(run.error);
-  return words.empty() ? fmt::format("exit status {}", run.status) : words;
+  const auto message = run.error.empty() ? run.output.substr(0, run.output.find('\n')) : last_line(run.error);
+  return message.empty() ? fmt::format("exit status {}", run.status) : message;
 }
 
-/// `read`: makes a page of what it has printed.
+/// `read` parses the remote output into a status page.
 template <class Read>
 NodeAnswer answer_of(const RemoteRun &run, Read read) {
   NodeAnswer answer{run.host};
   if (run.status == 0) answer.page = read(run.output);
-  if (!answer.page) answer.why = run.status == 0 ? "what it says is no status" : why_not(run);
+  if (!answer.page) answer.why = run.status == 0 ? "its output is not a status page" : failure_reason(run);
   return answer;
 }
 
@@ -59,36 +58,36 @@ std::string status_command(const Invocation &invocation) {
   return fmt::format("keepalivedctl -s {} show --json", shell_quoted(invocation.socket));
 }
 
-/// As root, or as somebody who may use sudo without a password.
+/// The remote user must be root, or allowed to use sudo without a password.
 std::string dump_command() {
   const auto script = shell_quoted(dump_script);
   return fmt::format("if [ \"$(id -u)\" = 0 ]; then sh -c {0}; else sudo -n sh -c {0}; fi", script);
 }
 
-/// Those that were reached and have no keepalivedctl, or a daemon that it cannot ask.
+/// Whether the host was reached but has no keepalivedctl, or a daemon that keepalivedctl cannot query.
 bool may_be_keepalived(const RemoteRun &run) { return run.status == exit_no_answer || run.status == no_such_program; }
 
 std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
   std::vector<NodeAnswer> answers;
   std::vector<std::string> others;
-  for (const auto &run : run_on(invocation.hosts, status_command(invocation), host_patience)) {
+  for (const auto &run : run_on(invocation.hosts, status_command(invocation), ssh_timeout)) {
     answers.push_back(answer_of(run, record::from_json<daemon::StatusPage>));
     if (run.status == no_such_program) answers.back().why = no_keepalivedctl;
-    // The dump is that of the system's daemon, which -s does not mean.
+    // The dump comes from the system's daemon, so it is no fallback for a daemon that -s selects.
     if (invocation.socket.empty() && may_be_keepalived(run)) others.push_back(run.host);
   }
-  for (const auto &run : run_on(others, dump_command(), host_patience)) {
+  for (const auto &run : run_on(others, dump_command(), ssh_timeout)) {
     auto answer = answer_of(run, page_from_dump);
-    auto &place = *std::ranges::find(answers, run.host, &NodeAnswer::host);
+    auto &entry = *std::ranges::find(answers, run.host, &NodeAnswer::host);
     if (answer.page)
-      place = std::move(answer);
-    else if (place.why == no_keepalivedctl)
-      place.why += ", and " + answer.why;
+      entry = std::move(answer);
+    else if (entry.why == no_keepalivedctl)
+      entry.why += ", and " + answer.why;
   }
   return answers;
 }
 
-bool anybody(const std::vector<NodeAnswer> &nodes) {
+bool any_node_replied(const std::vector<NodeAnswer> &nodes) {
   return std::ranges::any_of(nodes, [](const NodeAnswer &node) { return node.page.has_value(); });
 }
 
@@ -100,7 +99,7 @@ int show_hosts(const Invocation &invocation) {
   auto style = invocation.style;
   style.only = invocation.arguments;
   print(invocation.format == Format::text ? cluster_table(nodes, addresses, style) : cluster_json(nodes, addresses));
-  if (!anybody(nodes)) return exit_no_answer;
+  if (!any_node_replied(nodes)) return exit_no_answer;
   if (!addresses.empty() || style.only.empty()) return exit_yes;
   return unknown_name(exit_no, style.only.front());
 }
@@ -109,7 +108,7 @@ int health_of_hosts(const Invocation &invocation) {
   const auto nodes = ask_hosts(invocation);
   const auto addresses = join(nodes);
   const auto problems = problems_of(nodes, addresses);
-  if (!anybody(nodes)) {
+  if (!any_node_replied(nodes)) {
     print(invocation.format == Format::text ? fmt::format("UNKNOWN, {}\n", problems.front().text)
                                             : cluster_json(nodes, addresses));
     return exit_no_answer;

@@ -1,4 +1,4 @@
-# keepalivedctl: asks the daemon over its sockets and knows nothing else of it.
+# keepalivedctl, which talks to the daemon only over its sockets.
 ctl_lib = static_library('ctl',
   'actions.cpp',
   'client.cpp',

@@ -20,22 +20,22 @@ using boost::asio::ip::tcp;
 
 constexpr const char *metrics_path = "/metrics";
 
-/// What a daemon that is not there is like to a scraper, and to a balancer.
-daemon::HttpAnswer answer_of_nobody(const std::string &target) {
+/// The reply to Prometheus or a load balancer when the daemon does not answer.
+daemon::HttpAnswer answer_without_daemon(const std::string &target) {
   if (target == metrics_path) return {200, daemon::metrics_of_nobody(), daemon::metrics_type};
   return {503, "keepalived does not answer\n"};
 }
 
-daemon::HttpAnswer pass_on(const std::string &socket, const daemon::HttpRequest &request) {
+daemon::HttpAnswer forward_to_daemon(const std::string &socket, const daemon::HttpRequest &request) {
   if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
   const auto *route = daemon::find_route(request.target);
   if (route == nullptr || !route->abroad) return {404, "there is no such page\n"};
   auto reply = ask({.socket = socket, .target = request.target});
-  if (reply.kind != Reply::Kind::answered) return answer_of_nobody(request.target);
+  if (reply.kind != Reply::Kind::answered) return answer_without_daemon(request.target);
   return {reply.status, std::move(reply.body), request.target == metrics_path ? daemon::metrics_type : "text/plain"};
 }
 
-/// "9165", ":9165", "10.0.0.1:9165", "[::1]:9165"; nothing if it is none of them.
+/// Parses "9165", ":9165", "10.0.0.1:9165" or "[::1]:9165". Returns nothing for any other form.
 std::optional<tcp::endpoint> endpoint(std::string_view text) {
   const auto colon = text.rfind(':');
   auto host = colon == std::string_view::npos ? std::string_view{} : text.substr(0, colon);
@@ -49,11 +49,11 @@ std::optional<tcp::endpoint> endpoint(std::string_view text) {
   return error ? std::nullopt : std::optional{tcp::endpoint{address, port}};
 }
 
-boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint &place) {
+boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint &local) {
   boost::system::error_code error;
-  acceptor.open(place.protocol(), error);
+  acceptor.open(local.protocol(), error);
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address{true}, error);
-  if (!error) acceptor.bind(place, error);
+  if (!error) acceptor.bind(local, error);
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (!error) acceptor.non_blocking(true, error);
   return error;
@@ -61,11 +61,11 @@ boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint
 
 int serve(const Invocation &invocation) {
   const auto wanted = endpoint(invocation.listen);
-  if (!wanted) return give_up(exit_usage, fmt::format("--listen is [ADDRESS:]PORT, not '{}'", invocation.listen));
+  if (!wanted) return give_up(exit_usage, fmt::format("--listen takes [ADDRESS:]PORT, not '{}'", invocation.listen));
   boost::asio::io_context io{1};
   tcp::acceptor acceptor{io};
   auto error = listen_at(acceptor, *wanted);
-  // A host without IPv6.
+  // Fall back to IPv4 on a host without IPv6.
   if (error == boost::asio::error::address_family_not_supported && wanted->address().is_unspecified())
     error = listen_at(acceptor, {tcp::v4(), wanted->port()});
   if (error) return give_up(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
@@ -73,8 +73,8 @@ int serve(const Invocation &invocation) {
                                   base::UniqueFd{acceptor.release()},
                                   {.connections = 128, .time = std::chrono::seconds{5}},
                                   [&invocation](const daemon::HttpRequest &request, const auto &respond) {
-                                    // The daemon may start after us, so it is looked for each time.
-                                    respond(pass_on(status_socket(invocation.socket), request));
+                                    // The daemon may start later, so look for its socket each time.
+                                    respond(forward_to_daemon(status_socket(invocation.socket), request));
                                   }};
   io.run();
   return exit_yes;

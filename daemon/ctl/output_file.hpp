@@ -1,4 +1,4 @@
-/// Keeps a slip on the command line from destroying a file, such as `simulate --svg lb1.conf lb2.conf`.
+/// Prevents a mistake on the command line, such as `simulate --svg lb1.conf lb2.conf`, from destroying a file.
 #pragma once
 
 #include <string>
@@ -6,8 +6,7 @@
 
 namespace sempervivum::ctl {
 
-/// Whether writing to `path` loses nothing of another kind: it is not a regular file, is empty,
-/// or begins with `signature`.
+/// Returns whether `path` is safe to write: it is not a regular file, is empty, or begins with `signature`.
 bool may_overwrite(const std::string &path, std::string_view signature);
 
 }  // namespace sempervivum::ctl

@@ -18,44 +18,50 @@
 namespace sempervivum::ctl {
 namespace {
 
-/// As long as the daemon itself waits for disks and name services, several times over.
-constexpr std::chrono::minutes longest_reload{10};
+/// Several times the daemon's own timeout for disks and name services.
+constexpr std::chrono::minutes reload_timeout{10};
 
-/// A service manager has a time limit of its own, and nobody repeats its reload.
-constexpr std::chrono::seconds service_patience{30};
+/// The liveness probe waits longer under a service manager, which has its own timeout and does not retry a reload.
+constexpr std::chrono::seconds service_probe_timeout{30};
 
-/// An older daemon, or one that has no socket: nobody will tell how it went.
+/// Sends SIGHUP to an older daemon or one without a socket. The result of the reload is then not known.
 int signal_instead(pid_t process) {
   if (!base::is_keepalived(process)) return give_up(exit_no_answer, not_running);
   if (kill(process, SIGHUP) != 0)
     return give_up(exit_no, fmt::format("cannot signal process {}: {}", process, base::errno_text(errno)));
-  print(fmt::format("keepalived ({}) has been told to reload by SIGHUP; its log has the result\n", process));
+  print(fmt::format("sent SIGHUP to keepalived ({}); its log has the result of the reload\n", process));
   return exit_yes;
 }
 
 int print_result(const Invocation &invocation, const Reply &reply) {
   const auto value = read_json(reply.body);
   const auto &result = as_object(value);
-  const bool taken = truth_of(result, "ok").value_or(false);
+  const bool accepted = truth_of(result, "ok").value_or(false);
   if (result.empty()) return give_up(exit_no, reply.body);
-  if (invocation.format != Format::text) return print(reply.body), taken ? exit_yes : exit_no;
+  if (invocation.format != Format::text) {
+    print(reply.body);
+    return accepted ? exit_yes : exit_no;
+  }
   for (const auto &problem : array_of(result, "problems"))
     if (const auto *line = problem.if_string()) complain(fmt::format("{}\n", line->c_str()));
-  taken ? print("reloaded\n") : complain("refused: the configuration that ran before still runs\n");
-  return taken ? exit_yes : exit_no;
+  if (accepted)
+    print("reloaded\n");
+  else
+    complain("refused: the configuration that ran before still runs\n");
+  return accepted ? exit_yes : exit_no;
 }
 
-/// More than the daemon gives disks and name services.
-constexpr std::chrono::seconds longest_preview{35};
+/// Longer than the daemon's timeout for disks and name services.
+constexpr std::chrono::seconds dry_run_timeout{35};
 
-/// The daemon stands elsewhere.
-std::string whole_path(const Invocation &invocation) {
+/// Returns FILE as an absolute path, because the daemon has another working directory.
+std::string absolute_file_argument(const Invocation &invocation) {
   if (invocation.arguments.empty()) return {};
   std::error_code none;
   return std::filesystem::absolute(invocation.arguments.front(), none).string();
 }
 
-daemon::StatusPage page_now(const Invocation &invocation) {
+daemon::StatusPage current_page(const Invocation &invocation) {
   const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
   return record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
@@ -64,8 +70,8 @@ daemon::StatusPage page_now(const Invocation &invocation) {
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
   const auto reply = give({.path = "/v1/reload/dry-run",
-                           .body = {{"file", whole_path(invocation)}, {"force", invocation.force}},
-                           .limit = longest_preview},
+                           .body = {{"file", absolute_file_argument(invocation)}, {"force", invocation.force}},
+                           .limit = dry_run_timeout},
                           invocation);
   if (!reply) return reply.error();
   daemon::ReloadPreview preview;
@@ -77,7 +83,7 @@ int dry_run(const Invocation &invocation) {
   }
   complain(preview.findings);
   if (!preview.ok) return give_up(status, preview.why);
-  print(preview_text(preview, page_now(invocation)));
+  print(preview_text(preview, current_page(invocation)));
   return status;
 }
 
@@ -88,8 +94,8 @@ std::string socket_of_service(pid_t service) {
   return daemon::usual_sockets().control;
 }
 
-/// What `health` says if a child process hangs, for which a reload would wait. Nothing if all answer, or if the daemon
-/// has no status socket.
+/// Returns the health message if a child process hangs, because a reload would wait for that child. Returns nothing if
+/// all processes reply, or if the daemon has no status socket.
 std::optional<std::string> hanging_child(const std::string &socket) {
   auto reply = ask({.socket = status_socket(socket), .target = "/livez"});
   const bool hangs = reply.status == 503 && reply.body.starts_with("CRITICAL");
@@ -101,7 +107,7 @@ std::optional<std::string> hanging_child(const std::string &socket) {
 int reload(const Invocation &invocation) {
   if (invocation.dry_run) return dry_run(invocation);
   if (!invocation.arguments.empty())
-    return give_up(exit_usage, "reload reads the daemon's own file; another one only with --dry-run");
+    return give_up(exit_usage, "reload takes a FILE only with --dry-run; otherwise the daemon reads its own file");
   const auto service = service_pid();
   const auto socket =
       service && invocation.socket.empty() ? socket_of_service(*service) : control_socket(invocation.socket);
@@ -110,15 +116,16 @@ int reload(const Invocation &invocation) {
   const Question question{.socket = socket,
                           .target = "/v1/reload",
                           .method = "POST",
-                          .limit = longest_reload,
+                          .limit = reload_timeout,
                           .daemon = service.value_or(0),
                           .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})};
-  const auto reply = service ? ask_patiently(question, service_patience) : ask_patiently(question);
+  const auto reply = service ? ask_patiently(question, service_probe_timeout) : ask_patiently(question);
   switch (reply.kind) {
     case Reply::Kind::answered: return print_result(invocation, reply);
     case Reply::Kind::hung:
     case Reply::Kind::forbidden: return unheard(reply, socket);
-    case Reply::Kind::silent: return give_up(exit_no_answer, "keepalived has not said how the reload went");
+    case Reply::Kind::silent:
+      return give_up(exit_no_answer, "keepalived did not report the result of the reload: see its log");
     case Reply::Kind::nobody:
     case Reply::Kind::stranger: break;
   }

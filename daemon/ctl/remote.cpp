@@ -22,8 +22,8 @@ namespace {
 
 using boost::asio::posix::stream_descriptor;
 
-/// More than a thousand instances have to say.
-constexpr std::size_t longest_answer = 64U << 20U;
+/// Enough for the status of more than a thousand instances.
+constexpr std::size_t max_remote_output = 64U << 20U;
 constexpr int unreachable = 255;
 
 struct Pipe {
@@ -37,11 +37,11 @@ Pipe make_pipe() {
   return {base::UniqueFd{ends[0]}, base::UniqueFd{ends[1]}};
 }
 
-/// One ssh, until it has said all it has to say.
-class Call {
+/// Runs one ssh process and collects its output.
+class SshCall {
  public:
-  Call(boost::asio::io_context &io, RemoteRun &run, const std::string &command)
-      : run_{run}, output_{io}, error_{io}, output_buffer_{run.output, longest_answer}, error_buffer_{run.error} {
+  SshCall(boost::asio::io_context &io, RemoteRun &run, const std::string &command)
+      : run_{run}, output_{io}, error_{io}, output_buffer_{run.output, max_remote_output}, error_buffer_{run.error} {
     auto output = make_pipe();
     auto error = make_pipe();
     const auto failed = start(command, output.writer.number(), error.writer.number());
@@ -53,11 +53,11 @@ class Call {
     listen(output_, output_buffer_, std::move(output.reader));
     listen(error_, error_buffer_, std::move(error.reader));
   }
-  Call(const Call &) = delete;
-  Call &operator=(const Call &) = delete;
+  SshCall(const SshCall &) = delete;
+  SshCall &operator=(const SshCall &) = delete;
 
-  /// Who has not ended by then never does.
-  ~Call() {
+  /// Kills ssh if its output has not ended yet.
+  ~SshCall() {
     if (process_ == 0) return;
     if (open_ > 0) kill(process_, SIGKILL);
     int status = 0;
@@ -105,9 +105,9 @@ std::vector<RemoteRun> run_on(const std::vector<std::string> &hosts, const std::
   std::vector<RemoteRun> runs;
   for (const auto &host : hosts) runs.push_back({host});
   boost::asio::io_context io{1};
-  std::vector<std::unique_ptr<Call>> calls;
+  std::vector<std::unique_ptr<SshCall>> calls;
   calls.reserve(runs.size());
-  for (auto &run : runs) calls.push_back(std::make_unique<Call>(io, run, command));
+  for (auto &run : runs) calls.push_back(std::make_unique<SshCall>(io, run, command));
   io.run_for(limit);
   calls.clear();
   return runs;

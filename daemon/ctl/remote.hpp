@@ -1,5 +1,4 @@
-/// keepalivedctl on other machines, by ssh(1): nothing listens there, and who may log in may
-/// ask.
+/// Runs commands on other nodes with ssh(1). The nodes need no listening port, and ssh does the access control.
 #pragma once
 
 #include <string>
@@ -11,18 +10,18 @@ namespace sempervivum::ctl {
 
 struct RemoteRun {
   std::string host;
-  /// Of the command; 255 if ssh could not reach the host, -1 if nothing came in time.
+  /// The command's exit status; 255 if ssh could not reach the host, -1 after a timeout.
   int status = -1;
   std::string output = {};
-  /// What stood on standard error.
+  /// The text of standard error.
   std::string error = {};
 };
 
-/// Runs `command` in the shell of all hosts at once. Whoever has not ended after `limit` is
-/// left alone. Asks for no passwords.
+/// Runs `command` in a shell on all hosts in parallel. An ssh that has not finished after `limit` is killed. It never
+/// prompts for a password.
 std::vector<RemoteRun> run_on(const std::vector<std::string> &hosts, const std::string &command, base::Duration limit);
 
-/// As a shell reads it back.
+/// Quotes a word for a POSIX shell.
 std::string shell_quoted(const std::string &word);
 
 }  // namespace sempervivum::ctl

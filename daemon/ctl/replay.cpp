@@ -24,43 +24,46 @@ using daemon::EventRecord;
 
 double seconds(base::Instant at) { return base::in_seconds(at.time_since_epoch()); }
 
-/// In the order of time, of all routers.
+/// Returns the replayed decisions of all routers, sorted by time.
 std::vector<EventRecord> replay_all(const Report &report) {
   std::vector<EventRecord> all;
-  for (const auto &life : report.lives)
-    for (const auto &[at, decision] : vrrp::replay(life))
-      all.push_back(
-          {.at = seconds(at), .name = life.name, .from = decision.from, .to = decision.to, .text = to_words(decision)});
+  for (const auto &recording : report.lives)
+    for (const auto &[at, decision] : vrrp::replay(recording))
+      all.push_back({.at = seconds(at),
+                     .name = recording.name,
+                     .from = decision.from,
+                     .to = decision.to,
+                     .text = to_words(decision)});
   std::ranges::stable_sort(all, {}, &EventRecord::at);
   return all;
 }
 
-/// The daemon's times have microseconds, but come from another clock than those of the inputs.
-constexpr double precision = 1e-3;
+/// The tolerance in seconds. Recorded decisions have microseconds, but from another clock than the inputs.
+constexpr double time_tolerance = 1e-3;
 
-/// Whether a decision was made during the last recorded life of its router.
+/// Whether a decision was made during the last recorded run of its router.
 bool is_covered(const Report &report, const EventRecord &decision) {
   using What = vrrp::RouterInput::What;
-  const auto life =
+  const auto recording =
       std::ranges::find(report.lives.rbegin(), report.lives.rend(), decision.name, &vrrp::RecordedLife::name);
-  if (life == report.lives.rend()) return false;
-  // A router that resumes after a handover leaves INIT without an input, and a new life begins after that.
+  if (recording == report.lives.rend()) return false;
+  // A router that resumes after a handover leaves INIT without an input, and a new recording begins after that.
   const auto is_start = [](const vrrp::RecordedInput &one) { return one.input.what == What::start; };
-  if (!life->before.started && std::ranges::none_of(life->inputs, is_start)) return false;
-  if (decision.from == vrrp::State::init && life->before.state != vrrp::State::init) return false;
-  const auto first = std::ranges::find_if(life->inputs, [](const vrrp::RecordedInput &one) {
+  if (!recording->before.started && std::ranges::none_of(recording->inputs, is_start)) return false;
+  if (decision.from == vrrp::State::init && recording->before.state != vrrp::State::init) return false;
+  const auto first = std::ranges::find_if(recording->inputs, [](const vrrp::RecordedInput &one) {
     return one.input.what != What::source && one.input.what != What::gate;
   });
-  return first != life->inputs.end() && decision.at >= seconds(first->input.at) - precision;
+  return first != recording->inputs.end() && decision.at >= seconds(first->input.at) - time_tolerance;
 }
 
-/// Recorded decisions that the routers do not come to again. Those from before a life cannot be.
-std::vector<EventRecord> missing(const Report &report, const std::vector<EventRecord> &again) {
+/// Returns the recorded decisions that the replay does not reproduce, except those older than the recorded inputs.
+std::vector<EventRecord> unreproduced(const Report &report, const std::vector<EventRecord> &replayed) {
   std::vector<EventRecord> all;
   for (const auto &recorded : report.decisions) {
-    const bool found = std::ranges::any_of(again, [&](const EventRecord &one) {
-      return one.name == recorded.name && std::abs(one.at - recorded.at) < precision && one.from == recorded.from &&
-             one.to == recorded.to && one.text == recorded.text;
+    const bool found = std::ranges::any_of(replayed, [&](const EventRecord &one) {
+      return one.name == recorded.name && std::abs(one.at - recorded.at) < time_tolerance &&
+             one.from == recorded.from && one.to == recorded.to && one.text == recorded.text;
     });
     if (!found && is_covered(report, recorded)) all.push_back(recorded);
   }
@@ -73,7 +76,7 @@ void print_all(const Invocation &invocation, const std::vector<EventRecord> &all
   for (const auto &one : all) print(lines.text(one, invocation));
 }
 
-/// The next line, at most `budget` bytes long; its length is subtracted. Nothing at the end of the input or the budget.
+/// Reads a line and subtracts its length from `budget`. Returns nothing at the end of the input or of the budget.
 std::optional<std::string> read_line(std::istream &input, std::size_t &budget) {
   std::string line;
   for (char byte = 0; input.get(byte) && budget > 0; line += byte) {
@@ -88,7 +91,7 @@ std::optional<std::string> read_line(std::istream &input, std::size_t &budget) {
 base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size) {
   std::size_t header_budget = 4096;
   const auto header = record::from_json<daemon::ReportHeader>(read_line(input, header_budget).value_or(""));
-  if (!header || header->report < 1) return base::unexpected(std::string{"this is no report of keepalivedctl"});
+  if (!header || header->report < 1) return base::unexpected(std::string{"this is not a keepalivedctl report"});
   if (header->report > daemon::report_version)
     return base::unexpected(
         fmt::format("this report is of version {}, and version {} is the latest known here: "
@@ -118,13 +121,13 @@ int replay(const Invocation &invocation, const std::string &file) {
     return give_up(exit_usage, fmt::format("cannot read {}: {}", file, base::errno_text(errno)));
   if (!report) return give_up(exit_usage, fmt::format("{}: {}", file, report.error()));
   if (report->damaged > 0) give_up(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
-  if (report->lives.empty()) return give_up(exit_usage, fmt::format("{}: nothing is recorded of any router", file));
+  if (report->lives.empty()) return give_up(exit_usage, fmt::format("{}: the report has no recorded instance", file));
   const auto all = replay_all(*report);
   print_all(invocation, all);
-  const auto lost = missing(*report, all);
+  const auto lost = unreproduced(*report, all);
   for (const auto &one : lost)
-    give_up(0, fmt::format("{} decided then, and does not now: {} -> {}: {}", one.name, to_words(*one.from),
-                           to_words(*one.to), one.text));
+    give_up(0, fmt::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
+                           to_words(*one.from), to_words(*one.to), one.text));
   return lost.empty() ? exit_yes : exit_no;
 }
 

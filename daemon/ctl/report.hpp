@@ -1,4 +1,4 @@
-/// A report read again: what routers were told, and what they decided then.
+/// Reads a report and replays it: the inputs of the routers, and the decisions that they made.
 #pragma once
 
 #include <cstddef>
@@ -16,9 +16,9 @@ namespace sempervivum::ctl {
 struct Report {
   std::string node;
   std::vector<vrrp::RecordedLife> lives;
-  /// As the daemon told them, from the oldest on that it still knew.
+  /// The decisions that were still in the daemon's event history, the oldest first.
   std::vector<daemon::EventRecord> decisions;
-  /// Lines that could not be read; the last may have been cut off.
+  /// The number of unreadable lines; the last line may be truncated.
   std::size_t damaged = 0;
 };
 
@@ -29,10 +29,10 @@ inline constexpr std::size_t max_report_size = 256U << 20U;
 /// The first line decides, so little is read of a file that is not a report.
 base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size = max_report_size);
 
-/// keepalivedctl simulate --replay: recorded routers live their lives again.
+/// keepalivedctl simulate --replay: passes the recorded inputs to new routers.
 ///
-/// Prints each decision with its time and reason, and whether they are those that were recorded.
-/// Returns the exit status: 0 they are, 1 they are not, 2 the file is no report.
+/// Prints each decision with its time and reason, and reports recorded decisions that are not reproduced. Returns the
+/// exit status: 0 if all are reproduced, 1 if not, 2 if the file is not a usable report.
 int replay(const Invocation &invocation, const std::string &file);
 
 }  // namespace sempervivum::ctl

@@ -16,86 +16,84 @@ namespace {
 
 namespace json = boost::json;
 
-/// For the kernel's table, of thousands.
-constexpr std::chrono::seconds longest_order{5};
-/// Between two looks at the connections.
-constexpr std::chrono::milliseconds pause{500};
-/// For a daemon that is restarted meanwhile.
-constexpr std::chrono::seconds longest_silence{30};
+/// Long enough for an IPVS table with thousands of servers.
+constexpr std::chrono::seconds server_command_timeout{5};
+/// The interval at which --wait polls the connection count.
+constexpr std::chrono::milliseconds drain_poll_interval{500};
+/// --wait tolerates a daemon that does not reply for this long, as during a restart.
+constexpr std::chrono::seconds drain_silence_timeout{30};
 
 constexpr std::array<std::string_view, 3> states{"drain", "off", "ready"};
 
-/// The daemon's answer, or the status to leave with.
+/// The daemon's reply, or the exit status after a failure.
 using Answer = base::Expected<json::object, int>;
 
-Answer order(const Invocation &invocation, std::string_view state) {
-  // Once nobody waits for it any more it must not happen.
-  const auto until = base::seconds_since_1970() + base::in_seconds(longest_order);
+Answer send_server_state(const Invocation &invocation, std::string_view state) {
+  // The daemon must not execute the command after this client has timed out.
+  const auto until = base::seconds_since_1970() + base::in_seconds(server_command_timeout);
   return give({.path = "/v1/server",
                .body = {{"state", state},
                         {"service", invocation.arguments[1]},
                         {"server", invocation.arguments[2]},
                         {"force", invocation.force},
                         {"until", until}},
-               .limit = longest_order + std::chrono::seconds{1}},
+               .limit = server_command_timeout + std::chrono::seconds{1}},
               invocation);
 }
 
-void tell(const Invocation &invocation, const json::object &answer) {
+void print_server_state(const Invocation &invocation, const json::object &answer) {
   if (invocation.format != Format::text) return print_json(answer);
   const auto by = text_of(answer, "by");
-  const bool news = truth_of(answer, "changed").value_or(true);
+  const bool changed = truth_of(answer, "changed").value_or(true);
   print(fmt::format("{} of {}: {}{}{}\n", text_of(answer, "server"), text_of(answer, "service"),
-                    text_of(answer, "state"), news ? "" : " already",
-                    news || by.empty() ? "" : fmt::format(", by {}", by)));
+                    text_of(answer, "state"), changed ? "" : " already",
+                    changed || by.empty() ? "" : fmt::format(", by {}", by)));
   std::fflush(stdout);
 }
 
-Drain look(const Invocation &invocation, const json::object &answer) {
+Drain poll_drain(const Invocation &invocation, const json::object &answer) {
   const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
   const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
   return drain_of(page, text_of(answer, "service"), text_of(answer, "server"));
 }
 
-/// Until there is something to say, or the time is over.
-Drain wait(const Invocation &invocation, const json::object &answer) {
+/// Polls until the drain has a result or a timeout expires.
+Drain wait_for_drain(const Invocation &invocation, const json::object &answer) {
   const auto begun = base::Clock::now();
-  auto heard = begun;
+  auto last_reply = begun;
   bool was_busy = false;
   while (true) {
-    const auto drain = look(invocation, answer);
-    // A server that was out of the table from the beginning has had no connections to lose.
+    const auto drain = poll_drain(invocation, answer);
+    // A server that was not in IPVS when the wait began had no connections to lose.
     if (drain.kind == Drain::Kind::failed && !was_busy) return {Drain::Kind::empty};
     was_busy = was_busy || drain.kind == Drain::Kind::busy;
     const auto now = base::Clock::now();
-    if (drain.kind != Drain::Kind::unknown) heard = now;
+    if (drain.kind != Drain::Kind::unknown) last_reply = now;
     const bool open = drain.kind == Drain::Kind::busy || drain.kind == Drain::Kind::unknown;
-    if (!open || now - begun >= *invocation.wait || now - heard >= longest_silence) return drain;
-    std::this_thread::sleep_for(std::min<base::Duration>(pause, *invocation.wait - (now - begun)));
+    if (!open || now - begun >= *invocation.wait || now - last_reply >= drain_silence_timeout) return drain;
+    std::this_thread::sleep_for(std::min<base::Duration>(drain_poll_interval, *invocation.wait - (now - begun)));
   }
 }
 
-std::string what_is_left(const Drain &drain) {
+std::string remaining_connections(const Drain &drain) {
   if (drain.active > 0) return fmt::format("{} connections are still active", drain.active);
   return fmt::format("persistence still sends {} clients to the server, until their persistence_timeout ends",
                      drain.persistent);
 }
 
-int tell_end(const Drain &drain) {
+int report_drain_result(const Drain &drain) {
   switch (drain.kind) {
     case Drain::Kind::empty: print("no connection is active\n"); return exit_yes;
-    case Drain::Kind::busy: return give_up(exit_no, what_is_left(drain));
+    case Drain::Kind::busy: return give_up(exit_no, remaining_connections(drain));
     case Drain::Kind::failed:
-      return give_up(exit_no, "the server's check has failed, and it has left the table with its connections");
+      return give_up(exit_no, "the server's check has failed, and it was removed from IPVS with its connections");
     case Drain::Kind::gone: return give_up(exit_no, "a reload has removed the server meanwhile");
-    case Drain::Kind::taken_back: return give_up(exit_no, "somebody has made the server ready again meanwhile");
-    case Drain::Kind::uncounted:
-      return give_up(exit_no_answer, "the kernel does not say how many connections there are");
+    case Drain::Kind::taken_back: return give_up(exit_no, "another command has set the server to ready meanwhile");
+    case Drain::Kind::uncounted: return give_up(exit_no_answer, "cannot read the connection count from the kernel");
     case Drain::Kind::unknown: break;
   }
-  return give_up(exit_no_answer,
-                 "keepalived does not say how many connections there are; what was ordered still holds");
+  return give_up(exit_no_answer, "keepalived does not report the connection count; the override stays in effect");
 }
 
 Drain drain_of_server(const daemon::ServiceReport &service, const daemon::ServerReport &server) {
@@ -125,20 +123,20 @@ int server(const Invocation &invocation) {
   if (std::ranges::find(states, state) == states.end())
     return give_up(exit_usage, fmt::format("a server can be drain, off or ready, not '{}'", state));
   const bool waits = invocation.wait && state != "ready";
-  // Whoever waits lets the connections end before the server is taken out.
-  auto answer = order(invocation, waits ? "drain" : state);
+  // With --wait, `off` first drains the server, so that its connections can finish.
+  auto answer = send_server_state(invocation, waits ? "drain" : state);
   if (!answer) return answer.error();
-  tell(invocation, *answer);
+  print_server_state(invocation, *answer);
   if (!waits) return exit_yes;
-  const auto drain = wait(invocation, *answer);
-  const bool ours =
+  const auto drain = wait_for_drain(invocation, *answer);
+  const bool override_applies =
       drain.kind == Drain::Kind::empty || drain.kind == Drain::Kind::busy || drain.kind == Drain::Kind::failed;
-  if (state == "off" && ours) {
-    answer = order(invocation, state);
+  if (state == "off" && override_applies) {
+    answer = send_server_state(invocation, state);
     if (!answer) return answer.error();
-    tell(invocation, *answer);
+    print_server_state(invocation, *answer);
   }
-  return tell_end(drain);
+  return report_drain_result(drain);
 }
 
 }  // namespace sempervivum::ctl

@@ -1,4 +1,4 @@
-// `keepalivedctl simulate`: what a failure will do, from the nodes' files alone.
+// `keepalivedctl simulate`: forecasts the effect of failures from the nodes' configuration files alone.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +21,7 @@ namespace {
 
 using simulation::Outlook;
 
-/// Prints the errors of a file, because the forecast is of what the daemon would run in spite of them.
+/// Prints the errors of a file, because the forecast covers only what the daemon would run despite them.
 void print_errors(const parser::Loaded &node) {
   if (!node.runnable()) return complain(parser::render(node.diagnostics, node.source));
   for (const auto &finding : node.diagnostics.findings())
@@ -29,7 +29,7 @@ void print_errors(const parser::Loaded &node) {
       complain(fmt::format("{}\n", parser::render_line(finding, node.source)));
 }
 
-std::vector<Outlook> look_ahead(const Invocation &invocation, const std::vector<parser::Loaded> &loaded) {
+std::vector<Outlook> forecast_clusters(const Invocation &invocation, const std::vector<parser::Loaded> &loaded) {
   const auto &files = invocation.arguments;
   const auto names = parser::node_names(files);
   std::vector<parser::NodeFile> nodes;
@@ -41,8 +41,8 @@ std::vector<Outlook> look_ahead(const Invocation &invocation, const std::vector<
   return simulation::outlooks(plans);
 }
 
-/// Leaves only this event; false if there is none of that name.
-bool choose(std::vector<Outlook> &outlooks, const std::string &event) {
+/// Removes all other events. If none has this name, it lists the known ones and returns false.
+bool select_event(std::vector<Outlook> &outlooks, const std::string &event) {
   std::string known;
   for (auto &outlook : outlooks) {
     for (const auto &forecast : outlook.forecasts)
@@ -56,7 +56,7 @@ bool choose(std::vector<Outlook> &outlooks, const std::string &event) {
   return !outlooks.empty();
 }
 
-bool draw(const std::vector<Outlook> &outlooks, const std::string &path) {
+bool write_svg(const std::vector<Outlook> &outlooks, const std::string &path) {
   std::ofstream file{path};
   file << simulated_picture(outlooks);
   file.close();
@@ -65,7 +65,7 @@ bool draw(const std::vector<Outlook> &outlooks, const std::string &path) {
   return false;
 }
 
-void print_courses(const std::vector<Outlook> &outlooks) {
+void print_timelines(const std::vector<Outlook> &outlooks) {
   for (const auto &outlook : outlooks)
     for (const auto &forecast : outlook.forecasts) print(simulated_course(outlook, forecast));
 }
@@ -82,16 +82,16 @@ int simulate(const Invocation &invocation) {
   for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
   std::ranges::for_each(loaded, print_errors);
   if (!std::ranges::all_of(loaded, &parser::Loaded::runnable)) return exit_no;
-  auto outlooks = look_ahead(invocation, loaded);
+  auto outlooks = forecast_clusters(invocation, loaded);
   if (outlooks.empty()) return give_up(exit_no, "these files share no virtual router");
-  if (!invocation.event.empty() && !choose(outlooks, invocation.event)) return exit_usage;
-  if (!invocation.picture.empty()) return draw(outlooks, invocation.picture) ? exit_yes : exit_no;
+  if (!invocation.event.empty() && !select_event(outlooks, invocation.event)) return exit_usage;
+  if (!invocation.picture.empty()) return write_svg(outlooks, invocation.picture) ? exit_yes : exit_no;
   if (invocation.format != Format::text)
     print_json(simulated_json(outlooks));
   else if (invocation.event.empty())
     print(simulated_table(outlooks));
   else
-    print_courses(outlooks);
+    print_timelines(outlooks);
   return exit_yes;
 }
 

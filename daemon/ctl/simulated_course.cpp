@@ -14,11 +14,11 @@ using simulation::Course;
 using simulation::Moment;
 
 std::string_view state_of(const Moment &moment) {
-  // Who retires still answers.
+  // A master that is stopping gracefully still answers for its VIPs.
   return moment.is_there ? moment.answers ? "MASTER" : to_words(moment.state) : "gone";
 }
 
-/// When the last change came that is the event's.
+/// Returns the seconds from the event to the last change that it caused.
 double last_change(const ClusterPlan &plan, const Course &course) {
   auto last = course.over_at.value_or(course.event_at);
   for (const auto &moment : course.moments)
@@ -27,7 +27,7 @@ double last_change(const ClusterPlan &plan, const Course &course) {
   return base::in_seconds(last - course.event_at);
 }
 
-/// A character for each part of a second.
+/// Draws the timeline as text, with a fixed time for each character.
 class Lanes {
  public:
   explicit Lanes(double length) {
@@ -70,7 +70,7 @@ struct Line {
   std::string text;
 };
 
-/// Nodes are called by their names, whatever address they were given.
+/// Replaces the source addresses of the nodes with their names.
 std::string with_names(std::string text, const ClusterPlan &plan) {
   for (const auto &place : plan.routers.front()) {
     const auto address = plan.nodes[place.node].sources[place.instance].to_string();

@@ -1,4 +1,4 @@
-/// What a cluster's failures will do, as a table, a course, JSON and a picture. Pure.
+/// Formats the forecasts of a cluster's failures as a table, a timeline, JSON or SVG. Pure.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -14,23 +14,23 @@ namespace sempervivum::ctl {
 
 using Outlooks = std::span<const simulation::Outlook>;
 
-/// A line for each event, below its virtual routers.
+/// Returns a row for each event, grouped by virtual routers.
 std::string simulated_table(Outlooks outlooks);
-/// One event as it happened once: who was what, and why it changed.
+/// Returns the timeline of the worst run of one event: the state of each node, and the reason for each change.
 std::string simulated_course(const simulation::Outlook &outlook, const simulation::Forecast &forecast);
-/// Durations in seconds, courses as spans; keys are only ever added.
+/// Durations are seconds, and timelines are lists of spans. Keys may be added but never changed.
 boost::json::value simulated_json(Outlooks outlooks);
-/// An SVG document that follows the reader's choice of light or dark.
+/// Returns an SVG document that follows the viewer's light or dark theme.
 std::string simulated_picture(Outlooks outlooks);
 
-// What they share.
+// Helpers for all formats.
 
 inline constexpr std::string_view not_simulated =
     "Not simulated: switches, ARP caches, lost packets, how long scripts really take.";
 
-/// "10.0.0.100 (VI_1)", and how many more of the same kind there are.
+/// Returns "10.0.0.100 (VI_1)" for the first few virtual routers that behave alike, and the number of the others.
 std::string title_of(const simulation::Outlook &outlook);
-/// "lb1, then lb2", or what is wrong.
+/// Returns the order of failover, "lb1, then lb2", or why there is none.
 std::string order_of(const simulation::Outlook &outlook);
 
 struct ForecastWords {
@@ -40,21 +40,21 @@ struct ForecastWords {
   std::string after;
   std::string nobody;
   std::string two;
-  /// Why nothing moves although something fails; empty otherwise.
+  /// The reason why a failure causes no failover; otherwise empty.
   std::string remark;
 };
 ForecastWords words_of(const simulation::Outlook &outlook, const simulation::Forecast &forecast);
 
-/// What a node is during part of a course.
+/// The state of a node during part of a timeline.
 struct Span {
   /// "MASTER", "BACKUP", "FAULT", "INIT", or "gone"
   std::string_view state;
-  /// Seconds since the event; what was before begins at most `lead` before it.
+  /// Seconds since the event. An earlier state begins at most `lead` seconds before it.
   double from = 0;
   double to = 0;
 };
 inline constexpr double lead = 1;
-/// Of the first virtual router, by node; until two seconds after the last change that matters.
+/// Returns each node's spans for the first virtual router, until two seconds after the last relevant change.
 std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Course &course);
 
 }  // namespace sempervivum::ctl

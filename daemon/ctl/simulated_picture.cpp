@@ -14,7 +14,7 @@ namespace {
 using simulation::Forecast;
 using simulation::Outlook;
 
-// Everything in pixels at the size the picture has by itself.
+// All sizes are pixels at the image's natural size.
 constexpr double margin = 24;
 constexpr double lanes_width = 564;
 /// Generous widths of one character in the sizes 18, 13 and 11, since the viewer chooses the font.
@@ -26,8 +26,8 @@ constexpr double lane_pitch = 18;
 constexpr double text_pitch = 17;
 constexpr double panel_gap = 18;
 
-/// What lasts longer than this has a scale of its own.
-constexpr double longest_shared = 40;
+/// A timeline of more than this many seconds gets its own scale.
+constexpr double max_shared_seconds = 40;
 
 /// One colour of the style sheet. Viewers other than browsers do not support CSS variables, so it has none.
 struct Colour {
@@ -78,9 +78,9 @@ std::string line(double x, double y, double to_x, double to_y, std::string_view 
   return fmt::format("<path d=\"M{:.1f} {:.1f}L{:.1f} {:.1f}\" class=\"{}\"/>\n", x, y, to_x, to_y, kind);
 }
 
-/// Seconds since the event to places.
+/// Converts seconds since the event to x coordinates.
 struct Scale {
-  /// Where the lanes begin.
+  /// The x coordinate at which the lanes begin.
   double left = 0;
   double end = 1;
 
@@ -99,8 +99,8 @@ struct Scale {
 
 using Spans = std::vector<std::vector<Span>>;
 
-/// As it is in the end it stays.
-Spans lasting(Spans spans, double end) {
+/// Extends the last state of each node to `end`.
+Spans extended_to(Spans spans, double end) {
   for (auto &lane : spans)
     if (!lane.empty()) lane.back().to = std::max(lane.back().to, end);
   return spans;
@@ -126,7 +126,7 @@ std::string grid(const Scale &scale, double top, double bottom) {
   return drawn;
 }
 
-/// Where nobody has the addresses, and where two have them.
+/// Shades the periods of outage and of split brain.
 std::string bands(const Spans &spans, const Scale &scale, double top, double height) {
   std::set<double> edges{0};
   for (const auto &lane : spans)
@@ -136,17 +136,17 @@ std::string bands(const Spans &spans, const Scale &scale, double top, double hei
   for (auto from = edges.begin(); std::next(from) != edges.end(); ++from) {
     const double to = *std::next(from);
     const auto holds = [&](const Span &span) { return span.state == "MASTER" && span.from <= *from && span.to >= to; };
-    const auto has_it = [&](const std::vector<Span> &lane) { return std::ranges::any_of(lane, holds); };
-    const auto holders = std::ranges::count_if(spans, has_it);
+    const auto is_master = [&](const std::vector<Span> &lane) { return std::ranges::any_of(lane, holds); };
+    const auto holders = std::ranges::count_if(spans, is_master);
     if (holders == 1 || scale.at(to) - scale.at(*from) < 1) continue;
     drawn += bar(scale.at(*from), top, scale.at(to) - scale.at(*from), height, holders == 0 ? "none" : "both");
   }
   return drawn;
 }
 
-/// A node's states; a master is as high as the lane, everything else a thread.
+/// Draws a node's states: MASTER and FAULT at the full height of the lane, the others as thin lines.
 std::string lane(const std::vector<Span> &spans, const Scale &scale, double top) {
-  constexpr double thread = 4;
+  constexpr double thin_height = 4;
   std::string drawn;
   for (const auto &span : spans) {
     const double from = scale.at(span.from);
@@ -157,12 +157,12 @@ std::string lane(const std::vector<Span> &spans, const Scale &scale, double top)
     else if (span.state == "MASTER" || span.state == "FAULT")
       drawn += bar(from, top, length, lane_height, span.state);
     else
-      drawn += bar(from, middle - thread / 2, length, thread, span.state);
+      drawn += bar(from, middle - thin_height / 2, length, thin_height, span.state);
   }
   return drawn;
 }
 
-/// The next master may have been there as early as that.
+/// Draws the period in which the new master may already have taken over, depending on timing.
 std::string earliest(const Forecast &forecast, const Spans &spans, const Scale &scale, double top) {
   if (!forecast.after) return {};
   const double least = base::in_seconds(forecast.after->least);
@@ -210,7 +210,7 @@ double lanes_left(Outlooks outlooks) {
   return std::ceil(2 * margin + caption_width + name_width);
 }
 
-/// Grows downwards.
+/// Builds the image from top to bottom.
 class Drawing {
  public:
   explicit Drawing(double left) : left_{left}, right_{left + lanes_width} {}
@@ -228,7 +228,7 @@ class Drawing {
     Scale shared{left_};
     for (const auto &forecast : outlook.forecasts) {
       courses.push_back(spans_of(plan, forecast.worst));
-      if (const double end = end_of(courses.back()); end <= longest_shared) shared.end = std::max(shared.end, end);
+      if (const double end = end_of(courses.back()); end <= max_shared_seconds) shared.end = std::max(shared.end, end);
     }
     body_ += axis(shared, y_);
     y_ += 14;
@@ -248,16 +248,16 @@ class Drawing {
  private:
   void add(const Outlook &outlook, const Forecast &forecast, const Spans &course, const Scale &shared) {
     const auto &plan = outlook.plan;
-    const bool is_long = end_of(course) > longest_shared;
+    const bool is_long = end_of(course) > max_shared_seconds;
     const Scale scale = is_long ? Scale{left_, end_of(course)} : shared;
-    const auto spans = lasting(course, scale.end);
+    const auto spans = extended_to(course, scale.end);
     if (is_long) {
       body_ += axis(scale, y_ + 8);
       y_ += 16;
     }
-    const auto said = captions(outlook, forecast);
+    const auto labels = captions(outlook, forecast);
     const double lanes = static_cast<double>(spans.size()) * lane_pitch;
-    const double height = std::max(lanes, static_cast<double>(said.size() + 1) * text_pitch);
+    const double height = std::max(lanes, static_cast<double>(labels.size() + 1) * text_pitch);
     body_ += grid(scale, y_, y_ + lanes) + bands(spans, scale, y_, lanes);
     body_ += earliest(forecast, spans, scale, y_ + 3);
     for (std::size_t node = 0; node < spans.size(); ++node) {
@@ -266,8 +266,8 @@ class Drawing {
     }
     body_ += line(scale.at(0), y_ - 2, scale.at(0), y_ + lanes + 2, "now");
     body_ += text(margin, y_ + 13, "event", title_of(plan, forecast.scenario));
-    for (std::size_t at = 0; at < said.size(); ++at)
-      body_ += text(margin, y_ + 13 + static_cast<double>(at + 1) * text_pitch, said[at].kind, said[at].words);
+    for (std::size_t at = 0; at < labels.size(); ++at)
+      body_ += text(margin, y_ + 13 + static_cast<double>(at + 1) * text_pitch, labels[at].kind, labels[at].words);
     y_ += height + panel_gap;
   }
 

@@ -16,10 +16,10 @@ using simulation::Holders;
 using simulation::Outlook;
 using simulation::Range;
 
-constexpr std::string_view for_ever = "until fixed";
+constexpr std::string_view until_fixed = "until fixed";
 
-/// Outwards, so that what happens lies within; two digits where a second is long.
-std::string in_words(const Range &range) {
+/// Rounds outwards, so that the printed range contains the real one. Times below a second have two decimals.
+std::string range_text(const Range &range) {
   const int digits = base::in_seconds(range.most) < 1 ? 2 : 1;
   const double unit = digits == 1 ? 10 : 100;
   const double least = std::floor(base::in_seconds(range.least) * unit) / unit;
@@ -30,7 +30,7 @@ std::string in_words(const Range &range) {
 
 std::string brief(const Range &range) {
   if (range.most == base::Duration{0}) return "-";
-  return base::in_seconds(range.most) < 0.1 ? "< 0.1 s" : in_words(range);
+  return base::in_seconds(range.most) < 0.1 ? "< 0.1 s" : range_text(range);
 }
 
 std::string names_of(const ClusterPlan &plan, const Holders &holders) {
@@ -60,8 +60,8 @@ bool ends_in_fault(const simulation::Course &course, const simulation::Place &pl
   return last != course.moments.rend() && last->state == vrrp::State::fault;
 }
 
-/// Why the master stays: "lb1 has priority 200, lb2 100".
-std::string why_it_stays(const ClusterPlan &plan, const Forecast &forecast) {
+/// Explains why there is no failover: "lb1 has priority 200, lb2 100".
+std::string why_no_failover(const ClusterPlan &plan, const Forecast &forecast) {
   std::string others;
   for (const auto &place : plan.routers.front()) {
     const auto &name = plan.nodes[place.node].name;
@@ -96,10 +96,10 @@ Row row_of(const Outlook &outlook, const Forecast &forecast) {
 }  // namespace
 
 std::string title_of(const Outlook &outlook) {
-  constexpr std::size_t most = 3;
+  constexpr std::size_t max_names = 3;
   std::vector<std::string> names;
   for (const auto &router : outlook.routers) names.push_back(router_name(router));
-  const auto shown = names.size() > most + 1 ? most : names.size();
+  const auto shown = names.size() > max_names + 1 ? max_names : names.size();
   std::string title;
   for (std::size_t at = 0; at < shown; ++at) title += (at == 0 ? "" : ", ") + names[at];
   return names.size() == shown ? title : fmt::format("{} and {} more", title, names.size() - shown);
@@ -124,16 +124,16 @@ std::string order_of(const Outlook &outlook) {
 ForecastWords words_of(const Outlook &outlook, const Forecast &forecast) {
   const auto &plan = outlook.plan;
   ForecastWords words{.masters = masters_of(plan, forecast),
-                      .after = forecast.after && forecast.moves() ? in_words(*forecast.after) : "-",
+                      .after = forecast.after && forecast.moves() ? range_text(*forecast.after) : "-",
                       .nobody = brief(forecast.nobody),
                       .two = brief(forecast.two),
                       .remark = {}};
-  if (forecast.may_end_with(0)) words.nobody = for_ever;
+  if (forecast.may_end_with(0)) words.nobody = until_fixed;
   if (forecast.may_end_with(2))
     words.two = forecast.worst.over_at ? fmt::format("until < {:.1f} s after it ends",
                                                      std::ceil(base::in_seconds(forecast.two.most) * 10) / 10)
-                                       : std::string{for_ever};
-  if (!forecast.moves() && forecast.is_failure) words.remark = why_it_stays(plan, forecast);
+                                       : std::string{until_fixed};
+  if (!forecast.moves() && forecast.is_failure) words.remark = why_no_failover(plan, forecast);
   return words;
 }
 

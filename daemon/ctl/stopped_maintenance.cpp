@@ -25,7 +25,7 @@ struct StoppedConfig {
 };
 
 StoppedConfig stopped_config(const Invocation &invocation) {
-  // A daemon that -s names is not the system's, so the system's file says nothing about it.
+  // A daemon that -s selects is not the system's, so the default configuration file does not apply to it.
   if (invocation.config.empty() && !invocation.socket.empty()) return {};
   const std::string file = invocation.config.empty() ? daemon::default_config_file : invocation.config;
   auto loaded = load_config_file(file);
@@ -83,7 +83,7 @@ int store_maintenance(const Invocation &invocation, const MaintenanceChange &cha
   auto orders = daemon::load_orders(files).orders;
   orders.expire(base::seconds_since_1970());
   if (!change.on && !change.names.empty() && orders.maintains_node())
-    return give_up(exit_no, "the whole node is in maintenance: end that, without a name");
+    return give_up(exit_no, "the whole node is in maintenance: use 'maintenance off' without a name");
   for (const auto &name : *instances) {
     if (change.on)
       orders.maintain({.instance = name, .by = "root", .since = base::seconds_since_1970(), .until = change.until});
@@ -93,7 +93,7 @@ int store_maintenance(const Invocation &invocation, const MaintenanceChange &cha
   const auto saved = daemon::save_orders(files, orders);
   if (!saved) return give_up(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
   const auto who = change.names.empty() ? std::string{"it"} : fmt::format("{}", fmt::join(*instances, ", "));
-  print(fmt::format("{}: {} will take {}part when it starts\n", not_running, who, change.on ? "no " : ""));
+  print(fmt::format("{}: {} will be in {} when it starts\n", not_running, who, change.on ? "maintenance" : "service"));
   return exit_yes;
 }
 

@@ -1,4 +1,4 @@
-/// `maintenance` for a daemon that does not run: the command is stored in the file that the daemon reads at its start.
+/// `maintenance` for a stopped daemon: the command is stored in the file that the daemon reads when it starts.
 #pragma once
 
 #include <string>
@@ -11,17 +11,17 @@
 namespace sempervivum::ctl {
 
 struct MaintenanceChange {
-  /// Of instances and sync groups; empty: the whole node.
+  /// Names of instances and sync groups; empty for the whole node.
   std::vector<std::string> names;
   bool on = false;
-  /// In seconds since 1970; 0: no end.
+  /// The end in seconds since 1970, or 0 for no end.
   double until = 0;
 };
 
 /// Returns the exit status.
 int store_maintenance(const Invocation &invocation, const MaintenanceChange &change);
 
-/// The instances that the names mean, with all members of their sync groups; or the first name that is unknown. Pure.
+/// Returns the named instances with all members of their sync groups. The error is the first unknown name. Pure.
 base::Expected<std::vector<std::string>, std::string> instances_named(const parser::Config &config,
                                                                       const std::vector<std::string> &names);
 

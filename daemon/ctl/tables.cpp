@@ -42,11 +42,11 @@ constexpr std::array units{Unit{"d", 86400}, Unit{"h", 3600}, Unit{"m", 60}, Uni
 using daemon::ServerReport;
 using vrrp::InstanceStatus;
 
-constexpr std::size_t most_addresses = 3;
+constexpr std::size_t max_shown_addresses = 3;
 
 const Row headings{
     {"NAME", "INTERFACE", "VRID", "STATE", "PRIORITY", "SINCE", "MASTER", "ADDRESSES", "SOURCE", "HEARD"}};
-/// The others are for who looks at few, or at all.
+/// The remaining columns are shown only with -a, with -c, or for instances that are selected by name.
 constexpr std::size_t brief_columns = 8;
 
 std::string or_none(std::string_view text) { return std::string{text.empty() ? "-" : text}; }
@@ -68,7 +68,7 @@ std::string master(const InstanceStatus &instance, bool raw) {
 
 std::string addresses(const InstanceStatus &instance, bool all) {
   const auto &vips = instance.addresses;
-  const auto shown = all ? vips.size() : std::min(vips.size(), most_addresses);
+  const auto shown = all ? vips.size() : std::min(vips.size(), max_shown_addresses);
   std::string text;
   for (std::size_t at = 0; at < shown; ++at) text += (at > 0 ? " " : "") + vips[at].address.to_string();
   if (shown < vips.size()) text += fmt::format(" and {} more", vips.size() - shown);
@@ -77,7 +77,7 @@ std::string addresses(const InstanceStatus &instance, bool all) {
 
 std::string age(std::optional<double> at, double now) { return duration_in_words(now - at.value_or(now)); }
 
-/// Other routers, when they were heard last, and the peers that never were.
+/// Lists when each other router was last heard, and the configured peers that never were.
 std::string heard(const InstanceStatus &instance, double now) {
   std::vector<std::string> all;
   for (const auto &router : instance.heard) {
@@ -96,14 +96,14 @@ std::string failing(const vrrp::TrackerStatus &tracker, double now) {
   return tracker.why.empty() ? text : text + ": " + tracker.why;
 }
 
-/// What is wrong with it, a line each.
+/// Returns a line for each problem of the instance.
 std::vector<std::string> notes(const InstanceStatus &instance, double now) {
   auto lines = instance.faults;
   if (instance.awaits_link())
     lines.push_back(
         fmt::format("waits for {} to pass packets, {}", instance.interface.view(), age(instance.since, now)));
   if (const auto &held = instance.held)
-    lines.push_back(fmt::format("held as a reserve for {} by {}: preempts nobody until it has been master",
+    lines.push_back(fmt::format("held as backup for {} by {}: preemption is disabled until it has been master",
                                 age(held->since, now), held->by));
   if (instance.maintenance && instance.maintenance->until)
     lines.push_back("maintenance ends in " + duration_in_words(*instance.maintenance->until - now));
@@ -120,7 +120,8 @@ std::vector<std::string> notes(const InstanceStatus &instance, double now) {
     lines.push_back(fmt::format("{} [{}]", finding.text, to_words(finding.name)));
   if (instance.second_master && instance.findings.empty()) lines.emplace_back("another master is heard");
   for (const auto &vip : instance.addresses)
-    if (instance.is_master() && !vip.present) lines.push_back(vip.address.to_string() + " is not there");
+    if (instance.is_master() && !vip.present)
+      lines.push_back(vip.address.to_string() + " is missing from its interface");
   return lines;
 }
 
@@ -139,7 +140,7 @@ Row row_of(const InstanceStatus &instance, double now, const TableStyle &style) 
 }
 
 /// The state that most instances are in. `instances` must not be empty.
-vrrp::State usual_state(const std::vector<const InstanceStatus *> &instances) {
+vrrp::State most_common_state(const std::vector<const InstanceStatus *> &instances) {
   std::map<vrrp::State, std::size_t> states;
   for (const auto *instance : instances) ++states[instance->state];
   return std::ranges::max_element(states, {}, [](const auto &state) { return state.second; })->first;
@@ -231,7 +232,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
     if (is_wanted(instance, style.only)) instances.push_back(&instance);
   if (instances.empty()) return {};
   const bool brief = instances.size() > most_rows && !style.all && !style.csv && style.only.empty();
-  const auto usual = usual_state(instances);
+  const auto common = most_common_state(instances);
   std::vector<Row> rows;
   if (!style.csv) rows.push_back(headings);
   if (!style.csv && !style.all && style.only.empty()) rows.front().cells.resize(brief_columns);
@@ -239,7 +240,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   double shortest = now;
   for (const auto *instance : instances) {
     auto row = row_of(*instance, now, style);
-    if (!brief || instance->state != usual || !row.notes.empty()) {
+    if (!brief || instance->state != common || !row.notes.empty()) {
       rows.push_back(std::move(row));
       continue;
     }
@@ -248,7 +249,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   }
   if (style.csv) return csv(rows);
   if (left_out == 0) return layout(rows);
-  return layout(rows) + fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(usual),
+  return layout(rows) + fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(common),
                                     duration_in_words(shortest));
 }
 

@@ -1,6 +1,6 @@
-/// Tables for people and, as CSV, for programs. Pure.
+/// Formats tables as aligned text or as CSV. Pure.
 ///
-/// Columns are only ever added at the end.
+/// New columns must be added at the end.
 #pragma once
 
 #include <optional>
@@ -12,41 +12,41 @@
 
 namespace sempervivum::ctl {
 
-/// Of more, those that are as most, or well, are only counted.
+/// Above this number of rows, healthy VIPs and healthy instances in the most common state are only counted.
 inline constexpr std::size_t most_rows = 20;
 
 struct TableStyle {
   /// Comma-separated, without a heading, with times as seconds since 1970.
   bool csv = false;
-  /// Every row, even of thousands.
+  /// Shows all rows, however many there are.
   bool all = false;
-  /// Only instances of these names or with these addresses; empty: all.
+  /// Shows only the instances with these names, sync groups or VIPs; all if it is empty.
   std::vector<std::string> only = {};
 };
 
 struct Row {
   std::vector<std::string> cells;
-  /// Lines below it, which CSV has not.
+  /// Lines below the row. CSV omits them.
   std::vector<std::string> notes = {};
 };
 
-/// The first row is the heading; the last column has no blanks behind it.
+/// Aligns the columns. The first row is the heading, and lines have no trailing blanks.
 std::string layout(const std::vector<Row> &rows);
-/// As RFC 4180 has it.
+/// Quotes cells as RFC 4180 requires.
 std::string csv(const std::vector<Row> &rows);
 
-/// Whether it has one of these names or addresses; if there are none, all do.
+/// Returns whether `only` is empty or contains the name, the sync group or a VIP of the instance.
 bool is_wanted(const vrrp::InstanceStatus &instance, const std::vector<std::string> &only);
 
-/// Virtual routers of a status page; empty if none is as `only` says. With `all`, and for
-/// those in `only`, also the address they speak from and whom they hear.
+/// Returns the table of instances, or an empty string if `only` matches none. With `all` or `only` it also shows their
+/// source addresses and the routers that they hear.
 std::string instance_table(const daemon::StatusPage &page, const TableStyle &style);
 /// Virtual servers and their real servers.
 std::string server_table(const daemon::StatusPage &page, const TableStyle &style);
 
 /// "12d4h", "3m12s", "0.4s"
 std::string duration_in_words(double seconds);
-/// How long ago `at` was; `raw`: the moment itself, for programs.
+/// Returns how long ago `at` was or, with `raw`, the timestamp itself.
 std::string since(std::optional<double> at, double now, bool raw);
 
 }  // namespace sempervivum::ctl

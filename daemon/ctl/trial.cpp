@@ -15,12 +15,13 @@
 namespace sempervivum::ctl {
 namespace {
 
-/// The daemon's program, which has the checks: where packages put it, beside this one, or as it is built.
+/// Finds the daemon's program, which contains the checks: in ../sbin, in our own directory, or in a build tree.
 std::string daemon_program() {
   std::error_code error;
   const auto own = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
-  for (const auto *place : {"../sbin/keepalived", "keepalived", "../keepalived"})
-    if (const auto path = own / place; access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, error))
+  for (const auto *candidate : {"../sbin/keepalived", "keepalived", "../keepalived"})
+    if (const auto path = own / candidate;
+        access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, error))
       return path.string();
   return {};
 }
@@ -30,7 +31,8 @@ std::string daemon_program() {
 int trial(const Invocation &invocation) {
   const auto program = daemon_program();
   if (program.empty())
-    return give_up(exit_no_answer, "the program keepalived, which has the checks, is not beside this one");
+    return give_up(exit_no_answer,
+                   "try needs the keepalived program, but it is not in keepalivedctl's directory or in ../sbin");
   std::string name{trial_name};
   std::string form{invocation.format == Format::text ? "text" : "json"};
   auto words = invocation.arguments;
