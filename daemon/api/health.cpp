@@ -22,7 +22,7 @@ constexpr double startup_grace = 30;
 /// A past split brain or a near failover remains a warning for this many seconds.
 constexpr double reminder_time = 3600;
 
-constexpr std::array<std::string_view, 4> level_words{"OK", "WARNING", "CRITICAL", "UNKNOWN"};
+constexpr std::array<std::string_view, 4> level_names{"OK", "WARNING", "CRITICAL", "UNKNOWN"};
 
 class HealthCheck {
  public:
@@ -94,7 +94,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
     warn(Kind::check_dropped, fmt::format("{} is configured but not tracked; the log says why", name));
   if (instance.state == State::fault) return fault(instance);
   if (instance.state == State::master) master(instance);
-  if (instance.state == State::init) waiting(instance.name, "has not begun", since);
+  if (instance.state == State::init) waiting(instance.name, "has been in INIT", since);
   if (instance.awaits_link())
     waiting(instance.name, "has waited for its link", since);
   else if (instance.state == State::backup && !instance.master)
@@ -147,16 +147,17 @@ void HealthCheck::service(const ServiceReport &service) {
   if (!service.quorum) return fail(Kind::quorum_lost, fmt::format("{} has lost its quorum", name));
   const auto down = std::ranges::count(servers, ServerState::down, &ServerReport::state);
   // A server that is configured with weight 0 is not a problem, so only operators' commands count.
-  const auto ordered = [&](ServerState state) {
+  const auto count_overrides = [&](ServerState state) {
     return std::ranges::count_if(servers, [&](const auto &one) { return one.order && one.order->state == state; });
   };
   if (down > 0)
     warn(Kind::server_down,
          fmt::format("{} of {} servers of {} {} down", down, servers.size(), name, down == 1 ? "is" : "are"));
-  if (const auto draining = ordered(ServerState::drain); draining > 0)
-    warn(Kind::server_override, fmt::format("{} {} in {}", draining, draining == 1 ? "drains" : "drain", name));
-  if (const auto off = ordered(ServerState::off); off > 0)
-    warn(Kind::server_override, fmt::format("{} {} off in {}", off, off == 1 ? "is" : "are", name));
+  if (const auto draining = count_overrides(ServerState::drain); draining > 0)
+    warn(Kind::server_override,
+         fmt::format("{} {} draining in {}", draining, draining == 1 ? "server is" : "servers are", name));
+  if (const auto off = count_overrides(ServerState::off); off > 0)
+    warn(Kind::server_override, fmt::format("{} {} off in {}", off, off == 1 ? "server is" : "servers are", name));
 }
 
 /// Within a level, the member that causes a sync group's fault comes before those that follow it.
@@ -169,7 +170,7 @@ Health HealthCheck::result() {
 
 }  // namespace
 
-std::string_view to_words(HealthLevel level) { return level_words[static_cast<std::size_t>(level)]; }
+std::string_view to_words(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
 
 Health judge_health(const StatusPage &page, double now) {
   HealthCheck check{page, now};

@@ -15,17 +15,17 @@ namespace sempervivum::daemon {
 std::string_view to_words(HealthLevel level);
 
 struct Health {
-  /// A restart would not help: false only for a process that hangs.
+  /// False only if a process hangs, which is the only problem that a restart fixes.
   bool live = true;
-  /// It serves, or could take over.
+  /// The node serves its VIPs, or could take over.
   bool ready = true;
-  /// The worst first.
+  /// Sorted with the worst first.
   std::vector<Problem> problems;
 
   HealthLevel level() const { return problems.empty() ? HealthLevel::ok : problems.front().level; }
 };
 
-/// `now` in seconds since 1970.
+/// `now` is in seconds since 1970.
 Health judge_health(const StatusPage &page, double now);
 
 /// Returns the part of the verdict that concerns one instance of the page.

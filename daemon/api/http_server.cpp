@@ -18,8 +18,8 @@ namespace {
 namespace http = boost::beast::http;
 using Socket = boost::asio::generic::stream_protocol::socket;
 
-constexpr std::size_t largest_request = 4096;
-constexpr std::chrono::milliseconds idle_limit{250};
+constexpr std::size_t max_request_size = 4096;
+constexpr std::chrono::milliseconds idle_timeout{250};
 
 struct Peer {
   uid_t user = 0;
@@ -28,13 +28,13 @@ struct Peer {
 };
 
 Peer peer_of(base::Fd connection) {
-  ucred facts{};
-  socklen_t size = sizeof facts;
+  ucred credentials{};
+  socklen_t size = sizeof credentials;
   // A TCP socket reports the uid -1. A client in another pid namespace has a uid and the pid 0.
-  if (getsockopt(connection.number(), SOL_SOCKET, SO_PEERCRED, &facts, &size) != 0 ||
-      facts.uid == static_cast<uid_t>(-1))
+  if (getsockopt(connection.number(), SOL_SOCKET, SO_PEERCRED, &credentials, &size) != 0 ||
+      credentials.uid == static_cast<uid_t>(-1))
     return {};
-  return {facts.uid, facts.pid, true};
+  return {credentials.uid, credentials.pid, true};
 }
 
 int family_of(base::Fd connection) {
@@ -44,27 +44,27 @@ int family_of(base::Fd connection) {
   return family;
 }
 
-/// Whether the client of a Unix socket has closed it. One that has only finished sending is still there.
+/// Whether the client of a Unix socket has closed it. A client that has only shut down its sending side has not.
 bool has_hung_up(int connection) {
   pollfd state{connection, 0, 0};
   return poll(&state, 1, 0) > 0 && (state.revents & POLLHUP) != 0;
 }
 
-/// Without waiting for anybody: who is turned away may never read it.
-void turn_away(base::Fd connection) {
+/// Sends 503 without blocking, because the rejected client may never read it.
+void reject_connection(base::Fd connection) {
   constexpr std::string_view answer =
       "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 26\r\n\r\ntoo many open connections\n";
   send(connection.number(), answer.data(), answer.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-HttpAnswer refusal(const boost::system::error_code &error) {
+HttpAnswer error_answer(const boost::system::error_code &error) {
   if (error == http::error::header_limit || error == http::error::buffer_overflow)
     return {431, "the request is too large\n"};
   if (error == http::error::body_limit) return {413, "the request is too large\n"};
-  return {400, "that is no HTTP/1.1: " + error.message() + "\n"};
+  return {400, "not a valid HTTP/1.1 request: " + error.message() + "\n"};
 }
 
-bool is_about_http(const boost::system::error_code &error) {
+bool is_protocol_error(const boost::system::error_code &error) {
   return error.category() == make_error_code(http::error::bad_method).category() &&
          error != http::error::end_of_stream && error != http::error::partial_message;
 }
@@ -80,37 +80,37 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
   Session(HttpServer &server, base::UniqueFd connection, const Peer &peer)
       : peer_{peer},
         socket_{server.io_},
-        limit_{server.io_},
+        timeout_timer_{server.io_},
         ended_{server.lifeline_.guard([&server, user = peer.user] { server.note_end(user); })} {
     const int family = family_of(connection.borrow());
     socket_.assign(boost::asio::generic::stream_protocol{family, 0}, connection.release());
-    parser_.header_limit(largest_request);
-    parser_.body_limit(largest_request);
+    parser_.header_limit(max_request_size);
+    parser_.body_limit(max_request_size);
   }
   Session(const Session &) = delete;
   Session &operator=(const Session &) = delete;
   ~Session() { ended_(); }
 
   void begin(base::Duration limit, const Handler &handler) {
-    limit_.expires_after(limit);
-    limit_.async_wait([weak = weak_from_this()](const boost::system::error_code &cancelled) {
+    timeout_timer_.expires_after(limit);
+    timeout_timer_.async_wait([weak = weak_from_this()](const boost::system::error_code &cancelled) {
       const auto self = weak.lock();
       if (!cancelled && self) self->close();
     });
     http::async_read(socket_, buffer_, parser_,
                      [self = shared_from_this(), handler](const boost::system::error_code &error, std::size_t) {
-                       self->take(error, handler);
+                       self->handle_request(error, handler);
                      });
   }
 
   void close_if_idle() {
-    if (!has_request_ && base::Clock::now() - accepted_at_ >= idle_limit) close();
+    if (!has_request_ && base::Clock::now() - accepted_at_ >= idle_timeout) close();
   }
 
  private:
-  void take(const boost::system::error_code &error, const Handler &handler) {
+  void handle_request(const boost::system::error_code &error, const Handler &handler) {
     has_request_ = true;
-    if (error) return is_about_http(error) ? respond(refusal(error)) : close();
+    if (error) return is_protocol_error(error) ? respond(error_answer(error)) : close();
     // A command may have waited in the socket while this process was stopped, and its client has given up.
     if (has_hung_up(socket_.native_handle())) return close();
     const auto &message = parser_.get();
@@ -138,12 +138,12 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
     http::async_write(socket_, response_,
                       [self = shared_from_this(), go_on = std::move(answer.go_on)](
                           const boost::system::error_code &error, std::size_t) {
-                        if (go_on && !error && self->socket_.is_open()) go_on(self->let_go());
+                        if (go_on && !error && self->socket_.is_open()) go_on(self->release_socket());
                         self->close();
                       });
   }
 
-  base::UniqueFd let_go() {
+  base::UniqueFd release_socket() {
     boost::system::error_code ignored;
     return base::UniqueFd{socket_.release(ignored)};
   }
@@ -151,16 +151,16 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
   void close() {
     boost::system::error_code ignored;
     socket_.close(ignored);
-    limit_.cancel();
+    timeout_timer_.cancel();
   }
 
   Peer peer_;
   base::Instant accepted_at_ = base::Clock::now();
   bool has_request_ = false;
   Socket socket_;
-  boost::asio::steady_timer limit_;
+  boost::asio::steady_timer timeout_timer_;
   std::function<void()> ended_;
-  boost::beast::flat_buffer buffer_{2 * largest_request};
+  boost::beast::flat_buffer buffer_{2 * max_request_size};
   http::request_parser<http::string_body> parser_;
   http::response<http::string_body> response_;
 };
@@ -172,7 +172,7 @@ HttpServer::HttpServer(boost::asio::io_context &io, base::UniqueFd listener, Htt
 
 void HttpServer::wait() {
   if (connections_ >= limits_.connections)
-    return lifeline_.call_after(idle_timer_, idle_limit, [this] { close_idle(); });
+    return lifeline_.call_after(idle_timer_, idle_timeout, [this] { close_idle(); });
   if (std::exchange(waiting_, true)) return;
   listener_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
                        lifeline_.guard([this](const boost::system::error_code &error) {
@@ -194,7 +194,7 @@ void HttpServer::begin(base::UniqueFd connection) {
   const auto peer = peer_of(connection.borrow());
   if (peer.known && users_[peer.user] >= limits_.per_user) {
     close_idle();
-    return turn_away(connection.borrow());
+    return reject_connection(connection.borrow());
   }
   ++users_[peer.user];
   ++connections_;

@@ -1,10 +1,9 @@
-/// HTTP/1.1 for a few clients that nobody trusts: one request a connection, small, and soon
-/// over (Boost.Beast reads and writes it).
+/// An HTTP/1.1 server on Boost.Beast for a few untrusted clients: one small request for each connection, with a
+/// timeout.
 ///
-/// Whoever is above a limit is told so and let go; where all connections are taken, the next
-/// ones wait in the kernel. At either limit, clients that have sent no request for a quarter of a second are
-/// disconnected. Otherwise a client that neither asks nor reads costs its connection for
-/// `time` at most.
+/// A user who exceeds the per-user limit gets 503 and is disconnected. When all connections are in use, new ones wait
+/// in the kernel's backlog. At either limit, clients that have sent no request for a quarter of a second are
+/// disconnected. Otherwise a client that neither sends nor reads keeps its connection for `time` at most.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -30,9 +29,9 @@ namespace sempervivum::daemon {
 struct HttpRequest {
   /// "GET". A HEAD request arrives as GET, and the server leaves out the body of the answer.
   std::string method;
-  /// With its query, as it came.
+  /// The path and query, not decoded.
   std::string target;
-  /// Of the process at the other end of a Unix socket.
+  /// The credentials of the client of a Unix socket.
   uid_t user = 0;
   pid_t process = 0;
   std::string body = {};
@@ -42,7 +41,7 @@ struct HttpAnswer {
   unsigned status = 200;
   std::string body;
   std::string type = "text/plain; charset=utf-8";
-  /// If it is set, the answer has no end yet: gets the connection, which does not block.
+  /// If set, the answer is a stream: this callback receives the non-blocking connection after the body is sent.
   std::function<void(base::UniqueFd connection)> go_on{};
   /// The value of the Allow header, if there is one.
   std::string allow{};
@@ -52,19 +51,19 @@ HttpAnswer method_not_allowed(const std::string &allowed);
 
 struct HttpLimits {
   std::size_t connections = 16;
-  /// Of one user; on a Unix socket only.
+  /// The connections of one user; applies only to Unix sockets.
   std::size_t per_user = 4;
-  /// From the connection to the last byte of the answer.
+  /// The timeout from accepting a connection to the last byte of the answer.
   base::Duration time = std::chrono::seconds{2};
 };
 
 class HttpServer {
  public:
-  /// To be called once, at any time; does nothing once the client has gone.
+  /// Must be called once, at any time. It does nothing if the client has disconnected.
   using Respond = std::function<void(HttpAnswer)>;
   using Handler = std::function<void(const HttpRequest &, Respond)>;
 
-  /// `listener` listens already, and does not block.
+  /// `listener` must be a non-blocking socket that already listens.
   HttpServer(boost::asio::io_context &io, base::UniqueFd listener, HttpLimits limits, Handler handler);
 
   std::size_t connections() const { return connections_; }
@@ -86,7 +85,7 @@ class HttpServer {
   std::map<uid_t, std::size_t> users_;
   std::vector<std::weak_ptr<Session>> sessions_;
   boost::asio::steady_timer idle_timer_{io_};
-  /// Not while all connections are taken.
+  /// A wait for new connections is pending. None is started while all connections are in use.
   bool waiting_ = false;
   base::Lifeline lifeline_;
 };

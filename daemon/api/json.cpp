@@ -8,7 +8,7 @@ namespace json = boost::json;
 
 json::value read_json(std::string_view text) {
   boost::system::error_code error;
-  // The files of orders have the names of instances as they are in the configuration, whatever its encoding.
+  // The state files contain instance names as they are in the configuration, whatever its encoding.
   json::parse_options options;
   options.allow_invalid_utf8 = true;
   auto value = json::parse(text, error, {}, options);

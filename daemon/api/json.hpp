@@ -1,5 +1,5 @@
-/// JSON as it is read from other processes, perhaps of another version: what is missing or
-/// of another type than expected reads as nothing, and nothing of it throws. For keepalivedctl as well.
+/// Tolerant access to JSON from other processes, which may be of another version. A member that is missing or has an
+/// unexpected type reads as empty, and no function throws. keepalivedctl uses it too.
 #pragma once
 
 #include <boost/json.hpp>
@@ -8,20 +8,20 @@
 
 namespace sempervivum {
 
-/// Null if the text is no JSON, or nested deeper than anybody writes it.
+/// Returns null if the text is not JSON or is nested too deeply.
 boost::json::value read_json(std::string_view text);
 
-/// Members of an object. Views and references last as long as it does.
+/// These return a member of an object. Views and references are valid as long as the object is.
 std::string_view text_of(const boost::json::object &object, std::string_view key);
 std::optional<double> number_of(const boost::json::object &object, std::string_view key);
 std::optional<bool> truth_of(const boost::json::object &object, std::string_view key);
 const boost::json::object &object_of(const boost::json::object &object, std::string_view key);
 const boost::json::array &array_of(const boost::json::object &object, std::string_view key);
 
-/// The value as an object; an empty one if it is none.
+/// Returns the value as an object, or an empty object if it has another type.
 const boost::json::object &as_object(const boost::json::value &value);
 
-/// The first object of the list whose member `key` is this text; an empty one if there is none.
+/// Returns the first object of the list whose member `key` equals `text`, or an empty object.
 const boost::json::object &called(const boost::json::array &list, std::string_view key, std::string_view text);
 
 }  // namespace sempervivum

@@ -31,9 +31,9 @@ using namespace vrrp;
 
 constexpr std::array<std::string_view, timer_count> timer_names{"advert",         "master_down",      "preempt_delay",
                                                                 "announce_again", "announce_refresh", "announce_lower"};
-constexpr std::string_view beginning = "begin";
+constexpr std::string_view begin_marker = "begin";
 
-/// What a fault, or stepping down, is told to be.
+/// The stored name of the reason for a fault or for stepping down.
 struct Reason {
   Why why;
   std::string_view name;
@@ -41,7 +41,7 @@ struct Reason {
 constexpr std::array reasons{Reason{Why::faulted, "own"}, Reason{Why::group_faulted, "group's"},
                              Reason{Why::yielded, "own accord"}, Reason{Why::group_left, "group's accord"}};
 
-/// Writes as record::write() does, but enums as numbers and instants from 1970 on.
+/// Writes like record::write(), but enums as numbers and instants relative to 1970.
 class Writer {
  public:
   Writer(parser::JsonWriter &json, base::Instant epoch) : json_{json}, epoch_{epoch} {}
@@ -193,21 +193,21 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   json.end_object();
 }
 
-std::optional<RouterInput::What> what_of(std::string_view word) {
+std::optional<RouterInput::What> input_kind_named(std::string_view word) {
   for (std::size_t at = 0; at < router_input_count; ++at)
     if (to_words(static_cast<RouterInput::What>(at)) == word) return static_cast<RouterInput::What>(at);
   return std::nullopt;
 }
 
-/// Words for things that an input has; those of another version leave it as it is.
-void read_words(const json::object &line, RouterInput &input) {
+/// Reads the timer and the reason. An unknown name, as from another version, leaves the member unchanged.
+void read_timer_and_reason(const json::object &line, RouterInput &input) {
   const auto *timer = std::ranges::find(timer_names, text_of(line, "timer"));
   if (timer != timer_names.end()) input.timer = static_cast<Timer>(timer - timer_names.begin());
   const auto *reason = std::ranges::find(reasons, text_of(line, "whose"), &Reason::name);
   if (reason != reasons.end()) input.why = reason->why;
 }
 
-/// A router divides by its intervals.
+/// Rejects settings that a router cannot run with; for example, it divides by its advert interval.
 bool is_sound(const RouterConfig &config) {
   return config.advert_interval >= std::chrono::milliseconds{1} && config.down_timer_adverts > 0 &&
          config.down_timer_adverts <= 100 && (config.version == Version::v2 || config.version == Version::v3);
@@ -232,7 +232,7 @@ std::optional<RouterState> read_router(const json::object &object) {
 }
 
 std::optional<RecordedInput> read_input(const json::object &line) {
-  const auto what = what_of(text_of(line, "what"));
+  const auto what = input_kind_named(text_of(line, "what"));
   if (!what) return std::nullopt;
   RecordedInput recorded{.input = {.what = *what}};
   auto &input = recorded.input;
@@ -244,7 +244,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   fields("faulted", input.faulted);
   fields("advert", input.advert);
   fields("room", input.room);
-  read_words(line, input);
+  read_timer_and_reason(line, input);
   if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;
   RouterConfig config;
   Reader inner{object_of(line, "config")};
@@ -264,7 +264,7 @@ std::string to_lines(const std::vector<RecordedLife> &lives, base::Instant epoch
       write(json, value, epoch);
       all += json.end_object().take();
     };
-    add_line(beginning, write_router, life.before);
+    add_line(begin_marker, write_router, life.before);
     for (const auto &recorded : life.inputs) add_line(to_words(recorded.input.what), write_input, recorded);
   }
   return all;
@@ -272,7 +272,7 @@ std::string to_lines(const std::vector<RecordedLife> &lives, base::Instant epoch
 
 bool LifeReader::add(const json::object &line) {
   const std::string name{text_of(line, "name")};
-  if (text_of(line, "what") == beginning) {
+  if (text_of(line, "what") == begin_marker) {
     const auto router = read_router(object_of(line, "router"));
     if (router) lives_.push_back({name, *router, {}});
     return router.has_value();

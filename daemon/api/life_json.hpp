@@ -1,7 +1,7 @@
-/// Recorded lives of routers as a report has them, and back (contrib/docs/keepalivedctl.md).
+/// Converts the recorded runs of routers to the lines of a report, and back (contrib/docs/keepalivedctl.md).
 ///
-/// All times are nanoseconds since 1970. Keys that are not known are passed over, and one that
-/// is missing reads as in a router that has just begun. Pure.
+/// All times are nanoseconds since 1970. Unknown keys are skipped, and a missing key has the value of a newly created
+/// router. Pure.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -13,15 +13,15 @@
 
 namespace sempervivum::daemon {
 
-/// An object a line, each with "kind":"input": one that begins a life, then its inputs. `epoch`:
-/// 1970 by the monotonic clock.
+/// Returns one object for each line, with "kind":"input": the initial state of a run, then its inputs. `epoch` is the
+/// start of 1970 on the monotonic clock.
 std::string to_lines(const std::vector<vrrp::RecordedLife> &lives, base::Instant epoch);
 
 class LifeReader {
  public:
-  /// One such object; returns whether it is as it should be.
+  /// Adds one line and returns whether it is valid.
   bool add(const boost::json::object &line);
-  /// Their clock begins in 1970.
+  /// The instants in the result count from 1970.
   std::vector<vrrp::RecordedLife> take() { return std::move(lives_); }
 
  private:

@@ -1,4 +1,4 @@
-/// Unix sockets that others find by their path.
+/// Listening Unix sockets with a path in the file system.
 #pragma once
 
 #include <sys/types.h>
@@ -11,19 +11,19 @@
 namespace sempervivum::daemon {
 
 struct SocketPlace {
-  /// Empty: there is to be none.
+  /// Empty if the socket is disabled.
   std::string path;
   mode_t mode = 0600;
-  /// -1: as the process has it.
+  /// -1 keeps the group of the process.
   gid_t group = static_cast<gid_t>(-1);
 };
 
-/// Listens, in place of an older socket there, for whom mode and group allow it. Makes the
-/// folder (0755) where it is missing. Fails with ENAMETOOLONG above 107 bytes.
-base::SystemResult<base::UniqueFd> listen_at(const SocketPlace &place);
+/// Listens on the path with the given mode and group, and replaces an existing socket. Creates a missing directory with
+/// mode 0755. Fails with ENAMETOOLONG above 107 bytes.
+base::SystemResult<base::UniqueFd> listen_at(const SocketPlace &spec);
 
-/// The file of a socket of ours, which goes with it, unless another's has taken its place
-/// by then or a fork of ours ends.
+/// Removes a socket's file on destruction, unless another file has replaced it or the destructor runs in a forked
+/// child.
 class SocketFile {
  public:
   SocketFile() = default;

@@ -1,5 +1,4 @@
-# Answering operators: what is told, and over which socket; what keepalivedctl shares with the
-# daemon. Boost.Beast and Boost.JSON are headers only.
+# The status API, which the daemon shares with keepalivedctl. Boost.Beast and Boost.JSON are used header-only.
 api_lib = static_library('api',
   'health.cpp',
   'http_server.cpp',

@@ -115,7 +115,7 @@ constexpr std::array server_metrics{
 
 class Text {
  public:
-  /// All samples of a name stand together, behind its type.
+  /// Starts a metric. The format requires all its samples to follow its TYPE line.
   void begin(const MetricName &metric, std::string_view type) {
     name_ = fmt::format("keepalived_{}", metric.name);
     text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, metric.help, type);
@@ -140,7 +140,7 @@ void add_sample(Text &text, const InstanceStatus &instance, Sample value) {
   text.add(value, {{"iname", instance.name}, {"intf", instance.interface}, {"vrid", vrid_label(instance)}});
 }
 
-/// A row for each address; without any, one that names none.
+/// Writes a sample for each VIP. An instance without VIPs gets one sample with an empty address.
 void write_states(Text &text, const StatusPage &page, const MetricName &metric, bool excluded) {
   text.begin(metric, "gauge");
   for (const auto &instance : page.instances) {
@@ -176,7 +176,7 @@ void write_rejected(Text &text, const StatusPage &page) {
           {{"iname", one.name}, {"intf", one.interface}, {"vrid", vrid_label(one)}, {"reason", enum_name(reason)}});
 }
 
-/// Each script once, whoever tracks it.
+/// Writes each script once, even if several instances track it.
 void write_scripts(Text &text, const StatusPage &page, const MetricName &metric,
                    bool (*value)(const vrrp::TrackerStatus &script)) {
   text.begin(metric, "gauge");

@@ -1,5 +1,5 @@
-/// A status page as Prometheus reads it: text format 0.0.4, under the names that
-/// mehdy/keepalived-exporter has given them, so that its dashboards and alerts go on. Pure.
+/// Formats a status page for Prometheus (text format 0.0.4). The names are those of mehdy/keepalived-exporter, so that
+/// its dashboards and alerts keep working. Pure.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ inline constexpr const char *metrics_type = "text/plain; version=0.0.4; charset=
 
 std::string metrics_text(const StatusPage &page);
 
-/// What is to be said when nobody answers.
+/// Returns the metrics for a daemon that does not reply: only `keepalived_up 0`.
 std::string metrics_of_nobody();
 
 }  // namespace sempervivum::daemon

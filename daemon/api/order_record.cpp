@@ -39,18 +39,18 @@ json::array list_of(const StandingOrders::List &orders) {
   return list;
 }
 
-StandingOrder order_of(const json::object &told) {
-  const auto priority = std::clamp(number_of(told, "master_priority").value_or(0), 0.0, 255.0);
-  return {.instance = std::string{text_of(told, "instance")},
-          .by = std::string{text_of(told, "by")},
-          .since = number_of(told, "since").value_or(0),
-          .until = number_of(told, "until").value_or(0),
-          .awaits_other = truth_of(told, "awaits_other").value_or(false),
-          .master = base::IpAddress::parse(text_of(told, "master")),
+StandingOrder order_of(const json::object &entry) {
+  const auto priority = std::clamp(number_of(entry, "master_priority").value_or(0), 0.0, 255.0);
+  return {.instance = std::string{text_of(entry, "instance")},
+          .by = std::string{text_of(entry, "by")},
+          .since = number_of(entry, "since").value_or(0),
+          .until = number_of(entry, "until").value_or(0),
+          .awaits_other = truth_of(entry, "awaits_other").value_or(false),
+          .master = base::IpAddress::parse(text_of(entry, "master")),
           .master_priority = base::Priority{static_cast<std::uint8_t>(priority)}};
 }
 
-std::string page(const char *key, const StandingOrders::List &orders) {
+std::string state_file_text(const char *key, const StandingOrders::List &orders) {
   return json::serialize(json::object{{"version", 1}, {key, list_of(orders)}}) + "\n";
 }
 
@@ -59,19 +59,19 @@ base::SystemResult<void> save(const std::string &path, const char *key, const St
   if (orders.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   std::error_code ignored;
   std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), ignored);
-  return base::replace_file(path, page(key, orders));
+  return base::replace_file(path, state_file_text(key, orders));
 }
 
 }  // namespace
 
 OrderFiles order_files(const std::string &control_socket) {
   const std::string run = std::string{run_directory} + "/keepalived/";
-  const std::string kept = std::string{state_directory} + "/keepalived";
-  if (control_socket == run + "control.sock") return {run + "held", kept + "/maintenance"};
+  const std::string persistent = std::string{state_directory} + "/keepalived";
+  if (control_socket == run + "control.sock") return {run + "held", persistent + "/maintenance"};
   auto base = control_socket;
   for (const std::string_view extension : {".control.sock", ".sock"})
     if (base.ends_with(extension)) base.resize(base.size() - extension.size());
-  return {base + ".held", kept + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
+  return {base + ".held", persistent + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
 }
 
 OrderFiles adopted_order_files(const std::string &control_socket) {
@@ -82,7 +82,7 @@ OrderFiles adopted_order_files(const std::string &control_socket) {
     if (!std::filesystem::exists(former, error)) return usual.string();
     std::filesystem::create_directories(usual.parent_path(), error);
     std::filesystem::rename(former, usual, error);
-    // On a read-only disk the file stays in use where it is.
+    // On a read-only file system the former file stays in use.
     return error ? former : usual.string();
   };
   const auto former = order_files(former_socket);
@@ -98,10 +98,10 @@ std::string to_json(const StandingOrders &orders) {
 bool read_orders(std::string_view text, StandingOrders &orders) {
   const auto value = read_json(text);
   if (!value.is_object()) return false;
-  const auto &told = value.get_object();
-  for (const auto &one : array_of(told, held_key))
+  const auto &root = value.get_object();
+  for (const auto &one : array_of(root, held_key))
     if (auto order = order_of(as_object(one)); !order.instance.empty()) orders.hold(std::move(order));
-  for (const auto &one : array_of(told, maintenance_key))
+  for (const auto &one : array_of(root, maintenance_key))
     if (one.is_object()) orders.maintain(order_of(one.get_object()));
   return true;
 }

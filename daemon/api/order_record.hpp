@@ -1,9 +1,8 @@
-/// What operators have said and what is to outlive the daemon, on disk: who is held as a reserve
-/// until the next reboot, and who is in maintenance beyond it.
+/// The state files that keep holds and maintenance across a restart of the daemon. A hold lasts until the next reboot;
+/// maintenance survives it.
 ///
 /// Both files are JSON: {"version":1,"maintenance":[{"instance":"VI_1","by":"root","since":...}]}.
-/// What is missing or damaged reads as if nothing had been said. `keepalivedctl` writes the same
-/// for a daemon that does not run.
+/// A missing or damaged file reads as empty. `keepalivedctl` writes the same files for a stopped daemon.
 #pragma once
 
 #include <string>
@@ -18,25 +17,25 @@ struct OrderFiles {
   std::string held;
   std::string maintenance;
 };
-/// /run/keepalived/held and /var/lib/keepalived/maintenance; for a daemon with sockets of its own
-/// NAME.held beside them, and below /var/lib/keepalived the same path with NAME.maintenance.
+/// Returns /run/keepalived/held and /var/lib/keepalived/maintenance. A daemon with its own sockets has NAME.held next
+/// to them, and NAME.maintenance at the same path below /var/lib/keepalived.
 OrderFiles order_files(const std::string &control_socket);
-/// The same, for who is about to use the files. Earlier releases had other sockets and files for a daemon with
-/// `-p /run/keepalived.pid`; what they stored there is moved to the usual files.
+/// Like order_files(), for a caller that is about to use the files. Earlier releases had other sockets and files for a
+/// daemon with `-p /run/keepalived.pid`; this function moves those files to the default paths.
 OrderFiles adopted_order_files(const std::string &control_socket);
 
-/// Both kinds in one text, as the processes tell one another.
+/// Returns holds and maintenance in one text, as the processes exchange them.
 std::string to_json(const vrrp::StandingOrders &orders);
-/// Adds what the text says; false if that cannot be read.
+/// Adds the entries of the text to `orders`. Returns false if it is not a JSON object.
 bool read_orders(std::string_view text, vrrp::StandingOrders &orders);
 
 struct OrderRecord {
   vrrp::StandingOrders orders;
-  /// A file that is there and cannot be read; or empty.
+  /// The path of a file that exists but cannot be parsed; otherwise empty.
   std::string damaged;
 };
 OrderRecord load_orders(const OrderFiles &files);
-/// Puts both files in place, each as a whole; removes one that has nothing to say.
+/// Replaces each file atomically, or removes it if it would have no entries.
 base::SystemResult<void> save_orders(const OrderFiles &files, const vrrp::StandingOrders &orders);
 
 }  // namespace sempervivum::daemon

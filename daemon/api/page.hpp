@@ -38,7 +38,7 @@ BOOST_DESCRIBE_STRUCT(Problem, (), (level, text, kind))
 enum class ServerState : std::uint8_t { up, down, drain, off };
 BOOST_DESCRIBE_ENUM(ServerState, up, down, drain, off)
 
-/// The state that an operator has ordered for a server.
+/// The state that an operator has set for a real server.
 struct ServerOverride {
   ServerState state = ServerState::drain;
   std::string by{};
@@ -94,7 +94,7 @@ struct ReloadReport {
   std::optional<bool> ok{};
   std::optional<double> at{};
   std::optional<double> succeeded_at{};
-  /// The configuration files no longer have the text that runs.
+  /// The configuration files differ from the running configuration.
   bool file_is_newer = false;
   std::optional<std::uint64_t> skipped_errors{};
 };

@@ -194,7 +194,7 @@ bool read(const boost::json::value &json, T &value) {
   }
 }
 
-/// One line, with its line feed.
+/// Returns one line, including its line feed.
 template <class T>
 std::string to_json(const T &value) {
   parser::JsonWriter json{parser::JsonWriter::Layout::one_line};
@@ -202,8 +202,8 @@ std::string to_json(const T &value) {
   return json.take();
 }
 
-/// For a record that another version may have written: a member that does not fit keeps its default.
-/// Returns nothing if the text is not a JSON object or, for a list, not an array.
+/// Reads a record that another version may have written: a member that does not fit keeps its default. Returns nothing
+/// if the text is not a JSON object or, for a list, not an array.
 template <class T>
 std::optional<T> from_json(std::string_view text) {
   const auto json = read_json(text);

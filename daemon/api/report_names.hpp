@@ -1,21 +1,20 @@
-/// What else can be asked for like a report, by these names.
+/// The names that `report_wanted` and `report` messages use for data other than a process's status.
 #pragma once
 
 #include <string_view>
 
 namespace sempervivum::daemon {
 
-/// What has happened. Behind the name stands the number of the last event that is known already;
-/// then the answer comes when there are others.
+/// The event history. If the id of the last known event is appended, the reply comes only when there are newer events.
 inline constexpr std::string_view events_name = "events";
 
-/// Sent by the parent unasked: a command has changed something, so earlier reports are not to be used again.
+/// The parent sends this unrequested after a command has changed something, to invalidate cached reports.
 inline constexpr std::string_view outdated_name = "outdated";
 
-/// The dump that SIGJSON writes, but for the arguments of commands.
+/// The dump that SIGJSON writes, without the arguments of commands.
 inline constexpr const char *json_dump_name = "keepalived.json";
 
-/// What the routers were told, and the links as VRRP sees them.
+/// The recorded inputs of the routers, and the links as the VRRP process sees them.
 inline constexpr const char *record_name = "record";
 
 }  // namespace sempervivum::daemon

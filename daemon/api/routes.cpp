@@ -15,8 +15,8 @@ namespace {
 
 constexpr unsigned unavailable = 503;
 
-HttpAnswer probe(const StatusPage &page, bool well) {
-  return {well ? 200U : unavailable, base::for_terminal(headline(page)) + "\n"};
+HttpAnswer probe(const StatusPage &page, bool healthy) {
+  return {healthy ? 200U : unavailable, base::for_terminal(headline(page)) + "\n"};
 }
 
 HttpAnswer whole_page(const StatusPage &page, std::string_view) {

@@ -1,4 +1,4 @@
-/// What can be asked over status.sock, and what each path answers. Pure.
+/// The HTTP paths of status.sock and their handlers. Pure.
 #pragma once
 
 #include <optional>
@@ -11,30 +11,29 @@
 namespace sempervivum::daemon {
 
 struct Route {
-  /// One that ends in '/' takes a name behind it.
+  /// A path that ends in '/' is followed by a name.
   std::string_view path;
   std::string_view what;
-  /// `page`: status_page(). `name`: what stands behind the path.
+  /// `page` comes from status_page(), and `name` is the text after the path.
   HttpAnswer (*answer)(const StatusPage &page, std::string_view name);
-  /// Also over TCP, by `keepalivedctl metrics --listen`.
+  /// Whether `keepalivedctl metrics --listen` also serves it over TCP.
   bool abroad = false;
 };
 
 std::span<const Route> routes();
 
-/// The route for a request's target, without its query; null if there is none.
+/// Returns the route of a request's target, ignoring the query, or null.
 const Route *find_route(std::string_view target);
 
 HttpAnswer answer(const StatusPage &page, std::string_view target);
 
-/// "WARNING, chk_haproxy fails, and 2 more": `page` in a few words.
+/// Summarises the page in one line: "WARNING, chk_haproxy fails, and 2 more".
 std::string headline(const StatusPage &page);
 
-/// `wanted` with its prefix or without.
+/// `wanted` is an address with or without a prefix length.
 bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted);
 
-/// The state of an instance or sync group, or of the one that has the address `name`, with
-/// its prefix or without. Empty if there is none.
+/// Returns the state of the instance, sync group or VIP (with or without a prefix length) that `name` names, if any.
 std::optional<vrrp::State> state_of(const StatusPage &page, std::string_view name);
 
 }  // namespace sempervivum::daemon

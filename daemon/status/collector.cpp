@@ -7,12 +7,12 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// For one that was silent before.
-constexpr base::Duration little_patience = std::chrono::milliseconds{50};
-/// It costs the VRRP process more than a report.
-constexpr base::Duration dump_pause = std::chrono::seconds{1};
-/// So much longer than it works it rests.
-constexpr int rest_for_work = 25;
+/// The timeout for a process that did not reply to the previous collection.
+constexpr base::Duration silent_process_timeout = std::chrono::milliseconds{50};
+/// A dump is cached for this long, because it costs the VRRP process more than a report.
+constexpr base::Duration dump_cache_time = std::chrono::seconds{1};
+/// Pause 25 times the CPU time of the last collection, to use at most 4 % of a core.
+constexpr int pause_per_cpu_time = 25;
 
 template <class T>
 void read_part(std::string_view text, T &part) {
@@ -39,7 +39,7 @@ void Collector::collect(Done done) {
   if (!asking_) ask();
 }
 
-/// The parent ignores questions that come faster than the shortest pause.
+/// Waits for `shortest_pause`, because the parent ignores requests that come faster.
 void Collector::ask_after_command() {
   if (asking_ || waiting_for_next_.empty()) return;
   lifeline_.call_after(rest_, finished_.value_or(base::Instant{}) + shortest_pause - base::Clock::now(), [this] {
@@ -52,7 +52,8 @@ void Collector::ask_after_command() {
 
 base::Duration Collector::pause() const {
   const std::chrono::duration<double> work{static_cast<double>(std::clock() - spent_) / CLOCKS_PER_SEC};
-  return std::clamp(std::chrono::duration_cast<base::Duration>(work * rest_for_work), shortest_pause, longest_pause);
+  return std::clamp(std::chrono::duration_cast<base::Duration>(work * pause_per_cpu_time), shortest_pause,
+                    longest_pause);
 }
 
 void Collector::ask() {
@@ -71,7 +72,10 @@ void Collector::hear(const ControlMessage &message) {
     return dump_.reset();
   }
   const auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{};
-  if (message.text == events_name) return hear_events_ ? hear_events_(text.value_or("")) : void();
+  if (message.text == events_name) {
+    if (hear_events_) hear_events_(text.value_or(""));
+    return;
+  }
   if (message.text == json_dump_name) return finish_dump(text ? std::optional{*text} : std::nullopt);
   if (message.text == parent_report) read_part(text.value_or(""), reports_.parent);
   if (message.text == "vrrp") read_part(text.value_or(""), reports_.instances);
@@ -79,11 +83,11 @@ void Collector::hear(const ControlMessage &message) {
   reports_.processes[message.text] = {base::Clock::now(), false};
   if (!asking_) return;
   if (is_complete(true)) return finish();
-  if (is_complete(false)) limit(little_patience);
+  if (is_complete(false)) limit(silent_process_timeout);
 }
 
 void Collector::collect_dump(DumpDone done) {
-  if (dump_ && base::Clock::now() - dumped_ < dump_pause) return done(dump_);
+  if (dump_ && base::Clock::now() - dumped_ < dump_cache_time) return done(dump_);
   waiting_for_dump_.push_back(std::move(done));
   if (waiting_for_dump_.size() > 1) return;
   parent_.send({ControlMessage::Kind::report_wanted, json_dump_name});
@@ -97,7 +101,7 @@ void Collector::finish_dump(const std::optional<std::string> &text) {
   for (const auto &done : std::exchange(waiting_for_dump_, {})) done(text);
 }
 
-/// The parent says who there is to wait for.
+/// The parent's report lists the processes to wait for.
 bool Collector::is_complete(bool all) const {
   if (!answered(reports_.processes.at(parent_report))) return false;
   return std::ranges::all_of(reports_.parent.processes, [&](const ProcessReport &process) {

@@ -1,9 +1,8 @@
-/// In the process that answers operators: what the others report, asked through the parent.
+/// Collects the reports of the other processes for the status process, through the parent.
 ///
-/// However many want to know, the others are asked at most every 200 ms; less often where that
-/// would take more than a twenty-fifth of a processor, as with a thousand instances. One that
-/// has not answered after a second is silent; from then on nobody waits a second for it again,
-/// but as soon as it does answer it counts as before.
+/// However many clients there are, it collects at most every 200 ms, and less often if that would take more than 4 % of
+/// a CPU, as with a thousand instances. A process that has not replied after a second is marked silent. Later
+/// collections wait only briefly for it, until it replies again.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -47,25 +46,24 @@ inline constexpr const char *parent_report = "parent";
 
 class Collector {
  public:
-  /// May be called at once. The reports are good until it returns.
+  /// May be called before collect() returns. The reports are valid only during the call.
   using Done = std::function<void(const Reports &)>;
 
   static constexpr base::Duration shortest_pause = std::chrono::milliseconds{200};
   static constexpr base::Duration longest_pause = std::chrono::seconds{1};
   static constexpr base::Duration patience = std::chrono::seconds{1};
 
-  /// `abandoned`: the parent has gone.
+  /// `abandoned` is called when the parent has exited.
   Collector(boost::asio::io_context &io, base::UniqueFd parent, std::function<void()> abandoned);
 
   void collect(Done done);
-  /// Which collection the reports are of: what was made of them is good as long as it stays.
+  /// The number of the current collection. Anything derived from the reports is valid while it is unchanged.
   unsigned long turn() const { return turn_; }
-  /// The text of keepalived.json, at most a second old; nothing if the VRRP process does not
-  /// answer.
+  /// Receives the text of keepalived.json, at most a second old, or nothing if the VRRP process does not reply.
   using DumpDone = std::function<void(const std::optional<std::string> &)>;
   void collect_dump(DumpDone done);
 
-  /// Another question for the parent. What it tells of events goes to whom hear_events() names.
+  /// Sends another request to the parent. Events in the reply go to the callback of hear_events().
   void ask_parent(const std::string &what) { parent_.send({ControlMessage::Kind::report_wanted, what, {}}); }
   void hear_events(std::function<void(std::string_view lines)> hear) { hear_events_ = std::move(hear); }
 
@@ -75,7 +73,7 @@ class Collector {
   base::Duration pause() const;
   void hear(const ControlMessage &message);
   bool answered(const Liveness &process) const { return process.answered && *process.answered >= asked_; }
-  /// Whether everybody has answered; or, if `all` is false, all but those that are silent.
+  /// Whether all processes have replied. If `all` is false, those that are marked silent are ignored.
   bool is_complete(bool all) const;
   void limit(base::Duration time);
   void finish();
@@ -88,14 +86,14 @@ class Collector {
   Reports reports_;
   std::function<void(std::string_view lines)> hear_events_;
   std::vector<Done> waiting_;
-  /// A command has ended since the last question began. Who comes now waits for the next one.
+  /// A command has finished since the last collection began, so new clients wait for the next collection.
   bool outdated_ = false;
   std::vector<Done> waiting_for_next_;
   std::vector<DumpDone> waiting_for_dump_;
   std::optional<std::string> dump_;
   base::Instant dumped_{};
   base::Instant asked_{};
-  /// This process's processor time then.
+  /// The CPU time of this process when the last collection began.
   std::clock_t spent_ = 0;
   unsigned long turn_ = 0;
   std::optional<base::Instant> finished_;

@@ -14,12 +14,12 @@ namespace {
 
 constexpr const char *lines_type = "application/x-ndjson";
 
-std::uint64_t number_behind(std::string_view text, std::string_view mark) {
+std::uint64_t query_number(std::string_view text, std::string_view mark) {
   const auto at = text.find(mark);
   return at == std::string_view::npos ? 0 : base::leading_number<std::uint64_t>(text.substr(at + mark.size()));
 }
 
-bool follows(std::string_view target) {
+bool wants_follow(std::string_view target) {
   return target.substr(std::min(target.find('?'), target.size())).find("follow") != std::string_view::npos;
 }
 
@@ -34,10 +34,13 @@ void Followers::add(base::UniqueFd connection, uid_t user, std::string_view firs
   if (!has_room_for(user)) return;
   all_.push_back({boost::asio::posix::stream_descriptor{io_, connection.release()}, user});
   const auto follower = std::prev(all_.end());
-  give(*follower, first) ? await_end(follower) : void(all_.erase(follower));
+  if (give(*follower, first))
+    await_end(follower);
+  else
+    all_.erase(follower);
 }
 
-/// It has nothing more to say, so what can be read is the end, or nobody's business.
+/// A follower sends nothing after its request, so it is disconnected on EOF and on any data.
 void Followers::await_end(Place follower) {
   lifeline_.when_readable(follower->connection, [this, follower] { all_.erase(follower); });
 }
@@ -60,9 +63,9 @@ void EventFeed::answer(const HttpRequest &request, HttpServer::Respond respond) 
 }
 
 void EventFeed::respond_now(const HttpRequest &request, const HttpServer::Respond &respond) {
-  const auto known = number_behind(request.target, "after=");
-  if (!follows(request.target)) return respond({200, after(known), lines_type, {}});
-  if (!followers_.has_room_for(request.user)) return respond({503, "too many follow already\n"});
+  const auto known = query_number(request.target, "after=");
+  if (!wants_follow(request.target)) return respond({200, after(known), lines_type, {}});
+  if (!followers_.has_room_for(request.user)) return respond({503, "too many clients are following events\n"});
   const auto sent = last();
   respond({200, after(known), lines_type, [this, sent, user = request.user](base::UniqueFd connection) {
              followers_.add(std::move(connection), user, after(sent));

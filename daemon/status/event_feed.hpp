@@ -1,7 +1,7 @@
-/// In the process that answers operators: what has happened, as the parent keeps it.
+/// The status process's copy of the parent's event history.
 ///
-/// The first who asks has it fetched; from then on the parent tells what is new, and everybody is
-/// answered from here.
+/// The first request fetches the history. After that the parent sends new events, and all clients are served from the
+/// copy.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -25,10 +25,10 @@
 
 namespace sempervivum::daemon {
 
-/// Connections that stay open and get what happens, as it happens.
+/// The connections that stay open and receive new events.
 ///
-/// Nobody waits for a reader: who has not read what a socket holds, some hundred kilobytes, is
-/// let go, and may ask again from where it was.
+/// Writes never block. A slow client is disconnected when its socket buffer (some hundred kilobytes) is full, and can
+/// resume after the last event that it read.
 ///
 /// Thread: that of the io_context.
 class Followers {
@@ -39,7 +39,7 @@ class Followers {
   explicit Followers(boost::asio::io_context &io) : io_{io} {}
 
   bool has_room_for(uid_t user) const;
-  /// `connection` does not block.
+  /// `connection` must be non-blocking. `first` is sent at once.
   void add(base::UniqueFd connection, uid_t user, std::string_view first);
   void tell(std::string_view text);
   bool empty() const { return all_.empty(); }
@@ -52,7 +52,7 @@ class Followers {
   using Place = std::list<Follower>::iterator;
 
   void await_end(Place follower);
-  /// Whether all of it has been taken.
+  /// Returns whether the whole text was sent.
   static bool give(Follower &follower, std::string_view text);
 
   boost::asio::io_context &io_;
@@ -62,14 +62,14 @@ class Followers {
 
 class EventFeed {
  public:
-  /// Asks the parent; the answer comes by take().
+  /// Sends a request to the parent. The reply is passed to take().
   using Ask = std::function<void(const std::string &what)>;
 
   EventFeed(boost::asio::io_context &io, Ask ask) : ask_{std::move(ask)}, followers_{io} {}
 
   /// GET /v1/events[?follow][&after=ID]
   void answer(const HttpRequest &request, HttpServer::Respond respond);
-  /// A JSON object a line.
+  /// Receives events from the parent, one JSON object on each line.
   void take(std::string_view lines);
   bool has_followers() const { return !followers_.empty(); }
 
@@ -79,7 +79,7 @@ class EventFeed {
     std::string text;
   };
   static constexpr std::size_t most = 1000;
-  /// As long as the parent says nothing.
+  /// The limit of requests that wait for the parent's first reply.
   static constexpr std::size_t most_waiting = 64;
 
   void respond_now(const HttpRequest &request, const HttpServer::Respond &respond);

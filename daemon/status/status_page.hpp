@@ -16,7 +16,7 @@ struct PageSite {
   double time = 0;
 };
 
-/// Of a process that is silent nothing is shown but that it is.
+/// The page omits the instances or services of a process that does not reply, and marks it as silent.
 StatusPage status_page(const Reports &reports, const PageSite &site);
 
 }  // namespace sempervivum::daemon

@@ -22,12 +22,12 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds longest_rest{60};
+constexpr std::chrono::seconds status_idle_timeout{60};
 constexpr std::string_view events_path = "/v1/events";
 
 base::UniqueFd descriptor(std::string_view number) { return base::UniqueFd{base::leading_number(number, -1)}; }
 
-/// What ends or dumps a daemon by its name is not for us.
+/// Ignores the reload and dump signals that are meant for the daemon, which would terminate this process.
 void ignore_dump_signals() {
   for (const int number : {SIGHUP, SIGUSR1, SIGUSR2, SIGRTMIN + 2, SIGRTMAX - 1, SIGPIPE}) signal(number, SIG_IGN);
 }
@@ -35,43 +35,44 @@ void ignore_dump_signals() {
 class StatusServer {
  public:
   StatusServer(base::UniqueFd listener, base::UniqueFd parent)
-      : rest_{io_},
+      : idle_timer_{io_},
         collector_{io_, std::move(parent), [this] { io_.stop(); }},
         events_{io_, [this](const std::string &what) { collector_.ask_parent(what); }},
-        server_{
-            io_, std::move(listener), HttpLimits{},
-            [this](const HttpRequest &request, HttpServer::Respond respond) { take(request, std::move(respond)); }} {
+        server_{io_, std::move(listener), HttpLimits{},
+                [this](const HttpRequest &request, HttpServer::Respond respond) {
+                  handle_request(request, std::move(respond));
+                }} {
     collector_.hear_events([this](std::string_view lines) { events_.take(lines); });
-    rest_later();
+    restart_idle_timer();
   }
 
   void run() { io_.run(); }
 
  private:
-  void rest_later() {
-    rest_.expires_after(longest_rest);
-    rest_.async_wait([this](const boost::system::error_code &cancelled) {
+  void restart_idle_timer() {
+    idle_timer_.expires_after(status_idle_timeout);
+    idle_timer_.async_wait([this](const boost::system::error_code &cancelled) {
       if (cancelled) return;
-      if (server_.connections() > 0 || events_.has_followers()) return rest_later();
+      if (server_.connections() > 0 || events_.has_followers()) return restart_idle_timer();
       io_.stop();
     });
   }
 
-  void take(const HttpRequest &request, HttpServer::Respond respond) {
-    rest_later();
+  void handle_request(const HttpRequest &request, HttpServer::Respond respond) {
+    restart_idle_timer();
     if (request.method != "GET") return respond(method_not_allowed("GET, HEAD"));
     if (request.target == std::string{"/"} + json_dump_name) return dump(std::move(respond));
     if (request.target.substr(0, request.target.find('?')) == events_path)
       return events_.answer(request, std::move(respond));
     if (find_route(request.target) == nullptr) return respond(answer({}, request.target));
     collector_.collect([this, target = request.target, respond = std::move(respond)](const Reports &reports) {
-      if (target != told_.target || collector_.turn() != told_.turn)
-        told_ = {target, collector_.turn(), tell(reports, target)};
-      respond(told_.answer);
+      if (target != cached_.target || collector_.turn() != cached_.turn)
+        cached_ = {target, collector_.turn(), build_answer(reports, target)};
+      respond(cached_.answer);
     });
   }
 
-  static HttpAnswer tell(const Reports &reports, const std::string &target) {
+  static HttpAnswer build_answer(const Reports &reports, const std::string &target) {
     const PageSite site{base::short_host_name(), base::Clock::now(), base::seconds_since_1970()};
     return answer(status_page(reports, site), target);
   }
@@ -83,16 +84,16 @@ class StatusServer {
     });
   }
 
-  /// The last answer, which many may want.
-  struct Told {
+  /// The last answer, cached for further clients of the same target.
+  struct CachedAnswer {
     std::string target;
     unsigned long turn = 0;
     HttpAnswer answer;
   };
 
   boost::asio::io_context io_{1};
-  Told told_;
-  boost::asio::steady_timer rest_;
+  CachedAnswer cached_;
+  boost::asio::steady_timer idle_timer_;
   Collector collector_;
   EventFeed events_;
   HttpServer server_;

@@ -1,16 +1,15 @@
-/// The process that answers operators over status.sock.
+/// The status process, which serves queries on status.sock.
 ///
-/// It is what strangers' bytes reach: a program of its own start, so that nothing of the
-/// parent's memory is in it, as nobody and without capabilities (parent/status_service.hpp).
-/// It begins with the first question and ends when nobody has asked for a minute, or with
-/// the parent.
+/// It parses untrusted input. So it is started by exec, which leaves none of the parent's memory in it, and runs as the
+/// user nobody without capabilities (parent/status_service.hpp). It starts with the first connection, and exits after a
+/// minute without requests or when the parent exits.
 #pragma once
 
 #include <span>
 
 namespace sempervivum::daemon {
 
-/// Its argv[0]; behind it stand two descriptors: the socket that listens, and the line to the parent.
+/// The argv[0] of the process. Its arguments are two descriptors: the listening socket and the socket to the parent.
 /// The name lacks "keepalived", so that monitoring which counts processes by that name is not misled.
 inline constexpr const char *status_server_name = "vrrp_status";
 
