@@ -39,7 +39,7 @@ void report(const ParsedOptions &parsed) {
   std::fflush(stdout);
 }
 
-/// Without -f, takes the first of the usual files that exists, and says so if that hides the other.
+/// Without -f, selects the first default file that exists, and warns if the second one exists too.
 void find_config_file(ParsedOptions &parsed) {
   auto &options = parsed.options;
   const std::array reading{Action::run, Action::check, Action::config_test, Action::dump_config};
@@ -54,8 +54,8 @@ void find_config_file(ParsedOptions &parsed) {
     parsed.remarks.push_back("Reading " + first + " and ignoring " + second + "; -f names the file to read");
 }
 
-// A SIGHUP to a daemon that has just been started must not end it: signals are held before
-// anything else of ours runs, constructors included.
+// A SIGHUP must not kill a daemon that has just started, so signals are blocked before any of our code runs, including
+// static constructors.
 [[gnu::section(".preinit_array"), gnu::used]] void (*const hold_signals_first)() = sempervivum::event::hold_signals;
 
 int perform(const Options &options, std::span<char *const> argv) {
@@ -74,17 +74,17 @@ int perform(const Options &options, std::span<char *const> argv) {
   return run_daemon(options, argv);
 }
 
-/// `keepalived show` starts a daemon, says keepalived; on a node that was stopped for repair it
-/// would take the addresses.
+/// Refuses a keepalivedctl command as an argument. keepalived starts a daemon on `keepalived show`, which would take
+/// the VIPs on a node that was stopped for repair.
 bool is_meant_for_ctl(const ParsedOptions &parsed) {
   const auto &words = parsed.unexpected;
   if (parsed.options.action != Action::run || words.empty() || !sempervivum::ctl::is_command(words.front()))
     return false;
-  print(stderr, "Nothing is started: 'keepalivedctl " + words.front() + "' asks the daemon that runs\n");
+  print(stderr, "Nothing is started: use 'keepalivedctl " + words.front() + "' for this command\n");
   return true;
 }
 
-/// --check has a status of its own for wrong usage.
+/// --check has its own exit status for wrong usage.
 int usage_status(const ParsedOptions &parsed) {
   return parsed.options.action == Action::check ? exit_config : exit_fatal;
 }

@@ -1,7 +1,7 @@
-# The top of the house: main, the processes, logging, running programs. The
-# library carries everything but main(), so that tests can link it.
+# The daemon: main(), the processes, logging and scripts. The library contains everything except main(), so that tests
+# can link it.
 
-# Headers use them, so whoever includes those needs them too.
+# Headers use these macros, so every target that includes them needs this dependency.
 install_paths = declare_dependency(compile_args: [
   '-DSEMPERVIVUM_SYSCONFDIR="' + sysconfdir + '"',
   '-DSEMPERVIVUM_RUNSTATEDIR="' + get_option('runstatedir') + '"',
@@ -20,7 +20,7 @@ shared_host_lib = static_library('shared_host',
   implicit_include_directories: false,
   dependencies: [base_dep, fmt])
 
-# What --version says is in it.
+# The optional features that --version lists.
 built_in = []
 if libsystemd.found()
   built_in += '-DSEMPERVIVUM_DBUS'
@@ -119,7 +119,7 @@ daemon_dep = declare_dependency(
   include_directories: include_roots['daemon'],
   dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, threads, install_paths])
 
-# Symbols are found at start, not in the middle of the first take-over.
+# Resolve all symbols at startup, not during the first takeover.
 start_args = ['-Wl,-z,now', '-Wl,-z,relro']
 
 keepalived = executable('keepalived', 'main.cpp',

@@ -1,4 +1,4 @@
-/// The time in front of a log line.
+/// The timestamps of log lines.
 #pragma once
 
 #include <ctime>

@@ -29,7 +29,7 @@ void Logging::write(base::Severity severity, std::string_view line) noexcept {
   if (file_ != nullptr) tell_failure();
 }
 
-/// The file is the last of the targets.
+/// Reports a write error of the log file to the other targets. The file is always the last target.
 void Logging::tell_failure() {
   const int error = file_->take_failure();
   if (error == 0) return;
@@ -42,7 +42,7 @@ void Logging::rename(std::string ident) {
 }
 
 bool Logging::drain(std::chrono::milliseconds limit) {
-  if (syslog_ != nullptr) syslog_->drain(limit);  // what is left there blocks nobody
+  if (syslog_ != nullptr) syslog_->drain(limit);  // Unsent syslog lines cannot block the exit.
   return std::ranges::all_of(queues_, [limit](AsyncSink *queue) { return queue->drain(limit); });
 }
 

@@ -1,8 +1,7 @@
-/// Where a process's log lines go, put together from the options.
+/// The log targets of a process, as the options select them.
 ///
-/// The parent writes directly. A child that must not block writes through a
-/// queue: open it after the fork, drain it before the end. When a log file takes no more
-/// lines, the other targets say so.
+/// The parent writes directly. A child must not block, so it writes through a queue: create the object after the fork,
+/// and drain it before exiting. Write errors of the log file are reported on the other targets.
 #pragma once
 
 #include <chrono>
@@ -30,14 +29,14 @@ class Logging final : public base::LogSink {
   void write(base::Severity severity, std::string_view line) noexcept override;
   base::Log log() { return base::Log{*this, detailed_}; }
 
-  /// Another name in syslog from now on.
+  /// Changes the syslog identifier.
   void rename(std::string ident);
 
-  /// The system log, if lines go there: for a SyslogPump.
+  /// Returns the syslog sink for a SyslogPump, or null if syslog is disabled.
   SyslogSink *syslog() { return syslog_; }
 
-  /// True when all queued lines are out. False: end the process without
-  /// destructors, a target is stuck.
+  /// Returns true when all queued lines are written. If it returns false, a target is stuck, and the process must exit
+  /// without running destructors.
   bool drain(std::chrono::milliseconds limit);
 
  private:

@@ -1,5 +1,5 @@
-/// Log lines of all processes that are keepalived's own words, marked [k]: monitoring greps them, so
-/// they must not change. And those of ours that several places have to say.
+/// Log lines that the processes share. Those marked [k] are copied from keepalived and must not change, because
+/// monitoring searches for them.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@ namespace sempervivum::daemon::messages {
 
 using Text = std::string_view;
 
-// The parent's life.
+// Start and stop of the parent.
 inline constexpr Text starting = "Starting {}";                                             // [k]
 inline constexpr Text running_on = "Running on {}";                                         // [k]
 inline constexpr Text command_line = "Command line:{}";                                     // [k]
@@ -22,7 +22,7 @@ inline constexpr Text stopped = "Stopped {}";                                   
 inline constexpr Text child_stopped = "Stopped";                                            // [k]
 inline constexpr Text pid_file_failed = "pidfile_write : Cannot open {} pidfile ({})";      // [k]
 
-// Its children.
+// Child processes.
 inline constexpr Text starting_child = "Starting {} child process, pid={}";                              // [k]
 inline constexpr Text child_killed = "pid {} exited due to signal {} ({})";                              // [k]
 inline constexpr Text child_ended = "pid {} exited with status {}";                                      // [k]
@@ -31,7 +31,7 @@ inline constexpr Text child_respawning = "{} child process({}) died: Respawning"
 inline constexpr Text child_exiting = "{} child process({}) died: Exiting";                              // [k]
 inline constexpr Text child_delayed = "Restart of {} process delayed {} seconds to limit respawn rate";  // [k]
 inline constexpr Text child_not_started = "Cannot start the {} child process: {}";
-inline constexpr Text not_taken_over = "Process {} could not hand over: starting anew";
+inline constexpr Text not_taken_over = "Process {} could not hand over: starting without its state";
 inline constexpr Text child_hangs = "{} child process({}) has not answered for {} s: killed";
 
 // Reload.
@@ -44,14 +44,14 @@ inline constexpr Text reload_moved = "Reload time updated from {} to {}";       
 inline constexpr Text reload_unscheduled = "Cancelling reload scheduled for {}";          // [k]
 inline constexpr Text reload_time_bad = "Invalid reload time '{}' specified - ignoring";  // [k]
 inline constexpr Text reload_time_past = "Reload date/time is in the past - ignoring";    // [k]
-inline constexpr Text reload_time_unwatched = "Cannot follow reload_time_file {}: {}";
+inline constexpr Text reload_time_unwatched = "Cannot watch reload_time_file {}: {}";
 inline constexpr Text reload_time_stays = "Cannot remove reload_time_file {}: {}";
 
-// Operators' questions and orders.
+// Operators' commands.
 inline constexpr Text ordered = "{} asked for by user {} (login {}, process {})";
 
 // SNMP.
-inline constexpr Text snmp_needs_restart = "SNMP: what is served, and where, can only be changed by a restart";
+inline constexpr Text snmp_needs_restart = "SNMP: the enabled MIBs and the socket can only be changed by a restart";
 
 // Dumps.
 inline constexpr Text printing_bfd = "Printing BFD data for process({}) on signal";                         // [k]
@@ -69,7 +69,7 @@ inline constexpr Text sync_failed = "IPVS: lvs_sync_daemon: {}";
 inline constexpr Text mail_connected = "Remote SMTP server [{}]:{} connected.";  // [k] -D
 inline constexpr Text mail_sent = "SMTP alert successfully sent.";               // [k] -D
 
-// What cannot run here.
+// Configurations that cannot run on this host.
 inline constexpr Text cannot_run = "Cannot run: {}";
 inline constexpr Text no_such_interface = "interface {} of vrrp_instance {} does not exist";
 

@@ -36,8 +36,7 @@ void StreamSink::note(int error) noexcept {
 AsyncSink::AsyncSink(std::unique_ptr<StreamSink> target)
     : target_{std::move(target)}, has_thread_{worker_.begin("log").has_value()} {}
 
-// The stamp is made here, so that a line tells when it was said and not when
-// the disk had time for it.
+// The timestamp is taken here, so that it shows when the line was logged and not when it reached the disk.
 void AsyncSink::write(base::Severity severity, std::string_view line) noexcept {
   if (!has_thread_) return target_->write(severity, line);
   try {
@@ -46,7 +45,7 @@ void AsyncSink::write(base::Severity severity, std::string_view line) noexcept {
       return std::string{};
     }});
   } catch (...) {
-    return;  // a line lost is better than a protocol thread stopped
+    return;  // Losing a line is better than stopping the protocol thread.
   }
 }
 

@@ -1,7 +1,6 @@
-/// Lines to the console or a file, each with its date in front.
+/// Writes log lines with a timestamp to the console or a file.
 ///
-/// Writing may block: this is for the parent, and for the worker thread behind
-/// an AsyncSink.
+/// Writing may block, so only the parent and the worker thread of an AsyncSink use a StreamSink directly.
 #pragma once
 
 #include <atomic>
@@ -17,16 +16,15 @@ namespace sempervivum::daemon {
 
 class StreamSink final : public base::LogSink {
  public:
-  /// Writes to a descriptor somebody else owns (stderr).
+  /// Writes to a descriptor that it does not own (stderr).
   explicit StreamSink(base::Fd borrowed) : target_{borrowed} {}
   explicit StreamSink(base::UniqueFd owned) : owned_{std::move(owned)}, target_{owned_.borrow()} {}
 
   void write(base::Severity severity, std::string_view line) noexcept override;
-  /// Writes a line that has its stamp and newline already.
+  /// Writes a line that already has its timestamp and newline.
   void write_raw(std::string_view bytes) noexcept;
 
-  /// The error that lines are being lost by, once each time it begins (a full disk); else 0.
-  /// For any thread.
+  /// Returns the errno once each time that writes begin to fail (as on a full disk), and otherwise 0. Thread-safe.
   int take_failure() noexcept { return failure_.exchange(0); }
 
  private:
@@ -38,20 +36,19 @@ class StreamSink final : public base::LogSink {
   std::atomic<int> failure_{0};
 };
 
-/// A sink that never blocks its caller in front of one that may.
+/// A non-blocking wrapper around a sink that may block.
 ///
-/// Lines go through a bounded queue to one worker thread; when the worker
-/// cannot keep up (a stopped terminal, a full or dead disk) the oldest lines are
-/// lost. Make it after the last fork: a thread does not survive one. If no thread can
-/// be started, lines are written directly.
+/// Lines go through a bounded queue to one worker thread. If the worker cannot keep up (a stopped terminal, a full or
+/// dead disk), the oldest lines are dropped. Create it after the last fork, because a thread does not survive one. If
+/// no thread can be started, lines are written directly.
 class AsyncSink final : public base::LogSink {
  public:
   explicit AsyncSink(std::unique_ptr<StreamSink> target);
 
   void write(base::Severity severity, std::string_view line) noexcept override;
 
-  /// Waits until everything written so far is out. False: the target is stuck,
-  /// and destroying this object would wait for it: end the process instead.
+  /// Waits until all queued lines are written. If it returns false, the target is stuck and the destructor would block,
+  /// so the process must exit without running it.
   bool drain(std::chrono::milliseconds limit) { return worker_.drain(limit); }
 
  private:

@@ -74,8 +74,8 @@ bool SyslogSink::drain(std::chrono::milliseconds limit) {
   for (flush(); waiting() > 0; flush()) {
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - base::Clock::now());
     if (left.count() <= 0) return false;
-    pollfd room{socket_.number(), POLLOUT, 0};
-    poll(&room, 1, static_cast<int>(left.count()));
+    pollfd writable{socket_.number(), POLLOUT, 0};
+    poll(&writable, 1, static_cast<int>(left.count()));
   }
   return true;
 }
@@ -115,7 +115,7 @@ SyslogSink::Sent SyslogSink::send_by_stream(std::string_view line) {
   return sent;
 }
 
-/// `yes` if there is none.
+/// Sends the remainder of a partly sent line. Returns `yes` if none is left.
 SyslogSink::Sent SyslogSink::send_rest() {
   while (!rest_.empty()) {
     const auto size = send_bytes(rest_);
@@ -133,7 +133,7 @@ SyslogSink::Sent SyslogSink::reason_of_failure() {
   return errno == EAGAIN || errno == ENOBUFS ? Sent::full : Sent::refused;
 }
 
-// Where there is no log daemon, as in many a container, this is all a line costs.
+// Without a syslog daemon, as in many containers, a line costs only this attempt.
 bool SyslogSink::connect() {
   rest_.clear();
   connected_ = connect_by(SOCK_DGRAM) || (errno == EPROTOTYPE && connect_by(SOCK_STREAM));
@@ -145,7 +145,7 @@ bool SyslogSink::connect_by(int type) {
   address.sun_family = AF_UNIX;
   if (path_.size() >= sizeof address.sun_path) return false;
   std::copy(path_.begin(), path_.end(), address.sun_path);
-  // A stream that was cut cannot be connected again.
+  // A disconnected stream socket cannot be connected again.
   if (!socket_ || type_ != type || type == SOCK_STREAM)
     socket_ = base::UniqueFd{::socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   type_ = type;
@@ -158,7 +158,8 @@ SyslogPump::SyslogPump(boost::asio::io_context &io, SyslogSink &sink) : sink_{si
 
 SyslogPump::~SyslogPump() { sink_.when_waiting({}); }
 
-// On a copy: what we wait on is ours to close. The sink keeps its socket when it connects anew.
+// Waits on a duplicate, because asio closes the descriptor that it is given. A datagram sink keeps its socket when it
+// reconnects.
 void SyslogPump::wait() {
   socket_.close();
   const int copy = fcntl(sink_.socket().number(), F_DUPFD_CLOEXEC, 0);

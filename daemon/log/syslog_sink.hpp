@@ -1,11 +1,9 @@
-/// Lines to the system log daemon, over the socket syslog(3) uses: a datagram each, or
-/// where it listens to a stream, each with a zero byte behind it.
+/// Sends log lines to the syslog daemon over the socket that syslog(3) uses: one datagram for each line or, on a stream
+/// socket, each line followed by a zero byte.
 ///
-/// The C library's function blocks while the daemon does not read; this never does.
-/// Lines that do not fit now wait in a queue of `most_waiting` and leave with the
-/// next one, or when a SyslogPump sees that there is room. Beyond that the oldest are
-/// lost, and the log says how many. A log daemon that was restarted is found again
-/// with the next line.
+/// Unlike syslog(3), it never blocks when the daemon does not read. Lines that cannot be sent wait in a queue, which is
+/// flushed with the next line or when a SyslogPump finds the socket writable. Beyond `most_waiting` lines the oldest
+/// are dropped, and their number is logged. After a restart of the syslog daemon, the next line reconnects.
 #pragma once
 
 #include <sys/types.h>
@@ -31,28 +29,27 @@ class SyslogSink final : public base::LogSink {
  public:
   static constexpr std::size_t most_waiting = 100000;
 
-  /// `ident` is what stands before the pid ("Keepalived_vrrp"), `facility` the
-  /// bits of LOG_DAEMON and its like.
+  /// `ident` precedes the pid ("Keepalived_vrrp"), and `facility` is a value such as LOG_DAEMON.
   SyslogSink(std::string ident, int facility, std::string path = "/dev/log");
 
   void write(base::Severity severity, std::string_view line) noexcept override;
 
   void rename(std::string ident) { ident_ = std::move(ident); }
 
-  /// Sends what waits, as far as there is room.
+  /// Sends queued lines until the socket is full.
   void flush();
-  /// The same, for so long. False: some is still waiting.
+  /// Flushes for at most `limit`. Returns false if lines are still queued.
   bool drain(std::chrono::milliseconds limit);
-  /// Called when the first line has to wait.
+  /// Sets the callback for when the queue stops being empty.
   void when_waiting(std::function<void()> callback) { on_waiting_ = std::move(callback); }
   std::size_t waiting() const { return queue_.size() + (rest_.empty() ? 0 : 1); }
   base::Fd socket() const { return socket_.borrow(); }
 
-  /// Lines lost and not yet reported.
+  /// The number of dropped lines that has not been reported yet.
   std::uint64_t lost() const { return lost_; }
 
  private:
-  /// `full`: there is no room now. `refused`: nobody will ever take it.
+  /// `full` is a temporary failure, and `refused` a permanent one.
   enum class Sent : unsigned char { yes, full, refused };
 
   void deliver(base::Severity severity, std::string_view line);
@@ -73,16 +70,16 @@ class SyslogSink final : public base::LogSink {
   std::string path_;
   base::UniqueFd socket_;
   bool connected_ = false;
-  /// SOCK_DGRAM or SOCK_STREAM, as the socket is.
+  /// The type of the socket: SOCK_DGRAM or SOCK_STREAM.
   int type_ = 0;
-  /// The end of a line of which a stream has taken the beginning.
+  /// The unsent remainder of a line on a stream socket.
   std::string rest_;
   std::deque<std::string> queue_;
   std::uint64_t lost_ = 0;
   std::function<void()> on_waiting_;
 };
 
-/// Sends what waits in a SyslogSink as soon as the log daemon reads again.
+/// Flushes a SyslogSink as soon as the syslog daemon reads again.
 ///
 /// Thread: the one that runs the loop and writes to the sink.
 class SyslogPump {

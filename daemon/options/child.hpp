@@ -16,21 +16,21 @@ enum class ChildKind : unsigned char { checkers, vrrp, bfd };
 
 struct ChildTraits {
   ChildKind kind;
-  /// In log lines.
+  /// The name in log lines.
   std::string_view name;
-  /// In syslog.
+  /// The syslog identifier.
   std::string_view ident;
-  /// The comm under process_names.
+  /// The process name (comm) if process_names is set.
   std::string_view process_name;
-  /// Of its pid file, without ".pid".
+  /// The name of its pid file, without ".pid".
   std::string_view pid_file;
-  /// Its own option for that.
+  /// The option that overrides the pid file.
   std::optional<std::string> Options::*given_pid_file;
   std::optional<std::string> parser::GlobalDefs::*given_name;
   parser::ProcessTuning parser::GlobalDefs::*tuning;
 };
 
-/// In the order in which they are started.
+/// The children in the order in which they are started.
 inline constexpr std::array child_table{
     ChildTraits{ChildKind::checkers, "Healthcheck", "Keepalived_healthcheckers", "keepalived_lvs", "checkers",
                 &Options::checkers_pid_file, &parser::GlobalDefs::checker_process_name,

@@ -1,13 +1,13 @@
-/// What the exit status of our processes means.
+/// The exit statuses of the daemon's processes.
 #pragma once
 
 namespace sempervivum::daemon {
 
 enum ExitCode : int {
   exit_ok = 0,
-  /// A wrong option, or a resource we cannot do without.
+  /// A wrong option, or an essential resource is not available.
   exit_fatal = 1,
-  /// A configuration that cannot be run; --check: wrong usage.
+  /// The configuration cannot be run; --check: wrong usage.
   exit_config = 2,
   /// Capabilities are missing; -t: only file, interface and fatal errors.
   exit_permission = 4,
@@ -15,7 +15,7 @@ enum ExitCode : int {
   exit_test_config = 5,
   /// No configuration file can be read; -t: script security.
   exit_no_config = 6,
-  /// An error of ours (EX_SOFTWARE).
+  /// An internal error (EX_SOFTWARE).
   exit_internal = 70,
 };
 

@@ -15,15 +15,15 @@ namespace {
 using Parsed = ParsedOptions;
 using Value = std::string_view;
 
-/// Makes a table entry of a switch that only sets a member.
+/// The handler of an option that only sets a member.
 template <auto Member, auto To>
 constexpr auto set = [](Parsed &parsed, Value) { parsed.options.*Member = To; };
 
-/// Makes a table entry of an option whose value is kept as it is.
+/// The handler of an option that stores its value unchanged.
 template <auto Member>
 constexpr auto keep = [](Parsed &parsed, Value value) { parsed.options.*Member = std::string{value}; };
 
-/// Makes a table entry of an option that is understood and does nothing yet.
+/// The handler of an option that is accepted but has no effect.
 template <const char *const &Name>
 constexpr auto no_effect = [](Parsed &parsed, Value) { parsed.options.without_effect.emplace_back(Name); };
 
@@ -36,7 +36,7 @@ void use_file(Parsed &parsed, Value value) {
   parsed.options.config_file_given = true;
 }
 
-/// A number as C writes it: 0x, 0 and decimal.
+/// Parses a number in C notation: hexadecimal, octal or decimal.
 std::optional<unsigned> parse_number(Value text) {
   if (text.starts_with("0x") || text.starts_with("0X")) return base::parse_number<unsigned>(text.substr(2), 16);
   return base::parse_number<unsigned>(text, text.starts_with('0') ? 8 : 10);
@@ -88,10 +88,10 @@ void apply_check(Parsed &parsed, Value value) {
     parsed.errors.push_back(fmt::format("Unknown style --check={}", value));
 }
 
-constexpr unsigned usual_handover = 5;
+constexpr unsigned default_handover_seconds = 5;
 
 void apply_handover(Parsed &parsed, Value value) {
-  const auto seconds = value.empty() ? usual_handover : parse_number(value);
+  const auto seconds = value.empty() ? default_handover_seconds : parse_number(value);
   if (!seconds || *seconds == 0) return parsed.errors.push_back(fmt::format("Invalid time --handover={}", value));
   parsed.options.handover = std::chrono::seconds{*seconds};
 }
@@ -99,12 +99,12 @@ void apply_handover(Parsed &parsed, Value value) {
 void apply_hold(Parsed &parsed, Value value) {
   parsed.options.always_hold_addresses = value == "always";
   if (value != "always" && value != "auto")
-    parsed.errors.push_back(fmt::format("--hold-addresses is always or auto, not '{}'", value));
+    parsed.errors.push_back(fmt::format("--hold-addresses takes always or auto, not '{}'", value));
 }
 
 void apply_await_link(Parsed &parsed, Value value) {
   const auto mode = vrrp::parse_await_link(value);
-  if (!mode) return parsed.errors.push_back(fmt::format("--await-link is nopreempt or always, not '{}'", value));
+  if (!mode) return parsed.errors.push_back(fmt::format("--await-link takes nopreempt or always, not '{}'", value));
   parsed.options.await_link = *mode;
 }
 
@@ -135,21 +135,22 @@ constexpr std::array table{
     OptionRow{'P', "vrrp", none, "", "run no health checkers", set<&Options::run_checkers, false>},
     OptionRow{'C', "checkers-only", none, "", "run no VRRP", set<&Options::run_vrrp, false>},
     OptionRow{'B', "no_bfd", none, "", "run no BFD", set<&Options::run_bfd, false>},
-    OptionRow{0, "all", none, "", "start every child process, also with nothing to do", set<&Options::run_all, true>},
+    OptionRow{0, "all", none, "", "start every child process, even if it has no configuration",
+              set<&Options::run_all, true>},
     OptionRow{'l', "log-console", none, "", "log to the console too", set<&Options::log_console, true>},
     OptionRow{'D', "log-detail", none, "", "log in detail; twice: in more detail",
               [](Parsed &parsed, Value) { ++parsed.options.log_detail; }},
     OptionRow{'S', "log-facility", required, "FACILITY", "syslog facility: 0-7, local0-local7, user or daemon",
               apply_facility},
     OptionRow{'g', "log-file", optional, "FILE", "log to FILE too (/tmp/keepalived.log)", apply_log_file},
-    OptionRow{0, "flush-log-file", none, "", "write each line of the log file at once",
+    OptionRow{0, "flush-log-file", none, "", "flush the log file after each line (always done)",
               set<&Options::flush_log_file, true>},
     OptionRow{'G', "no-syslog", none, "", "do not log to syslog", set<&Options::syslog, false>},
     OptionRow{'u', "umask", required, "MASK", "mask for the modes of new files (0177)", apply_umask},
-    // Addresses of ours never stay when the master's place is lost, however that came about.
-    OptionRow{'X', "release-vips", none, "", "remove addresses that lost their place by a signal (always done)",
+    // The VIPs are always removed when an instance stops being master, whatever the cause.
+    OptionRow{'X', "release-vips", none, "", "remove the VIPs on a transition caused by a signal (always done)",
               [](Parsed &, Value) {}},
-    OptionRow{'V', "dont-release-vrrp", none, "", "leave addresses in place when stopping",
+    OptionRow{'V', "dont-release-vrrp", none, "", "leave the VIPs in place when stopping",
               set<&Options::release_vrrp, false>},
     OptionRow{'I', "dont-release-ipvs", none, "", "leave IPVS in place when stopping",
               set<&Options::release_ipvs, false>},
@@ -163,48 +164,48 @@ constexpr std::array table{
     OptionRow{'c', "checkers_pid", required, "FILE", "pid file of the checker child",
               keep<&Options::checkers_pid_file>},
     OptionRow{'b', "bfd_pid", required, "FILE", "pid file of the BFD child", keep<&Options::bfd_pid_file>},
-    OptionRow{'T', "genhash", none, "", "become the genhash utility", apply_genhash},
-    OptionRow{'a', "address-monitoring", none, "", "log every address that comes or goes",
+    OptionRow{'T', "genhash", none, "", "run as the genhash utility", apply_genhash},
+    OptionRow{'a', "address-monitoring", none, "", "log every address that is added or removed",
               set<&Options::log_addresses, true>},
     OptionRow{'x', "snmp", none, "", "serve SNMP", set<&Options::snmp, true>},
     OptionRow{'A', "snmp-agent-socket", required, "ADDRESS", "the AgentX master to connect to",
               keep<&Options::snmp_socket>},
     OptionRow{'s', "namespace", required, "NAME", "run in the network namespace NAME", keep<&Options::net_namespace>},
-    OptionRow{'m', "core-dump", none, "", "dump core when crashing, where kernel.core_pattern says",
+    OptionRow{'m', "core-dump", none, "", "dump core on a crash; kernel.core_pattern sets the location",
               set<&Options::core_dump, true>},
-    OptionRow{'M', name_pattern, optional, "PATTERN", "does nothing; kernel.core_pattern of sysctl(8) is the system's",
+    OptionRow{'M', name_pattern, optional, "PATTERN", "has no effect; set kernel.core_pattern with sysctl(8) instead",
               no_effect<name_pattern>},
     OptionRow{'e', "all-config", none, "", "a missing included file is an error", set<&Options::all_config, true>},
-    OptionRow{'i', "config-id", required, "ID", "the ID that lines beginning with @ID are for",
+    OptionRow{'i', "config-id", required, "ID", "the ID that selects the configuration lines beginning with @ID",
               keep<&Options::config_id>},
     OptionRow{0, "signum", required, "WORD",
               "print the number of the signal for STOP, RELOAD, DATA, STATS, STATS_CLEAR or JSON", apply_signum},
     OptionRow{0, "check", optional, "strict|json|sarif|sarif-merged",
-              "check the configuration, or each FILE given and the FILEs of a cluster's nodes with each other, explain "
-              "what is wrong, and exit",
+              "check the configuration or each FILE, compare the FILEs of a cluster's nodes, explain any problems, "
+              "and exit",
               apply_check},
     OptionRow{0, "color", optional, "always|never|auto",
-              "colours in what --check says (auto: on a terminal, unless NO_COLOR is set)", apply_color},
+              "colour the output of --check (auto: on a terminal, unless NO_COLOR is set)", apply_color},
     OptionRow{0, "dump-config", optional, "json", "print the configuration as understood, and exit", apply_dump},
     OptionRow{0, "dump-schema", none, "", "print all configuration keywords as JSON, and exit",
               set<&Options::action, Action::dump_schema>},
     OptionRow{'t', "config-test", optional, "LOG_FILE",
-              "check the configuration as keepalived does; what is wrong goes to LOG_FILE (stderr)", apply_config_test},
+              "check the configuration as keepalived does, and write errors to LOG_FILE (stderr)", apply_config_test},
     OptionRow{0, "ignore-sigint", none, "", "do not stop on SIGINT", set<&Options::ignore_sigint, true>},
     OptionRow{0, "handover", optional, "SECONDS",
-              "when stopped, let VRRP and the checks run on for a successor (5 seconds), which takes over from them",
+              "when stopped, keep VRRP and the checks running for SECONDS (5), so that a new daemon can take over",
               apply_handover},
     OptionRow{0, "hold-addresses", required, "always|auto",
-              "when stopped, answer for addresses until another router has them: always, or (auto) unless scripts or "
-              "FIFOs are told of the stop",
+              "when stopped, keep the VIPs until a peer has taken over: always, or (auto) unless scripts or FIFOs "
+              "are notified of the stop",
               apply_hold},
     OptionRow{0, "await-link", optional, "nopreempt|always",
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
               "instances with nopreempt or preempt_delay, or all",
               apply_await_link},
-    OptionRow{0, "no-new-privileges", none, "", "let scripts gain no privileges (sudo, set-user-ID files)",
+    OptionRow{0, "no-new-privileges", none, "", "prevent scripts from gaining privileges (sudo, set-user-ID files)",
               set<&Options::no_new_privileges, true>},
-    OptionRow{0, "status", required, "all|root|GROUP|off", "who may ask the daemon how it is with keepalivedctl (all)",
+    OptionRow{0, "status", required, "all|root|GROUP|off", "who may query the daemon's status with keepalivedctl (all)",
               keep<&Options::status_for>},
     OptionRow{'v', "version", none, "", "print the version", set<&Options::action, Action::print_version>},
     OptionRow{'h', "help", none, "", "print this help", set<&Options::action, Action::print_usage>},
@@ -218,7 +219,7 @@ void apply_option(Parsed &parsed, const base::GivenOption &given) {
   parsed.errors.push_back("Missing parameter for option " + name);
 }
 
-/// `--check FILE` and `--dump-config FILE`, as one calls every other checker.
+/// Treats the arguments of `--check FILE` and `--dump-config FILE` as configuration files, as other linters do.
 void take_files(Parsed &parsed) {
   auto &files = parsed.unexpected;
   const auto action = parsed.options.action;
@@ -229,8 +230,8 @@ void take_files(Parsed &parsed) {
   files.clear();
 }
 
-/// -v, -h and --signum are answered where they stand; what follows is not read.
-bool answers_at_once(Action action) {
+/// -v, -h and --signum end the parsing: later options are ignored.
+bool ends_option_parsing(Action action) {
   return action == Action::print_version || action == Action::print_usage || action == Action::print_signal;
 }
 
@@ -243,7 +244,7 @@ ParsedOptions parse_options(std::span<char *const> argv) {
   auto line = base::read_command_line(argv, base::specs_of(table));
   for (const auto &given : line.options) {
     apply_option(parsed, given);
-    if (answers_at_once(parsed.options.action)) return parsed;
+    if (ends_option_parsing(parsed.options.action)) return parsed;
   }
   parsed.unexpected = std::move(line.arguments);
   take_files(parsed);

@@ -1,12 +1,11 @@
 /// The command line: keepalived's letters and long names, read by getopt_long.
 ///
-/// One constexpr table (option_table()) declares every option; parsing, the help
-/// text and the documentation are made from it. Differences from keepalived:
-/// `--check[=strict|json|sarif|sarif-merged]` validates the configuration (in keepalived it is the long
-/// form of -C), and the letter -C is spelt `--checkers-only`.
+/// One constexpr table (option_table()) declares every option; the parser, the help text and the documentation are
+/// generated from it. Differences from keepalived: `--check[=strict|json|sarif|sarif-merged]` validates the
+/// configuration (in keepalived it is the long form of -C), and the long form of -C is `--checkers-only`.
 ///
-/// Parsing is a pure function of argv. A wrong option does not end it: all of
-/// them are reported, and the exit status is 1.
+/// Parsing is a pure function of argv. It continues after a wrong option, so that all errors are reported; the exit
+/// status is then 1.
 #pragma once
 
 #include <sys/types.h>
@@ -35,7 +34,7 @@ enum class Action : unsigned char {
   dump_schema,
 };
 
-/// How --check and --dump-config write.
+/// The output format of --check and --dump-config.
 enum class Style : unsigned char { text, json, sarif, sarif_merged };
 
 struct Options {
@@ -55,32 +54,32 @@ struct Options {
   bool foreground = false;
   bool respawn = true;
   bool ignore_sigint = false;
-  /// --handover: how long VRRP and the checks wait for a successor when the daemon is told to stop.
+  /// --handover: how long VRRP and the checks keep running for a successor after the daemon is stopped.
   std::optional<std::chrono::seconds> handover;
-  /// --no-new-privileges: scripts cannot gain any.
+  /// --no-new-privileges: scripts cannot gain privileges.
   bool no_new_privileges = false;
   bool core_dump = false;
   /// -d: each child logs its configuration at the start and at every reload.
   bool dump_conf = false;
-  /// -V: addresses stay and no resignation is sent at stop.
+  /// False with -V: at stop the VIPs stay configured and no advert with priority 0 is sent.
   bool release_vrrp = true;
-  /// --hold-addresses=always: they stay until another router has them, even if scripts or
-  /// FIFOs are told of the stop.
+  /// --hold-addresses=always: at stop the VIPs stay until a peer has taken over, even if scripts or FIFOs are notified
+  /// of the stop.
   bool always_hold_addresses = false;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
-  /// -I: services and servers stay in the kernel at stop.
+  /// False with -I: at stop the services and servers stay in IPVS.
   bool release_ipvs = true;
-  /// -a: addresses that come or go are logged.
+  /// -a: added and removed addresses are logged.
   bool log_addresses = false;
   std::optional<mode_t> umask;
   std::optional<std::string> net_namespace;
 
-  /// --status: who may ask how we are: all, root, off (nobody), or a group.
+  /// --status: the users who may query the status: all, root, off (none), or a group.
   std::string status_for = "all";
 
-  /// -x: all of SNMP, whatever the configuration says.
+  /// -x: enables all of SNMP, regardless of the configuration.
   bool snmp = false;
-  /// -A, where the configuration says nothing.
+  /// -A; it applies if the configuration sets no socket.
   std::optional<std::string> snmp_socket;
 
   std::optional<std::string> parent_pid_file;
@@ -89,25 +88,25 @@ struct Options {
   std::optional<std::string> bfd_pid_file;
 
   bool log_console = false;
-  /// -D: 1, -D -D: 2.
+  /// The number of -D options.
   unsigned log_detail = 0;
   bool syslog = true;
-  /// LOG_DAEMON and its like.
+  /// The syslog facility; LOG_DAEMON by default.
   int facility = 3 << 3;
   std::optional<std::string> log_file;
   bool flush_log_file = false;
 
-  /// --color: whether --check colours what it says. Not set: on a terminal, unless NO_COLOR is.
+  /// --color: whether --check uses colours. If empty, it does on a terminal unless NO_COLOR is set.
   std::optional<bool> colours;
-  /// Files that --check was given by name; empty: config_file alone.
+  /// The FILE arguments of --check. If there are none, it checks config_file.
   std::vector<std::string> files_to_check;
   /// --check=strict: warnings count as errors.
   bool check_strict = false;
   /// --check=json, --check=sarif, --dump-config=json.
   Style style = Style::text;
-  /// -tFILE: where the messages go instead of stderr.
+  /// -tFILE: the file that receives the messages instead of stderr.
   std::optional<std::string> test_log;
-  /// The number --signum asks for.
+  /// The signal number that --signum prints.
   int signal = 0;
   /// Long names of options that were given and have no effect in this version.
   std::vector<std::string> without_effect;
@@ -115,11 +114,11 @@ struct Options {
 
 struct ParsedOptions {
   Options options;
-  /// Lines for stderr; any of them means exit 1.
+  /// Errors for stderr; any of them makes the program exit.
   std::vector<std::string> errors;
-  /// Lines for stderr that change nothing.
+  /// Warnings for stderr, which do not affect the exit status.
   std::vector<std::string> remarks;
-  /// Arguments that are no options.
+  /// The arguments that are not options.
   std::vector<std::string> unexpected;
 };
 
@@ -136,16 +135,16 @@ struct OptionRow {
 
 std::span<const OptionRow> option_table();
 
-/// `argv` is main's, program name included.
+/// `argv` includes the program name.
 ParsedOptions parse_options(std::span<char *const> argv);
 
-/// What -h prints.
+/// Returns the text that -h prints.
 std::string usage_text();
 
-/// The number of STOP, RELOAD, DATA, STATS, STATS_CLEAR or JSON.
+/// Returns the signal number for STOP, RELOAD, DATA, STATS, STATS_CLEAR or JSON.
 std::optional<int> signal_number(std::string_view word);
 
-/// 0..7, local0..local7, user or daemon as syslog's facility bits.
+/// Returns syslog's facility bits for 0..7, local0..local7, user or daemon.
 std::optional<int> facility_number(std::string_view word);
 
 }  // namespace sempervivum::daemon

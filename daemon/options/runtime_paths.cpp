@@ -25,10 +25,10 @@ SocketPaths socket_paths(const Options &options, const parser::ProcessSettings &
 
 std::array<std::string, 2> usual_config_files(std::string_view program) {
   const auto below = [](std::string_view prefix) { return fmt::format("{}/etc/keepalived/keepalived.conf", prefix); };
-  const auto folder = program.substr(0, program.rfind('/'));
-  const auto prefix = folder.substr(0, folder.rfind('/'));
+  const auto directory = program.substr(0, program.rfind('/'));
+  const auto prefix = directory.substr(0, directory.rfind('/'));
   // Some distributions make sbin a link to bin.
-  const bool installed = folder.ends_with("/sbin") || folder.ends_with("/bin");
+  const bool installed = directory.ends_with("/sbin") || directory.ends_with("/bin");
   if (installed && !prefix.empty() && prefix != "/usr") return {below(prefix), default_config_file};
   return {default_config_file, below("/usr/local")};
 }

@@ -1,4 +1,4 @@
-/// Where the files of a running daemon are. Pure.
+/// The paths of a running daemon's files. Pure.
 #pragma once
 
 #include <array>
@@ -18,36 +18,36 @@ namespace sempervivum::daemon {
 /// Anywhere else it tries /etc and then /usr/local/etc, where a keepalived built from source has its file.
 std::array<std::string, 2> usual_config_files(std::string_view program);
 
-/// -p, or else /run/keepalived.pid, or with use_pid_dir, instance or
-/// net_namespace /run/keepalived[/NETNS]/keepalived[_INSTANCE].pid.
+/// Returns the value of -p, or else /run/keepalived.pid. With use_pid_dir, instance or net_namespace the default is
+/// /run/keepalived[/NETNS]/keepalived[_INSTANCE].pid.
 std::string parent_pid_path(const Options &options, const parser::ProcessSettings &settings);
 
-/// The same for a child, with its own option.
+/// Like parent_pid_path(), for a child and its own option.
 std::string child_pid_path(ChildKind kind, const Options &options, const parser::ProcessSettings &settings);
 
-/// Where operators ask, and where root gives orders: /run/keepalived/status.sock and control.sock;
-/// for a daemon with -p, instance or net_namespace beside its pid file, as NAME.sock and
-/// NAME.control.sock. `-p /run/keepalived.pid` is the default, and changes nothing.
+/// The sockets for queries and for root's commands: /run/keepalived/status.sock and control.sock. A daemon with -p,
+/// instance or net_namespace has NAME.sock and NAME.control.sock next to its pid file. `-p /run/keepalived.pid` is the
+/// default and changes nothing.
 std::string status_socket_path(const Options &options, const parser::ProcessSettings &settings);
 std::string control_socket_path(const Options &options, const parser::ProcessSettings &settings);
 
-/// Beside the VRRP process's pid file: the settings that it has to put back.
+/// The file with the settings that the VRRP process has to restore, next to its pid file.
 std::string settings_memory_path(const Options &options, const parser::ProcessSettings &settings);
 
-/// Beside the checkers process's pid file: what operators have said of real servers.
+/// The file with the overrides of real servers, next to the pid file of the checker process.
 std::string server_orders_path(const Options &options, const parser::ProcessSettings &settings);
 
-/// Where reload_file is, by default keepalived.reload beside the pid file; nothing if it is not set.
+/// Returns the path of reload_file, by default keepalived.reload next to the pid file, or nothing if it is not set.
 std::optional<std::string> reload_file_path(const Options &options, const parser::Config &config);
 
-/// A process's name in syslog: with _NETNS_INSTANCE where configured.
+/// Returns the syslog identifier of a process, with _NETNS and _INSTANCE appended if they are configured.
 std::string syslog_ident(std::string_view base, const Options &options, const parser::ProcessSettings &settings);
 
-/// -s, or else net_namespace; empty: stay where we are.
+/// Returns the value of -s, or else of net_namespace. It is empty for the current namespace.
 std::string network_namespace(const Options &options, const parser::ProcessSettings &settings);
 
-/// Where iproute2's files lie, whose names routes and rules may use: those of distributions, then the administrator's,
-/// whose names outweigh; iproute_usr_dir and iproute_etc_dir stand in for them.
+/// Returns the directories of iproute2's name files, which routes and rules can refer to: the distribution's, then the
+/// administrator's, which takes precedence. iproute_usr_dir and iproute_etc_dir replace them.
 std::vector<std::string> iproute_directories(const parser::FileSettings &files);
 
 }  // namespace sempervivum::daemon

@@ -1,5 +1,4 @@
-/// How the names of a daemon's pid files and sockets follow from each other. The daemon and keepalivedctl share them.
-/// Pure.
+/// The naming rules for a daemon's pid files and sockets, which the daemon and keepalivedctl share. Pure.
 #pragma once
 
 #include <fmt/format.h>

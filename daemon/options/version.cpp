@@ -13,8 +13,8 @@ constexpr std::string_view compiler =
     "gcc " __VERSION__;
 #endif
 
-/// In the words of keepalived's own build: monitoring looks for some of them before it asks
-/// for a JSON dump, say.
+/// These use the spelling of keepalived's build, because monitoring tools look for some of them, for example before
+/// they request a JSON dump.
 constexpr std::string_view configure_options =
     "--enable-json --enable-bfd --enable-regex --enable-sha1 --with-init=systemd"
 #ifdef SEMPERVIVUM_SNMP

@@ -1,4 +1,4 @@
-/// Who we are, for -v, the log and the service manager.
+/// The product name and version, for -v, the log and the service manager.
 #pragma once
 
 #include <string>
@@ -6,20 +6,20 @@
 
 namespace sempervivum::daemon {
 
-/// The keepalived whose configuration, signals and output we keep to. Tools that
-/// read `keepalived -v` decide by this number what they may ask for.
+/// The keepalived version whose configuration, signals and output we are compatible with. Tools that read `keepalived
+/// -v` use this number to decide which features they can use.
 inline constexpr std::string_view compatible_version = "2.2.7";
 
 /// "Keepalived v2.2.7 (Sempervivum-0.1.0)": three words, because programs take the version up to the last blank.
 std::string product_line();
 
-/// Ours: "0.1.0".
+/// Returns Sempervivum's version: "0.1.0".
 std::string_view own_version();
 
 /// "Linux 6.1.0 #1 SMP ..." of the running kernel.
 std::string kernel_line();
 
-/// What -v prints: the product, the build and the system, several lines.
+/// Returns the lines that -v prints: the product, the build and the system.
 std::string version_text();
 
 }  // namespace sempervivum::daemon

@@ -28,7 +28,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// `host` is null for a file that may be another machine's.
+/// `host` is null for a file that may belong to another node.
 parser::Loaded load(const Options &options, bool testing, const parser::HostFacts *host) {
   parser::DiskFiles files;
   return parser::load(
@@ -41,13 +41,13 @@ parser::Loaded load(const Options &options, bool testing) {
   return load(options, testing, &host);
 }
 
-/// no-color.org: set and not empty.
+/// NO_COLOR counts if it is set and not empty (no-color.org).
 bool wants_colours() {
   const char *refused = std::getenv("NO_COLOR");
   return isatty(STDOUT_FILENO) == 1 && (refused == nullptr || *refused == '\0');
 }
 
-/// Appends to a file, never through a link.
+/// Appends to a file without following a symbolic link.
 bool append_to(const std::string &path, std::string_view text) {
   const base::UniqueFd file{open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0644)};
   return file && base::write_whole(file.borrow(), text);
@@ -55,10 +55,10 @@ bool append_to(const std::string &path, std::string_view text) {
 
 bool is_there(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
 
-/// `-t/etc/keepalived/keepalived.conf` would append to it.
+/// Detects the mistake `-t/etc/keepalived/keepalived.conf`, which would append the messages to the configuration.
 bool is_configuration(const std::string &path) { return path.ends_with(".conf") && is_there(path); }
 
-/// A document for each configuration, unless the style merges them.
+/// Returns a document for each configuration, unless the style merges them.
 std::string findings_text(std::span<const parser::SourceFindings> all, const Options &options) {
   if (options.style == Style::sarif_merged) return parser::render_sarif(all, SEMPERVIVUM_VERSION);
   std::string text;
@@ -85,7 +85,7 @@ int report(std::span<const parser::Loaded> files, const parser::Comparison *comp
   return std::ranges::any_of(all, fails) ? exit_fatal : exit_ok;
 }
 
-/// For a file of a cluster's node.
+/// Returns the options for reading FILE or FILE@ID.
 Options for_file(const Options &options, const std::string &argument) {
   auto one = options;
   const auto [file, config_id] = parser::read_as(argument);
@@ -94,7 +94,7 @@ Options for_file(const Options &options, const std::string &argument) {
   return one;
 }
 
-/// Each file by itself and then all with each other; nothing, and not a word, if they are no cluster's.
+/// Checks each file and then compares them. If they are not the files of one cluster, it prints and returns nothing.
 std::optional<int> check_cluster(const std::vector<std::string> &files, const Options &options) {
   std::vector<parser::Loaded> loaded;
   for (const auto &file : files) loaded.push_back(load(for_file(options, file), false, nullptr));
@@ -138,8 +138,9 @@ int run_schema() { return base::write_whole(base::Fd{STDOUT_FILENO}, parser::sch
 
 int run_config_test(const Options &options) {
   if (options.test_log && is_configuration(*options.test_log)) {
-    base::write_whole(base::Fd{STDERR_FILENO},
-                      fmt::format("{0} is no log file; to test it, write -t -f {0}\n", *options.test_log));
+    base::write_whole(
+        base::Fd{STDERR_FILENO},
+        fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
     return exit_fatal;
   }
   const auto loaded = load(options, true);

@@ -1,6 +1,6 @@
-/// --check and -t: is this configuration one we would run?
+/// --check, -t, --dump-config and --dump-schema.
 ///
-/// Neither needs root, and neither touches anything.
+/// None of them needs root or changes the system.
 #pragma once
 
 #include <string>
@@ -9,26 +9,24 @@
 
 namespace sempervivum::daemon {
 
-/// Every finding with its place, its line and a caret on stdout. Returns 0 when the
-/// daemon would run the file (warnings allowed, unless strict), 1 when not, 2
-/// when the request itself is wrong.
+/// Prints every finding with its position, its source line and a caret to stdout. Returns 1 if there is an error or,
+/// with strict, a warning; otherwise 0. For wrong usage main() returns 2.
 ///
-/// Files of a cluster's nodes are also compared with each other (parser/cluster/cluster.hpp); then nothing is
-/// looked for on this machine. FILE@ID is FILE as the node with that config id reads it.
+/// The files of a cluster's nodes are also compared with each other (parser/cluster/cluster.hpp), and are then not
+/// checked against this host. FILE@ID is FILE as the node with that config id reads it.
 int run_check(const Options &options);
 
-/// What run_check() says of the options' file, without colours; empty: nothing.
+/// Returns the findings that run_check() prints for the configuration file, without colours; empty if there are none.
 std::string findings_of(const Options &options);
 
-/// The configuration as understood, all defaults filled in, on stdout. 0, or 1
-/// when it could not run; what is wrong goes to stderr.
+/// Prints the parsed configuration with all defaults to stdout. If it is not valid, prints the findings to stderr and
+/// returns 1.
 int run_dump(const Options &options);
 
-/// All keywords as JSON on stdout.
+/// Prints all keywords as JSON to stdout.
 int run_schema();
 
-/// keepalived's own test: its output shape on stderr or in the file -t names,
-/// and its exit statuses.
+/// -t, with keepalived's output format and exit statuses. It writes to stderr, or to the file that -t names.
 int run_config_test(const Options &options);
 
 }  // namespace sempervivum::daemon

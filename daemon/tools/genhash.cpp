@@ -22,7 +22,7 @@ using checkers::HttpProbe;
 constexpr std::string_view own_name = "genhash";
 constexpr std::chrono::seconds default_timeout{5};
 
-/// -h and -v stand at the end of the list, as the original shows them.
+/// The options, in the order of the usage text.
 constexpr std::array rows{
     OptionSpec{'S', "use-ssl", Argument::none, "", "Use an SSL connection to the remote server."},
     OptionSpec{'I', "use-sni", Argument::none, "", "Use SNI in the SSL handshake (the virtualhost; see -V)."},
@@ -51,7 +51,7 @@ std::optional<parser::HttpProtocol> protocol(std::string_view word) {
   return std::nullopt;
 }
 
-/// Reads one option after the other into the probe.
+/// Builds the probe from the options.
 class Reader {
  public:
   Reader() {
@@ -78,14 +78,14 @@ class Reader {
   }
 
   ParsedGenhash result() {
-    const bool whole = has_server_ && probe_.target.port != 0 && !page().path.empty();
-    if (help_ || !lines_.empty() || !whole) return {std::nullopt, std::move(lines_)};
+    const bool complete = has_server_ && probe_.target.port != 0 && !page().path.empty();
+    if (help_ || !lines_.empty() || !complete) return {std::nullopt, std::move(lines_)};
     const auto address = probe_.target.address.to_string();
-    const bool long_one = probe_.target.address.family() == base::Family::ipv6;
+    const bool is_ipv6 = probe_.target.address.family() == base::Family::ipv6;
     if (sni_) page().sni = virtual_host_;
     page().host = !virtual_host_.empty()
                       ? virtual_host_
-                      : fmt::format(fmt::runtime(long_one ? "[{}]:{}" : "{}:{}"), address, probe_.target.port);
+                      : fmt::format(fmt::runtime(is_ipv6 ? "[{}]:{}" : "{}:{}"), address, probe_.target.port);
     return {GenhashOptions{std::move(probe_), verbose_}, {}};
   }
 
@@ -120,14 +120,14 @@ class Reader {
   std::vector<std::string> lines_;
 };
 
-/// A page is fetched without scripts.
+/// A stub, because fetching a page runs no script.
 class NoRunner final : public base::ScriptRunner {
  public:
   void run(const base::Command &, base::Duration, Done) override {}
 };
 
-/// Why there is no digest; empty: there is one.
-std::string complaint(const std::optional<checkers::Outcome> &failed, checkers::HttpReply &reply) {
+/// Returns why there is no digest, or an empty string on success.
+std::string genhash_error(const std::optional<checkers::Outcome> &failed, checkers::HttpReply &reply) {
   if (failed) return "Connection failed: " + failed->why;
   const auto missing = reply.end();
   return missing ? missing->why : std::string{};
@@ -150,7 +150,7 @@ int fetch(const GenhashOptions &options) {
                         });
   loop.run();
   const auto taken = std::chrono::duration_cast<std::chrono::microseconds>(base::Clock::now() - begin);
-  if (const auto why = complaint(failed, reply); !why.empty()) {
+  if (const auto why = genhash_error(failed, reply); !why.empty()) {
     std::fputs((why + "\n").c_str(), stderr);
     return 0;
   }

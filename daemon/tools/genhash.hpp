@@ -1,7 +1,7 @@
-/// genhash(1): prints the digest of a page, as HTTP_GET's `digest` wants it.
+/// genhash(1): prints the digest of a page, for the `digest` keyword of HTTP_GET.
 ///
-/// The program is genhash when it is called by that name or with --genhash (-T) first;
-/// options and output are keepalived's. -v adds the response time.
+/// The program acts as genhash when it is called by that name, or with --genhash (-T) as the first option. Options and
+/// output are keepalived's. -v adds the response time.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ struct GenhashOptions {
   bool verbose = false;
 };
 struct ParsedGenhash {
-  /// Nothing: print `lines` and the usage, and end with status 1.
+  /// If it is empty, the caller prints `lines` and the usage, and exits with status 1.
   std::optional<GenhashOptions> options;
   std::vector<std::string> lines;
 };
@@ -33,7 +33,7 @@ std::string genhash_usage(const std::string &program);
 /// Every option, in the order of the usage.
 std::span<const base::OptionSpec> genhash_table();
 
-/// Returns the exit status: 0, also where the page could not be had (as keepalived's).
+/// Returns the exit status: 1 for wrong usage, otherwise 0, even if the page could not be fetched (as keepalived does).
 int run_genhash(std::span<char *const> argv);
 
 }  // namespace sempervivum::daemon

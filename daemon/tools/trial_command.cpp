@@ -30,12 +30,12 @@ namespace {
 using checkers::CheckPlan;
 using checkers::Trial;
 
-constexpr std::size_t most_lines = 15;
-constexpr std::size_t longest_shown_line = 200;
+constexpr std::size_t max_dialogue_lines = 15;
+constexpr std::size_t max_dialogue_line_size = 200;
 constexpr std::array<std::string_view, 5> secret_headers{
     "set-cookie:", "cookie:", "authorization:", "proxy-authorization:", "x-api-key:"};
 
-/// A request has the URL of the check, and an answer may repeat it: in a redirect, or in a link.
+/// A request contains the URL of the check, and a reply may repeat it in a redirect or a link.
 std::string with_masked_urls(std::string_view line) {
   if (const auto end = line.rfind(" HTTP/"); line.starts_with("GET ") && end != line.npos)
     return parser::masked_url(line.substr(0, end)) + std::string{line.substr(end)};
@@ -50,12 +50,12 @@ std::string with_masked_urls(std::string_view line) {
   return masked;
 }
 
-std::string shown(std::string_view line) {
+std::string masked_dialogue_line(std::string_view line) {
   std::string lower{line.substr(0, line.find(':') + 1)};
   std::ranges::transform(lower, lower.begin(), [](unsigned char one) { return static_cast<char>(std::tolower(one)); });
   if (std::ranges::find(secret_headers, lower) != secret_headers.end())
     return fmt::format("{} ...", line.substr(0, lower.size()));
-  return parser::printable(with_masked_urls(line).substr(0, longest_shown_line));
+  return parser::printable(with_masked_urls(line).substr(0, max_dialogue_line_size));
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
@@ -64,26 +64,27 @@ std::vector<std::string> lines_of(std::string_view text) {
     const auto end = std::min(text.find('\n'), text.size());
     auto line = text.substr(0, end);
     if (line.ends_with('\r')) line.remove_suffix(1);
-    lines.push_back(shown(line));
+    lines.push_back(masked_dialogue_line(line));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   return lines;
 }
 
-/// What is no text, or may be a secret as a whole, is only counted.
-std::vector<std::string> said(const checkers::Probe &probe, const Trial::Line &line) {
+/// Returns the lines to show of a request or reply. DNS and UDP payloads are binary or may be secret, so only their
+/// size is shown.
+std::vector<std::string> dialogue_lines(const checkers::Probe &probe, const Trial::Line &line) {
   const bool binary =
       std::holds_alternative<checkers::DnsProbe>(probe) || std::holds_alternative<checkers::UdpProbe>(probe);
   if (binary) return {fmt::format("{} bytes", line.bytes.size())};
   auto lines = lines_of(line.bytes);
-  if (lines.size() <= most_lines) return lines;
-  const auto more = lines.size() - most_lines;
-  lines.resize(most_lines);
+  if (lines.size() <= max_dialogue_lines) return lines;
+  const auto more = lines.size() - max_dialogue_lines;
+  lines.resize(max_dialogue_lines);
   lines.push_back(fmt::format("... and {} more lines", more));
   return lines;
 }
 
-std::string place(const checkers::Target &target) {
+std::string target_description(const checkers::Target &target) {
   const auto from = target.source && target.source->address
                         ? fmt::format(" from {}", target.source->address->to_string())
                         : std::string{};
@@ -91,25 +92,27 @@ std::string place(const checkers::Target &target) {
                      base::in_seconds(target.timeout));
 }
 
-/// What each kind of check does.
+/// Describes what each kind of check does.
 struct ProbeDescription {
-  std::string operator()(const checkers::TcpProbe &plan) const { return "connects to " + place(plan.target); }
+  std::string operator()(const checkers::TcpProbe &plan) const {
+    return "connects to " + target_description(plan.target);
+  }
   std::string operator()(const checkers::PingProbe &plan) const {
-    return "sends an echo request to " + place(plan.target);
+    return "sends an echo request to " + target_description(plan.target);
   }
   std::string operator()(const checkers::UdpProbe &plan) const {
-    return fmt::format("sends a datagram to {}{}", place(plan.target),
-                       plan.require_reply ? ", and wants an answer" : "");
+    return fmt::format("sends a datagram to {}{}", target_description(plan.target),
+                       plan.require_reply ? ", and requires a reply" : "");
   }
   std::string operator()(const checkers::SmtpProbe &plan) const {
-    return "greets the mail server at " + place(plan.target);
+    return "greets the mail server at " + target_description(plan.target);
   }
   std::string operator()(const checkers::DnsProbe &plan) const {
-    return fmt::format("asks for {} at {}", plan.name ? *plan.name : ".", place(plan.target));
+    return fmt::format("asks for {} at {}", plan.name ? *plan.name : ".", target_description(plan.target));
   }
   std::string operator()(const checkers::HttpProbe &plan) const {
     return fmt::format("fetches {} page{}{} from {}", plan.pages.size(), plan.pages.size() == 1 ? "" : "s",
-                       plan.tls ? " through TLS" : "", place(plan.target));
+                       plan.tls ? " through TLS" : "", target_description(plan.target));
   }
   std::string operator()(const checkers::MiscProbe &plan) const {
     const auto arguments = plan.command->argv.size() - 1;
@@ -143,22 +146,23 @@ std::string verdict(const CheckPlan &plan, const Trial &trial) {
 void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) {
   json.begin_object().member("check", checkers::probe_name(plan.probe).log);
   json.member("does", std::visit(ProbeDescription{}, plan.probe)).key("ok");
-  trial.outcome.kind == checkers::Outcome::Kind::untried
-      ? json.raw("null")
-      : json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
+  if (trial.outcome.kind == checkers::Outcome::Kind::untried)
+    json.raw("null");
+  else
+    json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
   json.member("why", trial.outcome.why).key("seconds").raw(fmt::format("{:.6f}", base::in_seconds(trial.taken)));
   json.key("dialogue").begin_array();
   for (const auto &line : trial.dialogue) {
     json.begin_object().member("from", line.ours ? "us" : "server").key("lines").begin_array();
-    for (const auto &text : said(plan.probe, line)) json.string(text);
+    for (const auto &text : dialogue_lines(plan.probe, line)) json.string(text);
     json.end_array().end_object();
   }
   json.end_array().end_object();
 }
 
-enum Status { is_up = 0, is_down = 1, is_unknown = 2, says_nothing = 3 };
+enum Status { is_up = 0, is_down = 1, is_unknown = 2, is_untried = 3 };
 
-int complain(Status status, std::string_view why) {
+int fail_trial(Status status, std::string_view why) {
   std::fputs(fmt::format("keepalivedctl: {}\n", why).c_str(), stderr);
   return status;
 }
@@ -169,7 +173,7 @@ Trials try_all(const checkers::Plan &plan, const checkers::ServerPlace &place) {
   boost::asio::io_context loop{1};
   ScriptRunner runner{loop};
   checkers::TlsContext tls;
-  if (const auto known = tls.configure(plan.tls); !known) complain(is_down, known.error());
+  if (const auto known = tls.configure(plan.tls); !known) fail_trial(is_down, known.error());
   Trials trials{service.name, server.name(), {}};
   for (const auto &check : server.checks)
     trials.all.emplace_back(&check, checkers::try_check(check, runner, loop, tls));
@@ -194,7 +198,8 @@ std::string trial_text(const Trials &trials) {
     text += fmt::format("{} {}\n", checkers::probe_name(plan->probe).log,
                         base::for_terminal(std::visit(ProbeDescription{}, plan->probe)));
     for (const auto &line : trial.dialogue)
-      for (const auto &one : said(plan->probe, line)) text += fmt::format("  {} {}\n", line.ours ? '>' : '<', one);
+      for (const auto &one : dialogue_lines(plan->probe, line))
+        text += fmt::format("  {} {}\n", line.ours ? '>' : '<', one);
     text += base::for_terminal(verdict(*plan, trial)) + "\n";
   }
   const auto name = base::for_terminal(fmt::format("{} of {}", trials.server, trials.service));
@@ -206,7 +211,10 @@ std::string trial_text(const Trials &trials) {
 std::string trial_json(const Trials &trials) {
   parser::JsonWriter json;
   json.begin_object().member("service", trials.service).member("server", trials.server).key("up");
-  trials.said_something() ? json.boolean(trials.up()) : json.raw("null");
+  if (trials.said_something())
+    json.boolean(trials.up());
+  else
+    json.raw("null");
   json.key("checks").begin_array();
   for (const auto &[plan, trial] : trials.all) write(json, *plan, trial);
   json.end_array().end_object();
@@ -221,20 +229,20 @@ int run_trial(std::span<char *const> argv) {
   const auto loaded = load_configuration(options);
   if (!loaded.configuration) {
     std::fputs(findings_of(options).c_str(), stderr);
-    return complain(is_down, fmt::format("{} cannot be run", options.config_file));
+    return fail_trial(is_down, fmt::format("{} cannot be run", options.config_file));
   }
   const auto &process = loaded.configuration->config.process;
   const auto plan = checkers_plan(*loaded.configuration);
   const auto place = checkers::find_server(plan, argv[3], argv[4]);
-  if (!place) return complain(is_unknown, place.error());
+  if (!place) return fail_trial(is_unknown, place.error());
   if (process.net_namespace)
     if (const auto entered = enter_network_namespace(*process.net_namespace); !entered)
-      return complain(says_nothing, entered.error().message());
+      return fail_trial(is_untried, entered.error().message());
   const auto trials = try_all(plan, *place);
-  // A check may have been left out, for a reason that the findings have.
+  // A check may have been dropped from the configuration; the findings say why.
   if (trials.all.empty()) std::fputs(findings_of(options).c_str(), stderr);
   std::fputs((argv[1] == std::string_view{"json"} ? trial_json(trials) : trial_text(trials)).c_str(), stdout);
-  if (!trials.said_something()) return says_nothing;
+  if (!trials.said_something()) return is_untried;
   return trials.up() ? is_up : is_down;
 }
 

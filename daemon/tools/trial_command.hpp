@@ -1,7 +1,7 @@
-/// `keepalivedctl try FILE SERVICE SERVER`: what the checks of one real server find, once.
+/// `keepalivedctl try FILE SERVICE SERVER`: runs the checks of one real server once.
 ///
-/// keepalivedctl starts this program for it, under this name: it has the checks, and keepalivedctl
-/// stays small. No daemon is needed, none is asked.
+/// keepalivedctl executes the daemon's program under the name ctl::trial_name, so that it need not contain the checks
+/// itself. A running daemon is neither needed nor contacted.
 #pragma once
 
 #include <span>
@@ -15,31 +15,31 @@
 
 namespace sempervivum::daemon {
 
-/// What came of trying a real server's checks, for people and as JSON. Pure.
+/// The results of a real server's checks, which trial_text() and trial_json() format. Both are pure.
 ///
-/// What may be a password is left out: the query of a URL, cookies, the arguments of programs, what a
-/// UDP_CHECK is configured to send and what is answered to that.
+/// The output omits anything that may be a password: the query of a URL, cookies, the arguments of programs, and the
+/// payload and reply of a UDP_CHECK.
 struct Trials {
   std::string service;
   std::string server;
-  /// Checks with what came of each, in their order.
+  /// The checks and their results, in the order of the configuration.
   std::vector<std::pair<const checkers::CheckPlan *, checkers::Trial>> all;
 
-  /// Whether a server of which nothing else is known counts as up.
+  /// Whether no check has failed.
   bool up() const;
-  /// Whether at least one could be tried, or there is none.
+  /// Whether at least one check could be run, or the server has no checks.
   bool said_something() const;
 };
 
 std::string trial_text(const Trials &trials);
 /// {"service":"...","server":"...","up":false,"checks":[{"check":"HTTP_CHECK","does":"connects to ...",
 /// "ok":false,"why":"...","seconds":0.012,"dialogue":[{"from":"us","lines":["GET /health HTTP/1.0"]}]}]}
-/// `ok` is null where nothing could be tried.
+/// `ok` is null for a check that could not be run.
 std::string trial_json(const Trials &trials);
 
 bool is_trial(std::span<char *const> argv);
-/// 0: the server is up; 1: it is down, or the file cannot be run; 2: there is no such server; 3: nothing
-/// could be tried.
+/// Returns 0 if the server is up, 1 if it is down or the configuration is unusable, 2 if there is no such server, and 3
+/// if no check could be run.
 int run_trial(std::span<char *const> argv);
 
 }  // namespace sempervivum::daemon
