@@ -1,7 +1,6 @@
 /// IP and hardware addresses as plain values, in network byte order.
 ///
-/// An IpAddress is IPv4 or IPv6, ordered first by family and then numerically,
-/// which is the order VRRP's tie-break wants ("numerically higher address").
+/// An IpAddress is IPv4 or IPv6. Addresses are ordered by family and then numerically, as VRRP's tie-break requires.
 #pragma once
 
 #include <algorithm>
@@ -54,7 +53,7 @@ class IpAddress {
   bool is_loopback() const;
 
   constexpr auto operator<=>(const IpAddress &) const = default;
-  /// As numbers: every advert's path has some of these comparisons.
+  /// Compares two 64-bit words, because each advert needs several of these comparisons.
   friend constexpr bool operator==(const IpAddress &left, const IpAddress &right) {
     return left.family_ == right.family_ && left.halves() == right.halves();
   }

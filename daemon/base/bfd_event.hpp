@@ -1,4 +1,4 @@
-/// What those who track a BFD session are told of it.
+/// The state of a BFD session as it is reported to its trackers.
 #pragma once
 
 #include <cstdint>
@@ -7,13 +7,13 @@ namespace sempervivum::base {
 
 enum class BfdEvent : std::uint8_t {
   up,
-  /// Down: nothing comes from the neighbour.
+  /// Down: the detection time expired without a packet from the neighbour.
   expired,
-  /// Down: the neighbour says so, or has not yet begun.
+  /// Down: the neighbour signalled it, or the session has not come up yet.
   signaled,
   /// The neighbour has sent AdminDown while the session counted as up. It still counts as up.
   switched_off,
-  /// Nobody can say: BFD does not run here. Counts as up.
+  /// The state is unknown because BFD does not run on this node. The session counts as up.
   unwatched,
 };
 constexpr bool is_good(BfdEvent event) { return event != BfdEvent::expired && event != BfdEvent::signaled; }

@@ -1,7 +1,6 @@
-/// Time as the whole house uses it.
+/// The time types of the whole program.
 ///
-/// Pure code takes `Instant`s as arguments and never asks for the time; drivers
-/// read the monotonic clock with Clock::now() at their edge.
+/// Pure code takes an `Instant` as an argument and never reads the clock. Only its drivers call Clock::now().
 #pragma once
 
 #include <chrono>
@@ -17,10 +16,10 @@ using Duration = Clock::duration;
 /// The unit of a VRRPv3 advertisement interval (RFC 9568 section 5.2.7).
 using Centiseconds = std::chrono::duration<std::int64_t, std::centi>;
 
-/// With its fraction.
+/// Converts to fractional seconds.
 constexpr double in_seconds(std::chrono::duration<double> duration) { return duration.count(); }
 
-/// The wall clock, for people and other programs.
+/// Reads the wall clock. Use it only for output to people and other programs.
 inline double seconds_since_1970() { return in_seconds(std::chrono::system_clock::now().time_since_epoch()); }
 
 }  // namespace sempervivum::base

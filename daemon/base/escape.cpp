@@ -58,7 +58,7 @@ Character first_character(std::string_view text) {
   return {text.substr(0, size), code, true};
 }
 
-/// `replace` returns the text that stands for a character, or an empty one to keep the character.
+/// `replace` returns the replacement of a character, or an empty string to keep the character.
 template <class Replace>
 std::string replace_characters(std::string_view text, Replace replace) {
   std::string result;

@@ -12,8 +12,8 @@ namespace sempervivum::base {
 /// bytes that are not UTF-8 become `\xNN`.
 std::string for_terminal(std::string_view text);
 
-/// Returns one line of the log, in which control characters other than the tab are `\xNN`. The letters of other
-/// encodings than UTF-8 are unchanged, as they are in keepalived's log.
+/// Returns one line of the log, in which control characters other than the tab are `\xNN`. Letters in encodings other
+/// than UTF-8 are unchanged, as in keepalived's log.
 std::string for_log(std::string_view text);
 
 /// Returns the content of a JSON string, without the quotes. Bytes that are not UTF-8 become U+FFFD.

@@ -1,7 +1,7 @@
-/// Errors as values: one spelling for "a T, or why not".
+/// Errors as values: a result is either a T or an error.
 ///
-/// `tl::expected` today, `std::expected` once the compilers we support have it.
-/// Exceptions stay for what should stop the process.
+/// This wraps `tl::expected`, because the supported compilers lack `std::expected`. Exceptions are only for errors that
+/// should stop the process.
 #pragma once
 
 #include <string>
@@ -22,7 +22,7 @@ auto unexpected(E &&error) {
 /// Returns the description of an errno value.
 inline std::string errno_text(int code) { return std::generic_category().message(code); }
 
-/// A failed system call: errno and what was being tried ("bind to eth0").
+/// A failed system call: its errno and the attempted action ("bind to eth0").
 struct SystemError {
   int code = 0;
   std::string action;

@@ -1,7 +1,6 @@
-/// File descriptors: borrowed and owned are two types.
+/// Borrowed and owned file descriptors.
 ///
-/// `Fd` is a number somebody else closes; `UniqueFd` closes its own. A
-/// descriptor becomes owned only through the explicit constructor.
+/// `Fd` never closes its descriptor; `UniqueFd` does. Only the explicit constructor takes ownership of a descriptor.
 #pragma once
 
 #include <utility>
@@ -38,7 +37,7 @@ class UniqueFd {
   bool is_open() const { return number_ >= 0; }
   explicit operator bool() const { return is_open(); }
 
-  /// Gives the descriptor away; the caller closes it.
+  /// Gives up ownership. The caller must close the descriptor.
   int release() { return std::exchange(number_, -1); }
   void close() noexcept;
 

@@ -1,13 +1,13 @@
-/// What this machine calls itself.
+/// The host name of this node.
 #pragma once
 
 #include <string>
 
 namespace sempervivum::base {
 
-/// As gethostname(2) has it, with or without a domain.
+/// Returns the name from gethostname(2), which may include a domain.
 std::string host_name();
-/// Never with one.
+/// Returns the name without its domain.
 std::string short_host_name();
 
 }  // namespace sempervivum::base

@@ -1,6 +1,6 @@
 /// An optional shared library, loaded at its first use. The daemon runs without it.
 ///
-/// It stays loaded until the process ends: such libraries keep things of their own.
+/// The library stays loaded until the process ends, because it may keep global state.
 #pragma once
 
 #include <dlfcn.h>
@@ -11,7 +11,7 @@ class LazyLibrary {
  public:
   explicit LazyLibrary(const char *file) : handle_{dlopen(file, RTLD_NOW | RTLD_LOCAL)} {}
 
-  /// Where something is: becomes a pointer to whatever type it is kept as, null if it is nowhere.
+  /// The address of a symbol, or null if it was not found. It converts to any pointer type.
   class Place {
    public:
     explicit Place(void *address) : address_{address} {}
@@ -24,7 +24,7 @@ class LazyLibrary {
     void *address_;
   };
 
-  /// A function, or a variable.
+  /// Looks up a function or a variable.
   Place find(const char *name) {
     auto *symbol = handle_ == nullptr ? nullptr : dlsym(handle_, name);
     complete_ = complete_ && symbol != nullptr;
@@ -36,7 +36,7 @@ class LazyLibrary {
     return find(name);
   }
 
-  /// Whether everything that was looked for has been found.
+  /// Whether every call of find() has succeeded.
   bool complete() const { return complete_; }
 
  private:

@@ -1,11 +1,11 @@
-/// Keeps callbacks from reaching a dead object.
+/// Prevents callbacks from using a destroyed object.
 ///
-/// A member `Lifeline lifeline_;` (declared last, so that it goes first) wraps
-/// every handler that captures `this`: `socket_.async_connect(server, lifeline_.guard(...))`.
-/// Once the object is gone the handler still runs, and does nothing; or something
-/// else, if it asks watch(). Who has a Lifeline can be neither copied nor moved.
+/// Declare a member `Lifeline lifeline_;` last, so that it is destroyed first, and wrap every handler that captures
+/// `this`: `socket_.async_connect(server, lifeline_.guard(...))`. After the object is destroyed, the wrapped handler
+/// does nothing. A handler that must still clean up uses watch() instead. A class with a Lifeline can be neither copied
+/// nor moved.
 ///
-/// Thread: one.
+/// Not thread-safe.
 #pragma once
 
 #include <memory>
@@ -26,7 +26,7 @@ class Lifeline {
     };
   }
 
-  /// Has an Asio timer call `work` after `delay`, unless it is cancelled or set anew before.
+  /// Calls `work` after `delay`, unless the Asio timer is cancelled or set again first.
   template <class Timer, class Work>
   void call_after(Timer &timer, typename Timer::duration delay, Work work) const {
     timer.expires_after(delay);
@@ -35,7 +35,7 @@ class Lifeline {
     }));
   }
 
-  /// Calls `work` once, when an Asio descriptor has something to be read, or has ended.
+  /// Calls `work` once, when an Asio descriptor is readable or at end of file.
   template <class Descriptor, class Work>
   void when_readable(Descriptor &descriptor, Work work) const {
     descriptor.async_wait(Descriptor::wait_read, guard([work = std::move(work)](const auto &cancelled) mutable {
@@ -43,7 +43,7 @@ class Lifeline {
                           }));
   }
 
-  /// Tells, when called, whether the object is still there.
+  /// Returns a function that reports whether the object still exists.
   auto watch() const {
     return [alive = std::weak_ptr<const char>{token_}] { return !alive.expired(); };
   }

@@ -1,4 +1,4 @@
-/// Lets one line a minute through and says how many were held back meanwhile.
+/// Limits a log message to one line a minute, and counts the suppressed lines.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,7 @@ namespace sempervivum::base {
 
 class LineLimit {
  public:
-  /// How many lines were suppressed before this one, or nothing if it is
-  /// suppressed as well.
+  /// Returns the number of lines suppressed since the last admitted one, or nothing if this line is suppressed too.
   std::optional<std::uint64_t> admit(Instant now) {
     if (last_ && now - *last_ < period) {
       ++suppressed_;

@@ -19,8 +19,7 @@ LogSink &null_sink() noexcept {
   return sink;
 }
 
-// A line that cannot be formatted is worth less than the state it would report
-// on: it is dropped, and the caller goes on.
+// A formatting error must not stop the caller, so the bare format string is logged instead.
 void Log::put(Severity severity, fmt::string_view format, fmt::format_args args) const noexcept {
   try {
     fmt::memory_buffer line;

@@ -1,4 +1,4 @@
-# The leaf library: every folder may use it, it uses none of them.
+# The lowest library: every other directory may use it, and it uses none of them.
 
 base_lib = static_library('base',
   'address.cpp',

@@ -1,7 +1,7 @@
-/// Telling the world outside: programs that read a FIFO, people who read mail.
+/// The interface for notifications through FIFOs and by mail.
 ///
-/// The messenger itself lives in daemon/notify/messenger; everybody below sees only this
-/// interface. Neither call ever blocks, and neither says whether anybody listens.
+/// daemon/notify/messenger implements it; the lower libraries see only this interface. Neither call blocks or reports
+/// whether the message was delivered.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace sempervivum::base {
 
 struct Mail {
-  /// Without the router's name in front.
+  /// The subject, without the router_id prefix.
   std::string subject;
   /// One line, or several separated by "\n".
   std::string body;
@@ -25,12 +25,12 @@ class Messenger {
   Messenger &operator=(const Messenger &) = delete;
   virtual ~Messenger();
 
-  /// One line, without its newline, to every FIFO there is.
+  /// Writes one line, given without its newline, to every configured FIFO.
   virtual void write_line(std::string_view line) = 0;
   virtual void send(Mail mail) = 0;
 };
 
-/// Tells nobody.
+/// Returns a messenger that discards everything.
 Messenger &null_messenger() noexcept;
 
 }  // namespace sempervivum::base

@@ -1,4 +1,4 @@
-/// One descriptor beside the bytes of a message over a Unix socket (unix(7), SCM_RIGHTS).
+/// Passes one file descriptor with a message over a Unix socket (unix(7), SCM_RIGHTS).
 #pragma once
 
 #include <sys/socket.h>
@@ -11,10 +11,10 @@
 
 namespace sempervivum::base {
 
-/// Room for it in a message's header; outlives the call that sends or receives.
+/// The control buffer of a message. It must outlive the call of sendmsg or recvmsg.
 class PassedFd {
  public:
-  /// To be sent with it.
+  /// Attaches `file` to a message that is about to be sent.
   void attach(msghdr &header, Fd file) {
     make_room(header);
     auto *part = CMSG_FIRSTHDR(&header);
@@ -24,12 +24,12 @@ class PassedFd {
     part->cmsg_len = CMSG_LEN(sizeof number);
     std::memcpy(CMSG_DATA(part), &number, sizeof number);
   }
-  /// Before receiving.
+  /// Sets the control buffer of `header`. Call it before recvmsg.
   void make_room(msghdr &header) {
     header.msg_control = bytes_.data();
     header.msg_controllen = bytes_.size();
   }
-  /// What came; none if there was none.
+  /// Returns the received descriptor, which is not open if the message had none.
   static UniqueFd taken(msghdr &header) {
     const auto *part = CMSG_FIRSTHDR(&header);
     if (part == nullptr || part->cmsg_type != SCM_RIGHTS) return {};

@@ -1,15 +1,13 @@
-/// Starting programs at the kernel's own price.
+/// Starts programs without the cost of a fork.
 ///
-/// spawn() shares memory with the new process until it has executed (clone with
-/// CLONE_VM and CLONE_VFORK), so its cost does not grow with ours, and it takes
-/// a pidfd along: the end of the program is an event on that descriptor. The thread
-/// that calls it stands still until then, however long the kernel takes to run the
-/// new process: the protocol thread leaves that to another (daemon/scripts/script_starter).
+/// spawn() shares memory with the child until the exec (clone with CLONE_VM and CLONE_VFORK), so its cost does not grow
+/// with the size of the daemon. It also obtains a pidfd, which becomes readable when the program exits. The calling
+/// thread is suspended until the exec, however long the kernel takes to schedule the child. The event loop therefore
+/// leaves the call to another thread (daemon/scripts/script_starter).
 ///
-/// The program gets: a process group of its own, /dev/null on 0, 1 and 2, nothing
-/// else open, default signal dispositions, an empty signal mask, the identity
-/// asked for with exactly one supplementary group, and the nice value, CPUs and
-/// limits of realtime and of open files that were ours when its Spawner was made.
+/// The program gets its own process group, /dev/null on 0, 1 and 2, no other descriptors, default signal dispositions,
+/// an empty signal mask, and the requested user and group with exactly one supplementary group. Its nice value, CPU
+/// affinity, RLIMIT_RTTIME and RLIMIT_NOFILE are those that the daemon had when the Spawner was constructed.
 #pragma once
 
 #include <sched.h>
@@ -38,7 +36,7 @@ class Environment {
   Environment(const Environment &) = delete;
   Environment &operator=(const Environment &) = delete;
 
-  /// A copy of `entries` ("NAME=value") without the variables named.
+  /// Copies `entries` ("NAME=value") except the variables in `removed`.
   Environment(char *const *entries, std::span<const std::string_view> removed);
 
   char *const *pointers() const { return pointers_.data(); }
@@ -51,21 +49,20 @@ class Environment {
 struct SpawnRequest {
   const Command *command = nullptr;
   const Environment *environment = nullptr;
-  /// For the standard streams.
+  /// /dev/null, for the standard streams.
   Fd null;
-  /// The kernel ends the program itself after this long (SIGALRM), even when we
-  /// are gone. Zero: never. Rounded up to seconds.
+  /// The kernel sends the program SIGALRM after this time, even if the daemon has exited. Zero means no limit.
   std::chrono::seconds life{0};
   bool want_pidfd = true;
 };
 
 struct Spawned {
   pid_t pid = 0;
-  /// Not open if it was not asked for, or the kernel has none.
+  /// Not open if it was not requested or the kernel has no pidfds.
   UniqueFd pidfd;
 };
 
-/// What the kernel grants a process, as far as a new one would inherit it.
+/// The scheduling settings and resource limits that a child inherits.
 struct Grants {
   int nice = 0;
   cpu_set_t cpus{};
@@ -73,17 +70,16 @@ struct Grants {
   rlimit open_files{};
 };
 
-/// Those of the calling thread.
+/// Returns the settings of the calling thread.
 Grants present_grants();
 
-/// The memory a new process runs in until it has executed its program, and the
-/// grants it gets. One Spawner serves any number of runs, one after the other.
+/// Owns the stack that a child uses until its exec, and the limits that it gets. One Spawner starts any number of
+/// programs, one at a time.
 class Spawner {
  public:
   Spawner();
 
-  /// Fails with the errno of whatever did not work in the new process: the exec,
-  /// or taking the identity.
+  /// Fails with the child's errno if the exec or the change of user and group fails.
   SystemResult<Spawned> spawn(const SpawnRequest &request);
 
  private:
@@ -91,15 +87,14 @@ class Spawner {
     void operator()(std::byte *stack) const;
   };
 
-  /// Pages of its own: of the heap it would hold some that others have used, though there
-  /// may never be a script.
+  /// Mapped separately, so that it takes no memory until a script runs. Heap pages could already be resident.
   std::unique_ptr<std::byte[], Unmap> stack_;
   Grants grants_;
   /// Reused from run to run.
   std::vector<char *> argv_;
 };
 
-/// Takes the end of a child from the kernel, if it has ended.
+/// Collects the exit status of a child. Returns nothing if the child is still running.
 std::optional<RunResult> reap(pid_t pid);
 
 }  // namespace sempervivum::base

@@ -1,6 +1,5 @@
-/// An optional value that is seldom there: a pointer's size when it is not, where
-/// std::optional always has room for all of it. Copies and compares by value, and reads
-/// as std::optional does.
+/// An optional for values that are usually absent. It takes the size of a pointer when empty, whereas std::optional
+/// always reserves the whole value. It is copied and compared by value, and read like std::optional.
 #pragma once
 
 #include <memory>
@@ -14,7 +13,7 @@ class Rare {
  public:
   Rare() = default;
   Rare(T value) : held_{std::make_unique<T>(std::move(value))} {}  // NOLINT: converts as std::optional does
-  Rare(std::optional<T> value) {                                   // NOLINT: is one
+  Rare(std::optional<T> value) {                                   // NOLINT: stands in for std::optional
     if (value) held_ = std::make_unique<T>(std::move(*value));
   }
   Rare(const Rare &other) : held_{other ? std::make_unique<T>(*other) : nullptr} {}
@@ -33,9 +32,9 @@ class Rare {
   const T *operator->() const { return held_.get(); }
   T value_or(T otherwise) const { return held_ ? *held_ : std::move(otherwise); }
 
-  /// To be changed; made if it is not there yet.
+  /// Returns the value, and default-constructs it first if there is none.
   T &made() { return held_ ? *held_ : emplace(); }
-  /// A new one in its place.
+  /// Replaces the value with a default-constructed one.
   T &emplace() { return *(held_ = std::make_unique<T>()); }
   void reset() { held_.reset(); }
 

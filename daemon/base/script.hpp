@@ -1,8 +1,7 @@
-/// Running other people's programs: what trackers, notifiers and checks ask for.
+/// The interface through which trackers, notifications and checks run scripts.
 ///
-/// The runner itself lives in daemon/scripts/script_runner; everybody below it sees only
-/// this interface, and tests put a fake in its place. A run never blocks its
-/// caller: the result arrives later, through the event loop.
+/// daemon/scripts/script_runner implements it; the lower libraries see only this interface, and tests use a fake. A run
+/// never blocks its caller: the result arrives later, through the event loop.
 #pragma once
 
 #include <sys/types.h>
@@ -46,11 +45,10 @@ class ScriptRunner {
   ScriptRunner &operator=(const ScriptRunner &) = delete;
   virtual ~ScriptRunner() = default;
 
-  /// Starts `command` in a process group of its own with its standard streams on
-  /// /dev/null. After `timeout` (zero: never) the group gets SIGTERM, two seconds
-  /// later SIGKILL, and the result is `timed_out`. `done` is called exactly once,
-  /// from the event loop, unless the runner is destroyed first. A script still
-  /// running at destruction is left to finish, with a bounded life of its own.
+  /// Starts `command` in its own process group, with its standard streams on /dev/null. After `timeout` (zero: never)
+  /// the group gets SIGTERM, two seconds later SIGKILL, and the result is `timed_out`. `done` is called exactly once,
+  /// from the event loop, unless the runner is destroyed first. A script that is still running then may finish, within
+  /// its own time limit.
   virtual void run(const Command &command, Duration timeout, Done done) = 0;
 };
 

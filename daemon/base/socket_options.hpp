@@ -1,4 +1,4 @@
-/// What sockets of any kind are told alike (socket(7)).
+/// Options that apply to any kind of socket (socket(7)).
 #pragma once
 
 #include <linux/filter.h>
@@ -11,14 +11,12 @@
 
 namespace sempervivum::base {
 
-/// How much may wait to be read, in bytes. More than the system's limit needs
-/// CAP_NET_ADMIN; without it that limit has to do.
+/// Sets the size of the receive buffer. Without CAP_NET_ADMIN the size is capped at the system's limit.
 void set_receive_buffer(Fd socket, std::size_t bytes);
-/// Sets how long a datagram that is sent may be. The system's limit applies in the same way.
+/// Sets the size of the send buffer, which limits the length of a datagram. The size is capped in the same way.
 void set_send_buffer(Fd socket, std::size_t bytes);
 
-/// Has the kernel ask `program` (classic BPF, see packet(7)) of every packet from now on.
-/// `action` is what a failure is said to be of.
+/// Attaches a classic BPF filter (see packet(7)) to the socket. `action` names the operation in the error.
 SystemResult<void> attach_filter(Fd socket, std::span<const sock_filter> program, const char *action);
 
 }  // namespace sempervivum::base

@@ -1,7 +1,7 @@
-/// Numbers that cannot be mistaken for one another.
+/// Distinct types for numbers that must not be mixed up.
 ///
-/// `using Vrid = Strong<struct VridTag, std::uint8_t>;` makes a type that is
-/// built explicitly, read with value(), compared and hashed, and nothing else.
+/// `using Vrid = Strong<struct VridTag, std::uint8_t>;` defines a type that can only be constructed explicitly, read
+/// with value(), compared and hashed.
 #pragma once
 
 #include <compare>

@@ -7,7 +7,7 @@
 
 namespace sempervivum::base {
 
-/// The wall clock's time at an instant of the monotonic clock.
+/// Converts an instant of the monotonic clock to wall-clock time.
 inline double wall_time(Instant at) { return seconds_since_1970() - in_seconds(Clock::now() - at); }
 
 /// Rounds to milliseconds by default, so that two conversions of one instant give the same number.

@@ -22,13 +22,13 @@ bool write_whole(Fd file, std::string_view text) {
 }
 
 SystemResult<void> replace_file(const std::string &path, std::string_view text) {
-  auto beside = path + ".XXXXXX";
-  const UniqueFd file{mkostemp(beside.data(), O_CLOEXEC)};
+  auto temporary = path + ".XXXXXX";
+  const UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
   if (!file) return unexpected(SystemError{errno, "write " + path});
-  if (write_whole(file.borrow(), text) && fsync(file.number()) == 0 && rename(beside.c_str(), path.c_str()) == 0)
+  if (write_whole(file.borrow(), text) && fsync(file.number()) == 0 && rename(temporary.c_str(), path.c_str()) == 0)
     return {};
   SystemError error{errno, "write " + path};
-  unlink(beside.c_str());
+  unlink(temporary.c_str());
   return unexpected(std::move(error));
 }
 

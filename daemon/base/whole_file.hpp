@@ -1,4 +1,4 @@
-/// Files that are there whole or not at all.
+/// Reads and writes whole files, and replaces files atomically.
 #pragma once
 
 #include <string>
@@ -9,11 +9,11 @@
 
 namespace sempervivum::base {
 
-/// All of it, whatever the descriptor takes at a time. False: errno says why.
+/// Writes all of `text`, continuing after partial writes. Returns false with errno set on failure.
 bool write_whole(Fd file, std::string_view text);
 
-/// For its owner alone, and on the disk when this returns. Whoever reads meanwhile, and everybody
-/// after a failure, has the old file.
+/// Replaces a file atomically with one of mode 0600, whose content is synced to disk. Concurrent readers see the old
+/// file, and a failure leaves it in place.
 SystemResult<void> replace_file(const std::string &path, std::string_view text);
 
 /// Returns the content of a file, or an empty string if it cannot be opened.
