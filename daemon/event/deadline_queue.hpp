@@ -1,11 +1,9 @@
-/// Deadlines of many timers in one queue, for a driver with one clock.
+/// A priority queue for the deadlines of many timers.
 ///
-/// A binary heap of (deadline, key) with the place of every key on record: arming and
-/// cancelling are O(log n). Most deadlines are moved to a later time, again and again:
-/// that is only noted, and the key sinks to where it belongs when it has come to the
-/// top. Keys are small dense numbers that the driver assigns; nothing is allocated
-/// except when a key higher than any before is armed. Equal deadlines leave in order
-/// of key.
+/// It is a binary heap of (deadline, key) that records the position of every key, so arming and cancelling are O(log
+/// n). Most deadlines are postponed again and again. A postponement is only recorded, and the entry is sifted down when
+/// it reaches the top. Keys are small dense numbers that the caller assigns. Memory is allocated only when a key higher
+/// than any before is armed. Equal deadlines are returned in order of key.
 #pragma once
 
 #include <cstddef>
@@ -23,22 +21,22 @@ class DeadlineQueue {
 
   /// Arms `key`, or moves it if it is armed.
   void arm(Key key, base::Instant deadline);
-  /// Nothing happens to a key that is not armed.
+  /// Does nothing if the key is not armed.
   void cancel(Key key);
 
   bool is_armed(Key key) const { return key < slots_.size() && slots_[key].place != nowhere; }
-  /// What `key` was armed for last.
+  /// Returns the deadline for which `key` was last armed.
   base::Instant deadline(Key key) const { return key < slots_.size() ? slots_[key].deadline : base::Instant{}; }
   std::size_t size() const { return heap_.size(); }
   /// The earliest deadline.
   std::optional<base::Instant> next();
-  /// Takes out the earliest key that is due at `now`; called until it has none.
-  /// The caller may arm and cancel in between.
+  /// Removes and returns the earliest key that is due at `now`. Call it until it returns nothing; the caller may arm
+  /// and cancel in between.
   std::optional<Key> pop_due(base::Instant now);
 
  private:
   struct Entry {
-    /// The key's deadline, or one that it had before and that was earlier.
+    /// The key's deadline, or an earlier one if it has been postponed since.
     base::Instant deadline;
     Key key;
 
@@ -47,11 +45,11 @@ class DeadlineQueue {
   static constexpr std::uint32_t nowhere = UINT32_MAX;
   struct Slot {
     base::Instant deadline{};
-    /// In the heap.
+    /// The index in `heap_`.
     std::uint32_t place = nowhere;
   };
 
-  /// Until the first entry is as its key says.
+  /// Applies recorded postponements until the top entry has its key's current deadline.
   void settle_first();
   void put(std::size_t place, const Entry &entry);
   void rise(std::size_t place);
@@ -60,7 +58,7 @@ class DeadlineQueue {
   std::size_t lesser_child(std::size_t place) const;
 
   std::vector<Entry> heap_;
-  /// By key.
+  /// Indexed by key.
   std::vector<Slot> slots_;
 };
 

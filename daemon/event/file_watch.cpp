@@ -19,23 +19,24 @@
 namespace sempervivum::event {
 namespace {
 
-/// The same for all folders: in one that is watched for its files another file's folder may be awaited.
+/// All directories use one mask, because one watch can serve both a file and the wait for another file's directory.
 constexpr std::uint32_t watched_events =
     IN_CLOSE_WRITE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE | IN_CREATE | IN_MOVE_SELF | IN_ONLYDIR;
 
-/// How often a folder may come and go while we look for it; events tell of the rest.
-constexpr int most_rounds = 20;
+/// Limits the retries when a directory is created and removed during the search. Events report later changes.
+constexpr int max_seek_rounds = 20;
 
-/// File systems that do not tell who else writes there.
-constexpr std::array<std::uint32_t, 13> deaf_file_systems{
+/// On these file systems inotify misses changes made by the kernel or by other hosts.
+constexpr std::array<std::uint32_t, 13> file_systems_without_inotify{
     PROC_SUPER_MAGIC, SYSFS_MAGIC,      CGROUP_SUPER_MAGIC, CGROUP2_SUPER_MAGIC, DEBUGFS_MAGIC,
     TRACEFS_MAGIC,    BPF_FS_MAGIC,     NFS_SUPER_MAGIC,    SMB_SUPER_MAGIC,     SMB2_SUPER_MAGIC,
     CIFS_SUPER_MAGIC, FUSE_SUPER_MAGIC, DEVPTS_SUPER_MAGIC};
 
-bool is_deaf(const std::string &folder) {
+bool lacks_inotify(const std::string &folder) {
   struct statfs facts {};
   if (statfs(folder.c_str(), &facts) != 0) return false;
-  return std::ranges::find(deaf_file_systems, static_cast<std::uint32_t>(facts.f_type)) != deaf_file_systems.end();
+  return std::ranges::find(file_systems_without_inotify, static_cast<std::uint32_t>(facts.f_type)) !=
+         file_systems_without_inotify.end();
 }
 
 std::pair<std::string, std::string> split(const std::string &path) {
@@ -77,7 +78,7 @@ base::Expected<void, FileWatch::Refusal> FileWatch::follow(const std::string &pa
   if (const auto opened = open(); !opened)
     return base::unexpected(Refusal{false, base::errno_text(opened.error().code)});
   auto [folder, leaf] = split(path);
-  if (is_deaf(folder)) return base::unexpected(Refusal{false, "its file system does not tell of changes"});
+  if (lacks_inotify(folder)) return base::unexpected(Refusal{false, "its file system does not support inotify"});
   const int number = watch_folder(folder);
   if (number < 0) return base::unexpected(Refusal{errno == ENOENT, base::errno_text(errno)});
   files_.emplace(path, Place{.folder = number, .leaf = std::move(leaf)});
@@ -98,22 +99,22 @@ int FileWatch::watch_folder(const std::string &folder) {
   return inotify_add_watch(inotify_.native_handle(), folder.c_str(), watched_events);
 }
 
-/// Unless another file needs it.
+/// Removes the watch unless another file needs it.
 void FileWatch::release(int folder) {
   const auto uses = [folder](const auto &file) { return file.second.folder == folder; };
   if (folder >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.native_handle(), folder);
 }
 
-/// Watches the file's folder or, while that is away, the nearest one above it that is there.
+/// Watches the file's directory or, while that is missing, its nearest existing ancestor.
 void FileWatch::seek(const std::string &path, Place &place) {
   const int before = place.folder;
   auto sought = climb(path, place);
-  // What is awaited may have come before it was.
-  for (int round = 0; round < most_rounds && place.awaited && exists(sought); ++round) sought = climb(path, place);
+  // The awaited directory may have been created before the watch was added.
+  for (int round = 0; round < max_seek_rounds && place.awaited && exists(sought); ++round) sought = climb(path, place);
   release(before);
 }
 
-/// Returns the path that is looked for: the file, or a folder on the way to it.
+/// Returns the path to wait for: the file, or a directory on the way to it.
 std::string FileWatch::climb(const std::string &path, Place &place) {
   auto sought = path;
   for (;;) {
@@ -136,37 +137,37 @@ void FileWatch::wait() {
   });
 }
 
-// Whoever is told may follow others from then on: all is told at the end.
+// The callbacks run at the end, because they may change the set of watched files.
 void FileWatch::read_events() {
   alignas(inotify_event) std::array<char, 4096> buffer{};
   const auto size = read(inotify_.native_handle(), buffer.data(), buffer.size());
-  std::map<std::string, std::string> news;
+  std::map<std::string, std::string> changes;
   for (std::size_t at = 0; size > 0 && at < static_cast<std::size_t>(size);) {
     inotify_event event{};
     std::memcpy(&event, buffer.data() + at, sizeof event);
     if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.native_handle(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
     for (auto &[path, place] : files_)
-      if (concerns(event, leaf, path, place)) news[path] = place.folder < 0 ? base::errno_text(errno) : "";
+      if (concerns(event, leaf, path, place)) changes[path] = place.folder < 0 ? base::errno_text(errno) : "";
     at += sizeof event + event.len;
   }
-  for (const auto &[path, lost] : news) changed_(path, lost);
+  for (const auto &[path, lost] : changes) changed_(path, lost);
 }
 
-/// Whether the file may have changed. What was just created has nothing in it yet, unless it is a link
-/// or a folder on the way to the file.
+/// Whether the file may have changed. A newly created entry is still empty and is ignored, unless it is a link or a
+/// directory on the way to the file.
 bool FileWatch::concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Place &place) {
-  const bool missed_some = (event.mask & IN_Q_OVERFLOW) != 0;
-  // Removed or renamed, and its watch with it.
-  const bool folder_went = (event.mask & IN_IGNORED) != 0 && event.wd == place.folder;
-  if (folder_went) place.folder = -1;
+  const bool overflowed = (event.mask & IN_Q_OVERFLOW) != 0;
+  // The directory was removed or renamed, which ended its watch.
+  const bool directory_gone = (event.mask & IN_IGNORED) != 0 && event.wd == place.folder;
+  if (directory_gone) place.folder = -1;
   const bool is_named = event.len > 0 && event.wd == place.folder && leaf == place.leaf;
-  if (!missed_some && !folder_went && !is_named) return false;
-  if (folder_went || place.awaited) {
+  if (!overflowed && !directory_gone && !is_named) return false;
+  if (directory_gone || place.awaited) {
     seek(path, place);
     return true;
   }
-  return missed_some || (event.mask & IN_CREATE) == 0 || is_link(path);
+  return overflowed || (event.mask & IN_CREATE) == 0 || is_link(path);
 }
 
 }  // namespace sempervivum::event

@@ -1,11 +1,11 @@
-/// Follows files by their paths, through inotify on their folders: nothing is polled.
+/// Watches files by path, through inotify on their directories. Nothing is polled.
 ///
-/// A file may have changed when it was written and closed, linked, moved here or away, or deleted.
-/// Its folder must exist at the beginning; when it goes later, as a service's in /run does at each
-/// restart, the one above it tells when it is back. Files on file systems that do not tell of
-/// changes (proc, sysfs, cgroup, network ones) are refused.
+/// A file counts as changed when it is written and closed, linked, renamed or deleted. Its directory must exist at
+/// first. If the directory is removed later, as a service's directory in /run is at each restart, its parent is watched
+/// until it returns. Files on file systems without inotify events (proc, sysfs, cgroup, network file systems) are
+/// refused.
 ///
-/// Thread: one.
+/// Not thread-safe.
 #pragma once
 
 #include <sys/inotify.h>
@@ -23,15 +23,15 @@
 
 namespace sempervivum::event {
 
-/// The first 64 bytes of a file; none if it cannot be read.
+/// Returns the first 64 bytes of a file, or an empty string if it cannot be read.
 std::string beginning_of(const std::string &path);
 
 class FileWatch {
  public:
-  /// `lost`: why the file cannot be followed any longer; mostly empty.
+  /// `lost` is empty, or the reason why the file can no longer be watched.
   using Changed = std::function<void(const std::string &path, const std::string &lost)>;
 
-  /// Why a file is not followed.
+  /// The reason why a file cannot be watched.
   struct Refusal {
     bool has_no_folder = false;
     std::string why;
@@ -41,21 +41,21 @@ class FileWatch {
   FileWatch(const FileWatch &) = delete;
   FileWatch &operator=(const FileWatch &) = delete;
 
-  /// Fails if no file at all can be followed. follow() does it too.
+  /// Opens the inotify descriptor, without which no file can be watched. follow() calls it too.
   base::SystemResult<void> open();
-  /// From now on. One that is followed already goes on to be, even while its folder is away.
+  /// Starts to watch a file. A file that is already watched stays so, even while its directory is missing.
   base::Expected<void, Refusal> follow(const std::string &path);
-  /// Follows no others any longer.
+  /// Stops watching all files except `paths`.
   void keep_only(const std::set<std::string> &paths);
 
  private:
-  /// Where a file is looked for.
+  /// The inotify watch that serves one file.
   struct Place {
-    /// inotify's number of the folder that is watched for it; -1: none.
+    /// The watch descriptor of the directory, or -1.
     int folder = -1;
-    /// What is looked for there: the file, or the next folder on the way to it.
+    /// The name to wait for in that directory: the file, or the next directory on the way to it.
     std::string leaf{};
-    /// Whether it is such a folder.
+    /// Whether `leaf` is a missing directory and not the file.
     bool awaited = false;
   };
 

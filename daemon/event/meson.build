@@ -1,4 +1,4 @@
-# What waits in a loop or beside it: deadlines, signals, changed files, scripts in their order, threads and messages to them.
+# Building blocks of the event loop: timers, signals, file watches, ordered scripts, helper threads and their queues.
 event_lib = static_library('event',
   'deadline_queue.cpp',
   'file_watch.cpp',

@@ -1,8 +1,7 @@
-/// Messages to a thread that waits in poll(2).
+/// A queue of messages for a thread that waits in poll(2).
 ///
-/// put() is for any thread, the rest for the one thread the messages are for. There is
-/// no lock: a thread at realtime priority never waits for one that is not scheduled.
-/// The descriptor is readable while messages wait.
+/// Any thread may call put(); only the receiving thread may call the rest. The queue is lock-free, so a realtime thread
+/// never waits for one that is not scheduled. The descriptor is readable while messages are queued.
 #pragma once
 
 #include <poll.h>
@@ -37,14 +36,14 @@ class MessageQueue {
     eventfd_write(signal_.number(), 1);
   }
 
-  /// Everything that waits, in order.
+  /// Removes and returns all queued messages, oldest first.
   std::vector<Message> take() {
     eventfd_t count = 0;
     eventfd_read(signal_.number(), &count);
     return take_entries();
   }
 
-  /// Until there is a message.
+  /// Blocks until there is a message.
   void wait() const {
     pollfd source{signal_.number(), POLLIN, 0};
     poll(&source, 1, -1);
@@ -55,7 +54,7 @@ class MessageQueue {
  private:
   struct Entry {
     Message message;
-    /// Which it then owns.
+    /// The previous entry, which this one owns once it is queued.
     Entry *before;
   };
 

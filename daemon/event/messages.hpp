@@ -1,5 +1,5 @@
-/// What is logged of files that are followed. Those marked [k] are keepalived's own words, because
-/// monitoring greps them: they must not change.
+/// Log messages about tracked files. Those marked [k] are keepalived's and must not change, because monitoring matches
+/// on them.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace sempervivum::event {
 
-/// The first line of a file's text, without what a log should not hold.
+/// Returns the first line of a text, with `?` for each byte that is not printable ASCII.
 inline std::string printable(std::string_view text) {
   std::string line{text.substr(0, text.find_first_of("\r\n"))};
   for (auto &c : line)

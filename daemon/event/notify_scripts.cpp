@@ -5,11 +5,11 @@
 
 namespace sempervivum::event {
 
-/// One subject's events: what of the present one is still to run, and what waits.
+/// The remaining scripts of one subject's current event, and its waiting events.
 class NotifyScripts::Queue {
  public:
-  Queue(std::string name, Timers &timers, Alarm::Callback impatient)
-      : subject{std::move(name)}, patience_ends{timers, std::move(impatient)} {}
+  Queue(std::string name, Timers &timers, Alarm::Callback on_timeout)
+      : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
 
   void add(Commands commands, std::size_t most_waiting) {
     waiting.push_back(std::move(commands));
@@ -19,13 +19,13 @@ class NotifyScripts::Queue {
   }
 
   std::string subject;
-  /// The front is running.
-  std::deque<base::Command> present;
+  /// The scripts of the current event. The first one is running.
+  std::deque<base::Command> current;
   std::deque<Commands> waiting;
-  /// Whose end is waited for.
+  /// The number of the run that the queue is waiting for.
   std::size_t run = 0;
   std::size_t skipped = 0;
-  Alarm patience_ends;
+  Alarm wait_timer;
 };
 
 NotifyScripts::NotifyScripts(base::ScriptRunner &runner, Timers &timers, base::Log log, NotifyLimits limits)
@@ -38,8 +38,8 @@ void NotifyScripts::submit(const std::string &subject, Commands commands) {
   auto &queue = queues_[subject];
   const bool fresh = !queue;
   if (fresh) {
-    auto impatient = [this, &queue](base::Instant) { give_up(*queue); };
-    queue = std::make_unique<Queue>(subject, timers_, std::move(impatient));
+    auto on_timeout = [this, &queue](base::Instant) { give_up(*queue); };
+    queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
   const bool first_to_wait = queue->waiting.empty();
   queue->add(std::move(commands), limits_.most_waiting);
@@ -49,15 +49,15 @@ void NotifyScripts::submit(const std::string &subject, Commands commands) {
 
 void NotifyScripts::release() {
   for (const auto &[subject, queue] : std::exchange(queues_, {})) {
-    queue->waiting.emplace_front(queue->present.begin() + 1, queue->present.end());
+    queue->waiting.emplace_front(queue->current.begin() + 1, queue->current.end());
     for (const auto &commands : queue->waiting)
       for (const auto &command : commands) runner_.run(command, base::Duration::zero(), [](const base::RunResult &) {});
   }
 }
 
 void NotifyScripts::limit_wait(Queue &queue) const {
-  if (queue.waiting.empty() || !limits_.patience) return queue.patience_ends.cancel();
-  queue.patience_ends.arm(base::Clock::now() + *limits_.patience);
+  if (queue.waiting.empty() || !limits_.patience) return queue.wait_timer.cancel();
+  queue.wait_timer.arm(base::Clock::now() + *limits_.patience);
 }
 
 void NotifyScripts::run_next(Queue &queue) {
@@ -65,7 +65,7 @@ void NotifyScripts::run_next(Queue &queue) {
     log_.warning("({}) notify scripts are slower than events: {} older ones were skipped", queue.subject,
                  std::exchange(queue.skipped, 0));
   auto &next = queue.waiting.front();
-  queue.present.assign(std::make_move_iterator(next.begin()), std::make_move_iterator(next.end()));
+  queue.current.assign(std::make_move_iterator(next.begin()), std::make_move_iterator(next.end()));
   queue.waiting.pop_front();
   limit_wait(queue);
   run_front(queue);
@@ -74,7 +74,7 @@ void NotifyScripts::run_next(Queue &queue) {
 void NotifyScripts::run_front(Queue &queue) {
   queue.run = ++runs_;
   const auto never = base::Duration::zero();
-  runner_.run(queue.present.front(), never,
+  runner_.run(queue.current.front(), never,
               lifeline_.guard([this, subject = queue.subject, run = queue.run](const base::RunResult &result) {
                 finished(subject, run, result);
               }));
@@ -85,20 +85,20 @@ void NotifyScripts::finished(const std::string &subject, std::size_t run, const 
   if (at == queues_.end() || at->second->run != run) return;
   auto &queue = *at->second;
   if (result.kind == base::RunResult::Kind::not_started)
-    log_.warning("({}) cannot run notify script {}: error {}", subject, queue.present.front().path, result.code);
-  queue.present.pop_front();
-  if (!queue.present.empty()) return run_front(queue);
+    log_.warning("({}) cannot run notify script {}: error {}", subject, queue.current.front().path, result.code);
+  queue.current.pop_front();
+  if (!queue.current.empty()) return run_front(queue);
   if (!queue.waiting.empty()) return run_next(queue);
   queues_.erase(at);
   if (queues_.empty() && on_idle_) on_idle_();
 }
 
-/// The script that runs is left to itself: it may be meant to stay.
+/// The running script is not killed, because it may be meant to keep running.
 void NotifyScripts::give_up(Queue &queue) {
   log_.warning(
       "({}) notify script {} is still running while a later event has waited {} s: not waiting for it any longer",
-      queue.subject, queue.present.front().path, limits_.patience->count());
-  queue.present.clear();
+      queue.subject, queue.current.front().path, limits_.patience->count());
+  queue.current.clear();
   run_next(queue);
 }
 

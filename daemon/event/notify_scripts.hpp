@@ -1,15 +1,13 @@
-/// Notify scripts, in order.
+/// Runs notify scripts in the order of their events.
 ///
-/// Scripts of one subject (an instance, a sync group, a real or a virtual server) run strictly
-/// one after the other, so a later state's script never overtakes nor overlaps an earlier one's;
-/// subjects do not wait for each other. keepalived starts them all at once.
+/// The scripts of one subject (an instance, a sync group, a real or a virtual server) run one at a time, so the script
+/// of a later state never overtakes or overlaps an earlier one. Subjects do not wait for each other. keepalived starts
+/// all scripts at once.
 ///
-/// Scripts that are slower than the events must not pile up: of the events that
-/// wait, the oldest are skipped beyond `most_waiting`, the last one never. And one
-/// script must not hold up the truth for ever: once a later event has waited for
-/// `patience`, it no longer does.
+/// Two limits apply to slow scripts. If more than `most_waiting` events are waiting, the oldest are skipped; the latest
+/// never is. Once a later event has waited for `patience`, its scripts start although an earlier one is still running.
 ///
-/// Thread: that of the timers; a run never blocks it.
+/// Runs on the thread of the timers, and never blocks it.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +27,7 @@ namespace sempervivum::event {
 
 struct NotifyLimits {
   std::size_t most_waiting = 64;
-  /// None: a script is waited for however long it takes.
+  /// How long an event waits for an earlier script. Empty means no limit.
   std::optional<std::chrono::seconds> patience{60};
 };
 
@@ -45,11 +43,11 @@ class NotifyScripts {
 
   /// Runs `commands` after everything already submitted for `subject`.
   void submit(const std::string &subject, Commands commands);
-  /// At the end: starts all that wait, at once; they go on when we are gone.
+  /// At shutdown, starts all waiting scripts at once. They continue after the daemon exits.
   void release();
 
   bool idle() const { return queues_.empty(); }
-  /// Called each time the last script has ended.
+  /// Sets a callback for each time the last script has ended.
   void when_idle(std::function<void()> callback) { on_idle_ = std::move(callback); }
 
  private:

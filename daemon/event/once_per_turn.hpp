@@ -1,8 +1,8 @@
-/// Something to be done in the loop's next turn, once, however often it is asked for until then.
+/// Runs a callback once in the next turn of the event loop, however often it is requested until then.
 ///
-/// A member of whoever does it, declared last: once that is gone, nothing is done.
+/// Declare it as the last member of its owner. Its destruction cancels a pending call.
 ///
-/// Thread: one.
+/// Not thread-safe.
 #pragma once
 
 #include <boost/asio/io_context.hpp>

@@ -1,8 +1,8 @@
-/// A thread beside the protocol's, for work that may wait for others.
+/// A helper thread for work that may block.
 ///
-/// It runs at usual priority whatever the process is tuned to, and is left to itself
-/// if it is stuck when its owner goes: what it works on must be shared, not borrowed,
-/// and a process with one left behind must end without the libraries' clean-up.
+/// It runs under SCHED_OTHER even if the process is realtime. If it is still running when its owner is destroyed, it is
+/// detached. Its work must therefore share ownership of its data, and a process with a detached thread must exit
+/// without running the libraries' exit handlers.
 #pragma once
 
 #include <chrono>
@@ -15,12 +15,12 @@
 
 namespace sempervivum::event {
 
-/// Bytes of stack, for the libraries' needs too: under `vrrp_no_swap` all of them may
-/// be locked, and the system's own default is 8 MiB.
+/// The stack size in bytes, including what libraries need. The system's default of 8 MiB is too large, because
+/// `vrrp_no_swap` may lock the whole stack in memory.
 constexpr std::size_t side_stack = std::size_t{512} * 1024;
 
-/// From now on every thread of this process and its children has `side_stack`, those
-/// of libraries as well.
+/// Makes `side_stack` the stack size of all later threads of this process and its children, including those of
+/// libraries.
 void use_side_stacks();
 
 class SideThread {
@@ -30,14 +30,13 @@ class SideThread {
   SideThread &operator=(const SideThread &) = delete;
   ~SideThread();
 
-  /// Once. Fails where there can be no other thread.
+  /// Starts the thread; call it only once. Fails if no thread can be created.
   base::SystemResult<void> begin(std::function<void()> work, const char *name = "helper");
   bool begun() const { return thread_.joinable(); }
 
-  /// Whether the work has ended, and the thread with it, at the latest after
-  /// `patience`. What never began has ended.
+  /// Waits up to `patience` for the thread to end, and returns whether it has. Returns true if it was never started.
   bool ended_within(std::chrono::milliseconds patience);
-  /// Waits for that however long it takes.
+  /// Waits for the thread to end, without a timeout.
   void join() {
     if (begun()) thread_.join();
   }
@@ -49,7 +48,7 @@ class SideThread {
   std::thread thread_;
 };
 
-/// Whether another thread than the calling one is still there.
+/// Whether the process has any thread other than the calling one.
 bool threads_left_behind();
 
 }  // namespace sempervivum::event

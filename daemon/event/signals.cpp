@@ -47,8 +47,7 @@ void SignalWatcher::wait() {
   lifeline_.when_readable(descriptor_, [this] { read_one(); });
 }
 
-// One signal a wake-up: the callback may destroy this object, and what is left in
-// the descriptor wakes us again.
+// Reads one signal per wake-up, because the callback may destroy this object. Remaining signals cause another wake-up.
 void SignalWatcher::read_one() {
   signalfd_siginfo info{};
   const bool got = read(descriptor_.native_handle(), &info, sizeof info) == sizeof info;

@@ -1,5 +1,4 @@
-/// Signals as events of the loop, through a signalfd: no handlers, nothing that
-/// a fork would share.
+/// Delivers signals to the event loop through a signalfd. There are no signal handlers for a fork to inherit.
 #pragma once
 
 #include <signal.h>
@@ -14,15 +13,15 @@
 
 namespace sempervivum::event {
 
-/// SIGTERM, SIGINT, SIGHUP, SIGCHLD, the dump signals: what any of our processes
-/// wants to read and not die of.
+/// Returns the signals that any of the daemon's processes handles: SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGXCPU and the
+/// dump signals.
 sigset_t handled_signals();
 
-/// Blocks handled_signals() for this thread and all it will start. From here on
-/// a signal waits until somebody watches for it. SIGPIPE is ignored.
+/// Blocks handled_signals() in this thread and the threads that it starts, and ignores SIGPIPE. A blocked signal stays
+/// pending until a SignalWatcher reads it.
 void hold_signals();
 
-/// For what is no daemon: they do again what they usually do.
+/// Unblocks handled_signals(), for processes that need their default actions.
 void release_signals();
 
 class SignalWatcher {

@@ -37,8 +37,8 @@ void Timers::arm(DeadlineQueue::Key slot, base::Instant deadline) {
   if (!armed_for_ || deadline < *armed_for_) schedule();
 }
 
-// Only an earlier wake-up than the armed one costs a system call; a later one is
-// picked up at the next wake-up, which finds nothing due and sleeps again.
+// Only a deadline earlier than the armed one costs a system call. A postponed deadline is picked up at the next
+// wake-up, which finds nothing due and sleeps again.
 void Timers::schedule() {
   const auto next = queue_.next();
   if (!next || (armed_for_ && *next >= *armed_for_)) return;
@@ -49,7 +49,7 @@ void Timers::schedule() {
   });
 }
 
-// What is armed meanwhile is looked at once, at the end.
+// Deadlines that the callbacks arm are scheduled once, at the end.
 void Timers::fire() {
   armed_for_ = base::Instant::min();
   const auto now = base::Clock::now();

@@ -1,9 +1,8 @@
-/// The numbers in tracked files (track_file), for VRRP and for real servers.
+/// Reads the numbers in tracked files (track_file), for VRRP and for real servers.
 ///
-/// A file that cannot be followed (file_watch.hpp) is said to be so once. It has no number, and is
-/// not tracked.
+/// A file that cannot be watched (file_watch.hpp) is logged once. It has no number and is not tracked.
 ///
-/// Thread: one. Reads the beginning of a local file at a time.
+/// Not thread-safe. It blocks only to read the first bytes of a local file.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -18,15 +17,15 @@
 
 namespace sempervivum::event {
 
-/// As C reads integers: blanks, a sign, 0x or 0 in front, and whatever follows is
-/// not looked at. 0 if there is no number; nothing if it does not fit.
+/// Parses like strtol: leading blanks, a sign and the prefixes 0x and 0 are accepted, and trailing text is ignored.
+/// Returns 0 if there is no number, and nothing if the number does not fit an int.
 std::optional<int> file_number(const std::string &contents);
 
 struct TrackedFile {
   std::string name;
-  /// Absolute.
+  /// An absolute path.
   std::string path;
-  /// init_file: what it is given at start, if it does not exist or if that is to be overwritten.
+  /// The value of init_file. It is written at startup if the file does not exist or `overwrite` is set.
   std::optional<int> first_number{};
   bool overwrite = false;
 
@@ -35,15 +34,15 @@ struct TrackedFile {
 
 class TrackedFiles {
  public:
-  /// Told the name of a file whose number changed.
+  /// Called with the name of a file whose number changed.
   using Changed = std::function<void(const std::string &name)>;
 
   TrackedFiles(boost::asio::io_context &io, base::Log log, Changed changed);
 
-  /// Follows these from now on; `at_start` also gives them their first numbers.
+  /// Replaces the set of tracked files. With `at_start` it also writes their init_file values.
   void watch(const std::vector<TrackedFile> &files, bool at_start);
 
-  /// Nothing if it cannot be followed.
+  /// Returns nothing if the file cannot be watched.
   std::optional<int> number(const std::string &name) const;
 
  private:

@@ -7,7 +7,7 @@
 
 namespace sempervivum::event {
 
-/// What both threads share; the worker's may outlive the Worker.
+/// The state that both threads share. The worker thread may outlive the Worker.
 struct Worker::Queue {
   std::mutex mutex;
   std::condition_variable changed;
@@ -15,7 +15,7 @@ struct Worker::Queue {
   bool busy = false;
   bool closed = false;
 
-  /// Until it is closed, and then until all is done.
+  /// Runs jobs until the queue is closed and empty.
   void run() {
     std::unique_lock lock{mutex};
     for (;;) {

@@ -1,9 +1,9 @@
-/// Jobs that may wait for a disk or the kernel, one after the other in a SideThread.
+/// Runs jobs that may block on a disk or the kernel, one at a time in a SideThread.
 ///
-/// What waits is bounded: a job replaces one of the same subject that has not been begun, and of
-/// more than `most_waiting` the oldest are lost.
+/// The queue is bounded. A job replaces a queued job with the same subject, and when the queue is full the oldest job
+/// is dropped.
 ///
-/// Thread: one, but put() is for any; nothing here waits for a job but drain() and the destructor.
+/// Any thread may call put(); only one may call the rest. Only drain() and the destructor wait for a job.
 #pragma once
 
 #include <chrono>
@@ -23,24 +23,25 @@ class Worker {
   static constexpr std::size_t most_waiting = 512;
 
   struct Job {
-    /// Returns what went wrong, or an empty text.
+    /// Returns an error text, or an empty string on success.
     std::function<std::string()> work;
-    /// Told of that in the worker's thread, unless the Worker is gone: the place to post to a loop.
+    /// Called with that result in the worker thread, unless the Worker has been destroyed. Use it to post to an event
+    /// loop.
     std::function<void(const std::string &failure)> done = {};
-    /// Empty: it replaces none.
+    /// A job without a subject replaces no other job.
     std::string subject = {};
   };
 
-  /// Destruction waits until all jobs are done; with a `patience` no longer than that, and then
-  /// `work` must own what it works on.
+  /// The destructor waits until all jobs are done, but at most for `patience` if that is given. In that case `work`
+  /// must own its data.
   explicit Worker(std::optional<std::chrono::milliseconds> patience = std::nullopt,
                   std::size_t capacity = most_waiting);
   ~Worker();
 
-  /// Starts the thread unless it runs. Until it does, jobs wait.
+  /// Starts the thread unless it is running. Jobs stay queued until then.
   base::SystemResult<void> begin(const char *thread_name = "worker");
   void put(Job job);
-  /// Whether all jobs are done, at the latest after `limit`.
+  /// Waits up to `limit` for all jobs to finish, and returns whether they have.
   bool drain(std::chrono::milliseconds limit);
 
  private:
