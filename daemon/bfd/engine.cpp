@@ -13,11 +13,11 @@
 namespace sempervivum::bfd {
 namespace {
 
-/// For a port that is in use.
-constexpr std::chrono::seconds next_try{10};
+/// The delay between attempts to open a listening port.
+constexpr std::chrono::seconds listen_retry_delay{10};
 
 template <class Duration>
-auto in_micro(Duration duration) {
+auto in_microseconds(Duration duration) {
   return std::chrono::duration_cast<std::chrono::microseconds>(duration).count();
 }
 
@@ -34,20 +34,20 @@ struct Engine::Running {
   Session session;
   Outcome outcome;
   std::optional<Sender> sender{};
-  /// errno of the last packet; each kind of trouble is told once.
-  int trouble = 0;
+  /// The errno of the last send, or 0. Only a change is logged.
+  int send_error = 0;
   bool started = false;
   /// The session was up in a process that has died.
   bool resumes = false;
   event::Alarm alarm;
 };
 
-/// Where packets come in, or are to.
+/// A port that sessions need. `listener` is null while the port cannot be opened.
 struct Engine::ListenPort {
   base::Family family;
   std::uint16_t port;
   std::unique_ptr<Listener> listener{};
-  bool told = false;
+  bool failure_logged = false;
 
   bool serves(const SessionPlan &plan) const { return plan.port == port && plan.neighbor.family() == family; }
 };
@@ -79,7 +79,7 @@ void Engine::reload(std::vector<SessionPlan> plans) {
       add(std::move(plan), Outcome{std::nullopt, base::Clock::now()});
       continue;
     }
-    // A process that tracks it since this reload has not heard of it.
+    // Report the state again, because the reload may have added a tracker that does not know it.
     if (const auto &told = (*at)->outcome.told()) tell_(plan, *told);
     if (!(*at)->plan.is_same(plan)) {
       auto outcome = (*at)->outcome;
@@ -116,7 +116,7 @@ void Engine::shut_down(Running &one) {
   by_discriminator_.erase(one.session.discriminator());
 }
 
-// The listeners come first: each session takes a descriptor, and without a listener all count as up.
+// Opens the listeners first, because each session uses up a descriptor and without a listener all sessions count as up.
 void Engine::start_added() {
   open_ports();
   for (const auto &one : sessions_)
@@ -134,14 +134,14 @@ void Engine::add(SessionPlan plan, const Outcome &outcome) {
 }
 
 std::uint32_t Engine::choose_discriminator() const {
-  std::random_device chance;
+  std::random_device entropy;
   for (;;) {
-    const auto number = static_cast<std::uint32_t>(chance());
+    const auto number = static_cast<std::uint32_t>(entropy());
     if (number != 0 && !by_discriminator_.contains(number)) return number;
   }
 }
 
-/// One for each family and port that sessions need; the others are closed.
+/// Opens one listener for each family and port that sessions need, and closes the others.
 void Engine::open_ports() {
   std::erase_if(ports_, [this](const auto &local) {
     return std::ranges::none_of(sessions_, [&](const auto &one) { return local->serves(one->plan); });
@@ -160,18 +160,18 @@ void Engine::try_again() {
                                  [this, port = local->port](const Arrival &arrival) { receive(port, arrival); });
     if (opened) {
       local->listener = std::move(*opened);
-      if (local->told) log_.info("BFD listens at port {} now", local->port);
+      if (local->failure_logged) log_.info("BFD is now listening on port {}", local->port);
     } else {
-      if (!std::exchange(local->told, true)) {
-        log_.error("BFD cannot listen at port {}: {}; until it can, the sessions there count as up", local->port,
+      if (!std::exchange(local->failure_logged, true)) {
+        log_.error("BFD cannot listen on port {}: {}; its sessions count as up until it can", local->port,
                    opened.error().message());
         if (opened.error().code == EADDRINUSE)
-          log_.error("is another BFD daemon running (bfdd of FRR, BIRD)? It or this one has to go");
+          log_.error("is another BFD daemon running (bfdd of FRR, BIRD)? Only one can use the port");
       }
-      again_.arm(now + next_try);
+      again_.arm(now + listen_retry_delay);
     }
     for (const auto &one : sessions_)
-      if (local->told && local->serves(one->plan)) {
+      if (local->failure_logged && local->serves(one->plan)) {
         one->outcome.watch(local->listener != nullptr, now);
         settle(*one, now);
       }
@@ -195,14 +195,14 @@ void Engine::receive(std::uint16_t port, const Arrival &arrival) {
 Engine::Running *Engine::find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const {
   if (const auto known = by_discriminator_.find(packet.your_discriminator); known != by_discriminator_.end())
     return known->second;
-  const auto is_it = [&](const auto &one) {
+  const auto matches = [&](const auto &one) {
     const auto &plan = one->plan;
     if (packet.your_discriminator != 0 && !one->session.resumes()) return false;
     return plan.port == port && plan.neighbor == arrival.source &&
            plan.source.value_or(arrival.destination) == arrival.destination &&
            (plan.interface.empty() || if_nametoindex(plan.interface.c_str()) == arrival.interface);
   };
-  const auto at = std::ranges::find_if(sessions_, is_it);
+  const auto at = std::ranges::find_if(sessions_, matches);
   return at == sessions_.end() ? nullptr : at->get();
 }
 
@@ -226,7 +226,7 @@ void Engine::drive(Running &one, Input input) {
 }
 
 void Engine::pass(Running &one, base::Instant now) {
-  // What the neighbour has said may be waiting to be read.
+  // A packet from the neighbour may still be unread in the socket.
   if (one.session.expires_by(now))
     for (const auto &local : ports_)
       if (local->listener && local->serves(one.plan)) local->listener->drain();
@@ -236,12 +236,15 @@ void Engine::pass(Running &one, base::Instant now) {
 void Engine::settle(Running &one, base::Instant now) {
   if (const auto event = one.outcome.look(one.session, now)) tell_(one.plan, *event);
   const auto next = std::min(one.session.next(), one.outcome.next());
-  next == base::Instant::max() ? one.alarm.cancel() : one.alarm.arm(next);
+  if (next == base::Instant::max())
+    one.alarm.cancel();
+  else
+    one.alarm.arm(next);
 }
 
 void Engine::for_each(const std::function<void(const SessionPlan &, const Session &, const Sending &)> &visit) const {
   for (const auto &one : sessions_)
-    visit(one->plan, one->session, {one->sender ? one->sender->descriptor() : -1, one->trouble != 0});
+    visit(one->plan, one->session, {one->sender ? one->sender->descriptor() : -1, one->send_error != 0});
 }
 
 int Engine::listening_descriptor() const {
@@ -255,20 +258,20 @@ void Engine::carry_out(Running &one, const Effect &effect) {
 }
 
 void Engine::apply(Running &one, const SendPacket &effect) {
-  int trouble = 0;
+  int send_error = 0;
   if (!one.sender) {
     auto opened = Sender::open(one.plan);
     if (opened)
       one.sender.emplace(std::move(*opened));
     else
-      trouble = opened.error().code;
+      send_error = opened.error().code;
   }
-  if (one.sender) trouble = one.sender->send(encode(effect.packet));
-  if (trouble != 0 && one.sender && one.sender->is_outdated(one.plan)) one.sender.reset();
-  const auto before = std::exchange(one.trouble, trouble);
-  if (trouble == before) return;
-  if (trouble == 0) return log_.info("({}) packets leave again", one.plan.name);
-  log_.warning(messages::not_sent, one.plan.name, base::errno_text(trouble));
+  if (one.sender) send_error = one.sender->send(encode(effect.packet));
+  if (send_error != 0 && one.sender && one.sender->is_outdated(one.plan)) one.sender.reset();
+  const auto before = std::exchange(one.send_error, send_error);
+  if (send_error == before) return;
+  if (send_error == 0) return log_.info("({}) sending packets works again", one.plan.name);
+  log_.warning(messages::not_sent, one.plan.name, base::errno_text(send_error));
 }
 
 void Engine::apply(Running &one, const StateChanged &effect) {
@@ -281,7 +284,7 @@ void Engine::apply(Running &one, const StateChanged &effect) {
 }
 
 void Engine::apply(Running &one, const Expired &effect) {
-  log_.info(messages::expired, one.plan.name, in_micro(effect.silence) / 1000, in_micro(effect.overdue));
+  log_.info(messages::expired, one.plan.name, in_microseconds(effect.silence) / 1000, in_microseconds(effect.overdue));
 }
 
 void Engine::apply(Running &one, const DetectionTimeChanged &effect) {

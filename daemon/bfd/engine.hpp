@@ -1,11 +1,10 @@
-/// BFD at work: sockets and timers around the sessions.
+/// Drives the BFD sessions with sockets and timers.
 ///
-/// Packets find their session by our discriminator in them or, before the neighbour knows
-/// it, by the neighbour's address. Before a session is given up, all that has arrived is
-/// read. Where another BFD daemon has the port, sessions are nobody's business until it is
-/// free: those who track them are told that they count as up, and so is the log.
+/// A packet is matched to its session by our discriminator or, until the neighbour knows that, by the neighbour's
+/// address. All pending packets are read before a session expires. While another BFD daemon holds the port, the
+/// sessions are not monitored: they are reported to their trackers as up, and an error is logged.
 ///
-/// Thread: that of the io_context.
+/// Runs on the thread of the io_context.
 #pragma once
 
 #include <array>
@@ -31,19 +30,19 @@ namespace sempervivum::bfd {
 
 class Engine {
  public:
-  /// Told what trackers are to hear, in order.
+  /// Called with each event for the trackers, in order.
   using Tell = std::function<void(const SessionPlan &session, base::BfdEvent event)>;
-  /// What they have heard last, by the names of sessions.
+  /// The last event reported for each session, by name.
   using Told = std::map<std::string, base::BfdEvent, std::less<>>;
 
   Engine(boost::asio::io_context &io, base::Log log, Tell tell);
   ~Engine();
 
-  /// `told`: by a process before this one. `succeeds`: there was one whose last word is not
-  /// known here, but to those who track its sessions.
+  /// `told` has the events that a previous BFD process reported. `succeeds` means that there was a previous process
+  /// whose last reports only the trackers know.
   void start(std::vector<SessionPlan> plans, const Told &told, bool succeeds);
-  /// Unchanged sessions go on, with new times if need be. One whose addresses change is begun anew
-  /// and keeps its verdict meanwhile.
+  /// Unchanged sessions continue, with new intervals if necessary. A session whose addresses change is restarted and
+  /// keeps its reported state meanwhile.
   void reload(std::vector<SessionPlan> plans);
   /// Sends AdminDown to all neighbours, and forgets the sessions.
   void stop();

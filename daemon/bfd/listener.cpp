@@ -14,16 +14,16 @@
 namespace sempervivum::bfd {
 namespace {
 
-/// For all sessions of a busy machine, until we are scheduled again.
+/// Holds the packets of all sessions while the process is not scheduled on a busy node.
 constexpr std::size_t receive_buffer = std::size_t{8} << 20U;
-constexpr std::size_t most_at_once = 16;
-constexpr std::chrono::microseconds shortest_wait{2500};
-/// The length field has one byte.
-constexpr std::size_t longest_packet = 256;
+constexpr std::size_t receive_batch_size = 16;
+constexpr std::chrono::microseconds batch_interval{2500};
+/// The length field of a BFD packet has one byte.
+constexpr std::size_t max_packet_size = 256;
 
 struct Slot {
-  std::array<std::byte, longest_packet> bytes;
-  alignas(cmsghdr) std::array<char, 128> beside;
+  std::array<std::byte, max_packet_size> bytes;
+  alignas(cmsghdr) std::array<char, 128> control;
   sockaddr_storage sender;
   iovec part;
 };
@@ -51,9 +51,9 @@ bool bind_to(int socket, base::Family family, std::uint16_t port) {
 }
 
 template <class T>
-T value_of(const cmsghdr &beside) {
+T value_of(const cmsghdr &control) {
   T value;
-  std::memcpy(&value, CMSG_DATA(&beside), sizeof value);
+  std::memcpy(&value, CMSG_DATA(&control), sizeof value);
   return value;
 }
 
@@ -74,7 +74,7 @@ void read_sender(const sockaddr_storage &sender, Arrival &arrival) {
   }
 }
 
-void read_beside(msghdr &header, Arrival &arrival) {
+void read_control_messages(msghdr &header, Arrival &arrival) {
   for (auto *one = CMSG_FIRSTHDR(&header); one != nullptr; one = CMSG_NXTHDR(&header, one)) {
     if (one->cmsg_level == IPPROTO_IP && one->cmsg_type == IP_TTL)
       arrival.ttl = static_cast<unsigned>(value_of<int>(*one));
@@ -119,27 +119,27 @@ Listener::~Listener() {
 
 void Listener::watch() {
   if (!watched_.is_open()) watched_.assign(socket_.number());
-  lifeline_.when_readable(watched_, [this] { serve(base::Clock::now() - served_ < shortest_wait); });
+  lifeline_.when_readable(watched_, [this] { serve(base::Clock::now() - served_ < batch_interval); });
 }
 
 void Listener::serve(bool busy) {
   const bool came = drain();
   served_ = base::Clock::now();
   if (!came || !busy) return watch();
-  // As long as it is watched, each packet awakes the process.
+  // Remove the socket from epoll, where each packet would wake the process.
   if (watched_.is_open()) watched_.release();
-  rest_.arm(served_ - served_.time_since_epoch() % shortest_wait + shortest_wait);
+  rest_.arm(served_ - served_.time_since_epoch() % batch_interval + batch_interval);
 }
 
 bool Listener::drain() {
   std::size_t all = 0;
-  for (auto count = most_at_once; count == most_at_once; all += count) count = receive();
+  for (auto count = receive_batch_size; count == receive_batch_size; all += count) count = receive();
   return all > 0;
 }
 
 std::size_t Listener::receive() {
-  std::array<Slot, most_at_once> slots;
-  std::array<mmsghdr, most_at_once> headers{};
+  std::array<Slot, receive_batch_size> slots;
+  std::array<mmsghdr, receive_batch_size> headers{};
   for (std::size_t at = 0; at < slots.size(); ++at) {
     auto &slot = slots[at];
     slot.part = {slot.bytes.data(), slot.bytes.size()};
@@ -147,8 +147,8 @@ std::size_t Listener::receive() {
                            .msg_namelen = sizeof slot.sender,
                            .msg_iov = &slot.part,
                            .msg_iovlen = 1,
-                           .msg_control = slot.beside.data(),
-                           .msg_controllen = slot.beside.size(),
+                           .msg_control = slot.control.data(),
+                           .msg_controllen = slot.control.size(),
                            .msg_flags = 0};
   }
   const int count = recvmmsg(socket_.number(), headers.data(), headers.size(), MSG_DONTWAIT, nullptr);
@@ -156,7 +156,7 @@ std::size_t Listener::receive() {
     const auto place = static_cast<std::size_t>(at);
     Arrival arrival{.source = {}, .destination = base::IpAddress::any(family_)};
     read_sender(slots[place].sender, arrival);
-    read_beside(headers[place].msg_hdr, arrival);
+    read_control_messages(headers[place].msg_hdr, arrival);
     arrival.datagram = std::span{slots[place].bytes}.first(headers[place].msg_len);
     receiver_(arrival);
   }

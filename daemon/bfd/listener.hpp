@@ -1,10 +1,9 @@
-/// The UDP sockets at which neighbours' packets arrive: one for each family and port.
+/// The UDP socket that receives BFD packets. There is one for each family and port.
 ///
-/// A single packet is read at once. While they come one after the other, the process does not
-/// awake for each, but reads every 2.5 ms what has come, when sessions of 50 ms have to send
-/// as well.
+/// An isolated packet is read at once. Under steady traffic the socket is polled every 2.5 ms, so that the process does
+/// not wake for each packet. The polls coincide with the send times of 50 ms sessions.
 ///
-/// Thread: that of the io_context.
+/// Runs on the thread of the io_context.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -25,13 +24,12 @@ namespace sempervivum::bfd {
 
 struct Arrival {
   base::IpAddress source;
-  /// Of the sender.
   std::uint16_t source_port = 0;
   base::IpAddress destination;
   unsigned ttl = 0;
   /// The index of the interface; IPv6 only.
   unsigned interface = 0;
-  /// Valid during the call.
+  /// Valid only during the callback.
   std::span<const std::byte> datagram{};
 };
 
@@ -39,25 +37,25 @@ class Listener {
  public:
   using Receiver = std::function<void(const Arrival &)>;
 
-  /// EADDRINUSE: another BFD daemon has the port.
+  /// Fails with EADDRINUSE if another BFD daemon holds the port.
   static base::SystemResult<std::unique_ptr<Listener>> open(boost::asio::io_context &io, event::Timers &timers,
                                                             base::Family family, std::uint16_t port, Receiver receiver);
   Listener(boost::asio::io_context &io, event::Timers &timers, base::UniqueFd socket, base::Family family,
            Receiver receiver);
   ~Listener();
 
-  /// Receives all that waits; whether there was anything.
+  /// Receives all pending packets, and returns whether there were any.
   bool drain();
   int descriptor() const { return socket_.number(); }
 
  private:
   void watch();
-  /// `busy`: whether packets have come one after the other until now.
+  /// `busy` means that packets have been arriving in quick succession.
   void serve(bool busy);
   std::size_t receive();
 
   base::UniqueFd socket_;
-  /// The same one while it is watched.
+  /// Borrows `socket_` while the event loop waits for it.
   boost::asio::posix::stream_descriptor watched_;
   event::Alarm rest_;
   base::Instant served_{};

@@ -1,4 +1,4 @@
-/// What the BFD process logs in keepalived's own words, marked [k]: monitoring greps them.
+/// The BFD log messages that are keepalived's, marked [k]. They must not change, because monitoring matches on them.
 #pragma once
 
 #include <string_view>

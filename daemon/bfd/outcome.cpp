@@ -24,7 +24,7 @@ BfdEvent Outcome::judge(const Session &session, base::Instant now) {
   }
   if (session.state() == State::up) return BfdEvent::up;
   if (switched_off_ && told_ && is_good(*told_)) return BfdEvent::switched_off;
-  // Only a neighbour that was heard can be lost; fast_takeover acts on that.
+  // A session expires only if the neighbour has sent a packet before. fast_takeover acts on that event.
   const bool is_lost = !switched_off_ && !session.hears_neighbor() && session.last_heard();
   return is_lost ? BfdEvent::expired : BfdEvent::signaled;
 }
@@ -32,7 +32,7 @@ BfdEvent Outcome::judge(const Session &session, base::Instant now) {
 std::optional<BfdEvent> Outcome::look(const Session &session, base::Instant now) {
   const auto event = judge(session, now);
   waits_ = !is_good(event) && now < excused_until_;
-  // One failure is as good as another.
+  // A change from one kind of failure to the other is not reported.
   if (waits_ || told_ == event || (told_ && !is_good(*told_) && !is_good(event))) return std::nullopt;
   told_ = event;
   return event;

@@ -1,11 +1,10 @@
-/// What those who track a session are told of it. Pure.
+/// Decides which changes of a session are reported to its trackers. It does no I/O.
 ///
-/// Up is told at once, and so is a failure, but for two that are none of the neighbour's:
-///   * It is administratively down: BFD was switched off or is restarting there (RFC 5882, section 3.2).
-///     The verdict holds, also through silence, until the neighbour speaks again and has had time to come up.
-///     It is reported as `switched_off`, so that a restarted process knows it too.
-///   * We were away: a new process, or one that was not scheduled. The neighbour has missed us,
-///     and needs a moment to come back.
+/// Up and Down are reported at once, except in two cases that are not a failure of the neighbour:
+///   * The neighbour is administratively down: its BFD was disabled or is restarting (RFC 5882, section 3.2). The
+///     session still counts as up, even through silence, until the neighbour sends again and has had time to come up.
+///     This is reported as `switched_off`, so that a restarted process knows it too.
+///   * This process is new or was not scheduled. The neighbour has missed our packets and needs time to come up again.
 #pragma once
 
 #include <optional>
@@ -18,19 +17,19 @@ namespace sempervivum::bfd {
 
 class Outcome {
  public:
-  /// Two rounds at one packet a second, and some.
+  /// The grace period: two exchanges at one packet a second, plus a margin.
   static constexpr std::chrono::seconds time_to_return{3};
 
-  /// `told`: what the process before has told last, if there was one.
+  /// `told` is the last event that a previous process reported, if any.
   Outcome(std::optional<base::BfdEvent> told, base::Instant now);
 
-  /// We were away until now.
+  /// Starts the grace period, during which a failure is not reported.
   void excuse(base::Instant now) { excused_until_ = now + time_to_return; }
-  /// Whether anybody listens to the neighbour; true in the beginning. While nobody does, a session counts as up.
+  /// Sets whether the session has a listening socket; initially it has. Without one the session counts as up.
   void watch(bool watched, base::Instant now);
-  /// What is to be told, if it is something new.
+  /// Returns the event to report, or nothing if there is no change.
   std::optional<base::BfdEvent> look(const Session &session, base::Instant now);
-  /// When to look again although nothing has happened; never, mostly.
+  /// Returns when to call look() again without any other input, or Instant::max() if no failure is pending.
   base::Instant next() const { return waits_ ? excused_until_ : base::Instant::max(); }
   const std::optional<base::BfdEvent> &told() const { return told_; }
 
@@ -40,9 +39,9 @@ class Outcome {
   std::optional<base::BfdEvent> told_;
   base::Instant excused_until_{};
   bool watched_ = true;
-  /// A failure is not told yet.
+  /// A failure is waiting for the end of the grace period.
   bool waits_ = false;
-  /// The last that was heard since it was up: BFD is switched off there.
+  /// The neighbour's last packet had the state AdminDown.
   bool switched_off_ = false;
 };
 

@@ -60,7 +60,7 @@ void put_interval(std::span<std::byte> bytes, std::size_t at, std::chrono::micro
   put_number(bytes, at, static_cast<std::uint32_t>(interval.count()));
 }
 
-/// What is wrong with a datagram that is long enough.
+/// Validates a datagram of at least `packet_size` bytes.
 std::optional<Reject> find_fault(Bytes bytes) {
   const auto flags = byte_at(bytes, 1);
   const auto length = byte_at(bytes, 3);

@@ -1,4 +1,4 @@
-/// BFD control packets (RFC 5880 section 4.1), and why one is not used. Pure.
+/// Encodes, decodes and validates BFD control packets (RFC 5880 section 4.1). It does no I/O.
 #pragma once
 
 #include <array>
@@ -14,10 +14,10 @@
 namespace sempervivum::bfd {
 
 enum class State : std::uint8_t { admin_down, down, init, up };
-/// "AdminDown", as the log and the dump say it.
+/// Returns the name used in the log and the dump, such as "AdminDown".
 std::string_view to_words(State state);
 
-/// Why a session went down last.
+/// The reason why a session last went down.
 enum class Diagnostic : std::uint8_t {
   none,
   detection_time_expired,
@@ -46,11 +46,11 @@ struct Packet {
   bool operator==(const Packet &) const = default;
 };
 
-/// Without an authentication section, which we do not have.
+/// The size without an authentication section. Authentication is not supported.
 inline constexpr std::size_t packet_size = 24;
 std::array<std::byte, packet_size> encode(const Packet &packet);
 
-/// Section 6.8.6, in the order in which it is looked at.
+/// The reasons to discard a packet (section 6.8.6), in the order in which they are checked.
 enum class RejectReason : std::uint8_t {
   too_short,
   wrong_length,
@@ -69,16 +69,16 @@ inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(Reje
 
 struct Reject {
   RejectReason reason = RejectReason::too_short;
-  /// What was there, and what it should have been, where that is a number.
+  /// The received and the expected value, if the reason has any.
   std::uint32_t found = 0;
   std::uint32_t expected = 0;
 
   bool operator==(const Reject &) const = default;
 };
-/// keepalived's words: "Packet is of unsupported version: 3".
+/// Returns keepalived's message, such as "Packet is of unsupported version: 3".
 std::string to_words(const Reject &reject);
 
-/// `datagram` is all that came.
+/// `datagram` is the whole UDP payload.
 base::Expected<Packet, Reject> decode(std::span<const std::byte> datagram);
 
 }  // namespace sempervivum::bfd

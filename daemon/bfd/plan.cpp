@@ -5,15 +5,15 @@
 namespace sempervivum::bfd {
 namespace {
 
-constexpr int farthest = 255;
-/// What keepalived sends to an IPv6 neighbour unless it is told otherwise.
-constexpr int usual_hop_limit = 64;
+constexpr int single_hop_ttl = 255;
+/// keepalived's default hop limit towards an IPv6 neighbour.
+constexpr int keepalived_hop_limit = 64;
 
-/// A neighbour on the same link is expected to send 255 (RFC 5881), and so do we. keepalived's
-/// own default for IPv6 is less, so that much has to do where nothing is configured.
+/// A neighbour on the same link should send TTL 255 (RFC 5881), as we do. keepalived's default for IPv6 is lower, so
+/// that value is accepted unless a TTL is configured.
 int least_ttl(const parser::BfdInstance &instance) {
   const bool ipv4 = instance.neighbor_ip->family() == base::Family::ipv4;
-  const int expected = instance.ttl.value_or(static_cast<std::uint8_t>(ipv4 ? farthest : usual_hop_limit));
+  const int expected = instance.ttl.value_or(static_cast<std::uint8_t>(ipv4 ? single_hop_ttl : keepalived_hop_limit));
   return instance.max_hops < 0 ? 0 : std::max(expected - instance.max_hops, 0);
 }
 
@@ -31,7 +31,7 @@ SessionPlan plan_of(const parser::BfdInstance &instance) {
                      .idle_tx = micro(instance.idle_tx),
                      .multiplier = instance.multiplier,
                      .passive = instance.passive},
-          .ttl = instance.ttl.value_or(farthest),
+          .ttl = instance.ttl.value_or(single_hop_ttl),
           .least_ttl = static_cast<std::uint8_t>(least_ttl(instance)),
           .port = instance.multihop ? multihop_port : single_hop_port,
           .for_vrrp = instance.vrrp || !instance.checker,

@@ -1,4 +1,4 @@
-/// The sessions of a configuration, as they are to run. Pure.
+/// Converts the configured BFD instances into the settings of their sessions. It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -18,19 +18,19 @@ inline constexpr std::uint16_t multihop_port = 4784;    // RFC 5883
 struct SessionPlan {
   std::string name;
   base::IpAddress neighbor;
-  /// Of a link-local neighbour; empty: wherever the route leads.
+  /// The interface of a link-local neighbour. If it is empty, the route decides.
   std::string interface {};
   std::optional<base::IpAddress> source{};
   Timing timing{};
   std::uint8_t ttl = 255;
-  /// Packets with less have come too far; 0: any will do.
+  /// Packets with a lower TTL are discarded. 0 accepts any.
   std::uint8_t least_ttl = 255;
   std::uint16_t port = single_hop_port;
-  /// Who is told of it.
+  /// The processes that receive the session's events.
   bool for_vrrp = true;
   bool for_checkers = true;
 
-  /// Whether it is the same session, perhaps with other times.
+  /// Whether both describe the same session. The intervals may differ.
   bool is_same(const SessionPlan &other) const {
     return neighbor == other.neighbor && interface == other.interface && source == other.source && port == other.port &&
            ttl == other.ttl;

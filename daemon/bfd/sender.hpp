@@ -1,4 +1,4 @@
-/// The UDP socket a session's packets leave by, from a port of its own (RFC 5881 section 4).
+/// The UDP socket that sends one session's packets, from its own source port (RFC 5881 section 4).
 #pragma once
 
 #include <sys/socket.h>
@@ -14,10 +14,10 @@ namespace sempervivum::bfd {
 
 class Sender {
  public:
-  /// The source address need not be there yet.
+  /// The source address does not have to exist yet.
   static base::SystemResult<Sender> open(const SessionPlan &plan);
 
-  /// Never waits. 0, or why the packet has not left.
+  /// Sends without blocking. Returns 0 or an errno value.
   int send(std::span<const std::byte> packet);
   /// Whether the neighbour's interface has been replaced by another one of the same name.
   bool is_outdated(const SessionPlan &plan) const;
@@ -30,8 +30,8 @@ class Sender {
   base::UniqueFd socket_;
   sockaddr_storage neighbor_{};
   socklen_t length_ = 0;
-  /// Then the kernel does not look for the way each time. Without an address of ours
-  /// in the configuration the way decides about it, and may change.
+  /// A connected socket saves a route lookup for each packet. It needs a configured source address, because otherwise
+  /// the source depends on the route, which may change.
   bool may_connect_ = false;
   bool connected_ = false;
 };

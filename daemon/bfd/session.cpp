@@ -8,10 +8,10 @@ namespace {
 using base::Instant;
 using std::chrono::microseconds;
 
-/// What anybody may expect of a session that is not up (section 6.8.3).
-constexpr microseconds slow{1'000'000};
+/// The minimum transmit interval of a session that is not up (section 6.8.3).
+constexpr microseconds min_idle_interval{1'000'000};
 
-/// What a state becomes when the neighbour says that it is in `theirs`.
+/// Returns the next state after a packet with the state `theirs`.
 State successor(State ours, State theirs) {
   switch (ours) {
     case State::admin_down: return ours;
@@ -71,24 +71,24 @@ void Session::hear(const Packet &packet, Instant now, Effects &effects) {
   if (before != after && state_ == State::up) effects.push_back(DetectionTimeChanged{before, after});
   hurries_ = state_ == State::up && (after < before || (hurries_ && packet.final));
   expires_at_ = now + after;
-  // Somebody who was to be left alone is spoken to again, or in another rhythm.
+  // Reschedule if sending resumes or the interval has changed.
   if (!sends())
     send_at_ = never;
   else if (send_at_ == never || interval() != old_interval)
     schedule(now);
 }
 
-// While we are up, a shorter interval counts only when both ends know of it; a longer one at once.
+// While the session is up, a shorter interval applies only once a poll has confirmed it. A longer one applies at once.
 void Session::learn(const Packet &packet) {
   const bool agreed = packet.poll || packet.final;
   const bool becomes_up = state_ != State::up && successor(state_, packet.state) == State::up;
   neighbor_ = packet;
   if (agreed || packet.desired_min_tx > neighbor_tx_ || (state_ != State::up && !becomes_up))
     neighbor_tx_ = packet.desired_min_tx;
-  if (becomes_up && !agreed) neighbor_tx_ = std::max(packet.desired_min_tx, slow);
+  if (becomes_up && !agreed) neighbor_tx_ = std::max(packet.desired_min_tx, min_idle_interval);
 }
 
-/// `why`: if it goes down.
+/// `why` is used only if the new state is Down.
 void Session::move_to(State state, Diagnostic why, Instant now, Effects &effects) {
   const auto from = std::exchange(state_, state);
   diagnostic_ = state == State::down ? why : Diagnostic::none;
@@ -99,7 +99,7 @@ void Session::move_to(State state, Diagnostic why, Instant now, Effects &effects
     own_rx_ = timing_.min_rx;
     if (timing_.min_tx != timing_.idle_tx) begin_poll(effects);
   }
-  // The other end is to know at once.
+  // Send the new state at once.
   if (sends()) send(now, effects);
 }
 
@@ -139,15 +139,15 @@ void Session::send(Instant now, Effects &effects) {
   schedule(now);
 }
 
-/// Beside the rhythm.
+/// The reply does not affect the periodic schedule.
 void Session::answer_poll(Effects &effects) {
   auto answer = packet();
   answer.final = true;
   effects.push_back(SendPacket{answer});
 }
 
-/// Less 10 to 25 %, so that routers do not fall into step. Up to 5 % of it bring the moment to one
-/// that other sessions have as well, so that the process awakes once for several.
+/// Reduces the interval by a jitter of 10 to 25 %, so that routers do not synchronise. Up to 5 % of that comes from
+/// rounding to a grid shared with other sessions, so that one wake-up serves several of them.
 void Session::schedule(Instant now) {
   const auto thousandths = std::uniform_int_distribution{800, 900}(chance_);
   const auto latest = now + interval() * thousandths / 1000;
@@ -200,7 +200,7 @@ void Session::reconfigure(const Timing &timing, Instant now, Effects &effects) {
       send(now, effects);
     return;
   }
-  // Faster may be at once, slower only when the other end knows.
+  // We may send faster at once, but slower only after the neighbour has confirmed it.
   own_tx_ = std::min(own_tx_, timing.min_tx);
   own_rx_ = std::max(own_rx_, timing.min_rx);
   if (detection_time() != expected) effects.push_back(DetectionTimeChanged{expected, detection_time()});

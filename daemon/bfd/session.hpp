@@ -1,17 +1,17 @@
-/// A BFD session (RFC 5880 section 6.8): one neighbour that is to be reachable. Pure:
-/// time and packets come in as arguments, what follows goes out as values.
+/// The state machine of a BFD session with one neighbour (RFC 5880 section 6.8). It does no I/O: time and packets are
+/// arguments, and effects are returned as values.
 ///
-/// Until a session is up, both ends send about once a second; then each sends as often
-/// as it wants to and the other one can bear, less 10 to 25 % by chance. Nothing heard for
-/// the neighbour's multiplier times the slower of its interval and ours means that it is gone.
+/// Until a session is up, both ends send about once a second. Then each end uses the longer of its own transmit
+/// interval and the other's receive interval, less 10 to 25 % of jitter. The session expires after the detection time:
+/// the neighbour's multiplier times the longer of its transmit interval and our receive interval.
 ///
-/// New intervals are agreed on by a poll: packets carry P until one with F has come. Who
-/// becomes slower does so only then; a faster neighbour is expected to be so from the first
-/// packet with P or F on (section 6.8.4). It may not know yet that we have heard it, and be
-/// slow still: until it is heard again by itself all our packets carry P, which it has to answer.
+/// A poll sequence confirms new intervals: packets carry P until one with F arrives. An end slows down only after that.
+/// A neighbour that speeds up is expected at the new rate from its first packet with P or F (section 6.8.4). It may not
+/// know yet that we received that packet, and still send slowly. Until its next periodic packet all our packets
+/// therefore carry P, which it must answer.
 ///
-/// A process that was not scheduled is no failure of the neighbour: who looks at the clock
-/// too late, by half the detection time, listens for that time once more.
+/// A scheduling delay of this process is not a failure of the neighbour. If the timer fires more than half a detection
+/// time late, the session waits for one more detection time.
 #pragma once
 
 #include <algorithm>
@@ -30,10 +30,10 @@ namespace sempervivum::bfd {
 struct Timing {
   std::chrono::microseconds min_rx{10'000};
   std::chrono::microseconds min_tx{10'000};
-  /// While the session is not up; at least a second.
+  /// The transmit interval while the session is not up; at least a second.
   std::chrono::microseconds idle_tx{1'000'000};
   std::uint8_t multiplier = 5;
-  /// Says nothing before the neighbour does.
+  /// A passive session sends nothing until it receives a packet.
   bool passive = false;
 
   bool operator==(const Timing &) const = default;
@@ -46,7 +46,7 @@ struct StateChanged {
   State from;
   State to;
 };
-/// Nothing came for so long; it was noticed so much after the detection time.
+/// `silence` is the time since the last packet, and `overdue` the time since the detection time expired.
 struct Expired {
   base::Duration silence;
   base::Duration overdue;
@@ -56,7 +56,7 @@ struct DetectionTimeChanged {
   std::chrono::microseconds to;
 };
 struct PollBegun {};
-/// We were silent for so long that the neighbour may think us gone.
+/// We sent nothing for so long that the session may have expired at the neighbour.
 struct Overslept {};
 
 using Effect = std::variant<SendPacket, StateChanged, Expired, DetectionTimeChanged, PollBegun, Overslept>;
@@ -64,7 +64,7 @@ using Effects = std::vector<Effect>;
 
 class Session {
  public:
-  /// `discriminator` is not 0, and no other session's of ours.
+  /// `discriminator` must be non-zero and unique among the local sessions.
   Session(const Timing &timing, std::uint32_t discriminator);
 
   void start(base::Instant now, Effects &effects);
@@ -73,16 +73,16 @@ class Session {
   /// neighbour is still up, the session continues with the discriminator that the neighbour knows.
   void resume(base::Instant now);
   bool resumes() const { return resumes_; }
-  /// A packet that decode() took for this session.
+  /// Handles a valid packet for this session.
   void hear(const Packet &packet, base::Instant now, Effects &effects);
-  /// Does what is due; packets that wait must have been heard before.
+  /// Handles the timers that are due. Pending packets must be passed to hear() first.
   void pass(base::Instant now, Effects &effects);
-  /// When pass() is to be called next; never for one that neither sends nor expects anything.
+  /// Returns when to call pass() next, or Instant::max() if the session neither sends nor expects packets.
   base::Instant next() const { return std::min(send_at_, expires_at_); }
   bool expires_by(base::Instant now) const { return expires_at_ <= now; }
-  /// Ends the session on purpose and tells the neighbour so (AdminDown, section 6.8.16).
+  /// Ends the session and sends AdminDown to the neighbour (section 6.8.16).
   void shut_down(Effects &effects);
-  /// A reload: the session stays as it is, and both ends agree on the new times.
+  /// Applies new intervals after a reload. The session keeps its state, and a poll sequence confirms them.
   void reconfigure(const Timing &timing, base::Instant now, Effects &effects);
 
   State state() const { return state_; }
@@ -90,15 +90,15 @@ class Session {
   std::uint32_t discriminator() const { return discriminator_; }
   Diagnostic diagnostic() const { return diagnostic_; }
   bool polls() const { return polling_; }
-  /// As the neighbour's last packet had it; after its detection time as if there had been none.
+  /// Returns the neighbour's last packet. It is reset when the detection time expires.
   const Packet &neighbor() const { return neighbor_; }
   bool hears_neighbor() const { return neighbor_.my_discriminator != 0; }
   std::optional<base::Instant> last_heard() const { return last_heard_; }
-  /// For how long the neighbour may be silent; 0 before it has said anything.
+  /// Returns how long the neighbour may be silent, or 0 before its first packet.
   std::chrono::microseconds detection_time() const;
-  /// Between two packets of ours, before chance shortens it.
+  /// Returns the transmit interval before jitter.
   std::chrono::microseconds interval() const;
-  /// What we say we want.
+  /// Returns the Desired Min TX Interval that our packets carry.
   std::chrono::microseconds desired_min_tx() const;
 
  private:
@@ -121,15 +121,15 @@ class Session {
   State state_ = State::down;
   Diagnostic diagnostic_ = Diagnostic::none;
   Packet neighbor_ = nobody;
-  /// What the neighbour's packets are expected at, and what we bear; until a poll has ended the former one.
+  /// The neighbour's transmit interval and our receive interval. They keep their old values during a poll sequence.
   std::chrono::microseconds neighbor_tx_{};
   std::chrono::microseconds own_rx_;
-  /// What we send at when up; until a poll has ended the former one.
+  /// The transmit interval while the session is up. It keeps its old value during a poll sequence.
   std::chrono::microseconds own_tx_;
   bool resumes_ = false;
   bool polling_ = false;
   bool listened_again_ = false;
-  /// The neighbour has announced shorter intervals, and nothing but answers has come since.
+  /// The neighbour has announced shorter intervals and has sent only poll replies since.
   bool hurries_ = false;
   std::optional<base::Instant> last_heard_;
   base::Instant send_at_ = never;
