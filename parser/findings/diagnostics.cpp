@@ -24,30 +24,30 @@ std::string_view to_words(Severity severity) {
 
 namespace {
 
-/// What is wrong there says why nobody can make sense of the value.
+/// Whether this finding is the root cause of any other finding about the same text.
 constexpr bool is_cause(FindingId id) {
   return id == FindingId::unknown_parameter || id == FindingId::unfilled_placeholder ||
          id == FindingId::typographic_quotes;
 }
-constexpr std::size_t most_causes = 200;
+constexpr std::size_t max_causes = 200;
 
-/// Who writes it once writes it everywhere: the same words are the same mistake.
-constexpr bool is_repeated_in_words(FindingId id) {
+/// These mistakes tend to recur throughout a file, so findings with the same message count as one.
+constexpr bool is_shown_once_per_message(FindingId id) {
   return id == FindingId::unknown_parameter || id == FindingId::deprecated || id == FindingId::discouraged;
 }
 
-/// The same, whatever it is about.
-constexpr bool is_repeated_in_kind(FindingId id) {
+/// All findings of these kinds count as one, whatever their message.
+constexpr bool is_shown_once_per_kind(FindingId id) {
   return id == FindingId::no_prefix_length || id == FindingId::own_interface_tracked;
 }
 
-/// What runs through a whole file is one mistake, and shown where it is first.
+/// Shows a recurring mistake only at its first occurrence.
 void show_once(std::vector<Finding> &findings) {
   std::set<std::pair<FindingId, std::string_view>> shown;
   for (auto &finding : findings) {
-    const bool by_words = is_repeated_in_words(finding.id);
-    if (finding.implied || (!by_words && !is_repeated_in_kind(finding.id))) continue;
-    finding.implied = !shown.emplace(finding.id, by_words ? std::string_view{finding.message} : "").second;
+    const bool by_message = is_shown_once_per_message(finding.id);
+    if (finding.implied || (!by_message && !is_shown_once_per_kind(finding.id))) continue;
+    finding.implied = !shown.emplace(finding.id, by_message ? std::string_view{finding.message} : "").second;
   }
 }
 
@@ -72,7 +72,7 @@ Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, st
   ++kept_[index_of(severity)];
   const bool cause = is_cause(id);
   const bool implied = !cause && excused(span);
-  if (cause && causes_.size() < most_causes) causes_.push_back(span);
+  if (cause && causes_.size() < max_causes) causes_.push_back(span);
   auto &finding = findings_.emplace_back(Finding{.id = id,
                                                  .span = span,
                                                  .message = clipped(std::move(message)),
@@ -89,7 +89,7 @@ void Diagnostics::keep_only_next() {
   keeps_one_ = true;
 }
 
-/// Text pasted from a web page has them in each line: the gravest finding is shown.
+/// Text pasted from a web page has invisible characters in every line, so only the most severe finding is shown.
 void Diagnostics::note_invisible(Finding &finding) {
   const auto character = first_invisible(finding.message);
   if (!character || finding.implied) return;
@@ -99,7 +99,7 @@ void Diagnostics::note_invisible(Finding &finding) {
   }
   if (invisible_) findings_[*invisible_].implied = true;
   invisible_ = findings_.size() - 1;
-  finding.help = fmt::format("it has a character nobody sees, {}: type it anew, and look for more of them",
+  finding.help = fmt::format("it contains an invisible character, {}: retype it, and look for others",
                              name_of_invisible(*character));
 }
 

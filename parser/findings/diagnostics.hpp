@@ -1,11 +1,10 @@
-/// What is wrong or doubtful in a configuration, collected and never printed here.
+/// Collects the errors, warnings and notes about a configuration. parser/output prints them.
 ///
-/// Every kind of finding has one row in the table of finding_kinds.cpp: a stable
-/// name ("unknown-keyword"), its severity, and the class by which the incumbent
-/// would have counted it, from which `-t` takes its exit code.
+/// Every kind of finding has one row in the table of finding_kinds.cpp: a stable name ("unknown-keyword"), its
+/// severity, and keepalived's error class for it, which decides the exit code of `-t`.
 ///
 ///   error    the daemon would not run, or drops the statement because it is wrong
-///   warning  accepted, but hardly what was meant
+///   warning  accepted, but probably a mistake
 ///   note     worth knowing
 #pragma once
 
@@ -26,9 +25,8 @@ namespace sempervivum::parser {
 enum class Severity : std::uint8_t { note, warning, error };
 std::string_view to_words(Severity severity);
 
-/// keepalived's classes, in its numerical order: the largest one seen decides
-/// the exit code of `-t`. `none` never changes that code, and neither does
-/// `said`, about which it has a line nevertheless.
+/// keepalived's error classes, in its numerical order. The largest one seen decides the exit code of `-t`. `none` and
+/// `said` never change that code; keepalived prints a line for `said`, but not for `none`.
 enum class IncumbentClass : std::uint8_t {
   none,
   said,
@@ -227,13 +225,13 @@ struct FindingKind {
   IncumbentClass incumbent;
   /// The daemon cannot run with it.
   bool fatal;
-  /// A sentence, for the manual and for SARIF.
+  /// The description in the manual and in SARIF.
   std::string_view meaning;
 };
 const FindingKind &kind_of(FindingId id);
 std::span<const FindingKind> all_finding_kinds();
 
-/// A second place that belongs to a finding: "opened here".
+/// A second location that belongs to a finding: "opened here".
 struct Related {
   SourceSpan span;
   std::string message;
@@ -241,24 +239,24 @@ struct Related {
 
 struct Finding {
   FindingId id{};
-  /// Not set for findings about no place in particular.
+  /// Not set for a finding without a location.
   SourceSpan span{};
   std::string message{};
-  /// What to do about it: "did you mean `priority`?", a range, an example.
+  /// The remedy: "did you mean `priority`?", a range or an example.
   std::string help{};
   std::vector<Related> related{};
   /// The keyword or name that `help` suggests instead; empty without one.
   std::string_view meant{};
   /// The keyword whose value or content is wrong; empty if it is about something else.
   std::string_view about{};
-  /// Only follows from another finding (a misspelt keyword is also a missing
-  /// one): decides the verdict too, but is not shown to people.
+  /// The finding is a consequence of another one (a misspelt keyword is also a missing one). It counts for the result,
+  /// but is not shown.
   bool implied = false;
 
   const FindingKind &kind() const { return kind_of(id); }
 };
 
-/// How many kinds of findings there are.
+/// The number of kinds of findings.
 inline constexpr std::size_t finding_kinds = static_cast<std::size_t>(FindingId::needless_setting) + 1;
 
 class Diagnostics {
@@ -266,27 +264,27 @@ class Diagnostics {
   /// More findings of one severity than this are counted but not kept, so that
   /// no number of notes hides an error.
   static constexpr std::size_t capacity = 5000;
-  /// Messages and help are cut to so many bytes: they quote words of any size.
+  /// Messages and help are truncated to this many bytes, because they quote words of any length.
   static constexpr std::size_t longest_text = 1000;
 
   Finding &add(FindingId id, SourceSpan span, std::string message, std::string help = {});
 
   std::span<const Finding> findings() const { return findings_; }
   bool empty() const { return findings_.empty(); }
-  /// Whether further findings of a severity are only counted: no need to word them well.
+  /// Whether further findings of this severity are only counted, so that their text does not matter.
   bool full(Severity severity) const { return kept_[index_of(severity)] >= capacity; }
-  /// Whether there are so many that looking for suggestions is not worth its time.
+  /// Whether there are too many findings to spend time on suggestions.
   bool crowded() const { return findings_.size() >= 500 || keeps_one_; }
-  /// Those to be shown of that severity, and those beyond the capacity.
+  /// Counts the findings of this severity that are shown or were beyond the capacity.
   std::size_t count(Severity severity) const;
   /// Whether there was such a finding, kept or not.
   bool seen(FindingId id) const { return seen_.test(static_cast<std::size_t>(id)); }
-  /// Whether it is said already that `keyword` is misspelt or its value is wrong, behind line `begin`
-  /// and before line `end`.
+  /// Whether a finding after line `begin` and before line `end` already reports that `keyword` is misspelt or has a
+  /// wrong value.
   bool explained(std::string_view keyword, std::uint32_t begin, std::uint32_t end = UINT32_MAX) const;
-  /// The last finding is about this keyword.
+  /// Records that the last finding is about this keyword.
   void blame(std::string_view keyword);
-  /// Those for which `follows` is true are implied by others, and are not shown.
+  /// Marks the findings for which `follows` returns true as implied, which hides them.
   template <class Follows>
   void imply(Follows follows) {
     for (auto &finding : findings_)
@@ -297,19 +295,20 @@ class Diagnostics {
   void reword(Change change) {
     for (auto &finding : findings_) change(finding);
   }
-  /// Makes the next finding the only one. It is for an input that exceeds a limit: all else follows from that.
-  /// Other findings still count for seen() and the exit code.
+  /// Makes the next finding the only one, for an input that exceeds a limit and so causes all the others. Those still
+  /// count for seen() and the exit code.
   void keep_only_next();
-  /// Whether something that is wrong with the text itself stands at this place, so that the value is no news.
+  /// Whether `span` overlaps a reported error in the text itself, such as an unknown parameter, which explains a bad
+  /// value.
   bool excused(SourceSpan span) const;
-  /// Those that were not kept.
+  /// Returns the number of findings beyond the capacity.
   std::size_t dropped() const;
   /// Whether the daemon cannot run with this configuration.
   bool fatal() const;
   /// The largest class seen.
   IncumbentClass worst_class() const;
 
-  /// In the order of the lines, each finding once.
+  /// Sorts the findings by line and removes duplicates.
   void sort();
 
  private:
@@ -319,9 +318,9 @@ class Diagnostics {
   using PerSeverity = std::array<std::size_t, 3>;
 
   std::vector<Finding> findings_;
-  /// Where the text itself is at fault; a few are enough.
+  /// The locations of the first errors in the text itself; see excused().
   std::vector<SourceSpan> causes_;
-  /// The finding that tells of characters nobody sees: its index.
+  /// The index of the one finding that reports invisible characters.
   std::optional<std::size_t> invisible_;
   PerSeverity kept_{};
   PerSeverity dropped_{};

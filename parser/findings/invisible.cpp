@@ -24,12 +24,12 @@ constexpr auto invisibles = std::to_array<Invisible>({
     {0x007f, 0x007f, false, "a control character"},
     {0x00a0, 0x00a0, true, "a no-break space"},
     {0x00ad, 0x00ad, false, "a soft hyphen"},
-    {0x1680, 0x1680, true, "a space of its own kind"},
+    {0x1680, 0x1680, true, "an Ogham space"},
     {0x2000, 0x200a, true, "a typographic space"},
     {0x200b, 0x200d, false, "a zero-width space"},
-    {0x200e, 0x200f, false, "a mark of direction"},
-    {0x2028, 0x2029, true, "a separator of lines"},
-    {0x202a, 0x202e, false, "a mark of direction"},
+    {0x200e, 0x200f, false, "a text direction mark"},
+    {0x2028, 0x2029, true, "a line separator"},
+    {0x202a, 0x202e, false, "a text direction mark"},
     {0x202f, 0x202f, true, "a narrow no-break space"},
     {0x205f, 0x205f, true, "a typographic space"},
     {0x2060, 0x206f, false, "a zero-width mark"},
@@ -37,7 +37,7 @@ constexpr auto invisibles = std::to_array<Invisible>({
     {0xfeff, 0xfeff, false, "a byte order mark"},
 });
 
-/// A character of at most three bytes: none of them has more.
+/// A UTF-8 character of at most three bytes, which covers all invisible characters.
 struct Character {
   char32_t code = 0;
   std::size_t size = 1;
@@ -61,7 +61,7 @@ const Invisible *find_invisible(char32_t code) {
 
 constexpr bool is_printable_ascii(char c) { return c >= ' ' && c <= '~'; }
 
-/// Hands each such character to `on_invisible`, and the text between them to `on_text`.
+/// Passes each invisible character to `on_invisible`, and the text between them to `on_text`.
 template <class OnText, class OnInvisible>
 void scan(std::string_view text, OnText on_text, OnInvisible on_invisible) {
   std::size_t begin = 0;

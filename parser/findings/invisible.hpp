@@ -1,5 +1,5 @@
-/// Characters that look like a blank or like nothing, and are letters to a configuration:
-/// no-break and other Unicode spaces, zero-width ones, byte order marks.
+/// Finds characters that look like a blank or like nothing, but that the parser treats as part of a word: no-break and
+/// other Unicode spaces, zero-width characters and byte order marks.
 #pragma once
 
 #include <optional>
@@ -13,10 +13,10 @@ std::optional<char32_t> first_invisible(std::string_view text);
 /// "U+00A0, a no-break space"
 std::string name_of_invisible(char32_t character);
 
-/// The text as one who reads it sees it: spaces are blanks, what has no width is not there.
+/// Returns the text as it appears on screen: Unicode spaces become blanks, and zero-width characters are removed.
 std::string as_seen(std::string_view text);
 
-/// For terminals and logs: each run of one such character as "<U+00A0>".
+/// Replaces each run of one invisible character with its code, such as "<U+00A0>", for terminals and logs.
 std::string with_named_invisibles(std::string_view text);
 
 }  // namespace sempervivum::parser

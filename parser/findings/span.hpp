@@ -1,4 +1,4 @@
-/// Where a piece of configuration stands.
+/// The location of a piece of configuration text.
 ///
 /// A span points into the logical lines of the Source it came from; the Source
 /// turns it into file, line and column, and knows what was included or expanded.
@@ -19,12 +19,11 @@ struct SourceSpan {
 
   constexpr bool is_set() const { return line != no_line; }
 
-  /// Every two spans are equal: moving a statement to another line does not
-  /// change a configuration, so a reload must not see a difference.
+  /// All spans compare equal, because a reload must not see a change when a statement only moves to another line.
   friend constexpr bool operator==(const SourceSpan &, const SourceSpan &) { return true; }
 };
 
-/// From the beginning of `first` to the end of `last`, both on one line.
+/// Returns the span from the start of `first` to the end of `last`, or `first` unless `last` follows on the same line.
 constexpr SourceSpan join(const SourceSpan &first, const SourceSpan &last) {
   if (first.line != last.line || last.offset < first.offset) return first;
   return {first.line, first.offset, last.offset + last.length - first.offset};

@@ -9,16 +9,16 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// Rows that say something of their own.
+/// Aliases are not dumped.
 bool is_written(const Keyword &row) { return row.alias_of.empty(); }
 
-/// A row's value, if it has one.
+/// Writes a row's value to `text`, and returns whether it has one.
 bool value_of(const Keyword &row, const void *object, std::string &text) {
   text.clear();
   return row.fills.write(object, row, text);
 }
 
-/// A keyword that collects has a line for each of its values.
+/// Splits the value of a repeatable keyword, which has one line for each occurrence.
 std::vector<std::string_view> lines_of(std::string_view text) {
   std::vector<std::string_view> lines;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
@@ -70,7 +70,7 @@ class TextDump {
       put(one.empty() ? std::string{row.name} : fmt::format("{} {}", row.name, one));
   }
 
-  /// The values and options of a line, the keyword itself left out.
+  /// Returns the values and options of a line, without the keyword.
   std::string line(const Place &place, const void *object) const {
     std::string out;
     const auto add = [&out](std::string_view text) {
@@ -93,7 +93,7 @@ class TextDump {
     return out;
   }
 
-  /// Positional values behind a block's keyword.
+  /// Returns the positional values after a block's keyword.
   std::string header(const Place &place, const void *object) const {
     std::string out;
     std::string text;

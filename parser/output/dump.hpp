@@ -1,4 +1,4 @@
-/// The configuration as understood, all defaults filled in (--dump-config).
+/// Prints the parsed configuration with all defaults filled in (--dump-config).
 #pragma once
 
 #include <string>
@@ -8,11 +8,10 @@
 
 namespace sempervivum::parser {
 
-/// As configuration text in a normal form: loading it gives the same Config. With `conceal` it holds no secret.
+/// Returns normalised configuration text, which loads to the same Config. `conceal` hides the secrets.
 std::string dump_text(const Config &config, const Conceal &conceal = {});
 
-/// As JSON: an object of the keywords outside any block; blocks that may be
-/// repeated are arrays of objects.
+/// Returns a JSON object of the top-level keywords. Repeatable blocks are arrays of objects.
 std::string dump_json(const Config &config);
 
 }  // namespace sempervivum::parser

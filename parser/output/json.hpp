@@ -1,4 +1,4 @@
-/// Writing JSON, for the machine-readable outputs: a stream of objects, arrays and values.
+/// A streaming JSON writer for the machine-readable outputs.
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,8 @@
 
 namespace sempervivum::parser {
 
-/// Keeps commas and indentation right; the caller keeps begins and ends right.
-/// Strings are escaped, and bytes that are not UTF-8 become U+FFFD.
+/// Inserts commas and indentation; the caller must balance the begin and end calls. Strings are escaped, and bytes that
+/// are not UTF-8 become U+FFFD.
 class JsonWriter {
  public:
   enum class Layout : std::uint8_t { indented, one_line };
@@ -24,7 +24,7 @@ class JsonWriter {
   JsonWriter &string(std::string_view value);
   JsonWriter &number(std::int64_t value) { return raw(std::to_string(value)); }
   JsonWriter &boolean(bool value) { return raw(value ? "true" : "false"); }
-  /// Text that is JSON already, such as a decimal.
+  /// Writes text that is already JSON, such as a decimal.
   JsonWriter &raw(std::string_view value);
 
   /// key() and string() in one.
@@ -36,7 +36,7 @@ class JsonWriter {
  private:
   JsonWriter &open(char bracket);
   JsonWriter &close(char bracket);
-  /// What stands before a value or key: comma, line end, indentation.
+  /// Writes the comma, newline and indentation before a value or key.
   void separate();
   void begin_line();
 

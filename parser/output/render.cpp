@@ -58,7 +58,7 @@ class Renderer {
     if (!trace.empty()) source_line(finding.span, trace.front().position);
     if (!finding.help.empty()) put("  help: {}\n", printable(finding.help));
     for (const auto &related : finding.related) relation(related);
-    way(trace);
+    print_trace(trace);
   }
 
   void summary(const Diagnostics &diagnostics) {
@@ -104,8 +104,8 @@ class Renderer {
         printable(related.message));
   }
 
-  /// What brought the text there: expansions, then includes.
-  void way(const std::vector<TraceStep> &trace) {
+  /// Prints the expansions and then the includes that produced the text.
+  void print_trace(const std::vector<TraceStep> &trace) {
     for (const auto &step : trace) {
       if (step.kind == TraceStep::Kind::expanded_from)
         put("  expanded from {} at {}\n", step.name, where(step.position, source_));
@@ -137,7 +137,7 @@ std::string printable(std::string_view text) {
 std::string render(const Diagnostics &diagnostics, const Source &source, const RenderOptions &options) {
   if (std::ranges::all_of(diagnostics.findings(), &Finding::implied)) return {};
   Renderer renderer{diagnostics, source, options};
-  // What is read last, above the prompt, is what matters most.
+  // Errors come last, so that they are visible just above the prompt.
   for (const auto severity : {Severity::note, Severity::warning, Severity::error})
     for (const auto &finding : diagnostics.findings())
       if (!finding.implied && finding.kind().severity == severity) renderer.finding(finding);
@@ -153,27 +153,27 @@ std::string render_line(const Finding &finding, const Source &source) {
   return fmt::format("{}{}: {} [{}]", place, to_words(kind.severity), printable(finding.message + help), kind.name);
 }
 
-// The shape and the exit code of the incumbent's `-t`.
+// The output format and exit code of keepalived's `-t`.
 
 namespace {
 
-constexpr int fine = 0;
-constexpr int lacks_parameter = 2;
-constexpr int only_fatal_classes = 4;
-constexpr int faulty = 5;
-constexpr int security = 6;
+constexpr int exit_ok = 0;
+constexpr int exit_missing_parameter = 2;
+constexpr int exit_fatal_class = 4;
+constexpr int exit_config_error = 5;
+constexpr int exit_security = 6;
 
-/// An unreadable main file counts only with -e.
-/// Without its network namespace the incumbent ends early, and with success.
+/// An unreadable main file counts only with -e. If the network namespace is missing, keepalived exits early with status
+/// 0.
 int exit_code(const Diagnostics &diagnostics, bool all_config) {
-  if (diagnostics.seen(FindingId::include_unreadable)) return security;
-  if (diagnostics.seen(FindingId::unknown_namespace)) return fine;
-  if (diagnostics.seen(FindingId::missing_parameter)) return lacks_parameter;
+  if (diagnostics.seen(FindingId::include_unreadable)) return exit_security;
+  if (diagnostics.seen(FindingId::unknown_namespace)) return exit_ok;
+  if (diagnostics.seen(FindingId::missing_parameter)) return exit_missing_parameter;
   const auto worst = diagnostics.worst_class();
-  if (worst == IncumbentClass::security) return security;
-  if (worst > IncumbentClass::fatal) return faulty;
-  if (worst == IncumbentClass::file_not_found && !all_config) return fine;
-  return worst <= IncumbentClass::said ? fine : only_fatal_classes;
+  if (worst == IncumbentClass::security) return exit_security;
+  if (worst > IncumbentClass::fatal) return exit_config_error;
+  if (worst == IncumbentClass::file_not_found && !all_config) return exit_ok;
+  return worst <= IncumbentClass::said ? exit_ok : exit_fatal_class;
 }
 
 std::string line_of(const Finding &finding, const Source &source) {
@@ -188,10 +188,10 @@ std::string line_of(const Finding &finding, const Source &source) {
 TestVerdict render_test(const Diagnostics &diagnostics, const Source &source, bool all_config) {
   TestVerdict verdict;
   for (const auto &finding : diagnostics.findings()) {
-    // What the incumbent says nothing about is not its output.
-    const bool said = finding.kind().incumbent != IncumbentClass::none || finding.kind().severity != Severity::note;
+    // Warnings and notes that keepalived does not print are omitted.
+    const bool printed = finding.kind().incumbent != IncumbentClass::none || finding.kind().severity != Severity::note;
     const bool ours = finding.kind().incumbent == IncumbentClass::none && finding.kind().severity == Severity::warning;
-    if (said && !ours) verdict.text += line_of(finding, source);
+    if (printed && !ours) verdict.text += line_of(finding, source);
   }
   verdict.exit_code = exit_code(diagnostics, all_config);
   return verdict;

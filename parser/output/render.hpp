@@ -1,4 +1,4 @@
-/// Findings as text: pure functions, nothing is printed here.
+/// Formats findings as text. The caller prints it.
 #pragma once
 
 #include <string>
@@ -11,11 +11,11 @@ namespace sempervivum::parser {
 
 struct RenderOptions {
   bool colours = false;
-  /// Longer source lines are cut around the place, in columns.
+  /// Longer source lines are cut to this many columns around the finding.
   std::size_t width = 120;
 };
 
-/// For people:
+/// Formats the findings for a terminal:
 ///
 ///     keepalived.conf:12:5: error: unknown keyword `virtual_router_ip` in vrrp_instance [unknown-keyword]
 ///         virtual_router_ip 51
@@ -26,17 +26,16 @@ struct RenderOptions {
 /// Without findings the text is empty.
 std::string render(const Diagnostics &diagnostics, const Source &source, const RenderOptions &options = {});
 
-/// How many a text has: UTF-8 continuation bytes belong to the character before.
+/// Counts the UTF-8 characters of a text.
 std::size_t characters(std::string_view text);
 
-/// Text of a configuration as a terminal may have it: no control bytes.
+/// Makes configuration text safe for a terminal: it replaces control and invisible characters.
 std::string printable(std::string_view text);
 
-/// One finding of render(), for a log: "keepalived.conf:12:5: error: … [id]", without a newline.
+/// Formats one finding for a log: "keepalived.conf:12:5: error: … [id]", without a newline.
 std::string render_line(const Finding &finding, const Source &source);
 
-/// The incumbent's `-t`: "(FILE: Line N) TEXT" lines and its exit code.
-/// `all_config` is -e.
+/// The result of keepalived's `-t`: "(FILE: Line N) TEXT" lines and the exit code. `all_config` is -e.
 struct TestVerdict {
   std::string text;
   int exit_code = 0;

@@ -55,7 +55,7 @@ class JsonFindings {
     if (!finding.help.empty()) json_.member("help", finding.help);
     if (!finding.meant.empty()) json_.member("suggestion", finding.meant);
     related(finding);
-    way(trace);
+    write_trace(trace);
     json_.end_object();
   }
 
@@ -71,7 +71,7 @@ class JsonFindings {
     json_.end_array();
   }
 
-  void way(const std::vector<TraceStep> &trace) {
+  void write_trace(const std::vector<TraceStep> &trace) {
     if (trace.size() < 2) return;
     json_.key("trace").begin_array();
     for (std::size_t i = 1; i < trace.size(); ++i) {
@@ -88,7 +88,7 @@ class JsonFindings {
   JsonWriter json_;
 };
 
-/// RFC 3986: what is neither unreserved nor a slash is written in hexadecimal.
+/// Percent-encodes all but unreserved characters and slashes (RFC 3986).
 std::string uri(std::string_view name) {
   constexpr std::string_view plain = "/-._~";
   std::string out{name.starts_with('/') ? "file://" : ""};
@@ -189,7 +189,7 @@ class Sarif {
     json_.end_object();
   }
 
-  /// The schema forbids equal items, which a repetition makes.
+  /// The SARIF schema forbids duplicate items, which ~SEQ and ~LST can produce.
   void related(const Finding &finding, const std::vector<TraceStep> &trace, const Source &source) {
     if (finding.related.empty() && trace.size() < 2) return;
     std::vector<Location> written;

@@ -1,9 +1,9 @@
-/// Findings for machines (--check=json, --check=sarif).
+/// Formats findings as JSON and SARIF (--check=json, --check=sarif).
 ///
 /// JSON, version 1: an object with
 ///   version    1
-///   summary    {errors, warnings, notes, not_shown}: the last are among the others,
-///              but too many to be findings
+///   summary    {errors, warnings, notes, not_shown}: not_shown is included in the
+///              other counts, but omitted from findings because of their number
 ///   findings   in the order of the lines; each {id, severity, message} and where
 ///              known {file, line, column, length}, {help}, {suggestion}, {related:
 ///              [{file, line, column, message}]}, {trace: [{kind, file, line,
@@ -25,8 +25,8 @@ inline constexpr int findings_version = 1;
 
 std::string render_json(const Diagnostics &diagnostics, const Source &source);
 
-/// SARIF 2.1.0 (OASIS standard), one run; `program_version` is ours. Columns count
-/// characters, a name with a leading slash becomes a file URI.
+/// Returns SARIF 2.1.0 (OASIS standard) with one run. `program_version` is the version of this program. Columns count
+/// characters, and an absolute path becomes a file URI.
 std::string render_sarif(const Diagnostics &diagnostics, const Source &source, std::string_view program_version);
 
 /// Findings, and the source that their spans refer to.
