@@ -1,4 +1,4 @@
-// Virtual addresses and passwords of each vrrp_instance.
+// Checks the VIPs and the authentication of each vrrp_instance.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,14 +20,14 @@ void check_family(const VrrpInstance &instance, Diagnostics &diagnostics) {
   for (const auto &address : instance.virtual_ipaddress)
     if (address.prefix.address.family() != family)
       diagnostics.add(FindingId::address_family, address.span,
-                      fmt::format("{} is of another family than the first virtual address and is left out",
+                      fmt::format("{} has a different address family from the first virtual address and is ignored",
                                   address.prefix.address.to_string()),
                       "move it to `virtual_ipaddress_excluded` or to an instance of its own");
   for (const auto &peer : instance.unicast_peer)
     if (peer.address.family() != family)
-      diagnostics.add(
-          FindingId::address_family, peer.span,
-          fmt::format("the peer {} is of another family than the instance and is left out", peer.address.to_string()));
+      diagnostics.add(FindingId::address_family, peer.span,
+                      fmt::format("the peer {} has a different address family from the instance and is ignored",
+                                  peer.address.to_string()));
 }
 
 void check_presence(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
@@ -37,11 +37,11 @@ void check_presence(const Config &config, const VrrpInstance &instance, Diagnost
   diagnostics
       .add(needed ? FindingId::no_address_v3 : FindingId::no_virtual_address, instance.span,
            fmt::format("({}) there is no virtual address", instance.name),
-           "add a `virtual_ipaddress` block, or `no_virtual_ipaddress` if that is meant")
+           "add a `virtual_ipaddress` block, or `no_virtual_ipaddress` if that is intended")
       .implied = implied;
 }
 
-/// Most virtual addresses are host addresses, and so written: worth a word only where others have a length.
+/// A VIP without a prefix length is common, so it is reported only if other VIPs of the instance have one.
 void check_prefixes(std::span<const VirtualAddress *const> addresses, Diagnostics &diagnostics) {
   const VirtualAddress *bare = nullptr;
   bool mixed = false;
@@ -53,41 +53,41 @@ void check_prefixes(std::span<const VirtualAddress *const> addresses, Diagnostic
     diagnostics.add(FindingId::no_prefix_length, bare->span,
                     fmt::format("{} has no prefix length, unlike others here, and becomes a host address",
                                 bare->prefix.address.to_string()),
-                    fmt::format("write {}/{} if that is meant", bare->prefix.address.to_string(),
+                    fmt::format("write {}/{} if that is intended", bare->prefix.address.to_string(),
                                 base::full_prefix(bare->prefix.address.family())));
 }
 
-/// How many addresses an advert holds on a network of 1,500 bytes: its count has eight bits, and it is not
-/// to be fragmented. keepalived reckons with an Ethernet header and with eight bytes of authentication.
-std::size_t advert_room(const Config &config, const VrrpInstance &instance) {
+/// Returns how many addresses fit into an unfragmented advert at an MTU of 1,500 bytes; the count field has eight bits.
+/// Like keepalived, this subtracts an Ethernet header and eight bytes of authentication.
+std::size_t advert_capacity(const Config &config, const VrrpInstance &instance) {
   constexpr std::size_t mtu = 1500;
   constexpr std::size_t ethernet_header = 14;
   constexpr std::size_t advert_header = 8;
-  constexpr std::size_t most = 255;
+  constexpr std::size_t max_count = 255;
   const bool ipv6 = deduced_family(instance) == base::Family::ipv6;
   auto overhead = ethernet_header + advert_header + (ipv6 ? 40U : 20U);
   if (deduced_version(config, instance) == VrrpVersion::v2) overhead += 8;
   if (instance.authentication && instance.authentication->type == AuthType::ah) overhead += 24;
   if (instance.auth_hmac) overhead += 28;
-  return std::min(most, (mtu - overhead) / (ipv6 ? 16U : 4U));
+  return std::min(max_count, (mtu - overhead) / (ipv6 ? 16U : 4U));
 }
 
-void check_room(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
-  const auto room = advert_room(config, instance);
+void check_advert_capacity(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
+  const auto capacity = advert_capacity(config, instance);
   const auto count = instance.virtual_ipaddress.size();
-  if (count <= room) return;
-  diagnostics.add(FindingId::too_many_addresses, instance.virtual_ipaddress[room].span,
+  if (count <= capacity) return;
+  diagnostics.add(FindingId::too_many_addresses, instance.virtual_ipaddress[capacity].span,
                   fmt::format("({}) an advert has room for {} addresses; the other {} are treated as excluded ones",
-                              instance.name, room, count - room),
-                  "move them to `virtual_ipaddress_excluded` on all routers");
+                              instance.name, capacity, count - capacity),
+                  "move them to `virtual_ipaddress_excluded` on all nodes");
 }
 
-/// An address that two instances hold is taken from one of them when the other gives it up.
+/// Finds VIPs that are configured twice. An instance that releases such a VIP also removes it from the other.
 class RepeatedAddresses {
  public:
   explicit RepeatedAddresses(Diagnostics &diagnostics) : diagnostics_{diagnostics} {}
 
-  void look(const VrrpInstance &instance, const VirtualAddress &address) {
+  void check(const VrrpInstance &instance, const VirtualAddress &address) {
     const auto &interface = address.dev ? *address.dev : instance.interface ? *instance.interface : none_;
     const auto [entry, added] = first_.try_emplace({address.prefix.address, interface}, &instance, &address);
     if (added) return;
@@ -95,8 +95,8 @@ class RepeatedAddresses {
     const bool same = other == &instance;
     auto &finding = diagnostics_.add(
         FindingId::repeated_address, address.span,
-        same ? fmt::format("({}) {} is there twice", instance.name, address.prefix.address.to_string())
-             : fmt::format("({}) {} is an address of {} too: whichever of the two gives it up takes it from the other",
+        same ? fmt::format("({}) {} is listed twice", instance.name, address.prefix.address.to_string())
+             : fmt::format("({}) {} is also a VIP of {}: when either instance releases it, the other loses it too",
                            instance.name, address.prefix.address.to_string(), other->name),
         same ? "remove one of the two" : "give each address to one instance");
     finding.related.push_back({place->span, "the other one is here"});
@@ -126,14 +126,15 @@ void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
   else if (address.brd && !given_broadcast && address.prefix.effective_length() > 30)
     ignored("`brd`", "the prefix is too long to have a broadcast address");
   if (!ipv6 && given_broadcast && address.brd->address.family() != family)
-    diagnostics.add(FindingId::address_family, address.span, "the broadcast address is of another family");
+    diagnostics.add(FindingId::address_family, address.span, "the broadcast address has a different address family");
   if (address.peer && address.prefix.effective_length() != base::full_prefix(family))
     ignored("the prefix length", "the address has a peer");
   if (address.peer && address.peer->address.family() != family)
-    diagnostics.add(FindingId::address_family, address.span, "the peer is of another family than the address");
+    diagnostics.add(FindingId::address_family, address.span,
+                    "the peer has a different address family from the address");
 }
 
-/// The length of a key as its bytes; a file's is known when it is read.
+/// Returns the length of a key in bytes, or nothing for a key in a file, which is read later.
 std::optional<std::size_t> key_bytes(std::string_view value) {
   constexpr std::string_view hexadecimal = "hex:";
   if (value.starts_with("file:")) return std::nullopt;
@@ -141,20 +142,21 @@ std::optional<std::size_t> key_bytes(std::string_view value) {
 }
 
 void check_keys(const VrrpInstance &instance, const AuthHmac &hmac, Diagnostics &diagnostics) {
-  constexpr std::size_t shortest_key = 32;
-  constexpr std::size_t longest_key = 64;
+  constexpr std::size_t min_key_size = 32;
+  constexpr std::size_t max_key_size = 64;
   std::set<unsigned> ids;
   for (const auto &key : hmac.key) {
     if (!ids.insert(key.id).second)
-      diagnostics.add(FindingId::hmac_key, key.span, fmt::format("there is a key {} already", key.id));
+      diagnostics.add(FindingId::hmac_key, key.span, fmt::format("key {} is already defined", key.id));
     const auto size = key_bytes(key.value);
-    if (size && (*size < shortest_key || *size > longest_key))
-      diagnostics.add(FindingId::hmac_key, key.span,
-                      fmt::format("key {} has {} bytes; a key has {} to {}", key.id, *size, shortest_key, longest_key));
+    if (size && (*size < min_key_size || *size > max_key_size))
+      diagnostics.add(
+          FindingId::hmac_key, key.span,
+          fmt::format("key {} has {} bytes; it must have {} to {}", key.id, *size, min_key_size, max_key_size));
   }
   if (hmac.active_key && !ids.contains(*hmac.active_key))
     diagnostics.add(FindingId::hmac_key, instance.span,
-                    fmt::format("({}) active_key {} is none of the keys", instance.name, *hmac.active_key));
+                    fmt::format("({}) active_key {} matches no key", instance.name, *hmac.active_key));
 }
 
 }  // namespace
@@ -164,10 +166,10 @@ void check_addresses(const Config &config, Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
     const auto addresses = all_addresses(instance);
     for (const auto *address : addresses) {
-      repeated.look(instance, *address);
+      repeated.check(instance, *address);
       check_line(*address, diagnostics);
     }
-    check_room(config, instance, diagnostics);
+    check_advert_capacity(config, instance, diagnostics);
     check_family(instance, diagnostics);
     check_presence(config, instance, diagnostics);
     check_prefixes(addresses, diagnostics);
@@ -191,8 +193,8 @@ void check_authentication(const Config &config, const Places &places, Diagnostic
     if (authentication->password.size() > 8 && !overruled)
       diagnostics
           .add(FindingId::long_password, authentication->password_span,
-               fmt::format("({}) only the first 8 characters of auth_pass count", instance.name),
-               "use at most 8 characters, the same on all routers")
+               fmt::format("({}) only the first 8 characters of auth_pass are used", instance.name),
+               "use at most 8 characters, the same on all nodes")
           .implied = !authentication->type;
     if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
     if (overruled && version_3)

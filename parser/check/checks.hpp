@@ -1,5 +1,5 @@
-/// What statements must agree on among themselves: pure functions from the
-/// configuration as written (before resolve_defaults()) to findings.
+/// Cross-checks between statements. Each is a pure function from the configuration as written (before
+/// resolve_defaults()) to findings.
 #pragma once
 
 #include <cstdint>
@@ -17,24 +17,24 @@ namespace sempervivum::parser {
 struct ScriptFacts {
   enum class Verdict : std::uint8_t { fine, not_found, not_executable, unsafe, unknown_user };
   Verdict verdict = Verdict::fine;
-  /// Why: "/opt/x is writable by group users".
+  /// The cause: "/opt/x is writable by group users".
   std::string reason;
 };
 
-/// Whose names iproute2's files give to numbers, and protocols(5).
+/// The kinds of names that iproute2's files and protocols(5) map to numbers.
 enum class RoutingWord : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
 
-/// What kind of interface it is.
+/// The properties of an interface that the checks need.
 struct LinkFacts {
   bool is_ethernet = true;
   bool has_multicast = true;
   bool is_vrf = false;
 };
 
-/// `unknown` also stands for a path that we may not look at.
+/// `unknown` also stands for a path that this user has no permission to examine.
 enum class PathKind : std::uint8_t { unknown, missing, directory, regular, other };
 
-/// What only the host can tell; daemon/ implements it. Without it those checks are left out.
+/// Queries about the local host; daemon/config/host_facts implements them. Without it the host checks are skipped.
 class HostFacts {
  public:
   HostFacts() = default;
@@ -44,56 +44,55 @@ class HostFacts {
 
   virtual bool user_exists(const std::string &) const { return true; }
   virtual bool group_exists(const std::string &) const { return true; }
-  /// Whether a word of a route or a rule that is no number is a name for one, in the files of iproute2
-  /// that lie where iproute_usr_dir and iproute_etc_dir say.
+  /// Whether iproute2's files in iproute_usr_dir and iproute_etc_dir define this name from a route or rule.
   virtual bool routing_name_exists(const FileSettings &, RoutingWord, std::string_view) const { return true; }
   virtual bool namespace_exists(const std::string &) const { return true; }
-  /// The same host with the interfaces and addresses of this network namespace, which exists; null when
-  /// we may not look into it. Lives as long as this one.
+  /// Returns the same host with the interfaces and addresses of an existing network namespace, or null without
+  /// permission to enter it. The result lives as long as this object.
   virtual const HostFacts *within(const std::string &) const { return this; }
   virtual bool interface_exists(const std::string &name) const = 0;
-  /// The interface that the kernel also finds by this name, which is none of its own: an alias or an alternative
-  /// name; empty without one.
+  /// Returns the primary name of the interface that has this alias or alternative name, or an empty string.
   virtual std::string interface_behind(const std::string &) const { return {}; }
-  /// Whether this interface is a macvlan or ipvlan, as a daemon that runs or ran has made it.
+  /// Whether this interface is a macvlan or ipvlan, such as a running or earlier daemon creates.
   virtual bool is_virtual_link(const std::string &) const { return false; }
-  /// Nothing if the interface does not exist or its kind is not known.
+  /// Returns nothing if the interface does not exist or its kind is unknown.
   virtual std::optional<LinkFacts> link(const std::string &) const { return std::nullopt; }
   virtual PathKind path_kind(const std::string &) const { return PathKind::unknown; }
-  /// How many processors there are; 0 if that is not known.
+  /// Returns the number of CPUs, or 0 if it is unknown.
   virtual unsigned processors() const { return 0; }
-  /// Whether sockets may have an address that is not here (ip_nonlocal_bind).
+  /// Whether sockets may bind to a non-local address (ip_nonlocal_bind).
   virtual bool may_use_foreign_addresses(base::Family) const { return false; }
-  /// Whether it is on one of its interfaces.
+  /// Whether the address is configured on an interface of this host.
   virtual bool has_address(const base::IpAddress &) const { return false; }
   /// `run_as` is null when neither the keyword nor script_user names one.
   virtual ScriptFacts script(const Command &command, const Identity *run_as, const GlobalDefs &global) const = 0;
 };
 
-/// Whether something that was found within an instance says already what is wrong with this
-/// keyword of it, so that lacking its value is no news.
+/// Whether a finding in this instance already reports a problem with `keyword`, so that its missing value need not be
+/// reported too.
 bool is_explained(const Config &config, const VrrpInstance &instance, std::string_view keyword,
                   const Diagnostics &diagnostics);
 
 void check_instances(const Config &config, const Places &places, const HostFacts *host, Diagnostics &diagnostics);
-/// Settings of global_defs that contradict each other or name what is not there.
+/// Settings of global_defs that contradict each other or name something undefined.
 void check_globals(const Config &config, const Places &places, Diagnostics &diagnostics);
 /// VMAC and ipvlan interfaces, and instances without an interface.
 void check_links(const Config &config, const Places &places, Diagnostics &diagnostics);
-/// Instances that cannot be told apart on the wire.
+/// Instances with the same VRID whose adverts cannot be told apart.
 void check_vrids(const Config &config, Diagnostics &diagnostics);
 void check_addresses(const Config &config, Diagnostics &diagnostics);
 void check_authentication(const Config &config, const Places &places, Diagnostics &diagnostics);
 void check_trackers(const Config &config, Diagnostics &diagnostics);
 void check_weights(const Config &config, Diagnostics &diagnostics);
-/// Of a master alone: who has the other nodes' files as well knows more.
+/// Weights of a master that may be too small for a failover. Only a comparison with the other nodes' files can confirm
+/// it.
 void check_small_weights(const Config &config, const Places &places, Diagnostics &diagnostics);
 void check_groups(const Config &config, Diagnostics &diagnostics);
 void check_routes(const Config &config, Diagnostics &diagnostics);
-/// What only the text of commands tells: shell syntax, which no shell reads.
+/// Shell syntax in commands, which are run without a shell.
 void check_commands(const Config &config, Diagnostics &diagnostics);
 void check_services(const Config &config, const Places &places, Diagnostics &diagnostics);
-/// The checks of real servers.
+/// The health checks of real servers.
 void check_probes(const Config &config, Diagnostics &diagnostics);
 void check_sessions(const Config &config, Diagnostics &diagnostics);
 void check_host_network(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
@@ -104,7 +103,7 @@ void check_paths(const Config &config, const Places &places, const HostFacts &ho
 /// Users and scripts.
 void check_host(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
 
-/// All of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
+/// Runs all of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
 void check_config(const Config &config, const Source &source, const HostFacts *host,
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics);
 

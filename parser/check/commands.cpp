@@ -1,4 +1,4 @@
-// Commands are run as they are, word by word: what is meant for a shell reaches no shell.
+// Finds shell syntax in commands. It has no effect, because commands are executed without a shell.
 #include "parser/model/commands.hpp"
 
 #include <fmt/format.h>
@@ -21,8 +21,8 @@ std::string_view base_name(std::string_view path) {
   return slash == std::string_view::npos ? path : path.substr(slash + 1);
 }
 
-/// Programs that hand their arguments to a shell, here or elsewhere.
-bool brings_a_shell(std::string_view word) {
+/// Whether the program passes its arguments to a local or remote shell.
+bool invokes_shell(std::string_view word) {
   constexpr auto shells = std::to_array<std::string_view>({"sh", "bash", "dash", "ash", "zsh", "ksh", "busybox", "ssh",
                                                            "su", "runuser", "eval", "watch", "xargs", "parallel"});
   return std::ranges::find(shells, base_name(word)) != shells.end();
@@ -37,7 +37,7 @@ bool is_redirection(std::string_view word) {
   return target.empty() || target.front() == '&' || target.front() == '/';
 }
 
-/// $NAME or ${NAME}, in capitals as the environment has them.
+/// $NAME or ${NAME} in capitals, as is usual for environment variables.
 bool is_variable(std::string_view word) {
   constexpr std::string_view capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789{}";
   return word.size() > 2 && word.front() == '$' && word.find_first_not_of(capitals, 1) == std::string_view::npos;
@@ -51,13 +51,13 @@ bool is_shell_syntax(std::string_view word) {
          (word.size() > 1 && word.ends_with(';') && !word.ends_with("\\;"));
 }
 
-/// The word that only a shell understands, or null.
+/// Returns the first word that is shell syntax, or null.
 const std::string *shell_word(const Command &command) {
   const auto &argv = command.argv;
-  if (std::ranges::any_of(argv, brings_a_shell)) return nullptr;
+  if (std::ranges::any_of(argv, invokes_shell)) return nullptr;
   const auto found = std::ranges::find_if(argv, is_shell_syntax);
   if (found != argv.end()) return &*found;
-  // A lone `;` ends what find(1) executes.
+  // A lone `;` is valid for find(1), where it ends -exec.
   const auto separator = std::ranges::find(argv, ";");
   return separator != argv.end() && base_name(argv.front()) != "find" ? &*separator : nullptr;
 }
@@ -79,7 +79,7 @@ void check_commands(const Config &config, Diagnostics &diagnostics) {
     if (begins_with_typographic_quote(command.argv.front())) {
       diagnostics.add(FindingId::typographic_quotes, command.span,
                       fmt::format("the typographic quotes are a part of the name {}", command.argv.front()),
-                      "they are no quotes to keepalived; type \"");
+                      "keepalived does not treat them as quotes; type \"");
       return;
     }
     const auto *word = shell_word(command);

@@ -1,4 +1,4 @@
-// All checks, and where on the host they look.
+// Runs all checks, and selects the network namespace for the host checks.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,7 +16,7 @@ void check_on_host(const Config &config, const Places &places, const HostFacts &
     check_link_kinds(config, places, *network, diagnostics);
   } else {
     diagnostics.add(FindingId::hidden_namespace, {},
-                    "interfaces are not checked: we may not look into the network namespace", "run this as root");
+                    "interfaces are not checked: permission denied for the network namespace", "run this as root");
   }
   check_paths(config, places, host, diagnostics);
   check_host(config, places, host, diagnostics);
@@ -26,7 +26,7 @@ bool is_empty(const Source &source) {
   return !source.files().empty() && std::ranges::all_of(source.lines(), &Source::Line::hidden);
 }
 
-bool asks_for_nothing(const Config &config) {
+bool configures_nothing(const Config &config) {
   return config.instances.empty() && config.virtual_servers.empty() && config.static_addresses.empty() &&
          config.static_routes.empty() && config.static_rules.empty();
 }
@@ -35,8 +35,8 @@ bool asks_for_nothing(const Config &config) {
 
 void check_config(const Config &config, const Source &source, const HostFacts *host,
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics) {
-  const bool lost = host && net_namespace && !host->namespace_exists(*net_namespace);
-  const auto *network = host && net_namespace && !lost ? host->within(*net_namespace) : host;
+  const bool namespace_missing = host && net_namespace && !host->namespace_exists(*net_namespace);
+  const auto *network = host && net_namespace && !namespace_missing ? host->within(*net_namespace) : host;
   const Places places{source};
   check_commands(config, diagnostics);
   check_globals(config, places, diagnostics);
@@ -53,15 +53,15 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   check_probes(config, diagnostics);
   check_sessions(config, diagnostics);
   if (host) check_small_weights(config, places, diagnostics);
-  // Nothing of the host can be told without its namespace.
-  if (lost)
+  // The host checks need the namespace.
+  if (namespace_missing)
     diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));
   else if (host)
     check_on_host(config, places, *host, network, diagnostics);
   if (diagnostics.count(Severity::error) == 0 && is_empty(source))
     diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
                     "a reload with this file removes all addresses and services");
-  if (diagnostics.count(Severity::error) == 0 && asks_for_nothing(config))
+  if (diagnostics.count(Severity::error) == 0 && configures_nothing(config))
     diagnostics.add(FindingId::nothing_configured, {},
                     "nothing is configured: no instance, no service, no static address");
 }

@@ -1,4 +1,4 @@
-// Settings of global_defs that are out of range, contradict each other or name an instance that is not there.
+// Checks for settings of global_defs that are out of range, contradict each other or name an undefined instance.
 #include <fmt/format.h>
 
 #include "parser/check/checks.hpp"
@@ -11,13 +11,13 @@ namespace {
 void check_global_limits(const GlobalDefs &global, Diagnostics &diagnostics) {
   if (global.garp.master_repeat == 0U || global.garp.master_refresh_repeat == 0U)
     diagnostics.add(FindingId::zero_repeat, {},
-                    "vrrp_garp_master_repeat and vrrp_garp_master_refresh_repeat are at least 1");
+                    "vrrp_garp_master_repeat and vrrp_garp_master_refresh_repeat must be at least 1");
   if (global.smtp_connect_timeout == base::Duration::zero())
-    diagnostics.add(FindingId::limited_value, {}, "smtp_connect_timeout is at least 1");
+    diagnostics.add(FindingId::limited_value, {}, "smtp_connect_timeout must be at least 1");
   for (const auto *tuning : {&global.vrrp_tuning, &global.checker_tuning, &global.bfd_tuning})
     if (tuning->rt_priority && (*tuning->rt_priority < 1 || *tuning->rt_priority > 99))
       diagnostics.add(FindingId::limited_value, {},
-                      fmt::format("a realtime priority is within 1..99, not {}", *tuning->rt_priority));
+                      fmt::format("a realtime priority must be within 1..99, not {}", *tuning->rt_priority));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What only the host can tell: users and scripts; interfaces, and the names of routing tables and the like.
+// Checks users, scripts, interfaces and routing names against the local host.
 #include <fmt/format.h>
 
 #include <initializer_list>
@@ -15,7 +15,7 @@ namespace {
 
 using Verdict = ScriptFacts::Verdict;
 
-/// `own_user`: named with the command, about which the incumbent says nothing for notify scripts.
+/// `own_user` means that the command names its user. keepalived does not report an unknown one for notify scripts.
 FindingId finding_for(Verdict verdict, CommandRole role, bool own_user) {
   const bool tracker = role == CommandRole::tracker;
   switch (verdict) {
@@ -32,10 +32,11 @@ FindingId finding_for(Verdict verdict, CommandRole role, bool own_user) {
 
 std::string_view advice(Verdict verdict) {
   switch (verdict) {
-    case Verdict::not_found: return "write its whole path, and quotes around it and its arguments";
+    case Verdict::not_found: return "use the full path, and quote the command together with its arguments";
     case Verdict::not_executable: return "chmod +x, and name a user that may run it with `user` or `script_user`";
-    case Verdict::unsafe: return "let root own it and all directories above, writable by nobody else";
-    case Verdict::unknown_user: return "name one that exists with `user` or `script_user`";
+    case Verdict::unsafe:
+      return "the script and all its parent directories must be owned by root and not writable by others";
+    case Verdict::unknown_user: return "name an existing user with `user` or `script_user`";
     case Verdict::fine: break;
   }
   return {};
@@ -67,22 +68,22 @@ class HostCheck {
     unknown_user_ = true;
     diagnostics_.add(FindingId::unknown_user, config_.global.script_user_span,
                      fmt::format("script_user {}: there is no such {}", user->user, good ? "group" : "user"),
-                     "name one that exists, or make it; scripts do not run here without it");
+                     "name an existing one, or create it; scripts do not run here without it");
   }
 
   void settings() {
     const auto &global = config_.global;
-    processors("vrrp_cpu_affinity", global.vrrp_tuning);
-    processors("checker_cpu_affinity", global.checker_tuning);
-    processors("bfd_cpu_affinity", global.bfd_tuning);
+    check_cpus("vrrp_cpu_affinity", global.vrrp_tuning);
+    check_cpus("checker_cpu_affinity", global.checker_tuning);
+    check_cpus("bfd_cpu_affinity", global.bfd_tuning);
   }
 
-  void processors(std::string_view keyword, const ProcessTuning &tuning) {
+  void check_cpus(std::string_view keyword, const ProcessTuning &tuning) {
     const auto count = host_.processors();
     for (const auto one : tuning.cpu_affinity)
       if (count > 0 && one >= count)
-        add(FindingId::limited_value, keyword, fmt::format("there is no processor {} here", one),
-            fmt::format("they are counted from 0 to {}", count - 1));
+        add(FindingId::limited_value, keyword, fmt::format("there is no CPU {} on this host", one),
+            fmt::format("CPUs are numbered from 0 to {}", count - 1));
   }
 
   void add(FindingId id, std::string_view keyword, std::string message, std::string help) {
@@ -95,8 +96,8 @@ class HostCheck {
     return is(given, config_.global.startup_script) || is(given, config_.global.shutdown_script);
   }
 
-  /// The script of a FIFO runs only beside the instances or virtual servers that write to it.
-  bool has_occasion(const Command &given) const {
+  /// The script of a FIFO runs only if there are instances or virtual servers that write to the FIFO.
+  bool would_run(const Command &given) const {
     const auto &global = config_.global;
     if (is(given, global.vrrp_notify_fifo.script)) return !config_.instances.empty();
     if (is(given, global.lvs_notify_fifo.script)) return !config_.virtual_servers.empty();
@@ -109,17 +110,17 @@ class HostCheck {
     const bool runs =
         facts.verdict == Verdict::fine || (facts.verdict == Verdict::unsafe && !config_.global.enable_script_security);
     if (runnable_scripts_ == 0) first_script_ = given.span;
-    runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && has_occasion(given);
+    runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && would_run(given);
     if (facts.verdict == Verdict::fine) return;
-    // Behind a command without quotes the first argument is a user.
+    // The first word after an unquoted command is read as a user name.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
     auto &finding = diagnostics_.add(
         finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
         fmt::format("script {} is {}: {}", given.argv.front(), runs ? "not safe" : "not used", facts.reason),
-        swallowed
-            ? fmt::format("`{}` is taken for a user: put the command and its arguments in quotes", given.run_as->user)
-            : std::string{advice(facts.verdict)});
-    // One user that is missing is one finding, however many scripts want it.
+        swallowed ? fmt::format("`{}` is read as a user name: put the command and its arguments in quotes",
+                                given.run_as->user)
+                  : std::string{advice(facts.verdict)});
+    // A missing user is reported once, however many scripts need it.
     if (facts.verdict == Verdict::unknown_user && !run_as) {
       finding.implied = finding.implied || unknown_user_;
       unknown_user_ = true;
@@ -130,9 +131,9 @@ class HostCheck {
   const Places &places_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
-  /// Scripts there are, which is when the incumbent speaks of security.
+  /// The number of scripts that would run. keepalived warns about script security only if there is one.
   unsigned runnable_scripts_ = 0;
-  /// It is said already that the user is missing as whom scripts run by default.
+  /// Whether the missing default script user has been reported.
   bool unknown_user_ = false;
   SourceSpan first_script_;
 };
@@ -145,7 +146,7 @@ class NetworkCheck {
   void run() {
     for (const auto &delay : config_.interface_delays) polled(delay.interface, delay.span);
     for (const auto &linkbeat : config_.linkbeat_interfaces) polled(linkbeat.interface, linkbeat.span);
-    // An instance's own interface first: without it nothing starts.
+    // Instances' own interfaces come first, because the daemon does not start without them.
     for (const auto &one : config_.instances)
       if (one.interface) use(one.name, *one.interface, places_.of(one.span, "interface"), Use::own);
     for (const auto &group : config_.garp_groups)
@@ -162,7 +163,7 @@ class NetworkCheck {
  private:
   enum class Use : std::uint8_t { own, other };
 
-  /// An interface that is not there, and where it is named first.
+  /// A missing interface and its first use.
   struct Missing {
     std::string_view owner;
     SourceSpan span;
@@ -184,19 +185,20 @@ class NetworkCheck {
   void report(const std::string &name, const Missing &missing) {
     const auto times = missing.uses > 1 ? fmt::format(" (named {} times)", missing.uses) : std::string{};
     const bool own = missing.use == Use::own;
-    // Missing ones may be on another host; these are not.
-    const auto behind = host_.interface_behind(name);
-    diagnostics_.add(behind.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
+    // A missing interface may exist on the host that the file is for, but an alias is always an error.
+    const auto primary = host_.interface_behind(name);
+    diagnostics_.add(primary.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
                      fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
-                                 own ? "the daemon will not start here" : "what needs it waits until there is"),
-                     advice(name, behind, own));
+                                 own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
+                     advice(name, primary, own));
   }
 
-  static std::string advice(const std::string &name, const std::string &behind, bool own) {
-    if (behind.empty()) return "name an existing one, or set dynamic_interfaces in global_defs";
-    if (name.find(':') == std::string::npos) return fmt::format("it is another name of {0}; write `{0}`", behind);
-    return own ? fmt::format("an alias is no interface; write `interface {}`", behind)
-               : fmt::format("an alias is no interface; did you mean `dev {} label {}`?", behind, name);
+  static std::string advice(const std::string &name, const std::string &primary, bool own) {
+    if (primary.empty()) return "name an existing one, or set dynamic_interfaces in global_defs";
+    if (name.find(':') == std::string::npos)
+      return fmt::format("it is an alternative name of {0}; write `{0}`", primary);
+    return own ? fmt::format("an alias is not an interface; write `interface {}`", primary)
+               : fmt::format("an alias is not an interface; did you mean `dev {} label {}`?", primary, name);
   }
 
   void optional(std::string_view owner, const std::optional<std::string> &name, SourceSpan span) {
@@ -267,7 +269,7 @@ class NetworkCheck {
     return "IP protocol";
   }
 
-  /// Numbers have limits, names are the host's. The DS field is always hexadecimal.
+  /// A number must be in range, and a name must be defined on the host. The DS field is always hexadecimal.
   bool exists(RoutingWord kind, std::string_view text) const {
     const bool bare = kind == RoutingWord::dsfield && !text.starts_with("0x");
     const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});

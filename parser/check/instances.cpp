@@ -1,4 +1,4 @@
-// Identity, timing and state of each vrrp_instance, and those that cannot be told apart on the wire.
+// Checks the identity, timing and state of each vrrp_instance, and finds duplicate VRIDs.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,14 +33,14 @@ class InstanceCheck {
     priority();
     strict();
     unicast();
-    announcements();
+    garp_repeats();
     addresses();
     peers();
     tracked_interfaces();
   }
 
  private:
-  /// At the value of `keyword`, if the instance has it.
+  /// Adds a finding at the value of `keyword`, or at the instance if it lacks that keyword.
   void add(FindingId id, std::string_view keyword, std::string message, std::string help = {}) {
     diagnostics_.add(id, places_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
                      std::move(help));
@@ -51,7 +51,7 @@ class InstanceCheck {
       missing(FindingId::no_virtual_router_id, "virtual_router_id", "the virtual router ID is not set",
               "add `virtual_router_id 1..255`");
     if (!instance_.interface && !instance_.unicast_src_ip)
-      missing(FindingId::no_interface, "interface", "no interface is named", "add `interface eth0` or the like");
+      missing(FindingId::no_interface, "interface", "no interface is named", "add a line such as `interface eth0`");
   }
 
   void loopback() {
@@ -72,7 +72,7 @@ class InstanceCheck {
       add(FindingId::version_conflict, "version", "in strict mode IPv6 needs VRRP version 3, which is used");
     else
       add(FindingId::old_version, "version", "VRRP version 2 is not defined for IPv6; only keepalived understands it",
-          "use `version 3` on all routers, at the same time");
+          "use `version 3` on all nodes, at the same time");
   }
 
   void interval() {
@@ -95,16 +95,16 @@ class InstanceCheck {
     const bool delayed = instance_.preempt_delay > base::Duration::zero();
     if (instance_.nopreempt && (master || owner))
       add(FindingId::preempt_with_master, "nopreempt", "nopreempt has no effect with `state MASTER` or priority 255",
-          "use `state BACKUP` and a priority below 255 on all routers");
+          "use `state BACKUP` and a priority below 255 on all nodes");
     if (delayed && (master || (owner && !instance_.state)))
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect in initial state MASTER",
-          "use `state BACKUP` on all routers");
+          "use `state BACKUP` on all nodes");
     else if (delayed && instance_.nopreempt)
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect with nopreempt",
           "remove one of the two");
     if (master && !owner && instance_.authentication && instance_.authentication->type == AuthType::ah)
       add(FindingId::ah_with_master, "authentication/auth_type",
-          "auth_type AH does not go with `state MASTER`; BACKUP is used");
+          "auth_type AH cannot be used with `state MASTER`; BACKUP is used");
   }
 
   void priority() {
@@ -141,39 +141,40 @@ class InstanceCheck {
       if (given) add(FindingId::strict_mode, keyword, fmt::format("in strict mode {}", what));
     };
     refuse(instance_.state && instance_.priority && owner != master, "state",
-           "the state is MASTER exactly for priority 255");
+           "`state MASTER` requires priority 255, and priority 255 requires `state MASTER`");
     refuse(instance_.authentication && instance_.authentication->type, "authentication",
            "there is no authentication; it is ignored");
     refuse(instance_.preempt_delay > base::Duration::zero(), "preempt_delay",
            "there is no preempt_delay; it is ignored");
-    refuse(repeats, "garp_lower_prio_repeat", "garp_lower_prio_delay and garp_lower_prio_repeat are 0");
-    refuse(adverts != 3, "down_timer_adverts", "down_timer_adverts is 3");
+    refuse(repeats, "garp_lower_prio_repeat", "garp_lower_prio_delay and garp_lower_prio_repeat must be 0");
+    refuse(adverts != 3, "down_timer_adverts", "down_timer_adverts must be 3");
     refuse(instance_.lower_prio_no_advert == false, "lower_prio_no_advert",
            "adverts of lower priority are never answered");
     refuse(instance_.higher_prio_send_advert == true, "higher_prio_send_advert",
            "adverts of higher priority are never answered");
     refuse(instance_.use_vmac && instance_.vmac_xmit_base, "vmac_xmit_base", "adverts come from the virtual MAC");
-    refuse(instance_.use_vmac && instance_.use_vmac->address, "use_vmac", "the virtual MAC is the standard's");
+    refuse(instance_.use_vmac && instance_.use_vmac->address, "use_vmac",
+           "the VMAC must have the standard MAC address");
     const auto *first = instance_.virtual_ipaddress.empty() ? nullptr : &instance_.virtual_ipaddress.front();
     if (first != nullptr && first->prefix.address.family() == base::Family::ipv6 &&
         !first->prefix.address.is_link_local())
       diagnostics_.add(FindingId::strict_mode, first->span,
-                       "in strict mode the first IPv6 virtual address is link-local");
+                       "in strict mode the first IPv6 virtual address must be link-local");
     const bool accepts = instance_.accept && deduced_version(config_, instance_) == VrrpVersion::v3;
     if (instance_.accept && !accepts && !owner)
       add(FindingId::strict_mode, "accept", "in strict mode `accept` has no effect in VRRP version 2");
     if (!accepts && !owner && first != nullptr) unreachable(*first);
   }
 
-  /// Of vrrp_strict that is one mistake, however many instances there are.
+  /// With the global vrrp_strict this is shown once, however many instances there are.
   void unreachable(const VirtualAddress &first) {
-    const bool told = config_.global.vrrp_strict && diagnostics_.seen(FindingId::strict_unreachable);
+    const bool reported = config_.global.vrrp_strict && diagnostics_.seen(FindingId::strict_unreachable);
     auto &finding =
         diagnostics_.add(FindingId::strict_unreachable, first.span,
                          fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses",
                                      instance_.name, first.prefix.address.to_string()),
-                         "remove vrrp_strict; or use `version 3` and `accept` on all routers");
-    finding.implied = finding.implied || told;
+                         "remove vrrp_strict; or use `version 3` and `accept` on all nodes");
+    finding.implied = finding.implied || reported;
   }
 
   void unicast() {
@@ -186,9 +187,9 @@ class InstanceCheck {
     if (instance_.unicast_src_ip && host_ != nullptr && !host_->has_address(*instance_.unicast_src_ip) &&
         !host_->may_use_foreign_addresses(instance_.unicast_src_ip->family()))
       add(FindingId::foreign_source, "unicast_src_ip",
-          fmt::format("{} is no address of this host; the instance is in fault until it is",
+          fmt::format("{} is not an address of this host; the instance stays in FAULT state until it is",
                       instance_.unicast_src_ip->to_string()),
-          "name an address of this router, not of its peer");
+          "name an address of this node, not of its peer");
     if (!instance_.unicast_peer.empty() && instance_.mcast_dst_ip)
       add(FindingId::ignored_setting, "mcast_dst_ip", "mcast_dst_ip has no effect with unicast peers");
   }
@@ -203,18 +204,18 @@ class InstanceCheck {
     for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))
         diagnostics_.add(FindingId::own_address_as_peer, peer.span,
-                         fmt::format("{} is this router's own address", peer.address.to_string()));
+                         fmt::format("{} is this node's own address", peer.address.to_string()));
       if (peer.min_ttl.value_or(0) > peer.max_ttl.value_or(255))
         diagnostics_.add(FindingId::doubtful_value, peer.span,
                          "min_ttl is above max_ttl, so all adverts of this peer are dropped");
     }
   }
 
-  void announcements() {
+  void garp_repeats() {
     if (instance_.garp_master_repeat == 0U || instance_.garp_master_refresh_repeat == 0U)
       add(FindingId::zero_repeat,
           instance_.garp_master_repeat == 0U ? "garp_master_repeat" : "garp_master_refresh_repeat",
-          "garp_master_repeat and garp_master_refresh_repeat are at least 1");
+          "garp_master_repeat and garp_master_refresh_repeat must be at least 1");
   }
 
   void addresses() {
@@ -223,7 +224,7 @@ class InstanceCheck {
       const bool other = address && address->family() != family;
       if (other)
         add(FindingId::address_family, keyword,
-            fmt::format("{} is of another family than the virtual addresses and is left out", keyword));
+            fmt::format("{} has a different address family from the virtual addresses and is ignored", keyword));
       return address && !other;
     };
     fits(instance_.unicast_src_ip, "unicast_src_ip");
@@ -233,7 +234,7 @@ class InstanceCheck {
           fmt::format("mcast_dst_ip is not a {}multicast address and is ignored",
                       family == base::Family::ipv6 ? "link-local " : ""));
     if (instance_.native_ipv6 && family == base::Family::ipv4)
-      add(FindingId::address_family, "native_ipv6", "native_ipv6 does not go with IPv4 addresses");
+      add(FindingId::address_family, "native_ipv6", "native_ipv6 cannot be used with IPv4 addresses");
   }
 
   void tracked_interfaces() {
@@ -242,7 +243,7 @@ class InstanceCheck {
         diagnostics_.add(
             FindingId::own_interface_tracked, track.span,
             fmt::format("({}) {} is the instance's own interface and tracked anyway", instance_.name, track.name),
-            "remove it: an instance always follows its own interface");
+            "remove it: an instance always tracks its own interface");
   }
 
   const Config &config_;
@@ -252,8 +253,7 @@ class InstanceCheck {
   Diagnostics &diagnostics_;
 };
 
-/// Where adverts are heard. Unicast adverts come from each of an instance's
-/// peers, multicast ones by its group.
+/// Identifies the adverts that an instance receives: by each peer for unicast, and by the group for multicast.
 using WireKey = std::tuple<std::string_view, base::Vrid, base::Family, bool, std::optional<base::IpAddress>>;
 
 class VridCheck {
@@ -263,10 +263,10 @@ class VridCheck {
   void run(const VrrpInstance &instance) {
     const bool unicast = !instance.unicast_peer.empty();
     const VrrpInstance *other = nullptr;
-    const auto look = [&](const std::optional<base::IpAddress> &heard_by) {
-      const WireKey key{*instance.interface, *instance.virtual_router_id, deduced_family(instance), unicast, heard_by};
+    const auto check_source = [&](const std::optional<base::IpAddress> &source) {
+      const WireKey key{*instance.interface, *instance.virtual_router_id, deduced_family(instance), unicast, source};
       auto &earlier = users_[key];
-      // The first of the instances met, whichever peer it shares; a peer may be named twice.
+      // Report the earliest conflicting instance, whichever peer it shares. An instance may list a peer twice.
       const auto rival = std::ranges::find_if(earlier, [&](const VrrpInstance *one) {
         return one != &instance && !(unicast && have_different_sources(*one, instance));
       });
@@ -275,9 +275,9 @@ class VridCheck {
       else if (!other || *rival < other)
         other = *rival;
     };
-    if (!unicast) look(instance.mcast_dst_ip.value_or(global_group(global_, deduced_family(instance))));
-    for (const auto &peer : instance.unicast_peer) look(peer.address);
-    if (other) complain(instance, *other);
+    if (!unicast) check_source(instance.mcast_dst_ip.value_or(global_group(global_, deduced_family(instance))));
+    for (const auto &peer : instance.unicast_peer) check_source(peer.address);
+    if (other) report_duplicate(instance, *other);
   }
 
  private:
@@ -285,7 +285,7 @@ class VridCheck {
     return one.unicast_src_ip && other.unicast_src_ip && one.unicast_src_ip != other.unicast_src_ip;
   }
 
-  void complain(const VrrpInstance &instance, const VrrpInstance &other) {
+  void report_duplicate(const VrrpInstance &instance, const VrrpInstance &other) {
     auto &finding = diagnostics_.add(FindingId::duplicate_vrid, instance.span,
                                      fmt::format("({}) virtual_router_id {} is already used on {} by {}", instance.name,
                                                  instance.virtual_router_id->value(), *instance.interface, other.name),

@@ -1,4 +1,4 @@
-// The interfaces of instances: VMAC and ipvlan interfaces, VRFs, and interfaces of the wrong kind.
+// Checks the interfaces of instances: VMACs, ipvlans, VRFs, and interfaces of the wrong kind.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,7 +35,8 @@ const std::string *link_name(const VrrpInstance &instance) {
   return instance.use_ipvlan && instance.use_ipvlan->name ? &*instance.use_ipvlan->name : nullptr;
 }
 
-/// Whether the address is of another interface or family than the instance, so that it cannot be on its VMAC.
+/// Whether the address has a different interface or family from the instance, so that it cannot be on the instance's
+/// VMAC.
 bool is_elsewhere(const VrrpInstance &instance, const VirtualAddress &address) {
   return (address.dev && address.dev != instance.interface) ||
          address.prefix.address.family() != deduced_family(instance);
@@ -48,10 +49,10 @@ void check_ipvlan(const LinkReporter &report) {
   const auto family = deduced_family(instance);
   if (address && address->address.family() != family)
     report.add(FindingId::ignored_setting, "use_ipvlan",
-               "the address of the ipvlan is of another family than the instance and is ignored");
+               "the address of the ipvlan has a different address family from the instance and is ignored");
   if (!address && family == base::Family::ipv4)
     report.add(FindingId::ipvlan_without_source, "use_ipvlan", "an IPv4 ipvlan needs an address of its own",
-               "add one behind `use_ipvlan`");
+               "add one after `use_ipvlan`");
   if (!instance.unicast_peer.empty() || instance.unicast_fault_no_peer)
     report.add(FindingId::tolerated, "use_ipvlan", "keepalived complains about unicast adverts on an ipvlan");
 }
@@ -61,7 +62,7 @@ void check_vmac(const LinkReporter &report) {
   const bool unicast = !instance.unicast_peer.empty() || instance.unicast_fault_no_peer;
   if (unicast && instance.use_vmac && !instance.vmac_xmit_base)
     report.add(FindingId::vmac_without_xmit_base, "use_vmac",
-               "unicast adverts with a VMAC need vmac_xmit_base, which is set");
+               "unicast adverts with a VMAC need vmac_xmit_base, which is enabled automatically");
   if (instance.vmac_xmit_base && !instance.use_vmac)
     report.add(FindingId::ignored_setting, "vmac_xmit_base", "vmac_xmit_base has no effect without use_vmac");
   if (instance.promote_secondaries && (instance.use_vmac || instance.use_ipvlan))
@@ -77,7 +78,7 @@ void check_base(const LinkReporter &report) {
   const auto &instance = report.instance;
   if (instance.vrf && instance.interface)
     report.add(FindingId::ignored_setting, "vrf", "vrf is for instances without an interface");
-  if (instance.vrf == "lo") report.add(FindingId::unsuitable_interface, "vrf", "the loopback interface is no VRF");
+  if (instance.vrf == "lo") report.add(FindingId::unsuitable_interface, "vrf", "the loopback interface is not a VRF");
   if (instance.interface || !instance.unicast_src_ip) return;
   if (instance.use_vmac || instance.use_ipvlan)
     report.add(FindingId::ignored_setting, link_keyword(instance), "a VMAC or ipvlan needs an `interface`");
@@ -97,7 +98,7 @@ class SharedVmacs {
       for (const auto &member : group.group) groups_.emplace(member.name, &group);
   }
 
-  void look(const LinkReporter &report) {
+  void check(const LinkReporter &report) {
     const auto &instance = report.instance;
     if (!instance.interface || !instance.virtual_router_id) return;
     if (instance.use_vmac) claim(report, *instance.interface, deduced_family(instance));
@@ -124,14 +125,14 @@ class SharedVmacs {
 void check_route_vrf(const Route &route, const HostFacts &host, Diagnostics &diagnostics) {
   const auto link = route.vrf ? host.link(*route.vrf) : std::nullopt;
   if (link && !link->is_vrf)
-    diagnostics.add(FindingId::unsuitable_interface, route.span, fmt::format("{} is no VRF", *route.vrf));
+    diagnostics.add(FindingId::unsuitable_interface, route.span, fmt::format("{} is not a VRF", *route.vrf));
 }
 
 void check_instance_link(const LinkReporter &report, const HostFacts &host) {
   const auto &instance = report.instance;
   if (const auto *name = link_name(instance); name && host.interface_exists(*name) && !host.is_virtual_link(*name))
     report.add(FindingId::ignored_setting, link_keyword(instance),
-               fmt::format("{} is there already and is no VMAC or ipvlan; another name is used", *name),
+               fmt::format("{} already exists and is not a VMAC or ipvlan; another name is used", *name),
                "choose a name that no interface has");
   const auto link = instance.interface && instance.interface != "lo" ? host.link(*instance.interface) : std::nullopt;
   if (!link) return;
@@ -139,8 +140,8 @@ void check_instance_link(const LinkReporter &report, const HostFacts &host) {
     report.add(FindingId::unsuitable_interface, link_keyword(instance),
                fmt::format("a VMAC or ipvlan needs an Ethernet interface, which {} is not", *instance.interface));
   if (!link->has_multicast && instance.unicast_peer.empty())
-    report.add(FindingId::unsuitable_interface, "interface", fmt::format("{} has no multicast", *instance.interface),
-               "add a `unicast_peer` block");
+    report.add(FindingId::unsuitable_interface, "interface",
+               fmt::format("{} does not support multicast", *instance.interface), "add a `unicast_peer` block");
 }
 
 }  // namespace
@@ -153,12 +154,12 @@ void check_links(const Config &config, const Places &places, Diagnostics &diagno
     check_ipvlan(report);
     check_vmac(report);
     check_base(report);
-    shared.look(report);
+    shared.check(report);
     const auto *name = link_name(instance);
     if (name == nullptr) continue;
     if (const auto [first, is_new] = named_by.emplace(*name, instance.name); !is_new)
       report.add(FindingId::duplicate, link_keyword(instance),
-                 fmt::format("{} has an interface of that name: this one gets another", first->second));
+                 fmt::format("{} already uses this interface name; another name is used", first->second));
   }
 }
 

@@ -1,4 +1,4 @@
-// The files and directories that a configuration names on this host, and the owners of FIFOs.
+// Checks the files, directories and FIFO owners that a configuration names on this host.
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -21,7 +21,7 @@ class PathCheck {
       no_directory(FindingId::ignored_value, setting("tmp_config_directory"), *temporary);
     const auto &saved = global_.files.config_save_dir;
     if (!saved) return;
-    // The daemon makes the last component itself.
+    // The daemon creates the last component itself.
     if (is_no_directory(parent_of(*saved)))
       no_directory(FindingId::bad_value, setting("config_save_dir"), parent_of(*saved));
     else if (is_no_directory(*saved) && host_.path_kind(*saved) != PathKind::missing)
@@ -35,7 +35,7 @@ class PathCheck {
       no_directory(FindingId::ignored_value, places_.of(file.span, "file"), parent_of(*file.file));
     else if (file.init_file && file.init_file->overwrite && (kind == PathKind::directory || kind == PathKind::other))
       diagnostics_.add(FindingId::unusable_path, places_.of(file.span, "file"),
-                       fmt::format("{} is no regular file, so init_file cannot write it", *file.file));
+                       fmt::format("{} is not a regular file, so init_file cannot write it", *file.file));
   }
 
   /// A FIFO without an owner of its own belongs to the user that scripts run as.
@@ -47,7 +47,7 @@ class PathCheck {
     if (fifo.owner || global_.script_user || !global_.enable_script_security) return;
     if (setting("enable_script_security").line < setting(keyword).line && !host_.user_exists("keepalived_script"))
       diagnostics_.add(FindingId::unknown_user, setting(keyword), "there is no user keepalived_script to own this FIFO",
-                       "name its owner behind the path, or set script_user");
+                       "name its owner after the path, or set script_user");
   }
 
  private:
@@ -65,7 +65,7 @@ class PathCheck {
   }
 
   void no_directory(FindingId id, SourceSpan span, const std::string &path) {
-    diagnostics_.add(id, span, fmt::format("there is no directory {}", path), "make it, or name another one");
+    diagnostics_.add(id, span, fmt::format("there is no directory {}", path), "create it, or name another one");
   }
 
   const GlobalDefs &global_;

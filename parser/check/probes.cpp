@@ -1,4 +1,4 @@
-// The health checks of real servers: what they lack, and what they refer to.
+// Checks the health checks of real servers for missing settings and undefined references.
 #include <fmt/format.h>
 
 #include <map>
@@ -32,16 +32,16 @@ class ProbeCheck {
       for (const auto &host : check.hosts) connection(host, real, check.span);
     }
     for (const auto &check : real.misc_check)
-      if (!check.misc_path) incomplete(check.span, "MISC_CHECK has no misc_path and is left out");
+      if (!check.misc_path) incomplete(check.span, "MISC_CHECK has no misc_path and is ignored");
     for (const auto &check : real.file_check)
       if (!check.track_file)
-        incomplete(check.span, "FILE_CHECK has no track_file and is left out");
+        incomplete(check.span, "FILE_CHECK has no track_file and is ignored");
       else
         look_up(files_, *check.track_file, "track_file", check.span);
     sessions(real);
     for (const auto &check : real.udp_check)
       if (check.min_reply_length.value_or(0) > check.max_reply_length.value_or(255))
-        incomplete(check.span, "UDP_CHECK wants longer answers than it allows");
+        incomplete(check.span, "UDP_CHECK has a min_reply_length above its max_reply_length");
     for (const auto *checks : {&real.http_get, &real.ssl_get})
       for (const auto &check : *checks) urls(check);
   }
@@ -51,15 +51,14 @@ class ProbeCheck {
     diagnostics_.add(FindingId::incomplete_check, span, std::move(message));
   }
 
-  /// What a check connects from and to.
+  /// Checks the source and destination address of a health check.
   void connection(const Connection &connection, const RealServer &real, SourceSpan span) {
     const auto target = connection.connect_ip.value_or(real.service.address);
     if (target.is_link_local() && !connection.bind_if)
-      diagnostics_.add(FindingId::service_conflict, span, "a link-local address is reached by one interface only",
+      diagnostics_.add(FindingId::service_conflict, span, "a link-local address needs an interface",
                        "name it with `bind_if`");
     if (connection.bindto && connection.bindto->family() != target.family())
-      diagnostics_.add(FindingId::address_family, span,
-                       "bindto is of another family than the address that is connected to");
+      diagnostics_.add(FindingId::address_family, span, "bindto has a different address family from the destination");
   }
 
   template <class Checks>
@@ -71,7 +70,7 @@ class ProbeCheck {
     std::set<std::string_view> seen;
     for (const auto &check : real.bfd_check) {
       if (!check.name) {
-        incomplete(check.span, "BFD_CHECK has no name and is left out");
+        incomplete(check.span, "BFD_CHECK has no name and is ignored");
         continue;
       }
       const auto *session = look_up(sessions_, *check.name, "bfd_instance", check.span);
@@ -80,11 +79,11 @@ class ProbeCheck {
                          fmt::format("bfd_instance {} is for VRRP only", *check.name), "add `checker` to it");
       if (!seen.insert(*check.name).second)
         diagnostics_.add(FindingId::duplicate, check.span,
-                         fmt::format("this real server follows bfd_instance {} already", *check.name));
+                         fmt::format("this real server already tracks bfd_instance {}", *check.name));
     }
   }
 
-  /// Reports an object that is missing, and then returns null, or that is defined only below.
+  /// Reports an object that is undefined or defined later. Returns null if it is undefined.
   template <class Object>
   const Object *look_up(const std::map<std::string_view, const Object *> &objects, const std::string &name,
                         std::string_view kind, SourceSpan span) {
@@ -98,15 +97,15 @@ class ProbeCheck {
     }
     if (found->second->span.line > span.line)
       diagnostics_.add(FindingId::tolerated, span,
-                       fmt::format("keepalived ignores this check, because {} `{}` is defined only below", kind, name),
+                       fmt::format("keepalived ignores this check, because {} `{}` is defined later", kind, name),
                        "move the definition up");
     return found->second;
   }
 
   void urls(const HttpCheck &check) {
-    if (check.url.empty()) incomplete(check.span, "a check without a url is left out");
+    if (check.url.empty()) incomplete(check.span, "a check without a url is ignored");
     for (const auto &url : check.url)
-      if (!url.path) incomplete(url.span, "a url without a path is left out");
+      if (!url.path) incomplete(url.span, "a url without a path is ignored");
   }
 
   std::map<std::string_view, const TrackFile *> files_;

@@ -1,4 +1,4 @@
-// Routes, rules and announcement groups.
+// Checks routes, rules, track groups and GARP groups.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// What is tracked is marked with keepalived's own protocol.
+/// Tracked routes and rules always get keepalived's own protocol number.
 template <class Line>
 void check_protocol(const Line &line, Diagnostics &diagnostics) {
   constexpr unsigned own_protocol = 18;
@@ -29,13 +29,13 @@ bool is_router_preference(std::string_view text) {
 
 void check_route(const Route &route, Diagnostics &diagnostics) {
   if (const auto fault = fault_of(route)) {
-    diagnostics.add(fault->id, route.span, fmt::format("{}; the route is left out", fault->message));
+    diagnostics.add(fault->id, route.span, fmt::format("{}; the route is ignored", fault->message));
     return;
   }
   if (const auto usable = usable_nexthops(route); usable < route.nexthop.size())
     diagnostics.add(
         FindingId::address_family, route.span,
-        fmt::format("next hop {} does not fit the route's address family; it and those after it are left out",
+        fmt::format("next hop {} does not fit the route's address family; it and those after it are ignored",
                     usable + 1));
   if (route.pref && !is_router_preference(*route.pref))
     diagnostics.add(FindingId::unknown_name, route.span, fmt::format("there is no router preference `{}`", *route.pref),
@@ -49,7 +49,7 @@ void check_route(const Route &route, Diagnostics &diagnostics) {
 
 void check_rule(const Rule &rule, Diagnostics &diagnostics) {
   if (const auto fault = fault_of(rule)) {
-    diagnostics.add(fault->id, rule.span, fmt::format("{}; the rule is left out", fault->message));
+    diagnostics.add(fault->id, rule.span, fmt::format("{}; the rule is ignored", fault->message));
     return;
   }
   check_protocol(rule, diagnostics);
@@ -57,14 +57,14 @@ void check_rule(const Rule &rule, Diagnostics &diagnostics) {
     diagnostics.add(FindingId::tolerated, rule.span, "keepalived ignores the track_group of a rule without `iif`");
   if (rule.goto_preference && rule.preference && *rule.goto_preference <= *rule.preference)
     diagnostics.add(FindingId::rule_conflict, rule.span,
-                    fmt::format("goto {} must lead to a preference beyond the rule's own, {}", *rule.goto_preference,
-                                *rule.preference));
+                    fmt::format("goto {} must lead to a preference greater than the rule's own, {}",
+                                *rule.goto_preference, *rule.preference));
   if (!rule.preference)
     diagnostics.add(FindingId::rule_without_preference, rule.span,
                     "a rule without a preference gets one that counts down from 16384", "add `preference NUMBER`");
 }
 
-/// What follows a track_group names one that there is.
+/// Reports a track_group that is not defined.
 template <class Object>
 void check_track_group(const std::set<std::string_view> &groups, const Object &object, Diagnostics &diagnostics) {
   if (!object.track_group || groups.contains(*object.track_group)) return;

@@ -1,4 +1,4 @@
-// Virtual servers and their real servers.
+// Checks virtual servers and their real servers.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,19 +22,19 @@ std::string name_of(const Service &service) {
                       : fmt::format("[{}]", service.address.to_string());
 }
 
-/// What virtual servers may name.
-struct Watched {
+/// The objects that virtual servers can refer to.
+struct ServiceReferences {
   std::map<std::string_view, const VirtualServerGroup *> groups;
 };
 
 class ServiceCheck {
  public:
   /// `end`: the line at which the next virtual server begins.
-  ServiceCheck(const VirtualServer &server, std::uint32_t end, const Watched &watched, const Places &places,
-               Diagnostics &diagnostics)
+  ServiceCheck(const VirtualServer &server, std::uint32_t end, const ServiceReferences &references,
+               const Places &places, Diagnostics &diagnostics)
       : server_{server},
         end_{end},
-        watched_{watched},
+        references_{references},
         places_{places},
         by_address_{server.service.kind == Service::Kind::address},
         by_mark_{server.service.kind == Service::Kind::fwmark},
@@ -42,7 +42,7 @@ class ServiceCheck {
 
   void run() {
     group();
-    if (server_.real_server.empty()) return add(FindingId::no_real_servers, "has no real servers and is left out");
+    if (server_.real_server.empty()) return add(FindingId::no_real_servers, "has no real servers and is ignored");
     settings();
     flags();
     method(server_.lb_kind, server_.span, "lb_kind");
@@ -67,16 +67,16 @@ class ServiceCheck {
     diagnostics_.add(id, span, fmt::format("virtual_server {}: {}", name_of(server_.service), message),
                      std::move(help));
   }
-  /// A default is used, unless it is said already what is wrong with the value that is there.
+  /// Reports that a default is used. The finding is hidden if a wrong value for the keyword is already reported.
   void lacks(std::string_view keyword, std::string_view message, std::string help = {}) {
     at(FindingId::service_incomplete, server_.span, message, std::move(help)).implied =
         diagnostics_.explained(keyword, server_.span.line, end_);
   }
 
   void group() {
-    if (server_.service.kind != Service::Kind::group || watched_.groups.contains(server_.service.group)) return;
+    if (server_.service.kind != Service::Kind::group || references_.groups.contains(server_.service.group)) return;
     std::vector<std::string_view> names;
-    for (const auto &[name, unused] : watched_.groups) names.push_back(name);
+    for (const auto &[name, unused] : references_.groups) names.push_back(name);
     const auto likely = did_you_mean(server_.service.group, names);
     add(FindingId::unknown_group, "does not exist: there is no virtual_server_group of that name",
         likely.empty() ? "add a `virtual_server_group` block" : likely);
@@ -95,28 +95,29 @@ class ServiceCheck {
              by_mark_ ? "is a firewall mark, so its protocol is ignored"
                       : "has firewall marks only: its protocol is ignored");
     if (has_all_ports() && !server_.persistence_timeout)
-      add(FindingId::service_conflict, "has no port, which needs persistence; it is set");
+      add(FindingId::service_conflict, "has no port, which needs persistence; persistence is enabled");
   }
 
-  /// By itself or in its group; of a group that is not there, addresses are assumed.
+  /// Whether the service or its group has an entry of this kind. An undefined group is assumed to have addresses.
   bool has(Service::Kind kind) const {
     if (server_.service.kind != Service::Kind::group) return server_.service.kind == kind;
-    const auto group = watched_.groups.find(server_.service.group);
-    if (group == watched_.groups.end()) return kind == Service::Kind::address;
+    const auto group = references_.groups.find(server_.service.group);
+    if (group == references_.groups.end()) return kind == Service::Kind::address;
     return std::ranges::any_of(group->second->entries, [kind](const auto &entry) { return entry.kind == kind; });
   }
   bool has_addresses() const { return has(Service::Kind::address); }
 
   bool has_all_ports() const {
     if (by_address_) return server_.service.port.value_or(0) == 0;
-    const auto group = watched_.groups.find(server_.service.group);
-    return group != watched_.groups.end() && std::ranges::any_of(group->second->entries, [](const GroupEntry &entry) {
+    const auto group = references_.groups.find(server_.service.group);
+    return group != references_.groups.end() &&
+           std::ranges::any_of(group->second->entries, [](const GroupEntry &entry) {
              return entry.kind == Service::Kind::address && entry.port.value_or(0) == 0;
            });
   }
 
-  static bool forwards_as_is(const std::optional<ForwardingMethod> &own, const std::optional<ForwardingMethod> &usual) {
-    const auto &method = own ? own : usual;
+  static bool keeps_port(const std::optional<ForwardingMethod> &own, const std::optional<ForwardingMethod> &inherited) {
+    const auto &method = own ? own : inherited;
     return method && method->kind != ForwardingMethod::Kind::nat;
   }
 
@@ -133,13 +134,13 @@ class ServiceCheck {
     };
     if (sorry && std::ranges::any_of(server_.real_server, is_other))
       add_at(FindingId::service_conflict, "sorry_server",
-             "has a real server as its sorry_server; whether a failure inhibits is taken from that",
-             "give it `sorry_server_inhibit` exactly if that has `inhibit_on_failure`");
+             "has a real server as its sorry_server; that server's inhibit_on_failure applies to both",
+             "set `sorry_server_inhibit` if and only if the real server has `inhibit_on_failure`");
     const auto port = sorry ? sorry->port.value_or(0) : std::uint16_t{0};
-    if (port == 0 || !forwards_as_is(server_.sorry_server_lvs_method, server_.lb_kind)) return;
+    if (port == 0 || !keeps_port(server_.sorry_server_lvs_method, server_.lb_kind)) return;
     if (is_other_port(port))
       add_at(FindingId::service_conflict, "sorry_server",
-             "has a sorry_server of another port, which only NAT allows; the port is ignored");
+             "has a sorry_server on a different port, which only NAT allows; the port is ignored");
   }
 
   void flags() {
@@ -150,9 +151,9 @@ class ServiceCheck {
       add_at(FindingId::service_conflict, "ha_suspend",
              "has ha_suspend, which needs addresses; with a firewall mark it has no effect", "remove it, or the mark");
     if (flags.hashed && server_.lb_algo != Scheduler::sh && server_.lb_algo != Scheduler::mh)
-      add(FindingId::service_conflict, "has the flag hashed of a scheduler it does not use");
+      add(FindingId::service_conflict, "has the flag hashed, which needs the scheduler sh or mh");
     if (by_address_ && server_.ip_family && *server_.ip_family != server_.service.address.family())
-      add(FindingId::service_conflict, "has an ip_family other than its address's");
+      add(FindingId::service_conflict, "has an ip_family that does not match its address");
   }
 
   void method(const std::optional<ForwardingMethod> &method, const SourceSpan &block, std::string_view keyword) {
@@ -165,7 +166,7 @@ class ServiceCheck {
         fmt::format("{}; the tunnel options are ignored", fault));
   }
 
-  /// Settings of the sorry server belong below it.
+  /// The settings of a sorry server must come after it.
   void follows_sorry_server(bool given, std::string_view keyword) {
     if (!given) return;
     const auto span = places_.of(server_.span, keyword);
@@ -175,13 +176,13 @@ class ServiceCheck {
       add(FindingId::tolerated, span, fmt::format("keepalived ignores {} above sorry_server", keyword), "move it down");
   }
 
-  /// Whether this server was there before.
+  /// Records the real server, and returns whether it is a duplicate.
   bool repeated(const RealServer &real) {
     return !seen_.emplace(real.service.address, real.service.port.value_or(0)).second;
   }
 
-  /// Only a tunnel leads to a server of another family. A service without an address has the family of
-  /// ip_family, or else that of its first server.
+  /// Only a tunnel can reach a real server of another family. A service without an address has the family of ip_family,
+  /// or else that of its first real server.
   bool fits(const Service &service, const std::optional<ForwardingMethod> &own) {
     const auto &method = own ? own : server_.lb_kind;
     if (method && method->kind == ForwardingMethod::Kind::tun) return true;
@@ -194,7 +195,7 @@ class ServiceCheck {
     const auto wanted = static_cast<std::int64_t>(server_.quorum.value_or(1));
     if (wanted > total)
       add(FindingId::quorum_unreachable,
-          fmt::format("wants a quorum of {}, but its servers weigh {} together", wanted, total),
+          fmt::format("needs a quorum of {}, but the total weight of its real servers is {}", wanted, total),
           fmt::format("lower `quorum` to {} at most, or raise the weights", total));
     const auto used = std::min(wanted, total);
     if (server_.hysteresis && *server_.hysteresis >= used)
@@ -202,48 +203,49 @@ class ServiceCheck {
           fmt::format("has a hysteresis of {}, which must be less than the quorum of {}", *server_.hysteresis, used));
   }
 
-  /// Its weight; 0 for one that is left out.
+  /// Checks a real server and returns its weight, or 0 if it is ignored.
   std::int64_t real_server(const RealServer &real) {
     method(real.lvs_method, real.span, "lvs_method");
     const bool fitting = fits(real.service, real.lvs_method);
     if (!fitting && !by_address_)
       add(FindingId::service_conflict, real.span,
-          "keepalived leaves out a real server of another address family than the service's",
+          "keepalived ignores a real server whose address family differs from the service's",
           "give each family a virtual_server of its own");
     if (!fitting && by_address_) {
-      add(FindingId::address_family, real.span, "a real server of another address family is left out");
+      add(FindingId::address_family, real.span, "a real server of another address family is ignored");
       return 0;
     }
     if (repeated(real)) {
-      add(FindingId::duplicate_real_server, real.span, "this real server is there twice; the second one is left out");
+      add(FindingId::duplicate_real_server, real.span, "this real server is listed twice; the second one is ignored");
       return 0;
     }
     port(real);
     return real.weight.value_or(server_.weight.value_or(1));
   }
 
-  /// Whether the service has no address with that port; a mark has no ports at all.
+  /// Whether any entry of the service has a different port. A firewall mark has no port and always differs.
   bool is_other_port(std::uint16_t port) const {
     if (by_address_) return port != server_.service.port.value_or(0);
-    const auto group = watched_.groups.find(server_.service.group);
-    return by_mark_ ||
-           (group != watched_.groups.end() && std::ranges::any_of(group->second->entries, [=](const GroupEntry &entry) {
-              return entry.kind == Service::Kind::fwmark || entry.port.value_or(0) != port;
-            }));
+    const auto group = references_.groups.find(server_.service.group);
+    return by_mark_ || (group != references_.groups.end() &&
+                        std::ranges::any_of(group->second->entries, [=](const GroupEntry &entry) {
+                          return entry.kind == Service::Kind::fwmark || entry.port.value_or(0) != port;
+                        }));
   }
 
   void port(const RealServer &real) {
     const auto port = real.service.port.value_or(0);
-    if (port != 0 && forwards_as_is(real.lvs_method, server_.lb_kind) && is_other_port(port))
+    if (port != 0 && keeps_port(real.lvs_method, server_.lb_kind) && is_other_port(port))
       add(FindingId::service_conflict, real.span, "only NAT can change the port; the virtual server's is used");
     if (real.uthreshold.value_or(0) != 0 && real.lthreshold.value_or(0) > *real.uthreshold)
       add(FindingId::thresholds, places_.of(real.span, "lthreshold"),
-          "lthreshold is above uthreshold, so the kernel refuses this server", "let uthreshold be the larger one");
+          "lthreshold is above uthreshold, so the kernel refuses this server",
+          "make uthreshold greater than lthreshold");
   }
 
   const VirtualServer &server_;
   std::uint32_t end_;
-  const Watched &watched_;
+  const ServiceReferences &references_;
   const Places &places_;
   bool by_address_;
   bool by_mark_;
@@ -252,7 +254,7 @@ class ServiceCheck {
   Diagnostics &diagnostics_;
 };
 
-/// What the kernel tells services apart by.
+/// Returns the key that identifies a service in IPVS.
 std::string key_of(const VirtualServer &server) {
   const auto protocol = static_cast<int>(server.protocol.value_or(Protocol::udp));
   return server.service.kind == Service::Kind::address ? fmt::format("{} {}", name_of(server.service), protocol)
@@ -262,7 +264,7 @@ std::string key_of(const VirtualServer &server) {
 void check_service_group(const VirtualServerGroup &group, Diagnostics &diagnostics) {
   if (group.entries.empty())
     diagnostics.add(FindingId::empty_group, group.span,
-                    fmt::format("virtual_server_group {} has no entries and is left out", group.name));
+                    fmt::format("virtual_server_group {} has no entries and is ignored", group.name));
   std::set<std::optional<base::Family>> families;
   for (const auto &entry : group.entries)
     families.insert(entry.kind == Service::Kind::fwmark ? entry.family : entry.first.family());
@@ -271,7 +273,7 @@ void check_service_group(const VirtualServerGroup &group, Diagnostics &diagnosti
         FindingId::service_conflict, group.span,
         fmt::format("virtual_server_group {} has IPv4 and IPv6 entries, so the family of a mark is not known",
                     group.name),
-        "add `inet` or `inet6` to each fwmark: keepalived leaves this group out");
+        "add `inet` or `inet6` to each fwmark: keepalived ignores this group");
 }
 
 void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
@@ -279,10 +281,11 @@ void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
   for (const auto &server : config.virtual_servers) {
     const auto [entry, added] = first.try_emplace(key_of(server), &server);
     if (added) continue;
-    auto &finding = diagnostics.add(
-        FindingId::repeated_service, server.span,
-        fmt::format("virtual_server {} is there already; the first one's settings count", name_of(server.service)),
-        "put all real servers into one block");
+    auto &finding =
+        diagnostics.add(FindingId::repeated_service, server.span,
+                        fmt::format("virtual_server {} is already defined; the settings of the first one are used",
+                                    name_of(server.service)),
+                        "put all real servers into one block");
     finding.related.push_back({entry->second->span, "the first one is here"});
   }
 }
@@ -290,12 +293,12 @@ void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
 }  // namespace
 
 void check_services(const Config &config, const Places &places, Diagnostics &diagnostics) {
-  Watched watched;
-  for (const auto &group : config.virtual_server_groups) watched.groups.emplace(group.name, &group);
+  ServiceReferences references;
+  for (const auto &group : config.virtual_server_groups) references.groups.emplace(group.name, &group);
   const auto &servers = config.virtual_servers;
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const auto end = i + 1 < servers.size() ? servers[i + 1].span.line : UINT32_MAX;
-    ServiceCheck{servers[i], end, watched, places, diagnostics}.run();
+    ServiceCheck{servers[i], end, references, places, diagnostics}.run();
   }
   check_repeated_services(config, diagnostics);
   for (const auto &group : config.virtual_server_groups) check_service_group(group, diagnostics);

@@ -11,14 +11,15 @@ namespace sempervivum::parser {
 
 namespace {
 
-constexpr int heaviest = 253;
+constexpr int max_track_weight = 253;
 
 void ignore_weight(Tracked &tracked) {
   tracked.ignored = tracked.weight.value != 0;
   tracked.weight = {};
 }
 
-/// A file keeps counting, as a fault, unless its line gives a weight. An interface keeps its weight in a group.
+/// A file is still tracked, with weight 0, unless its track line gives a weight. An interface is dropped only for the
+/// address owner.
 bool is_dropped_for_its_weight(const Tracked &tracked, const VrrpInstance &instance) {
   if (tracked.kind == Tracked::Kind::file) return tracked.line->weight.has_value();
   return tracked.kind != Tracked::Kind::interface || is_owner(instance);
@@ -39,19 +40,19 @@ Weight weight_of(const Track &track, const Weights &defaults) {
 }
 
 int Tracked::loss() const {
-  return kind == Kind::file || weight.reverse ? 0 : std::min(std::abs(weight.value), heaviest);
+  return kind == Kind::file || weight.reverse ? 0 : std::min(std::abs(weight.value), max_track_weight);
 }
 
 int Tracked::bonus() const {
   const bool counts = kind != Kind::file && !weight.reverse && weight.value > 0;
-  return counts ? std::min(weight.value, heaviest) : 0;
+  return counts ? std::min(weight.value, max_track_weight) : 0;
 }
 
 std::string Tracked::failure() const {
   switch (kind) {
     case Kind::script: return fmt::format("{} fails", name());
-    case Kind::process: return fmt::format("{} does not run", name());
-    case Kind::file: return fmt::format("{} says so", name());
+    case Kind::process: return fmt::format("{} is not running", name());
+    case Kind::file: return fmt::format("{} reports a failure", name());
     case Kind::session:
     case Kind::interface: break;
   }

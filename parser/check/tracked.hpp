@@ -1,12 +1,12 @@
-/// What an instance tracks, its own lines and those of its sync group, and what each does to its priority.
+/// The objects that an instance and its sync group track, and the effect of each on the instance's priority.
 ///
-/// A weight above 0 is added while the tracked object is well, one below 0 while it is not; `reverse` turns
-/// the sign round. Weight 0 means that a failure is a fault, which gives the address up at once.
+/// A positive weight is added while the tracked object is up, and a negative one while it is down; `reverse` inverts
+/// the sign. With weight 0 a failure puts the instance into FAULT state, which releases the VIPs at once.
 ///
 ///     const TrackedObjects objects{config};
 ///     const PriorityRange range{instance, objects.of(instance)};
 ///     range.highest();                    // 202: priority 200 and weight 2
-///     range.without(range.tracked()[0]);  // 200: what is left when that one fails
+///     range.without(range.tracked()[0]);  // 200: the priority when that object fails
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,10 @@
 
 namespace sempervivum::parser {
 
-/// By the name of the tracked object.
+/// Keyed by the name of the tracked object.
 using Weights = std::map<std::string_view, Weight>;
 
-/// What the tracked objects weigh where a line of track_* does not say.
+/// The weights that apply when a track_* line gives none.
 struct DefaultWeights {
   Weights scripts;
   Weights processes;
@@ -38,23 +38,23 @@ struct Tracked {
   enum class Kind : std::uint8_t { script, process, file, session, interface };
   Kind kind = Kind::script;
   const Track *line = nullptr;
-  /// As it counts: 0 as well where priorities never change.
+  /// The effective weight, which is 0 where the priority never changes.
   Weight weight;
-  /// Whether it only counts as 0, for what is written has no effect.
+  /// Whether a configured weight was replaced by 0.
   bool ignored = false;
-  /// Whether the daemon does not track it at all, because it has a weight where none may count.
+  /// Whether the daemon does not track the object at all, because it has a weight where none is allowed.
   bool dropped = false;
 
   std::string_view name() const { return line->name; }
-  /// What its failure takes from the priority, 0 or more. Not known of a file, whose number counts.
+  /// Returns how much a failure lowers the priority. It is 0 for a file, whose effect depends on its content.
   int loss() const;
-  /// What it adds while it is well.
+  /// Returns how much the object raises the priority while it is up.
   int bonus() const;
   /// "chk_http fails", "eth1 is down"
   std::string failure() const;
 };
 
-/// Every kind of line, with the weights that its objects have by themselves.
+/// Visits each track_* line of an instance or sync group, with its own or its object's weight.
 template <class Tracker, class Visit>
 void for_each_track(const Tracker &tracker, const DefaultWeights &defaults, Visit visit) {
   static const Weights none;
@@ -73,7 +73,7 @@ class TrackedObjects {
  public:
   explicit TrackedObjects(const Config &config);
 
-  /// Without the instance's own interface, which is followed anyway.
+  /// Omits the instance's own interface, which is always tracked.
   std::vector<Tracked> of(const VrrpInstance &instance) const;
 
  private:
@@ -81,25 +81,25 @@ class TrackedObjects {
   std::map<std::string_view, const SyncGroup *> groups_;
 };
 
-/// Where a weight is written: on the line that tracks, or else at the object; that line if it is nowhere.
+/// Returns the location of a weight: on the track line, or else in the object's block. Falls back to the track line.
 SourceSpan place_of_weight(const Tracked &tracked, const Config &config, const Places &places);
 
-/// The priorities an instance may have, within 1..254; 255 never changes.
+/// The priorities that an instance can have, within 1..254. Priority 255 never changes.
 class PriorityRange {
  public:
   PriorityRange(const VrrpInstance &instance, std::vector<Tracked> tracked);
 
   const std::vector<Tracked> &tracked() const { return tracked_; }
   int base() const { return base_; }
-  /// While all that is tracked is well.
+  /// The priority while all tracked objects are up.
   int highest() const { return limited(sum()); }
-  /// The same without limits: what is above 254 has to be lost first.
+  /// The same before clamping. A failure must use up any excess above 254 before it lowers the priority.
   int sum() const { return base_ + bonus_; }
-  /// When one has failed.
+  /// The priority when one object has failed.
   int without(const Tracked &failed) const { return limited(sum() - failed.loss()); }
-  /// If one had no weight.
+  /// The priority if one object had no weight.
   int apart_from(const Tracked &one) const { return limited(sum() - one.bonus()); }
-  /// When all have failed.
+  /// The priority when all objects have failed.
   int lowest() const;
 
  private:

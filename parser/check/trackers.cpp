@@ -1,4 +1,4 @@
-// Scripts, files, processes, BFD sessions and what tracks them; groups and their members.
+// Checks tracked scripts, files, processes and BFD sessions, the references to them, and sync groups.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,23 +21,23 @@ void check_weight(const Weight &weight, SourceSpan span, Diagnostics &diagnostic
     diagnostics.add(
         FindingId::weight_range, span,
         fmt::format("weight {} becomes {}", weight.value, weight.value < 0 ? -largest_weight : largest_weight),
-        fmt::format("a weight is within -{0}..{0}", largest_weight));
+        fmt::format("a weight must be within -{0}..{0}", largest_weight));
 }
 
 void check_script(const Script &script, Diagnostics &diagnostics) {
   if (!script.script)
     diagnostics
         .add(FindingId::no_script_command, script.span,
-             fmt::format("vrrp_script {} has no `script` and is left out", script.name))
+             fmt::format("vrrp_script {} has no `script` and is ignored", script.name))
         .implied = diagnostics.explained("script", script.span.line);
   check_weight(script.weight, script.span, diagnostics);
   if (script.timeout && *script.timeout > script.interval)
     diagnostics.add(FindingId::interval_shorter_than_timeout, script.span,
                     fmt::format("vrrp_script {}: the timeout is longer than the interval", script.name),
-                    "runs are skipped while one is still going on");
+                    "runs are skipped while one is still in progress");
 }
 
-/// Among thousands of names, or for the thousandth finding, nobody looks for a likely one.
+/// Suggestions are skipped when there are too many names or findings, because the search would be slow.
 template <class Map>
 std::string suggestion(std::string_view word, const Map &known, const Diagnostics &diagnostics) {
   if (known.size() > most_candidates || diagnostics.crowded()) return {};
@@ -51,7 +51,7 @@ void check_repeated(std::string_view owner, const std::vector<Track> &tracks, Di
   for (const auto &track : tracks)
     if (!seen.insert(track.name).second)
       diagnostics.add(FindingId::duplicate, track.span,
-                      fmt::format("({}) `{}` is tracked already; the first line counts", owner, track.name),
+                      fmt::format("({}) `{}` is tracked already; the first line is used", owner, track.name),
                       "remove one of the two");
 }
 
@@ -62,7 +62,7 @@ class Names {
   Names(std::string_view kind, const Objects &objects, Usable usable) : kind_{kind} {
     for (const auto &object : objects) {
       if (usable(object)) known_.emplace(object.name, object.span);
-      if (!usable(object)) left_out_.insert(object.name);
+      if (!usable(object)) unusable_.insert(object.name);
     }
   }
 
@@ -83,7 +83,7 @@ class Names {
     diagnostics
         .add(FindingId::unknown_tracked_object, track.span,
              fmt::format("({}) there is no {} `{}`; it is not tracked", owner, kind_, track.name), std::move(help))
-        .implied = left_out_.contains(track.name);
+        .implied = unusable_.contains(track.name);
   }
 
   void later(const Track &track, SourceSpan definition, Diagnostics &diagnostics) const {
@@ -95,8 +95,8 @@ class Names {
 
   std::string_view kind_;
   std::map<std::string_view, SourceSpan> known_;
-  /// Defined, but not so that it can be used: reported.
-  std::set<std::string_view> left_out_;
+  /// Objects that are defined but unusable, which has already been reported.
+  std::set<std::string_view> unusable_;
 };
 
 struct AllNames {
@@ -125,7 +125,7 @@ struct AllNames {
   }
 };
 
-/// The scripts that instances and groups name, and those they seem to mean.
+/// Returns the scripts that instances and groups track, including the likely targets of misspelt names.
 std::set<std::string_view> used_scripts(const Config &config, const Diagnostics &diagnostics) {
   std::vector<std::string_view> scripts;
   for (const auto &script : config.scripts) scripts.push_back(script.name);
@@ -145,7 +145,7 @@ void check_unused(const Config &config, Diagnostics &diagnostics) {
   for (const auto &script : config.scripts)
     if (script.script && !used.contains(script.name))
       diagnostics.add(FindingId::unused_script, script.span,
-                      fmt::format("vrrp_script {} is tracked nowhere and does not run", script.name));
+                      fmt::format("vrrp_script {} is not tracked by anything and does not run", script.name));
 }
 
 using Instances = std::map<std::string_view, const VrrpInstance *>;
@@ -165,9 +165,9 @@ void check_members(const Instances &instances, const SyncGroup &group,
                       fmt::format("`{}` is already in vrrp_sync_group {}", member.name, home->second));
   }
   if (group.group.size() < 2)
-    diagnostics.add(
-        FindingId::sync_group_small, group.span,
-        fmt::format("vrrp_sync_group {} has {} members; two or more make sense", group.name, group.group.size()));
+    diagnostics.add(FindingId::sync_group_small, group.span,
+                    fmt::format("vrrp_sync_group {} has {} members; it needs two or more to be useful", group.name,
+                                group.group.size()));
 }
 
 /// Whether the group begins with owners in `state MASTER`, and the first other member has `state BACKUP`.
@@ -184,7 +184,7 @@ bool has_conflicting_states(const Instances &instances, const SyncGroup &group) 
   return false;
 }
 
-/// An owner is master at once and for good; the others have to be elected.
+/// An address owner becomes master at once and stays so, whereas the other members need an election.
 void check_owners(const Instances &instances, const SyncGroup &group, Diagnostics &diagnostics) {
   const auto owns = [&](const Named &member) {
     const auto found = instances.find(member.name);
@@ -192,18 +192,18 @@ void check_owners(const Instances &instances, const SyncGroup &group, Diagnostic
   };
   const auto owners = std::ranges::count_if(group.group, owns);
   if (has_conflicting_states(instances, group))
-    diagnostics.add(
-        FindingId::state_conflict, group.span,
-        fmt::format(
-            "vrrp_sync_group {} has members of priority 255 and others in `state BACKUP`: they do not move together",
-            group.name));
-  else if (owners != 0 && owners != std::ssize(group.group))
-    diagnostics.add(FindingId::sync_group_owner, group.span,
-                    fmt::format("vrrp_sync_group {} has members of priority 255 and others: they do not move together",
+    diagnostics.add(FindingId::state_conflict, group.span,
+                    fmt::format("vrrp_sync_group {} has members of priority 255 and others in `state BACKUP`: they do "
+                                "not fail over together",
                                 group.name));
+  else if (owners != 0 && owners != std::ssize(group.group))
+    diagnostics.add(
+        FindingId::sync_group_owner, group.span,
+        fmt::format("vrrp_sync_group {} has members of priority 255 and others: they do not fail over together",
+                    group.name));
 }
 
-/// Each of them is a fault of all members, so it is said twice.
+/// Reports interfaces that both the group and a member track. That is redundant, because a fault affects all members.
 void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Diagnostics &diagnostics) {
   for (const auto &member : group.group) {
     const auto found = instances.find(member.name);
@@ -213,7 +213,7 @@ void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Di
       diagnostics.add(
           FindingId::own_interface_tracked, own->span,
           fmt::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
-          "remove it: an instance always follows its own interface");
+          "remove it: an instance always tracks its own interface");
     for (const auto &track : found->second->track_interface)
       if (std::ranges::find(group.track_interface, track.name, &Track::name) != group.track_interface.end())
         diagnostics.add(FindingId::ignored_setting, track.span,
@@ -226,21 +226,21 @@ void check_files_and_processes(const Config &config, Diagnostics &diagnostics) {
   for (const auto &file : config.track_files)
     if (!file.file)
       diagnostics.add(FindingId::incomplete_tracker, file.span,
-                      fmt::format("track_file {} has no `file` and is left out", file.name));
+                      fmt::format("track_file {} has no `file` and is ignored", file.name));
     else if (file.init_file && std::abs(file.init_file->value) > 254)
-      diagnostics.add(
-          FindingId::doubtful_value, file.span,
-          fmt::format("track_file {}: the value of init_file is beyond -254..254, the range of priorities", file.name));
+      diagnostics.add(FindingId::doubtful_value, file.span,
+                      fmt::format("track_file {}: the value of init_file is outside -254..254, the range of priorities",
+                                  file.name));
   for (const auto &process : config.track_processes)
     if (process.process.empty())
       diagnostics.add(FindingId::incomplete_tracker, process.span,
-                      fmt::format("vrrp_track_process {} has no `process` and is left out", process.name));
+                      fmt::format("vrrp_track_process {} has no `process` and is ignored", process.name));
 }
 
 void check_session(const BfdInstance &session, const std::optional<std::string> &fault, Diagnostics &diagnostics) {
   if (fault)
     diagnostics.add(FindingId::incomplete_bfd, session.span,
-                    fmt::format("bfd_instance {} {}; it is left out", session.name, *fault));
+                    fmt::format("bfd_instance {} {}; it is ignored", session.name, *fault));
   if (!session.neighbor_ip) return;
   const int ttl = session.ttl.value_or(session.neighbor_ip->family() == base::Family::ipv4 ? 255 : 64);
   if (session.max_hops > ttl)
@@ -250,16 +250,17 @@ void check_session(const BfdInstance &session, const std::optional<std::string> 
                     "lower max_hops, or raise ttl");
 }
 
-/// Who is to take over when the other router fails must not fail with it.
+/// A backup must not enter FAULT state because of the loss of the peer that it should replace.
 void check_watched_peer(const VrrpInstance &instance, const BfdInstance &session, const Track &track,
                         Diagnostics &diagnostics) {
   const auto weight = track.weight.value_or(session.weight);
   const auto is_peer = [&](const UnicastPeer &peer) { return peer.address == session.neighbor_ip; };
   if (weight.value != 0 || weight.reverse || std::ranges::none_of(instance.unicast_peer, is_peer)) return;
-  diagnostics.add(FindingId::bfd_of_peer, track.span,
-                  fmt::format("({}) when {} is gone, nobody has the addresses: its loss is a fault here", instance.name,
-                              session.neighbor_ip->to_string()),
-                  "give it a weight, watch a third system, or use `fast_takeover` instead of track_bfd");
+  diagnostics.add(
+      FindingId::bfd_of_peer, track.span,
+      fmt::format("({}) when {} fails, no node has the VIPs: the loss of that peer puts this instance into FAULT state",
+                  instance.name, session.neighbor_ip->to_string()),
+      "give it a weight, monitor a third system, or use `fast_takeover` instead of track_bfd");
 }
 
 }  // namespace

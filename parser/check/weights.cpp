@@ -1,4 +1,4 @@
-// Weights that can never change who becomes master.
+// Finds weights that are ignored or cannot cause a failover.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,31 +22,35 @@ class WeightCheck {
       : instance_{instance}, in_group_{in_group}, diagnostics_{diagnostics} {}
 
   void run(const DefaultWeights &defaults) {
-    constexpr auto said = FindingId::weight_ignored;
-    constexpr auto unsaid = FindingId::weight_without_effect;
-    for (const auto &track : instance_.track_script) judge(track, weight_of(track, defaults.scripts), said);
-    for (const auto &track : instance_.track_process) judge(track, weight_of(track, defaults.processes), unsaid);
-    for (const auto &track : instance_.track_bfd) judge(track, weight_of(track, defaults.sessions), said);
-    for (const auto &track : instance_.track_interface) judge_interface(track);
+    constexpr auto reported_by_keepalived = FindingId::weight_ignored;
+    constexpr auto ours_only = FindingId::weight_without_effect;
+    for (const auto &track : instance_.track_script)
+      check_track(track, weight_of(track, defaults.scripts), reported_by_keepalived);
+    for (const auto &track : instance_.track_process)
+      check_track(track, weight_of(track, defaults.processes), ours_only);
+    for (const auto &track : instance_.track_bfd)
+      check_track(track, weight_of(track, defaults.sessions), reported_by_keepalived);
+    for (const auto &track : instance_.track_interface) check_interface(track);
     // A file's number may have either sign.
     for (const auto &track : instance_.track_file)
-      if (!fixed().empty() && weight_of(track, defaults.files).value != 0) add(said, track, fixed());
+      if (!fixed().empty() && weight_of(track, defaults.files).value != 0) add(reported_by_keepalived, track, fixed());
   }
 
  private:
-  /// Its weight counts in a group as well.
-  void judge_interface(const Track &track) {
+  /// The weight of an interface applies even in a sync group.
+  void check_interface(const Track &track) {
     const auto weight = track.weight.value_or(Weight{});
-    if (is_owner(instance_) || !in_group_) return judge(track, weight, FindingId::weight_ignored);
+    if (is_owner(instance_) || !in_group_) return check_track(track, weight, FindingId::weight_ignored);
     if (weight.value != 0)
       diagnostics_.add(FindingId::weight_ignored, track.span,
-                       fmt::format("({}) this weight moves one member of a vrrp_sync_group, and the others stay; "
-                                   "say sync_group_tracking_weight if that is meant",
+                       fmt::format("({}) this weight fails over one member of a vrrp_sync_group without the others; "
+                                   "set sync_group_tracking_weight if that is intended",
                                    instance_.name));
   }
 
-  /// `when_fixed`: the incumbent speaks of some trackers of an owner or a group, not of others.
-  void judge(const Track &track, const Weight &weight, FindingId when_fixed) {
+  /// `when_fixed` is the finding for an instance whose priority never changes. keepalived reports only some kinds of
+  /// trackers of an owner or a group member.
+  void check_track(const Track &track, const Weight &weight, FindingId when_fixed) {
     constexpr auto id = FindingId::weight_without_effect;
     if (weight.value == 0) return;
     const bool raises = (weight.value > 0) != weight.reverse;
@@ -54,14 +58,14 @@ class WeightCheck {
       diagnostics_.add(when_fixed, track.span,
                        fmt::format("({}) {} is ignored altogether, because it has a weight: {}", instance_.name,
                                    track.name, fixed()),
-                       "set `weight 0`: a failure is a fault then");
+                       "set `weight 0`, so that a failure causes FAULT state");
     else if (raises && instance_.priority == largest_priority)
       add(id, track, "priority 254 is not raised any further");
     else if (!raises && instance_.priority == smallest_priority)
       add(id, track, "priority 1 is not lowered any further");
   }
 
-  /// Why the priority never changes at all.
+  /// Returns the reason why the priority never changes, or an empty string.
   std::string_view fixed() const {
     if (is_owner(instance_)) return "priority 255 never changes";
     if (in_group_) return "members of a vrrp_sync_group have no weights without sync_group_tracking_weight";
@@ -77,13 +81,13 @@ class WeightCheck {
   Diagnostics &diagnostics_;
 };
 
-/// With a member that never moves, the group's weights are none: what fails is a fault of all members.
+/// If a member has priority 255, the group's weights count as 0, and any failure puts all members into FAULT state.
 void check_group(const SyncGroup &group, const DefaultWeights &defaults, Diagnostics &diagnostics) {
   for_each_track(group, defaults, [&](const Tracked &tracked) {
     if (tracked.weight.value != 0)
       diagnostics.add(FindingId::weight_ignored, tracked.line->span,
-                      fmt::format("({}) has a member of priority 255, so this weight counts as 0: a failure is a "
-                                  "fault of the whole group",
+                      fmt::format("({}) has a member of priority 255, so this weight counts as 0: a failure puts the "
+                                  "whole group into FAULT state",
                                   group.name));
   });
 }
@@ -107,23 +111,23 @@ void check_weights(const Config &config, Diagnostics &diagnostics) {
 }
 
 void check_small_weights(const Config &config, const Places &places, Diagnostics &diagnostics) {
-  // Masters have 10 more than their backups as a rule; the other custom is 101 beside 100.
-  constexpr int usual_distance = 10;
+  // By convention a master's priority is 10 above its backups', or 101 against 100.
+  constexpr int typical_gap = 10;
   const TrackedObjects objects{config};
-  std::set<std::string_view> told;
+  std::set<std::string_view> reported;
   for (const auto &instance : config.instances) {
     const PriorityRange priorities{instance, objects.of(instance)};
     const int loss = priorities.highest() - priorities.lowest();
-    const bool usual = loss >= usual_distance || priorities.base() % usual_distance == 1;
-    if (instance.state != InitialState::master || loss == 0 || usual) continue;
+    const bool is_sufficient = loss >= typical_gap || priorities.base() % typical_gap == 1;
+    if (instance.state != InitialState::master || loss == 0 || is_sufficient) continue;
     const auto &all = priorities.tracked();
     const auto first = std::ranges::find_if(all, [](const Tracked &tracked) { return tracked.loss() > 0; });
-    if (!told.insert(first->name()).second) continue;
+    if (!reported.insert(first->name()).second) continue;
     diagnostics.add(
         FindingId::small_weight, place_of_weight(*first, config, places),
-        fmt::format("when {}, priority goes from {} to {}: the addresses move only if another node is above "
-                    "that",
-                    first->failure(), priorities.highest(), priorities.without(*first)),
+        fmt::format(
+            "when {}, priority goes from {} to {}: the VIPs fail over only if another node's priority is higher",
+            first->failure(), priorities.highest(), priorities.without(*first)),
         "compare it with the other nodes' files: `--check lb1.conf lb2.conf`");
   }
 }
