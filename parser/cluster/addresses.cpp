@@ -1,4 +1,4 @@
-// Which node has which virtual addresses, and which of them has them first.
+// Compares the VIPs and priorities of the nodes, and finds instances that only one node has.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ AddressSet address_set(const VrrpInstance &instance) {
   return set;
 }
 
-AddressSet announced_set(const VrrpInstance &instance) {
+AddressSet advertised_set(const VrrpInstance &instance) {
   AddressSet set;
   for (const auto &address : instance.virtual_ipaddress) set.insert(address.prefix.address);
   return set;
@@ -35,7 +35,7 @@ AddressSet without(const AddressSet &all, const AddressSet &others) {
   return rest;
 }
 
-/// Those that no instance of another node has.
+/// Returns the VIPs of `instance` that no instance on `node` has.
 AddressSet missing_on(const Node &node, const VrrpInstance &instance) {
   AddressSet missing;
   for (const auto *address : all_addresses(instance))
@@ -55,7 +55,7 @@ std::string list_of(const AddressSet &addresses) {
   return text;
 }
 
-/// The line that has it.
+/// Returns the line that configures the address.
 SourceSpan place_of_address(const Member &member, const base::IpAddress &address) {
   for (const auto *one : all_addresses(*member.instance))
     if (one->prefix.address == address) return member.node->at(one->span);
@@ -87,16 +87,16 @@ class AddressComparison {
     for (const auto &member : router_)
       if (set_of(member) != set_of(other))
         sets(member, other);
-      else if (announced_set(*member.instance) != announced_set(*other.instance))
+      else if (advertised_set(*member.instance) != advertised_set(*other.instance))
         excluded(member, other);
   }
 
   void sets(const Member &member, const Member &other) {
     const auto missing = missing_on(*member.node, *other.instance);
     const auto more = missing_on(*other.node, *member.instance);
-    if (missing.empty() && more.empty()) return;  // another instance has them there
+    if (missing.empty() && more.empty()) return;  // another instance on that node has them
     const auto gone = [](const AddressSet &set, const Member &owner, const Member &lacking) {
-      return fmt::format("{} only on {}: nobody has {} while {} is master",
+      return fmt::format("{} only on {}: no node has {} while {} is master",
                          list_of(set) + (set.size() > 1 ? " are" : " is"), owner.name(), set.size() > 1 ? "them" : "it",
                          lacking.name());
     };
@@ -116,40 +116,41 @@ class AddressComparison {
   }
 
   void excluded(const Member &member, const Member &other) {
-    const auto more = without(announced_set(*member.instance), announced_set(*other.instance));
-    const auto fewer = without(announced_set(*other.instance), announced_set(*member.instance));
+    const auto more = without(advertised_set(*member.instance), advertised_set(*other.instance));
+    const auto fewer = without(advertised_set(*other.instance), advertised_set(*member.instance));
     const auto &[holder, lacking] = more.empty() ? std::pair{&other, &member} : std::pair{&member, &other};
     const auto &set = more.empty() ? fewer : more;
     add(FindingId::addresses_differ, place_of_address(member, *set.begin()), member,
-        fmt::format("{} in virtual_ipaddress on {}, in virtual_ipaddress_excluded on {}: keepalived before 2.3.3 does "
-                    "not take such adverts, and both will be master",
+        fmt::format("{} in virtual_ipaddress on {}, in virtual_ipaddress_excluded on {}: keepalived before 2.3.3 "
+                    "rejects such adverts, and both will be master (split brain)",
                     list_of(set) + (set.size() > 1 ? " are" : " is"), holder->name(), lacking->name()),
         "put each address into the same list on all nodes")
         .related.push_back({place_of_address(other, *set.begin()), fmt::format("{}'s is here", other.name())});
   }
 
-  /// With nopreempt on all nodes that is a way to say that none comes first.
+  /// Equal priorities are accepted if all nodes have nopreempt: they express that no node is preferred.
   void priorities() {
     const auto preempts = [](const Member &member) { return !member.instance->nopreempt; };
     if (std::ranges::none_of(router_, preempts)) return;
     for (auto member = router_.begin(); member != router_.end(); ++member)
       for (auto other = std::next(member); other != router_.end(); ++other)
-        if (priority_of(*member) == priority_of(*other)) return alike(*other, *member);
+        if (priority_of(*member) == priority_of(*other)) return report_equal_priorities(*other, *member);
   }
 
-  /// With what a check adds, unless it is not known which checks there are.
+  /// Includes the positive weights of checks, unless track_script has an error.
   int priority_of(const Member &member) const {
     const auto priorities = member.priorities();
     return is_explained("track_script") ? priorities.base() : priorities.highest();
   }
 
-  void alike(const Member &member, const Member &other) {
+  void report_equal_priorities(const Member &member, const Member &other) {
     const int priority = priority_of(member);
     add(FindingId::priorities_equal, member.at("priority"), member,
         fmt::format("priority {}, as on {}: when both start at once, both become master, until the one with the lower "
-                    "address of its own gives way",
+                    "IP address becomes backup",
                     priority, other.name()),
-        priority > 10 ? fmt::format("give one of them a lower one, like {}", priority - 10) : "give one a higher one")
+        priority > 10 ? fmt::format("give one node a lower priority, such as {}", priority - 10)
+                      : "give one node a higher priority")
         .related.push_back({other.at("priority"), fmt::format("{}'s is here", other.name())});
   }
 
@@ -157,7 +158,7 @@ class AddressComparison {
   Diagnostics &diagnostics_;
 };
 
-/// Instances that no other node has.
+/// Reports instances that no other node has.
 class MissingInstances {
  public:
   MissingInstances(const Cluster &cluster, Diagnostics &diagnostics) : cluster_{cluster}, diagnostics_{diagnostics} {}
@@ -166,7 +167,7 @@ class MissingInstances {
     for (const auto &router : cluster_.routers)
       if (router.size() == 1) unpaired_[router.front().instance->name].push_back(&router);
     for (const auto &router : cluster_.routers)
-      if (router.size() == 1 && others_are_valid(router.front())) look(router.front());
+      if (router.size() == 1 && others_are_valid(router.front())) check(router.front());
   }
 
  private:
@@ -176,8 +177,8 @@ class MissingInstances {
                                [&](const Node *node) { return node == member.node || node->is_valid(); });
   }
 
-  /// Two of one name that have nothing else in common are one mistake.
-  void look(const Member &member) {
+  /// Two unpaired instances with the same name are reported as one mistake.
+  void check(const Member &member) {
     const auto &same_name = unpaired_[member.instance->name];
     const auto elsewhere =
         std::ranges::find_if(same_name, [&](const auto *router) { return router->front().node != member.node; });
@@ -185,19 +186,20 @@ class MissingInstances {
     const auto *like_named = found ? *elsewhere : nullptr;
     if (is_elsewhere(member) || (found && like_named->front().node < member.node)) return;
     auto &finding = diagnostics_.add(FindingId::instance_missing, member.node->at(member.instance->span),
-                                     fmt::format("({}) only {} has this instance: nobody takes over {}",
+                                     fmt::format("({}) only {} has this instance: no node takes over {}",
                                                  member.instance->name, member.name(), address_of(*member.instance)),
                                      "put it into the other nodes' files, with a priority of their own");
     if (found)
       finding.related.push_back({like_named->front().node->at(like_named->front().instance->span),
-                                 fmt::format("{} on {} has another virtual_router_id and other addresses",
+                                 fmt::format("{} on {} has a different virtual_router_id and different addresses",
                                              member.instance->name, like_named->front().name())});
     else if (const auto *other = another_node(member); !other->config().instances.empty())
       finding.related.push_back({other->at(other->config().instances.front().span),
                                  fmt::format("{} has other instances only", other->name())});
   }
 
-  /// Whether another virtual router of another node has one of its addresses.
+  /// Reports a VIP of the instance that belongs to a different virtual router on another node, and returns whether it
+  /// did.
   bool is_elsewhere(const Member &member) {
     for (const auto *address : all_addresses(*member.instance))
       for (const auto *node : cluster_.nodes) {

@@ -1,4 +1,4 @@
-// What makes a node deaf for another one's adverts: then both are master, and both have the address.
+// Finds differences that make a node miss or reject another's adverts. Both then become master (split brain).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -28,15 +28,15 @@ std::string common_address(const Member &member, const Member &other) {
   return address_of(*member.instance);
 }
 
-/// Where its multicast adverts go.
+/// Returns the multicast group of the member's adverts.
 base::IpAddress group_of(const Member &member) {
   const auto &global = member.node->config().global;
-  const auto &usual_group =
+  const auto &default_group =
       member.instance->family == base::Family::ipv4 ? global.vrrp_mcast_group4 : global.vrrp_mcast_group6;
-  return member.instance->mcast_dst_ip.value_or(usual_group.value_or(base::IpAddress{}));
+  return member.instance->mcast_dst_ip.value_or(default_group.value_or(base::IpAddress{}));
 }
 
-/// Nothing where no password is looked at.
+/// Returns AuthType::none and an empty password for an instance without authentication.
 std::pair<AuthType, std::string_view> secret_of(const Member &member) {
   const auto &authentication = member.instance->authentication;
   if (!authentication) return {AuthType::none, {}};
@@ -59,25 +59,26 @@ class AdvertComparison {
 
   void run() {
     router_ids();
-    if (versions()) return;  // what else they disagree on depends on the version
+    if (versions()) return;  // the other comparisons depend on the version
     authentication();
     intervals();
     if (!casts()) peers();
   }
 
  private:
-  /// Those whose value is not what most have, beside one that has that.
-  template <class Value, class Say>
-  bool differing(std::string_view keyword, Value value, Say say) {
-    VirtualRouter clear;
+  /// Calls `report` for each member whose value differs from the most common one, with a member that has the common
+  /// value. Returns whether any differs.
+  template <class Value, class Report>
+  bool differing(std::string_view keyword, Value value, Report report) {
+    VirtualRouter comparable;
     for (const auto &member : router_)
-      if (!member.is_explained(keyword)) clear.push_back(member);
-    if (clear.size() < 2) return false;
-    const auto &other = usual(clear, value);
+      if (!member.is_explained(keyword)) comparable.push_back(member);
+    if (comparable.size() < 2) return false;
+    const auto &other = usual(comparable, value);
     bool any = false;
-    for (const auto &member : clear) {
+    for (const auto &member : comparable) {
       if (value(member) == value(other)) continue;
-      say(member, other);
+      report(member, other);
       any = true;
     }
     return any;
@@ -91,9 +92,9 @@ class AdvertComparison {
     const auto id_of = [](const Member &member) { return unsigned{member.instance->virtual_router_id->value()}; };
     differing("virtual_router_id", id_of, [&](const Member &member, const Member &other) {
       add(FindingId::vrid_differs, member.at("virtual_router_id"), member,
-          fmt::format("virtual_router_id {}, but {} on {}, for {}: both will be master", id_of(member), id_of(other),
-                      other.name(), common_address(member, other)),
-          fmt::format("use one number for one address on all nodes, like {}", id_of(other)))
+          fmt::format("virtual_router_id {}, but {} on {}, for {}: both will be master (split brain)", id_of(member),
+                      id_of(other), other.name(), common_address(member, other)),
+          fmt::format("use the same virtual_router_id for a VIP on all nodes, such as {}", id_of(other)))
           .related.push_back({other.at("virtual_router_id"), fmt::format("{} on {}", id_of(other), other.name())});
     });
   }
@@ -108,9 +109,10 @@ class AdvertComparison {
     const auto version_of = [](const Member &member) { return static_cast<int>(*member.instance->version); };
     return differing("version", version_of, [&](const Member &member, const Member &other) {
       add(FindingId::version_differs, place_of_version(member), member,
-          fmt::format("VRRP version {}, but {} on {}: neither takes the other's adverts, and both will be master",
-                      version_of(member), version_of(other), other.name()),
-          fmt::format("use the same on all nodes, like `version {}`", version_of(other)))
+          fmt::format(
+              "VRRP version {}, but {} on {}: each rejects the other's adverts, and both will be master (split brain)",
+              version_of(member), version_of(other), other.name()),
+          fmt::format("use the same on all nodes, such as `version {}`", version_of(other)))
           .related.push_back(
               {place_of_version(other), fmt::format("version {} on {}", version_of(other), other.name())});
     });
@@ -119,11 +121,12 @@ class AdvertComparison {
   void authentication() {
     differing("authentication", secret_of, [&](const Member &member, const Member &other) {
       const auto [own, theirs] = std::pair{secret_of(member).first, secret_of(other).first};
-      const auto what = own == theirs ? fmt::format("another auth_pass than on {}", other.name())
+      const auto what = own == theirs ? fmt::format("auth_pass differs from that on {}", other.name())
                                       : fmt::format("{}, but {} on {}", to_words(own), to_words(theirs), other.name());
-      auto &finding = add(FindingId::authentication_differs, member.at("authentication"), member,
-                          what + ": neither takes the other's adverts, and both will be master",
-                          "use the same auth_type and the same auth_pass on all nodes; its first 8 characters count");
+      auto &finding =
+          add(FindingId::authentication_differs, member.at("authentication"), member,
+              what + ": each rejects the other's adverts, and both will be master (split brain)",
+              "use the same auth_type and the same auth_pass on all nodes; only its first 8 characters are used");
       finding.related.push_back({other.at("authentication"), fmt::format("{}'s is here", other.name())});
     });
   }
@@ -132,13 +135,13 @@ class AdvertComparison {
     const auto interval_of = [](const Member &member) { return *member.instance->advert_int; };
     differing("advert_int", interval_of, [&](const Member &member, const Member &other) {
       const bool strict = member.instance->version == VrrpVersion::v2;
-      const auto effect = strict ? "neither takes the other's adverts, and both will be master"
-                                 : "how long a take-over lasts depends on who was master, and keepalived before 2.3.3 "
-                                   "does not take the other's adverts at all";
+      const auto effect = strict ? "each rejects the other's adverts, and both will be master (split brain)"
+                                 : "the failover time depends on which node was master, and keepalived before 2.3.3 "
+                                   "rejects the other's adverts";
       add(strict ? FindingId::interval_differs : FindingId::interval_differs_v3, member.at("advert_int"), member,
           fmt::format("advert_int {}, but {} on {}: {}", seconds_of(interval_of(member)),
                       seconds_of(interval_of(other)), other.name(), effect),
-          fmt::format("use the same on all nodes, like `advert_int {}`", seconds_of(interval_of(other))))
+          fmt::format("use the same on all nodes, such as `advert_int {}`", seconds_of(interval_of(other))))
           .related.push_back(
               {other.at("advert_int"), fmt::format("{} on {}", seconds_of(interval_of(other)), other.name())});
     });
@@ -147,8 +150,8 @@ class AdvertComparison {
   bool casts() {
     const bool mixed = differing("unicast_peer", cast_of, [&](const Member &member, const Member &other) {
       add(FindingId::cast_differs, member.at("unicast_peer"), member,
-          fmt::format("{}, but {} on {}: neither hears the other, and both will be master", cast_of(member),
-                      cast_of(other), other.name()),
+          fmt::format("{}, but {} on {}: neither receives the other's adverts, and both will be master (split brain)",
+                      cast_of(member), cast_of(other), other.name()),
           "give all nodes a `unicast_peer` block, or none")
           .related.push_back({other.at("unicast_peer"), fmt::format("{} on {}", cast_of(other), other.name())});
     });
@@ -165,9 +168,10 @@ class AdvertComparison {
                    : at.node->at("global_defs", ipv4 ? "vrrp_mcast_group4" : "vrrp_mcast_group6", at.instance->span);
       };
       add(FindingId::cast_differs, place_of(member), member,
-          fmt::format("adverts go to {}, but on {} to {}: neither hears the other, and both will be master",
+          fmt::format("adverts go to {}, but on {} to {}: neither receives the other's adverts, and both will be "
+                      "master (split brain)",
                       group_of(member).to_string(), other.name(), group_of(other).to_string()),
-          fmt::format("use the same multicast group on all nodes, like {}", group_of(other).to_string()))
+          fmt::format("use the same multicast group on all nodes, such as {}", group_of(other).to_string()))
           .related.push_back({place_of(other), fmt::format("{}'s group", other.name())});
     });
   }
@@ -186,25 +190,24 @@ class AdvertComparison {
     if (!source || source != other.instance->unicast_src_ip) return false;
     if (member.is_explained("unicast_src_ip") || other.is_explained("unicast_src_ip")) return true;
     add(FindingId::peers_differ, member.at("unicast_src_ip"), member,
-        fmt::format("unicast_src_ip {} is {}'s as well: the node that does not have this address stays in fault and "
-                    "never takes over",
+        fmt::format("unicast_src_ip {} is {}'s as well: the node that does not have this address stays in FAULT state "
+                    "and never takes over",
                     source->to_string(), other.name()),
         "give each node its own address, and the others' as `unicast_peer`")
         .related.push_back({other.at("unicast_src_ip"), fmt::format("{}'s is here", other.name())});
     return true;
   }
 
-  /// Adverts go to peers only, so that `other` hears nothing of `member` without being one.
+  /// Unicast adverts go only to peers, so `other` receives none from `member` unless it is listed as one.
   void lacks_peer(const Member &member, const Member &other) {
     const auto &source = other.instance->unicast_src_ip;
     const auto &peers = member.instance->unicast_peer;
     if (!source || std::ranges::find(peers, *source, &UnicastPeer::address) != peers.end()) return;
     if (member.is_explained("unicast_peer") || other.is_explained("unicast_src_ip")) return;
     add(FindingId::peers_differ, member.at("unicast_peer"), member,
-        fmt::format(
-            "{}, {}'s address, is no unicast_peer here: {} hears nothing of {}, and whenever {} is master, both "
-            "are",
-            source->to_string(), other.name(), other.name(), member.name(), member.name()),
+        fmt::format("{}, {}'s address, is not a unicast_peer here: {} receives no adverts from {}, and whenever {} is "
+                    "master, both are (split brain)",
+                    source->to_string(), other.name(), other.name(), member.name(), member.name()),
         fmt::format("add {} to `unicast_peer`", source->to_string()))
         .related.push_back({other.at("unicast_src_ip"), fmt::format("{} sends from here", other.name())});
   }

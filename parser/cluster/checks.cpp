@@ -1,4 +1,4 @@
-// What the nodes track, and whether a failure there moves the addresses.
+// Compares what the nodes track, and checks whether a failure causes a failover.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,13 +26,13 @@ bool has_explained_tracks(const VirtualRouter &router) {
   });
 }
 
-/// In seconds, as one says it: "0.6 s", "3 s".
+/// Rounds to tenths of a second: "0.6 s", "3 s".
 std::string rough_time(base::Duration duration) {
   const auto tenths = (duration + std::chrono::milliseconds{50}) / std::chrono::milliseconds{100};
   return write_decimal(std::max<std::int64_t>(tenths, 1), 1) + " s";
 }
 
-/// The words of a command, those of a shell's script among them.
+/// Splits a command into words, including those of an inline shell script.
 std::vector<std::string_view> words_of(const Command &command) {
   std::vector<std::string_view> words;
   for (std::string_view rest : command.argv)
@@ -44,7 +44,7 @@ std::vector<std::string_view> words_of(const Command &command) {
   return words;
 }
 
-bool asks_another_host(std::string_view word) {
+bool is_network_client(std::string_view word) {
   constexpr std::array<std::string_view, 9> programs{"ping", "ping6", "fping",  "arping", "curl",
                                                      "wget", "nc",    "telnet", "ncat"};
   return std::ranges::find(programs, word.substr(word.rfind('/') + 1)) != programs.end();
@@ -57,10 +57,10 @@ std::optional<base::IpAddress> address_in(std::string_view word) {
   return base::IpAddress::parse(word.substr(0, word.find_first_of(":/")));
 }
 
-/// The one host that a check asks, wherever it runs.
-std::optional<base::IpAddress> asked_host(const Command &command) {
+/// Returns the fixed remote address that a check command probes, if there is one.
+std::optional<base::IpAddress> probed_host(const Command &command) {
   const auto words = words_of(command);
-  if (std::ranges::none_of(words, asks_another_host)) return std::nullopt;
+  if (std::ranges::none_of(words, is_network_client)) return std::nullopt;
   for (const auto word : words)
     if (const auto address = address_in(word); address && !address->is_loopback() && !address->is_any()) return address;
   return std::nullopt;
@@ -71,7 +71,7 @@ const Command *command_of(const Member &member, const Tracked &tracked) {
   return tracked.kind == Tracked::Kind::script && script && script->script ? &*script->script : nullptr;
 }
 
-/// With nopreempt a weight moves nothing.
+/// With nopreempt a weight causes no failover.
 std::string weight_advice(int weight, bool nopreempt) {
   return fmt::format("{}use `weight -{}` on all nodes", nopreempt ? "remove `nopreempt` and " : "", weight);
 }
@@ -81,27 +81,27 @@ struct Participant {
   const Member &member;
   PriorityRange priorities;
 
-  /// Whether it takes the addresses from a living master of this priority.
-  bool takes_from(int priority) const { return !member.instance->nopreempt && priorities.highest() > priority; }
+  /// Whether this node preempts a running master of this priority.
+  bool preempts(int priority) const { return !member.instance->nopreempt && priorities.highest() > priority; }
   const std::string &name() const { return member.name(); }
 };
 
-/// Whether the failure of what is tracked moves a virtual router to another node.
+/// Checks whether the failure of each tracked object moves a virtual router to another node.
 class FailoverCheck {
  public:
   FailoverCheck(const VirtualRouter &router, Diagnostics &diagnostics) : diagnostics_{diagnostics} {
     for (const auto &member : router) participants_.push_back({member, member.priorities()});
   }
 
-  /// The name of the check that moves nothing; empty if there is none.
-  std::string_view run(const std::set<std::string_view> &told) {
+  /// Reports the first check whose failure causes no failover, and returns its name or an empty string.
+  std::string_view run(const std::set<std::string_view> &reported) {
     for (const auto &master : participants_) {
-      if (moves(master, master.priorities.highest())) continue;  // another one is master
+      if (fails_over(master, master.priorities.highest())) continue;  // another one is master
       for (const auto &tracked : master.priorities.tracked()) {
-        const bool in_vain = tracked.dropped || (tracked.loss() > 0 && !matters(master, tracked));
-        if (!in_vain || told.contains(tracked.name())) continue;
+        const bool ineffective = tracked.dropped || (tracked.loss() > 0 && !matters(master, tracked));
+        if (!ineffective || reported.contains(tracked.name())) continue;
         if (tracked.dropped)
-          add_dropped(master.member, tracked, best_beside(master));
+          add_dropped(master.member, tracked, next_master(master));
         else
           add(master, tracked);
         return tracked.name();
@@ -111,31 +111,31 @@ class FailoverCheck {
   }
 
  private:
-  bool moves(const Participant &master, int priority) const {
-    return std::ranges::any_of(
-        participants_, [&](const Participant &other) { return &other != &master && other.takes_from(priority); });
+  bool fails_over(const Participant &master, int priority) const {
+    return std::ranges::any_of(participants_,
+                               [&](const Participant &other) { return &other != &master && other.preempts(priority); });
   }
 
-  /// Whether its failure moves the address, alone or after others that did not.
+  /// Whether this failure causes a failover, alone or after other failures that did not.
   bool matters(const Participant &master, const Tracked &tracked) const {
-    constexpr std::size_t most_tracked = 50;
+    constexpr std::size_t max_tracked = 50;
     int above = 0;
     for (const auto &other : participants_)
       if (&other != &master && !other.member.instance->nopreempt) above = std::max(above, other.priorities.highest());
-    if (above < 2) return false;  // nobody is below priority 1
-    if (master.priorities.tracked().size() > most_tracked) return true;
-    // What others may take away without a move: the most of it leaves the least for this one.
-    const int spare = master.priorities.sum() - above;
+    if (above < 2) return false;  // no priority falls below 1
+    if (master.priorities.tracked().size() > max_tracked) return true;
+    // Find the largest loss from other failures that causes no failover, then add this one.
+    const int margin = master.priorities.sum() - above;
     std::set<int> losses{0};
     for (const auto &other : master.priorities.tracked())
       if (&other != &tracked)
         for (const int loss : std::vector<int>{losses.begin(), losses.end()})
-          if (loss + other.loss() <= spare) losses.insert(loss + other.loss());
-    return *losses.rbegin() + tracked.loss() > spare;
+          if (loss + other.loss() <= margin) losses.insert(loss + other.loss());
+    return *losses.rbegin() + tracked.loss() > margin;
   }
 
-  /// Who would be the next master.
-  const Participant &best_beside(const Participant &master) const {
+  /// Returns the node that would become master next.
+  const Participant &next_master(const Participant &master) const {
     const Participant *best = nullptr;
     for (const auto &other : participants_)
       if (&other != &master && (!best || other.priorities.highest() > best->priorities.highest())) best = &other;
@@ -143,13 +143,13 @@ class FailoverCheck {
   }
 
   void add(const Participant &master, const Tracked &tracked) {
-    const auto &next = best_beside(master);
+    const auto &next = next_master(master);
     const int left = master.priorities.without(tracked);
     const int best = next.priorities.highest();
-    const auto why = left > best ? fmt::format("{} is more than {}'s {}", left, next.name(), best)
+    const auto why = left > best ? fmt::format("{} is higher than {}'s {}", left, next.name(), best)
                      : left == best
-                         ? fmt::format("{} is as much as {} has", left, next.name())
-                         : fmt::format("{} has nopreempt and takes nothing from a living master", next.name());
+                         ? fmt::format("{} equals {}'s priority", left, next.name())
+                         : fmt::format("{} has nopreempt and does not preempt a running master", next.name());
     const auto &node = *master.member.node;
     diagnostics_
         .add(FindingId::check_without_failover, node.at_weight(tracked),
@@ -158,7 +158,7 @@ class FailoverCheck {
              advice(master, tracked, next))
         .related.push_back(left < best
                                ? Related{next.member.at("nopreempt"), fmt::format("{}'s nopreempt", next.name())}
-                               : Related{next.member.at("priority"), account(next)});
+                               : Related{next.member.at("priority"), describe_priority(next)});
   }
 
   void add_dropped(const Member &master, const Tracked &tracked, const Participant &next) {
@@ -168,45 +168,45 @@ class FailoverCheck {
              fmt::format("when {} on {}, {} stays there: {} is ignored, because it has a weight and {} {}",
                          tracked.failure(), master.name(), address_of(*master.instance), tracked.name(),
                          master.instance->name, owner ? "has priority 255" : "is in a vrrp_sync_group"),
-             fmt::format("set `weight 0`: a failure is a fault then, and {} takes over; or {}", next.name(),
+             fmt::format("set `weight 0`: a failure then causes FAULT state, and {} takes over; or {}", next.name(),
                          owner ? "use a priority below 255" : "add `sync_group_tracking_weight` to the group"))
-        .related.push_back({next.member.at("priority"), account(next)});
+        .related.push_back({next.member.at("priority"), describe_priority(next)});
   }
 
-  /// What its priority is made of.
-  static std::string account(const Participant &participant) {
+  /// Describes the components of the node's priority.
+  static std::string describe_priority(const Participant &participant) {
     const int base = participant.priorities.base();
     const int bonus = participant.priorities.highest() - base;
-    return bonus == 0
-               ? fmt::format("priority {} on {}", base, participant.name())
-               : fmt::format("priority {} on {}, and {} while what it tracks is well", base, participant.name(), bonus);
+    return bonus == 0 ? fmt::format("priority {} on {}", base, participant.name())
+                      : fmt::format("priority {} on {}, and {} while its tracked objects are up", base,
+                                    participant.name(), bonus);
   }
 
-  /// What all nodes would fail at once is no fault to be: then nobody would have the address.
+  /// A check that fails on all nodes at once needs a weight, because in FAULT state no node would have the VIP.
   static std::string advice(const Participant &master, const Tracked &tracked, const Participant &next) {
     const auto &instance = *next.member.instance;
     const base::Duration unit = instance.version == VrrpVersion::v2 ? std::chrono::seconds{1} : *instance.advert_int;
     const auto skew = unit * (256 - next.priorities.highest()) / 256;
     const auto *command = command_of(master.member, tracked);
-    const bool shared = command && asked_host(*command);
+    const bool shared = command && probed_host(*command);
     const int weight = needed_weight(master, tracked, next);
-    auto by_fault = fmt::format("remove `weight`: a failure is a fault then, and {} takes over in {}", next.name(),
-                                rough_time(skew));
+    auto by_fault = fmt::format("remove `weight`: a failure then causes FAULT state, and {} takes over in {}",
+                                next.name(), rough_time(skew));
     const auto by_weight = fmt::format("{}, and {} takes over in about {}", weight_advice(weight, instance.nopreempt),
                                        next.name(), rough_time(*instance.advert_int * *instance.down_timer_adverts));
     if (weight == 0 || (instance.nopreempt && !shared)) return by_fault;
     return shared ? by_weight : by_fault + "; or " + by_weight;
   }
 
-  /// The weight whose loss leaves less than the next node has; 0 if none does.
+  /// Returns the smallest weight whose loss puts the master below the next node, or 0 if there is none.
   static int needed_weight(const Participant &master, const Tracked &tracked, const Participant &next) {
-    constexpr int heaviest = 253;
+    constexpr int max_weight = 253;
     const auto &theirs = next.priorities.tracked();
     const auto same = std::ranges::find(theirs, tracked.name(), &Tracked::name);
     const int own = master.priorities.apart_from(tracked);
     const int other = same == theirs.end() ? next.priorities.highest() : next.priorities.apart_from(*same);
     const int weight = own - other + 1;
-    return other < 2 || weight > heaviest ? 0 : std::max(weight, 1);
+    return other < 2 || weight > max_weight ? 0 : std::max(weight, 1);
   }
 
   std::vector<Participant> participants_;
@@ -222,19 +222,19 @@ class CheckComparison {
       if (router.size() < 2 || has_explained_tracks(router)) continue;
       const auto priority_is_known = [](const Member &member) { return !member.is_explained("priority"); };
       if (std::ranges::all_of(router, priority_is_known)) {
-        const auto in_vain = FailoverCheck{router, diagnostics_}.run(told_);
-        if (!in_vain.empty()) told_.insert(in_vain);
+        const auto ineffective = FailoverCheck{router, diagnostics_}.run(reported_);
+        if (!ineffective.empty()) reported_.insert(ineffective);
       }
       missing(router);
       shared(router);
     }
-    nothing();
+    check_nothing_tracked();
   }
 
  private:
   using Names = std::set<std::pair<Tracked::Kind, std::string_view>>;
 
-  /// Interfaces may have other names on another machine.
+  /// Omits interfaces, because their names may differ between nodes.
   static Names names_of(const Member &member) {
     Names names;
     for (const auto &tracked : member.node->objects().of(*member.instance))
@@ -242,7 +242,7 @@ class CheckComparison {
     return names;
   }
 
-  /// A node that tracks less than another one, not something else.
+  /// Reports a node that tracks a strict subset of what another node tracks.
   void missing(const VirtualRouter &router) {
     const auto &most =
         *std::ranges::max_element(router, {}, [](const Member &member) { return names_of(member).size(); });
@@ -251,12 +251,12 @@ class CheckComparison {
       const auto own = names_of(member);
       if (own.size() == all.size() || !std::ranges::includes(all, own)) continue;
       const auto lacking = std::ranges::find_if(all, [&](const auto &name) { return !own.contains(name); });
-      if (!told_.insert(lacking->second).second) continue;
+      if (!reported_.insert(lacking->second).second) continue;
       const auto tracked = most.node->objects().of(*most.instance);
       const auto line = std::ranges::find(tracked, lacking->second, &Tracked::name);
       diagnostics_
           .add(FindingId::check_missing, member.at("track_script"),
-               fmt::format("({}) {} does not track {}, as {} does: it may take {} with a dead service",
+               fmt::format("({}) {} does not track {}, as {} does: it may take over {} while its service is down",
                            member.instance->name, member.name(), lacking->second, most.name(),
                            address_of(*member.instance)),
                "track the same on all nodes")
@@ -268,44 +268,45 @@ class CheckComparison {
     return tracked.weight.value == 0 && !tracked.weight.reverse && !tracked.ignored;
   }
 
-  /// Between the highest priority and the lowest.
+  /// Returns the difference between the highest and the lowest priority.
   static int distance_of(const VirtualRouter &router) {
     const auto highest = [](const Member &member) { return member.priorities().highest(); };
     const auto [low, high] = std::ranges::minmax(router | std::views::transform(highest));
     return high - low;
   }
 
-  /// A check of one and the same host that is a fault on every node.
+  /// Reports a check without a weight that probes the same host from every node.
   void shared(const VirtualRouter &router) {
     const auto &first = router.front();
     const bool nopreempt = std::ranges::any_of(router, [](const Member &member) { return member.instance->nopreempt; });
     for (const auto &tracked : first.node->objects().of(*first.instance)) {
       const auto *command = command_of(first, tracked);
-      const auto host = command && is_fault(tracked) ? asked_host(*command) : std::nullopt;
+      const auto host = command && is_fault(tracked) ? probed_host(*command) : std::nullopt;
       const auto runs_it = [&](const Member &member) {
         return std::ranges::any_of(member.node->objects().of(*member.instance), [&](const Tracked &other) {
           const auto *same = command_of(member, other);
           return same && is_fault(other) && same->argv == command->argv;
         });
       };
-      if (!host || !std::ranges::all_of(router, runs_it) || !told_.insert(tracked.name()).second) continue;
+      if (!host || !std::ranges::all_of(router, runs_it) || !reported_.insert(tracked.name()).second) continue;
       const auto &last = router.back();
       diagnostics_
           .add(FindingId::fails_everywhere, first.node->at(tracked.line->span),
-               fmt::format("when {} does not answer, {} is a fault on all nodes, and nobody has {}", host->to_string(),
-                           tracked.name(), address_of(*first.instance)),
+               fmt::format("when {} does not answer, {} puts all nodes into FAULT state, and no node has {}",
+                           host->to_string(), tracked.name(), address_of(*first.instance)),
                weight_advice(distance_of(router) + 1, nopreempt) + ": then one of them keeps the address")
-          .related.push_back({last.at("track_script"), fmt::format("{} asks the same host", last.name())});
+          .related.push_back({last.at("track_script"), fmt::format("{} checks the same host", last.name())});
     }
   }
 
-  /// What real servers do is checked elsewhere, and no reason to move the director's address.
+  /// Whether the node has virtual servers. Their real servers have health checks, and a failure there needs no
+  /// failover.
   static bool is_director(const Member &member) {
     const auto &servers = member.node->config().virtual_servers;
     return !servers.empty() || !member.node->config().virtual_server_groups.empty();
   }
 
-  void nothing() {
+  void check_nothing_tracked() {
     const VirtualRouter *first = nullptr;
     for (const auto &router : cluster_.routers) {
       if (has_explained_tracks(router) || std::ranges::any_of(router, is_director)) return;
@@ -317,7 +318,7 @@ class CheckComparison {
     const auto &member = first->front();
     diagnostics_
         .add(FindingId::nothing_tracked, member.node->at(member.instance->span),
-             fmt::format("({}) no node tracks anything: a master whose service is dead keeps {}", member.instance->name,
+             fmt::format("({}) no node tracks anything: a master whose service is down keeps {}", member.instance->name,
                          address_of(*member.instance)),
              "add a `vrrp_script` that checks the service, and `track_script`")
         .related.push_back({first->back().node->at(first->back().instance->span),
@@ -326,8 +327,8 @@ class CheckComparison {
 
   const Cluster &cluster_;
   Diagnostics &diagnostics_;
-  /// Names of checks: one that several instances track is told once.
-  std::set<std::string_view> told_;
+  /// The names of the checks already reported, so that one tracked by several instances is reported once.
+  std::set<std::string_view> reported_;
 };
 
 }  // namespace

@@ -24,8 +24,8 @@ std::string stem_of(std::string_view file) {
   return std::string{plain ? name.substr(0, name.size() - suffix.size()) : name};
 }
 
-/// The folder so many levels above the file; empty if there are not as many.
-std::string folder_of(std::string_view file, unsigned level) {
+/// Returns the name of the directory `level` levels above the file, or an empty string if there is none.
+std::string ancestor_name(std::string_view file, unsigned level) {
   for (; level > 0; --level) {
     const auto slash = file.rfind('/');
     if (slash == std::string_view::npos) return {};
@@ -39,9 +39,9 @@ bool are_distinct(const std::vector<std::string> &names) {
   return set.size() == names.size() && !set.contains("");
 }
 
-/// A finding by its kind, its place in a file, and what is said.
+/// Identifies a finding by its kind, file, line, column and message.
 using Key = std::tuple<FindingId, std::string, std::uint32_t, std::uint32_t, std::string>;
-using Told = std::set<Key>;
+using ReportedFindings = std::set<Key>;
 
 Key key_of(const Finding &finding, const Source &source, std::string message) {
   const auto trace = source.trace(finding.span);
@@ -53,30 +53,31 @@ Key key_of(const Finding &finding, const Source &source, std::string message) {
 }  // namespace
 
 std::vector<std::string> node_names(std::span<const std::string> files) {
-  constexpr unsigned highest = 20;
+  constexpr unsigned max_levels = 20;
   std::vector<std::string> names;
   for (const auto &file : files) names.push_back(stem_of(file));
-  for (unsigned level = 1; level < highest && !are_distinct(names); ++level)
-    for (std::size_t at = 0; at < files.size(); ++at) names[at] = folder_of(files[at], level);
+  for (unsigned level = 1; level < max_levels && !are_distinct(names); ++level)
+    for (std::size_t at = 0; at < files.size(); ++at) names[at] = ancestor_name(files[at], level);
   return are_distinct(names) ? names : std::vector<std::string>{files.begin(), files.end()};
 }
 
 ReadAs read_as(const std::string &argument) {
-  const auto is_there = [](const std::string &path) {
+  const auto path_exists = [](const std::string &path) {
     std::error_code none;
     return std::filesystem::exists(path, none);
   };
   const auto at = argument.rfind('@');
-  if (at == std::string::npos || at + 1 == argument.size() || is_there(argument) || !is_there(argument.substr(0, at)))
+  if (at == std::string::npos || at + 1 == argument.size() || path_exists(argument) ||
+      !path_exists(argument.substr(0, at)))
     return {argument, {}};
   return {argument.substr(0, at), argument.substr(at + 1)};
 }
 
 void tell_once(std::span<Loaded> nodes) {
-  Told told;
+  ReportedFindings reported;
   for (auto &node : nodes)
     node.diagnostics.imply(
-        [&](const Finding &finding) { return !told.insert(key_of(finding, node.source, finding.message)).second; });
+        [&](const Finding &finding) { return !reported.insert(key_of(finding, node.source, finding.message)).second; });
 }
 
 std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
@@ -94,9 +95,9 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
   }
   comparison.diagnostics.sort();
   // One line may stand for many instances, by a repetition or in global_defs.
-  Told told;
+  ReportedFindings reported;
   comparison.diagnostics.imply(
-      [&](const Finding &finding) { return !told.insert(key_of(finding, comparison.source, {})).second; });
+      [&](const Finding &finding) { return !reported.insert(key_of(finding, comparison.source, {})).second; });
   return comparison;
 }
 

@@ -1,17 +1,17 @@
-/// The configurations of a cluster's nodes compared with each other: what two files must agree on, and
-/// whether a failure on the master moves its addresses.
+/// Compares the configurations of a cluster's nodes: the settings that must agree, and whether a failure on the master
+/// causes a failover.
 ///
-///     std::vector<Loaded> loaded = …;   // without the host's facts: it is another machine's file
+///     std::vector<Loaded> loaded = …;   // without host checks: the files are for other nodes
 ///     const auto names = node_names({"lb1.conf", "lb2.conf"});
 ///     const auto comparison = compare_nodes({{names[0], &loaded[0]}, {names[1], &loaded[1]}});
 ///     if (comparison) fmt::print("{}", render(comparison->diagnostics, comparison->source));
 ///
-/// Instances belong together when they share virtual addresses, or are alike in all but these (network,
-/// virtual_router_id, name, interface and password); the best match comes first. An instance without addresses
-/// needs two of virtual_router_id, name and interface in common. Nodes with such instances, or with the same
-/// virtual server, are a cluster. Several clusters may be given at once.
+/// Instances are paired if they share VIPs, or agree in everything else (network, virtual_router_id, name, interface
+/// and password). The best match is paired first. An instance without VIPs needs two of virtual_router_id, name and
+/// interface in common. Nodes with paired instances, or with the same virtual server, form a cluster. Several clusters
+/// may be given at once.
 ///
-/// What is wrong in one file already is no reason for a finding here.
+/// A mistake that is already reported for one file causes no finding here.
 #pragma once
 
 #include <optional>
@@ -27,7 +27,7 @@
 namespace sempervivum::parser {
 
 struct NodeFile {
-  /// What findings call it: "lb1".
+  /// The name of the node in findings: "lb1".
   std::string name;
   const Loaded *loaded = nullptr;
 };
@@ -38,21 +38,20 @@ struct Comparison {
   Source source;
 };
 
-/// Nothing if no two of them belong to one cluster.
+/// Returns nothing if no two files belong to one cluster.
 std::optional<Comparison> compare_nodes(std::span<const NodeFile> files);
 
-/// What several nodes read from one file is told of the first of them only.
+/// Shows a finding in a file that several nodes read only for the first of them.
 void tell_once(std::span<Loaded> nodes);
 
-/// What tells files apart: their names without `.conf`, or the folders in which files of one name lie. A file
-/// for a config id, FILE@ID, has the name of that.
+/// Returns a distinct name for each file: its name without `.conf`, or its directory if the names are equal. FILE@ID is
+/// named ID.
 std::vector<std::string> node_names(std::span<const std::string> files);
 
-/// A file, and as whom it is to be read: FILE@ID is FILE as the node with that config id reads it, unless a file
-/// has that very name.
+/// A file and the config id to read it with. FILE@ID means FILE with that id, unless a file has exactly that name.
 struct ReadAs {
   std::string file;
-  /// Empty: as this machine.
+  /// Empty for the id of this node.
   std::string config_id;
 };
 ReadAs read_as(const std::string &argument);

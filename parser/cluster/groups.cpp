@@ -1,4 +1,4 @@
-// Sync groups: instances that move together on one node should do so on the others.
+// Compares sync groups: instances that fail over together on one node should do so on the others.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace {
 /// Virtual routers by their number in the cluster.
 using RouterSet = std::set<std::size_t>;
 
-struct GroupPlace {
+struct GroupRouters {
   const SyncGroup *group = nullptr;
   RouterSet routers;
 };
@@ -28,14 +28,14 @@ class GroupComparison {
     for (auto one = cluster_.nodes.begin(); one != cluster_.nodes.end(); ++one)
       for (auto other = std::next(one); other != cluster_.nodes.end(); ++other) {
         if (!(*one)->is_valid() || !(*other)->is_valid()) continue;
-        look(**one, **other);
-        look(**other, **one);
+        compare(**one, **other);
+        compare(**other, **one);
       }
   }
 
  private:
-  /// The groups of a node, of those virtual routers that the other one has too.
-  std::vector<GroupPlace> groups_of(const Node &node, const Node &other) const {
+  /// Returns the groups of `node`, restricted to the virtual routers that `other` has too.
+  std::vector<GroupRouters> groups_of(const Node &node, const Node &other) const {
     std::map<std::string_view, std::size_t> numbers;
     for (std::size_t number = 0; number < cluster_.routers.size(); ++number) {
       const auto &router = cluster_.routers[number];
@@ -43,9 +43,9 @@ class GroupComparison {
       if (own != router.end() && std::ranges::find(router, &other, &Member::node) != router.end())
         numbers.emplace(own->instance->name, number);
     }
-    std::vector<GroupPlace> groups;
+    std::vector<GroupRouters> groups;
     for (const auto &group : node.config().sync_groups) {
-      GroupPlace place{&group, {}};
+      GroupRouters place{&group, {}};
       for (const auto &member : group.group)
         if (const auto known = numbers.find(member.name); known != numbers.end()) place.routers.insert(known->second);
       if (place.routers.size() > 1) groups.push_back(std::move(place));
@@ -53,29 +53,27 @@ class GroupComparison {
     return groups;
   }
 
-  void look(const Node &node, const Node &other) {
+  void compare(const Node &node, const Node &other) {
     const auto theirs = groups_of(other, node);
     std::set<RouterSet> their_sets;
     for (const auto &place : theirs) their_sets.insert(place.routers);
     for (const auto &[group, routers] : groups_of(node, other)) {
       if (their_sets.contains(routers)) continue;
-      const auto is_told = [&](std::size_t router) { return told_.contains(router); };
-      if (std::ranges::any_of(routers, is_told)) continue;
-      told_.insert(routers.begin(), routers.end());
+      const auto is_reported = [&](std::size_t router) { return reported_.contains(router); };
+      if (std::ranges::any_of(routers, is_reported)) continue;
+      reported_.insert(routers.begin(), routers.end());
       add(node, *group, other, theirs, routers);
     }
   }
 
-  void add(const Node &node, const SyncGroup &group, const Node &other, const std::vector<GroupPlace> &theirs,
+  void add(const Node &node, const SyncGroup &group, const Node &other, const std::vector<GroupRouters> &theirs,
            const RouterSet &routers) {
-    auto &finding = diagnostics_.add(
-        FindingId::group_differs, node.at(group.span),
-        fmt::format(
-            "vrrp_sync_group {} keeps other instances together than {} does: after a failure some of them may be "
-            "master here and the rest there",
-            group.name, other.name()),
-        "give all nodes the same groups");
-    const auto shares = [&](const GroupPlace &place) {
+    auto &finding = diagnostics_.add(FindingId::group_differs, node.at(group.span),
+                                     fmt::format("vrrp_sync_group {} has different members than on {}: after a failure "
+                                                 "some of them may be master here and the rest there",
+                                                 group.name, other.name()),
+                                     "give all nodes the same groups");
+    const auto shares = [&](const GroupRouters &place) {
       return std::ranges::any_of(place.routers, [&](std::size_t router) { return routers.contains(router); });
     };
     const auto like = std::ranges::find_if(theirs, shares);
@@ -94,8 +92,8 @@ class GroupComparison {
 
   const Cluster &cluster_;
   Diagnostics &diagnostics_;
-  /// One finding for each virtual router.
-  RouterSet told_;
+  /// The virtual routers already reported; each gets one finding.
+  RouterSet reported_;
 };
 
 }  // namespace

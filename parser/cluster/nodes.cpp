@@ -55,19 +55,19 @@ std::string_view Node::written(SourceSpan block, std::string_view keyword) const
 }
 
 bool Node::is_explained(SourceSpan block, std::string_view keyword) const {
-  constexpr std::ptrdiff_t most = 50;  // nobody knows what a block with more findings means
+  constexpr std::ptrdiff_t max_findings = 50;  // a block with more findings is too broken to compare
   if (!block.is_set() || loaded_.diagnostics.empty()) return false;
   const Places places{loaded_.source};
   const auto findings = loaded_.diagnostics.findings();
   const auto line_of = [](const Finding &finding) { return finding.span.line; };
   const auto first = std::ranges::upper_bound(findings, block.line, {}, line_of);
-  for (auto found = first; found != findings.end() && found - first < most; ++found) {
+  for (auto found = first; found != findings.end() && found - first < max_findings; ++found) {
     const auto inside = found->span.is_set() ? places.keyword_at(block, found->span.line) : std::string_view{};
     if (inside.empty()) return false;
     if (found->meant == keyword || found->about == keyword) return true;
     if (inside == keyword && found->kind().severity == Severity::error) return true;
   }
-  return findings.end() - first > most;
+  return findings.end() - first > max_findings;
 }
 
 std::string address_of(const VrrpInstance &instance) {
@@ -77,21 +77,20 @@ std::string address_of(const VrrpInstance &instance) {
 
 namespace {
 
-/// How much it says that two instances are one virtual router.
+/// The scores of the evidence that two instances are one virtual router.
 constexpr int shared_address = 4;
 constexpr int shared_router_id = 2;
 constexpr int shared_name = 1;
 
 /// Link-local addresses are the same on many networks.
-bool tells_apart(const VirtualAddress &address) { return !address.prefix.address.is_link_local(); }
+bool identifies_router(const VirtualAddress &address) { return !address.prefix.address.is_link_local(); }
 
-/// Nobody says how large the network is in which the adverts are: virtual addresses may well have no
-/// prefix length.
+/// Assumes a /24 or /64 network, because VIPs often have no prefix length.
 base::IpAddress network_of(const VrrpInstance &instance) {
   constexpr std::size_t ipv4_bytes = 3;
   constexpr std::size_t ipv6_bytes = 8;
   for (const auto *one : all_addresses(instance))
-    if (tells_apart(*one)) {
+    if (identifies_router(*one)) {
       const auto &address = one->prefix.address;
       return {address.family(),
               address.bytes().first(address.family() == base::Family::ipv4 ? ipv4_bytes : ipv6_bytes)};
@@ -99,8 +98,8 @@ base::IpAddress network_of(const VrrpInstance &instance) {
   return base::IpAddress::any(instance.family);
 }
 
-/// What two instances can have in common: an address alone, or all that a copy with other addresses has, a
-/// network, a virtual_router_id, a name and an interface. A virtual_router_id alone is in many files.
+/// A key that two instances can share: a VIP alone, or the network, virtual_router_id, name and interface together, as
+/// in a copy with different VIPs. A virtual_router_id alone is too common to count.
 using Trait = std::tuple<base::IpAddress, unsigned, std::string_view, std::string_view>;
 
 Trait copy_trait(const VrrpInstance &instance) {
@@ -108,7 +107,7 @@ Trait copy_trait(const VrrpInstance &instance) {
   return {network_of(instance), instance.virtual_router_id->value(), instance.name, interface};
 }
 
-/// What is left to compare of an instance without addresses.
+/// Returns the keys of an instance without VIPs.
 std::array<Trait, 3> traits_without_address(const VrrpInstance &instance) {
   const auto [network, id, name, interface] = copy_trait(instance);
   return {Trait{{}, id, name, {}}, Trait{{}, id, {}, interface}, Trait{{}, 0, name, interface}};
@@ -119,7 +118,7 @@ struct Candidate {
   const VrrpInstance *instance = nullptr;
 };
 
-/// The first with a trait on each node, by its index.
+/// For each trait and node, the index of the first candidate that has the trait.
 using Sharing = std::map<Trait, std::map<std::size_t, std::size_t>>;
 
 class Pairing {
@@ -132,7 +131,7 @@ class Pairing {
 
   /// The instances of each virtual router, by their node.
   std::vector<std::map<std::size_t, const VrrpInstance *>> routers() {
-    weigh();
+    score_pairs();
     // Each group has a candidate for some of the nodes; `home` is the group of each candidate.
     std::vector<std::map<std::size_t, std::size_t>> groups;
     std::vector<std::size_t> home;
@@ -161,27 +160,27 @@ class Pairing {
  private:
   using Pair = std::pair<std::size_t, std::size_t>;
 
-  void weigh() {
+  void score_pairs() {
     Sharing addresses;
     Sharing copies;
     for (std::size_t at = 0; at < candidates_.size(); ++at) {
       const auto &[node, instance] = candidates_[at];
       for (const auto *address : all_addresses(*instance))
-        if (tells_apart(*address)) addresses[{address->prefix.address, 0, {}, {}}].emplace(node, at);
+        if (identifies_router(*address)) addresses[{address->prefix.address, 0, {}, {}}].emplace(node, at);
       copies[copy_trait(*instance)].emplace(node, at);
     }
     count(addresses, [](const VrrpInstance &, const VrrpInstance &) { return shared_address; });
     count(copies, [](const VrrpInstance &left, const VrrpInstance &right) {
       return left.authentication == right.authentication ? shared_name : 0;
     });
-    weigh_those_without_addresses();
+    score_pairs_without_addresses();
     for (auto &[pair, likeness] : likeness_)
       if (candidates_[pair.first].instance->virtual_router_id == candidates_[pair.second].instance->virtual_router_id)
         likeness += shared_router_id;
   }
 
-  /// Such an instance is in no known network, so its virtual_router_id or its name has to do.
-  void weigh_those_without_addresses() {
+  /// An instance without VIPs has no known network, so two of virtual_router_id, name and interface must match.
+  void score_pairs_without_addresses() {
     Sharing sharing;
     for (std::size_t at = 0; at < candidates_.size(); ++at)
       for (const auto &trait : traits_without_address(*candidates_[at].instance))
@@ -221,7 +220,7 @@ class Pairing {
   std::map<Pair, int> likeness_;
 };
 
-/// Directors without VRRP are known by their virtual servers.
+/// Directors without VRRP are matched by their virtual servers.
 void join_directors(std::span<const Node> nodes, Groups &groups) {
   std::map<std::pair<base::IpAddress, unsigned>, std::size_t> first;
   for (std::size_t node = 0; node < nodes.size(); ++node)

@@ -1,4 +1,4 @@
-/// The nodes of a cluster while they are compared: their instances, paired, and where everything stands.
+/// The nodes of a cluster during a comparison: their paired instances and source locations.
 #pragma once
 
 #include <algorithm>
@@ -20,31 +20,31 @@ namespace sempervivum::parser {
 /// One node's configuration within the comparison's source.
 class Node {
  public:
-  /// `first_line`: where its lines begin there.
+  /// `first_line` is the index of the node's first line in that source.
   Node(const NodeFile &file, std::uint32_t first_line);
 
   const std::string &name() const { return name_; }
   const Config &config() const { return loaded_.config; }
   const TrackedObjects &objects() const { return objects_; }
-  /// Whether its file has no error: only then what is missing in it is really missing.
+  /// Whether the file has no error. An error can make a configured object appear to be missing.
   bool is_valid() const { return is_valid_; }
   /// The first instance with this virtual address; null without one.
   const VrrpInstance *holder_of(const base::IpAddress &address) const;
   /// Null if there is no such vrrp_script.
   const Script *script_called(std::string_view name) const;
 
-  /// A place of its own source in that of the comparison.
+  /// Converts a span of the node's source to a span of the comparison's source.
   SourceSpan at(SourceSpan own) const;
-  /// The value of a keyword in a block; the block if it is not there.
+  /// Returns the location of a keyword's value in a block, or that of the block if the keyword is absent.
   SourceSpan at(SourceSpan block, std::string_view keyword) const;
-  /// In the last such block outside any other, like global_defs; `otherwise` if it is not there.
+  /// The same for the last top-level block of this name, such as global_defs. Returns `otherwise` if it is absent.
   SourceSpan at(std::string_view block, std::string_view keyword, SourceSpan otherwise) const;
   SourceSpan at_weight(const Tracked &tracked) const;
-  /// The value of a keyword in a block as the file has it; empty if it is not there.
+  /// Returns the value of a keyword in a block as written, or an empty string if it is absent.
   std::string_view written(SourceSpan block, std::string_view keyword) const;
 
-  /// Whether it is said already that something is wrong with this keyword of a block, so that a difference
-  /// tells nothing new.
+  /// Whether the node's own findings already report a problem with this keyword, so that a difference need not be
+  /// reported.
   bool is_explained(SourceSpan block, std::string_view keyword) const;
 
  private:
@@ -68,10 +68,10 @@ struct Member {
   PriorityRange priorities() const { return {*instance, node->objects().of(*instance)}; }
 };
 
-/// Its instances, at most one of each node, in the order of the nodes.
+/// The instances of one virtual router, at most one per node, in the order of the nodes.
 using VirtualRouter = std::vector<Member>;
 
-/// Which of some things belong together, by the number of the first of them.
+/// Disjoint sets of indices. Each set is identified by its lowest index.
 class Groups {
  public:
   explicit Groups(std::size_t count) : first_(count) { std::iota(first_.begin(), first_.end(), std::size_t{0}); }
@@ -91,13 +91,13 @@ struct Cluster {
   std::vector<VirtualRouter> routers;
 };
 
-/// Those nodes that belong together, and their instances. Nodes without any relation are left out.
+/// Groups the nodes into clusters and pairs their instances. Unrelated nodes are omitted.
 std::vector<Cluster> find_clusters(std::span<const Node> nodes);
 
 /// For messages: the first virtual address, or the instance's name if there is none.
 std::string address_of(const VrrpInstance &instance);
 
-/// The item whose value most others have; of several the first.
+/// Returns the first item with the most common value.
 template <class Items, class Value>
 const auto &usual(const Items &items, Value value) {
   const auto *best = &items.front();
@@ -111,15 +111,15 @@ const auto &usual(const Items &items, Value value) {
   return *best;
 }
 
-// What is compared, a file each.
+// The comparisons. Each has its own source file.
 
-/// What makes a node deaf for another one's adverts, so that both become master.
+/// Settings that make a node miss or reject another's adverts, which causes split brain.
 void compare_adverts(const Cluster &cluster, Diagnostics &diagnostics);
-/// Who has which address, and who is to have it first.
+/// VIPs and priorities.
 void compare_addresses(const Cluster &cluster, Diagnostics &diagnostics);
 /// Sync groups.
 void compare_groups(const Cluster &cluster, Diagnostics &diagnostics);
-/// What is tracked, and whether a failure moves anything.
+/// Tracked objects, and whether their failure causes a failover.
 void compare_checks(const Cluster &cluster, Diagnostics &diagnostics);
 /// Virtual servers.
 void compare_services(const Cluster &cluster, Diagnostics &diagnostics);

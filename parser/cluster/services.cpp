@@ -1,4 +1,4 @@
-// The same virtual server on several directors: clients should find the same real servers behind each.
+// Compares a virtual server across directors. Clients should reach the same real servers through each of them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +21,7 @@ std::string with_port(const base::IpAddress &address, std::optional<std::uint16_
   return port.value_or(0) == 0 ? text : fmt::format("{}:{}", text, *port);
 }
 
-/// What a kernel tells it apart by, in words.
+/// Returns the key that identifies the service in IPVS, as text.
 std::string name_of_service(const VirtualServer &server) {
   constexpr std::array<std::string_view, 3> protocols{"tcp", "udp", "sctp"};
   if (server.service.kind == Service::Kind::fwmark) return fmt::format("fwmark {}", server.service.fwmark);
@@ -57,10 +57,11 @@ class ServiceComparison {
 
   void run() {
     real_servers();
-    differing("lb_algo", &Director::scheduler, "clients are spread in another way there");
+    differing("lb_algo", &Director::scheduler, "connections are distributed differently after a failover");
     differing("lb_kind", &Director::method,
-              "real servers that are set up for one of them do not answer through the other");
-    differing("persistence_timeout", &Director::persistence, "who comes back may get another real server there");
+              "real servers that are set up for one forwarding method do not work with the other");
+    differing("persistence_timeout", &Director::persistence,
+              "a returning client may get a different real server there");
   }
 
  private:
@@ -78,7 +79,7 @@ class ServiceComparison {
       const auto own = director.node->written(director.server->span, keyword);
       const auto theirs = other.node->written(other.server->span, keyword);
       const auto what = own.empty() || theirs.empty()
-                            ? fmt::format("another {} than on {}", keyword, other.node->name())
+                            ? fmt::format("{} differs from that on {}", keyword, other.node->name())
                             : fmt::format("{} {}, but {} on {}", keyword, own, theirs, other.node->name());
       add(director.at(keyword), fmt::format("{}: {}", what, effect), "use the same on all nodes")
           .related.push_back({other.at(keyword), fmt::format("{}'s is here", other.node->name())});
@@ -110,7 +111,7 @@ class ServiceComparison {
     if (!missing.empty()) message = fmt::format("{} only on {}", missing, other.node->name());
     if (!more.empty())
       message += (message.empty() ? "" : ", ") + fmt::format("{} only on {}", more, director.node->name());
-    add(director.node->at(director.server->span), message + ": after a take-over clients have other real servers",
+    add(director.node->at(director.server->span), message + ": after a failover clients reach different real servers",
         "give all nodes the same real servers")
         .related.push_back({other.node->at(other.server->span), fmt::format("{}'s are here", other.node->name())});
   }
@@ -120,7 +121,8 @@ class ServiceComparison {
   Diagnostics &diagnostics_;
 };
 
-void tell_missing(const Cluster &cluster, const std::string &name, const Director &only, Diagnostics &diagnostics) {
+void report_missing_service(const Cluster &cluster, const std::string &name, const Director &only,
+                            Diagnostics &diagnostics) {
   for (const auto *node : cluster.nodes) {
     const bool asked = node != only.node && node->is_valid() && only.server->service.kind == Service::Kind::address;
     const auto *holder = asked ? node->holder_of(only.server->service.address) : nullptr;
@@ -148,7 +150,7 @@ void compare_services(const Cluster &cluster, Diagnostics &diagnostics) {
     if (directors.size() > 1)
       ServiceComparison{name, directors, diagnostics}.run();
     else
-      tell_missing(cluster, name, directors.front(), diagnostics);
+      report_missing_service(cluster, name, directors.front(), diagnostics);
 }
 
 }  // namespace sempervivum::parser
