@@ -10,7 +10,7 @@ namespace {
 
 using V = VirtualAddress;
 
-/// Numbers of linux/rtnetlink.h, names of rt_scopes.
+/// The numbers are from linux/rtnetlink.h, the names from rt_scopes.
 constexpr auto scopes =
     std::to_array<Choice>({{"global", 0}, {"site", 200}, {"link", 253}, {"host", 254}, {"nowhere", 255}});
 constexpr auto lifetimes = std::to_array<Choice>({{"forever", lifetime_forever}});
@@ -32,7 +32,8 @@ constexpr Keyword broadcast_address_row =
 constexpr auto address_rows = std::to_array<Keyword>({
     positional(value("ADDRESS[/LENGTH]", prefix(), member<&V::prefix>,
                      "The address. Without a length it is a host address (/32 or /128).")),
-    last(vital(value("dev", interface_name(), member<&V::dev>, "The interface it is on.", "(the instance's own)"))),
+    last(vital(
+        value("dev", interface_name(), member<&V::dev>, "Interface to add the address to.", "(the instance's own)"))),
     value("scope", c_number_or(scopes, 0, 255), member<&V::scope>, "Scope of the address. IPv4 only.", "global"),
     broadcast_address_row,
     alias("broadcast", broadcast_address_row),
@@ -40,14 +41,13 @@ constexpr auto address_rows = std::to_array<Keyword>({
                 "Label of the address, as ip-address(8) shows it. IPv4 only.")),
     once(value("peer", exact(address()), peer, "The other end of a point-to-point address.")),
     flag("home", member<&V::home>, "Marks an IPv6 home address (RFC 6275)."),
-    flag("-nodad", member<&V::nodad>, "No duplicate address detection for an IPv6 address."),
-    flag("mngtmpaddr", member<&V::mngtmpaddr>, "The kernel manages temporary addresses made from this one."),
-    flag("noprefixroute", member<&V::noprefixroute>, "No route for the prefix is made with the address."),
+    flag("-nodad", member<&V::nodad>, "Disables duplicate address detection for an IPv6 address."),
+    flag("mngtmpaddr", member<&V::mngtmpaddr>, "The kernel manages temporary addresses derived from this one."),
+    flag("noprefixroute", member<&V::noprefixroute>, "Does not create a prefix route for the address."),
     flag("autojoin", member<&V::autojoin>, "Joins the multicast group of the address."),
-    flag("no_track", member<&V::no_track>,
-         "It is not put back when somebody removes it, and its interface is not tracked."),
+    flag("no_track", member<&V::no_track>, "Does not restore it if it is deleted, and does not track its interface."),
     value("preferred_lft", number_or(lifetimes, 0, lifetime_forever), member<&V::preferred_lft>,
-          "Preferred lifetime; 0 makes the address deprecated, so that it is no source address by itself.",
+          "Preferred lifetime. 0 deprecates the address, so that it is not chosen as a source address.",
           "(forever; 0 for an IPv6 /128)"),
     flag("use_vmac", member<&V::use_vmac>, "Puts the address on a VMAC of its interface."),
 });
@@ -56,14 +56,16 @@ constexpr auto static_rows = [] {
   std::array<Keyword, address_rows.size()> rows = address_rows;
   std::ranges::find(rows, "dev", &Keyword::name)->otherwise = "(default_interface)";
   rows.back() = once(value("track_group", word("NAME"), member<&V::track_group>,
-                           "The track_group in whose members' fault the address is not restored."));
+                           "The address is not restored while all instances of this track_group are in FAULT state."));
   return rows;
 }();
 
-constexpr std::string_view usual_weight =
-    "Added to the priority while it is well (positive) or not (negative); 0: not being well is a fault.";
-constexpr std::string_view file_weight =
-    "The number in the file times this is added to the priority; 0: a number other than 0 is a fault.";
+constexpr std::string_view default_weight_help =
+    "A positive weight is added to the priority while the object is up, a negative one while it is down. With 0, the "
+    "instance enters FAULT state while the object is down.";
+constexpr std::string_view file_weight_help =
+    "The value in the file is multiplied by this weight and added to the priority. With 0, a non-zero value causes "
+    "FAULT state.";
 
 template <class Object>
 bool is_reversed(const Object &object) {
@@ -73,7 +75,8 @@ bool is_reversed(const Object &object) {
     return object.weight.reverse;
 }
 
-/// The weight on a line about one of `Objects`: with that object's `reverse`, unless the line has a word about it.
+/// Reads the weight on a line that tracks one of `Objects`. It inherits that object's `reverse` unless the line has
+/// `reverse` or `noreverse`.
 template <auto Objects>
 constexpr Binding own_weight{[](void *object, Arguments &arguments, Reading &reading) {
                                auto &track = *static_cast<Track *>(object);
@@ -94,7 +97,7 @@ constexpr Binding own_weight{[](void *object, Arguments &arguments, Reading &rea
                                return true;
                              }};
 
-/// The last value of its line.
+/// Reads the last value of a line and ignores the rest with a warning.
 template <auto Member>
 constexpr Binding final_value{[](void *object, Arguments &arguments, Reading &reading) {
                                 if (!member<Member>.read(object, arguments, reading)) return false;
@@ -104,20 +107,22 @@ constexpr Binding final_value{[](void *object, Arguments &arguments, Reading &re
                               member<Member>.write};
 
 constexpr std::array<Keyword, 2> track_rows(std::string_view shown, std::string_view otherwise, Binding fills,
-                                            std::string_view weight_help = usual_weight,
+                                            std::string_view weight_help = default_weight_help,
                                             Argument takes = overriding_weight(254)) {
-  return {{positional(value(shown, word(shown), member<&Track::name>, "What is tracked, by its name.")),
+  return {{positional(value(shown, word(shown), member<&Track::name>, "Name of the tracked object.")),
            value("weight", takes, fills, weight_help, otherwise)}};
 }
-constexpr auto interface_rows = track_rows("INTERFACE", "0", final_value<&Track::weight>, usual_weight, weight(254));
+constexpr auto interface_rows =
+    track_rows("INTERFACE", "0", final_value<&Track::weight>, default_weight_help, weight(254));
 constexpr auto tracked_script_rows = track_rows("NAME", "(the script's)", own_weight<&Config::scripts>);
-constexpr auto tracked_file_rows = track_rows("NAME", "(the file's)", own_weight<&Config::track_files>, file_weight);
+constexpr auto tracked_file_rows =
+    track_rows("NAME", "(the file's)", own_weight<&Config::track_files>, file_weight_help);
 constexpr auto process_rows = track_rows("NAME", "(the process's)", own_weight<&Config::track_processes>);
 constexpr auto tracked_bfd_rows = track_rows("NAME", "(the BFD instance's)", own_weight<&Config::bfd_instances>);
 
 constexpr auto peer_rows = std::to_array<Keyword>({
-    positional(
-        value("ADDRESS", address(), member<&UnicastPeer::address>, "A router adverts are sent to and accepted from.")),
+    positional(value("ADDRESS", address(), member<&UnicastPeer::address>,
+                     "Address of a peer that adverts are sent to and accepted from.")),
     value("min_ttl", integer(0, 255, "TTL"), member<&UnicastPeer::min_ttl>,
           "Adverts from this peer with a smaller TTL or hop limit are dropped."),
     value("max_ttl", integer(0, 255, "TTL"), member<&UnicastPeer::max_ttl>,
@@ -136,7 +141,7 @@ constexpr auto linkbeat_rows = std::to_array<Keyword>({
     positional(value("INTERFACE", interface_name(), member<&LinkbeatInterface::interface>,
                      "The interface whose link is polled.")),
     positional(value("METHOD", maybe(choice(link_monitors)), member<&LinkbeatInterface::monitor>,
-                     "How the link is asked for.", "(tried in the order MII, ETHTOOL, IOCTL)")),
+                     "Method used to query the link state.", "(tried in the order MII, ETHTOOL, IOCTL)")),
 });
 
 }  // namespace

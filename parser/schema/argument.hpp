@@ -1,4 +1,4 @@
-/// What a keyword takes: the grammar and the limits of its value, as data.
+/// Describes the argument of a keyword as data: its grammar and its limits.
 ///
 /// Parsing, error texts, the manual page and the schema dump all read this.
 #pragma once
@@ -11,7 +11,7 @@
 
 namespace sempervivum::parser {
 
-/// A word that stands for a number; an empty word is the keyword alone.
+/// A word and its numeric value. An empty word matches the keyword without an argument.
 struct Choice {
   std::string_view word;
   std::int64_t value = 0;
@@ -20,7 +20,7 @@ struct Choice {
 struct Argument {
   enum class Kind : std::uint8_t {
     none,       // the keyword alone
-    boolean,    // true on yes / false off no; alone: true
+    boolean,    // true, on, yes or false, off, no; no argument means true
     integer,    // base 10, min..max
     c_integer,  // C notation: 0x and 0 prefixes
     decimal,    // min..max in units of the last of `places` places
@@ -32,26 +32,26 @@ struct Argument {
     prefix,  // address[/length]
     hardware_address,
     command,   // quoted command line; USER and GROUP may follow if max is 2
-    pattern,   // one word, written as a command is
+    pattern,   // one word, quoted and escaped like a command
     identity,  // USER [GROUP]
     weight,    // integer [reverse]
     choice,
     special,  // read by the member's own type; `shown` describes it
   };
   Kind kind = Kind::none;
-  /// How the manual names it: "SECONDS", "NAME".
+  /// The argument's name in the manual: "SECONDS", "NAME".
   std::string_view shown{};
   std::int64_t min = 0;
   std::int64_t max = 0;
   unsigned places = 0;
   std::span<const Choice> choices{};
-  /// The keyword may stand alone.
+  /// The argument may be omitted.
   bool optional = false;
-  /// Choices are compared without regard to case.
+  /// Choices are case-insensitive.
   bool any_case = false;
-  /// The address or number must be the whole word. Elsewhere "/LENGTH" or "-LAST" behind an address is
-  /// ignored, and of a word that is no number the first digits count, or 0. Of bytes: all digits are given.
-  /// Of a command or a path: an empty one is an error, not only ignored.
+  /// Disables lenient parsing. An address or number must be the whole word; otherwise "/LENGTH" or "-LAST" after an
+  /// address is ignored, and a malformed number is read as its leading digits, or 0. A byte pattern may not have
+  /// wildcards. An empty command or path is an error instead of being ignored.
   bool exact = false;
   /// A weight that overrides another one, so that `noreverse` may follow it.
   bool overrides = false;
@@ -65,7 +65,7 @@ constexpr Argument integer(std::int64_t min, std::int64_t max, std::string_view 
 constexpr Argument c_integer(std::int64_t min, std::int64_t max, std::string_view shown = "NUMBER") {
   return {Argument::Kind::c_integer, shown, min, max};
 }
-/// A number, or a word that stands for one.
+/// A number, or one of the named values in `choices`.
 constexpr Argument number_or(std::span<const Choice> choices, std::int64_t min, std::int64_t max) {
   return {Argument::Kind::integer, "NUMBER", min, max, 0, choices};
 }
@@ -101,13 +101,13 @@ constexpr Argument any_case(std::span<const Choice> choices) {
   return {Argument::Kind::choice, {}, 0, 0, 0, choices, false, true};
 }
 constexpr Argument special(std::string_view shown) { return {Argument::Kind::special, shown}; }
-/// The same value, but the keyword may also stand alone.
+/// Makes the argument optional.
 constexpr Argument maybe(Argument argument) {
   argument.optional = true;
   return argument;
 }
 
-/// Limits of a decimal are written in its units and as millionths: seconds(10'000, 255'000'000).
+/// Decimal seconds of at most six places; limits in microseconds: seconds(10'000, 255'000'000).
 constexpr Argument seconds(std::int64_t min_micro, std::int64_t max_micro) {
   return {Argument::Kind::decimal, "SECONDS", min_micro, max_micro, 6};
 }
@@ -115,17 +115,16 @@ constexpr Argument seconds(std::int64_t min_micro, std::int64_t max_micro) {
 constexpr Argument coarse_seconds(std::int64_t min_milli, std::int64_t max_milli) {
   return {Argument::Kind::decimal, "SECONDS", min_milli, max_milli, 3};
 }
-/// Whole seconds.
 constexpr Argument whole_seconds(std::int64_t min, std::int64_t max) {
   return {Argument::Kind::decimal, "SECONDS", min, max};
 }
 
-/// Those with a word.
+/// Returns the non-empty words of the choices.
 std::vector<std::string_view> words_of(std::span<const Choice> choices);
 
-/// "0.01 .. 255": the limits as a user writes them; empty without any.
+/// Returns the limits as a user writes them, such as "0.01..255"; empty if there are none.
 std::string describe_range(const Argument &argument);
-/// "SECONDS (0.01 .. 255)", "MASTER | BACKUP"
+/// Describes the argument for messages and the manual: "SECONDS within 0.01..255", "MASTER|BACKUP".
 std::string describe(const Argument &argument);
 
 }  // namespace sempervivum::parser

@@ -23,7 +23,7 @@ bool matches(std::string_view word, const Grammar &grammar, Attributes &...attri
   return x3::parse(at, end, grammar >> x3::eoi, attributes...);
 }
 
-/// How much of `word` the grammar takes; 0 when it does not match.
+/// Returns the length of the prefix of `word` that the grammar matches; 0 if it does not match.
 template <class Grammar, class... Attributes>
 std::size_t front_match(std::string_view word, const Grammar &grammar, Attributes &...attributes) {
   Iterator at = word.data();
@@ -66,7 +66,7 @@ std::size_t read_decimal_text(std::string_view word, DecimalText &text) {
 
 constexpr std::int64_t limit = INT64_MAX / 100;
 
-/// Appends digits to `value`; stays at the limit when there are too many.
+/// Appends digits to `value`. It stops growing above `limit`, so that it cannot overflow.
 std::int64_t appended(std::int64_t value, std::string_view digits) {
   for (const char digit : digits) value = value > limit ? value : value * 10 + (digit - '0');
   return value;
@@ -80,7 +80,7 @@ std::int64_t scaled(std::string_view whole_digits, std::string_view fraction, un
   return value + round_up;
 }
 
-/// Reads a number behind 0x (base 16) or 0 (base 8); how much of the word that is.
+/// Reads a number with the prefix 0x (base 16) or 0 (base 8). Returns the number of characters consumed.
 std::size_t read_prefixed(std::string_view word, std::uint64_t &value) {
   const auto hexadecimal = x3::no_case["0x"] >> x3::uint_parser<std::uint64_t, 16>{};
   const auto octal = &x3::lit('0') >> x3::uint_parser<std::uint64_t, 8>{};
@@ -148,8 +148,8 @@ PrefixText read_prefix(std::string_view word) {
   prefix.address = base::IpAddress::parse(address);
   if (!prefix.address || length_text.empty()) return prefix;
   const auto length = read_integer(length_text);
-  const auto most = base::full_prefix(prefix.address->family());
-  prefix.bad_length = length.quality != Number::Quality::good || length.value < 0 || length.value > most;
+  const auto max_length = base::full_prefix(prefix.address->family());
+  prefix.bad_length = length.quality != Number::Quality::good || length.value < 0 || length.value > max_length;
   if (!prefix.bad_length) prefix.length = static_cast<std::uint8_t>(length.value);
   return prefix;
 }

@@ -1,8 +1,7 @@
-/// Step 2, the word: typed X3 grammars for single values.
+/// Step 2 for one word: typed X3 grammars for single values.
 ///
-/// Each reads a whole word. A number is in base ten and has no suffix; a trailing
-/// remainder is told apart from "no number at all" because the incumbent accepts it
-/// outside `-t`.
+/// Each function reads a whole word. A number is decimal and has no suffix. Trailing text is distinguished from "not a
+/// number", because keepalived accepts it except with `-t`.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +16,21 @@ namespace sempervivum::parser {
 struct Number {
   enum class Quality : std::uint8_t { good, trailing_text, too_many_places, none };
   Quality quality = Quality::none;
-  /// Integers as they are; decimals in units of the last place.
+  /// The integer, or a decimal in units of its last place.
   std::int64_t value = 0;
 };
 
 Number read_integer(std::string_view word);
-/// In C notation: 0x for sixteen, 0 for eight.
+/// Reads C notation: the prefix 0x means hexadecimal and 0 octal.
 Number read_c_integer(std::string_view word);
-/// As read_c_integer(), up to 64 bits without a sign; nothing when it is no such number.
+/// Like read_c_integer(), for unsigned 64-bit values. Returns nullopt if the word is not such a number.
 std::optional<std::uint64_t> read_unsigned(std::string_view word);
 /// A decimal with up to `places` places, rounded half up when there are more.
 Number read_decimal(std::string_view word, unsigned places);
-/// "2.5": the shortest decimal of a value in units of the last of `places` places.
+/// Formats a value in units of the last of `places` places as the shortest decimal, such as "2.5".
 std::string write_decimal(std::int64_t value, unsigned places);
 
-/// true on yes / false off no
+/// Accepts true, on, yes and false, off, no.
 std::optional<bool> read_boolean(std::string_view word);
 
 /// ADDRESS[/LENGTH]

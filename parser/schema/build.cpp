@@ -15,16 +15,16 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// The lines an inner line stands in, innermost first.
+/// A linked list of the tables that enclose a nested option, innermost first.
 struct Outer {
-  const Place *place = nullptr;
+  const Place *table = nullptr;
   const Outer *next = nullptr;
 };
 
 /// The options of a line that have been read so far.
 struct SeenOptions {
   std::bitset<128> rows;
-  /// The one that has to stand last, once it was there.
+  /// The option that must come last, once it has been seen.
   const Keyword *last = nullptr;
 };
 
@@ -67,7 +67,7 @@ class Builder {
 
   void statement(void *object, const Directive &directive, std::uint32_t at) {
     const auto &keyword = *directive.keyword;
-    note_row(keyword, {directive.line, 0, static_cast<std::uint32_t>(keyword.name.size())});
+    report_obsolete(keyword, {directive.line, 0, static_cast<std::uint32_t>(keyword.name.size())});
     if (keyword.fallback) return item(object, directive, keyword);
     switch (keyword.shape) {
       case Shape::value: return value(object, directive);
@@ -78,25 +78,25 @@ class Builder {
     }
   }
 
-  void note_row(const Keyword &keyword, SourceSpan where) {
+  void report_obsolete(const Keyword &keyword, SourceSpan where) {
     if (keyword.deprecated || keyword.discouraged)
       diagnostics().add(keyword.deprecated ? FindingId::deprecated : FindingId::discouraged, where,
-                        fmt::format("`{}` is an old keyword", keyword.name),
+                        fmt::format("`{}` is a deprecated keyword", keyword.name),
                         keyword.alias_of.empty() ? std::string{} : fmt::format("use `{}`", keyword.alias_of));
     if (!keyword.needless.empty())
       diagnostics().add(FindingId::needless_setting, where,
-                        fmt::format("nothing is to be done for `{}`: {}", keyword.name, keyword.needless));
+                        fmt::format("`{}` has no effect: {}", keyword.name, keyword.needless));
   }
 
-  static bool splits_itself(const Directive &directive) {
+  static bool has_command_quoting(const Directive &directive) {
     const auto kind = directive.keyword ? directive.keyword->takes.kind : Argument::Kind::none;
     return kind == Argument::Kind::command || kind == Argument::Kind::pattern;
   }
 
-  /// The statement's words, until the next statement's; the keyword itself is the first one.
+  /// Splits the statement into words, which stay valid until the next call. The first word is the keyword.
   Arguments arguments_of(const Directive &directive, bool skip_keyword) {
     split_words(text(directive), directive.line, words_);
-    if (words_.unterminated && !splits_itself(directive))
+    if (words_.unterminated && !has_command_quoting(directive))
       diagnostics().add(FindingId::unterminated_quote, {directive.line, *words_.unterminated, 1},
                         "this quote is never closed; the rest of the line is ignored");
     Arguments arguments{words_.words, text(directive), directive.line};
@@ -112,16 +112,16 @@ class Builder {
     const bool good = directive.keyword->fills.read(object, arguments, reading_);
     reading_.lenient = false;
     if (!good) return;
-    superfluous(arguments, directive);
-    if (words_.unterminated && splits_itself(directive))
+    report_extra_words(arguments, directive);
+    if (words_.unterminated && has_command_quoting(directive))
       reading_.complain(FindingId::odd_quotes, {directive.line, *words_.unterminated, 1},
-                        "keepalived 2.2.7 complains of this quote: their number on the line is odd",
+                        "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
                         "write a quote that is meant as a character as `\\\\x22`");
-    if (directive.keyword->takes.kind == Argument::Kind::word) doubtful_text(arguments.last_span());
+    if (directive.keyword->takes.kind == Argument::Kind::word) check_free_text(arguments.last_span());
   }
 
-  /// Text is right whatever it says, so nobody else notices that it is not what was meant.
-  void doubtful_text(SourceSpan word) {
+  /// Warns about typographic quotes and comment characters in a free-text value, which no other check rejects.
+  void check_free_text(SourceSpan word) {
     const auto value = source_.text(word);
     if (begins_with_typographic_quote(value))
       diagnostics().add(FindingId::typographic_quotes, word, fmt::format("the quotes are a part of `{}`", value),
@@ -133,7 +133,7 @@ class Builder {
                       "put the value in double quotes if the rest belongs to it");
   }
 
-  void superfluous(Arguments &arguments, const Directive &directive) {
+  void report_extra_words(Arguments &arguments, const Directive &directive) {
     const auto *word = arguments.peek();
     if (!word) return;
     const auto &keyword = *directive.keyword;
@@ -141,20 +141,21 @@ class Builder {
       diagnostics().add(FindingId::tolerated, word->span, fmt::format("`{}` takes no more words", keyword.name),
                         "remove them: keepalived complains about this line");
     else if (const auto *swallowed = sibling(directive, word->text))
-      diagnostics().add(FindingId::swallowed_keyword, word->span,
-                        fmt::format("`{}` is swallowed by `{}` and has no effect", swallowed->name, keyword.name),
-                        "give it a line of its own");
+      diagnostics().add(
+          FindingId::swallowed_keyword, word->span,
+          fmt::format("`{}` is on the same line as `{}` and has no effect", swallowed->name, keyword.name),
+          "give it a line of its own");
     else
       diagnostics().add(FindingId::superfluous_word, word->span,
                         fmt::format("`{}` takes no more words; this is ignored", keyword.name));
   }
 
-  /// A keyword of the same block.
+  /// Looks up `name` among the keywords of the directive's own block.
   const Keyword *sibling(const Directive &directive, std::string_view name) const {
-    for (const auto *place : all_places()) {
-      const auto &rows = place->rows;
+    for (const auto *table : all_places()) {
+      const auto &rows = table->rows;
       if (directive.keyword >= rows.data() && directive.keyword < rows.data() + rows.size())
-        return find_keyword(*place, name);
+        return find_keyword(*table, name);
     }
     return nullptr;
   }
@@ -167,7 +168,7 @@ class Builder {
       keyword.opens.discard(parent);
   }
 
-  /// Whether a line that was read still lacks something: reported.
+  /// Reports and returns whether a required part of the line is missing.
   bool incomplete(const Keyword &keyword, const void *object, const Arguments &arguments) {
     const auto missing = keyword.inside->lacks ? keyword.inside->lacks(object) : std::string_view{};
     if (missing.empty()) return false;
@@ -179,17 +180,17 @@ class Builder {
     auto arguments = arguments_of(directive, true);
     const auto &keyword = *directive.keyword;
     void *object = keyword.opens.open(parent, span(directive));
-    if (!header(*keyword.inside, object, arguments, keyword) || used_before(directive) ||
-        ambiguous(arguments, directive))
+    if (!header(*keyword.inside, object, arguments, keyword) || is_duplicate_name(directive) ||
+        has_extra_name(arguments, directive))
       return keyword.opens.discard(parent);
-    superfluous(arguments, directive);
-    make_room(object, at + 1, directive.end);
+    report_extra_words(arguments, directive);
+    reserve_nested(object, at + 1, directive.end);
     block(object, at + 1, directive.end);
   }
 
-  /// For the blocks inside a block, so that hundreds of them are not moved again and again;
-  /// there is seldom more than one kind that repeats.
-  void make_room(void *object, std::uint32_t begin, std::uint32_t end) const {
+  /// Reserves memory for the nested blocks, to avoid moving hundreds of them repeatedly. It covers only the first
+  /// repeatable kind, because there is rarely another.
+  void reserve_nested(void *object, std::uint32_t begin, std::uint32_t end) const {
     const Keyword *kind = nullptr;
     std::size_t count = 0;
     for (auto at = begin; at < end; at = tree_[at].end) {
@@ -199,8 +200,8 @@ class Builder {
     if (count > 1) kind->opens.reserve(object, count);
   }
 
-  /// Named blocks begin with the positional row NAME.
-  bool used_before(const Directive &directive) {
+  /// Reports a block whose NAME is already used. Returns true if the block must be dropped.
+  bool is_duplicate_name(const Directive &directive) {
     const auto &rows = directive.keyword->inside->rows;
     if (rows.empty() || !rows.front().positional || rows.front().name != "NAME" || words_.words.size() < 2)
       return false;
@@ -208,13 +209,13 @@ class Builder {
     if (names_.emplace(directive.keyword->inside, name.text).second) return false;
     const bool unique = directive.keyword->unique;
     diagnostics().add(unique ? FindingId::duplicate : FindingId::repeated_name, name.span,
-                      fmt::format("there is a {} `{}` already{}", directive.keyword->name, name.text,
+                      fmt::format("{} `{}` is already defined{}", directive.keyword->name, name.text,
                                   unique ? "; this one is ignored" : ""));
     return unique;
   }
 
-  /// An instance has exactly one name; with more it is dropped, as the incumbent does.
-  bool ambiguous(Arguments &arguments, const Directive &directive) {
+  /// Reports a unique block with more than one name. It is dropped, as in keepalived.
+  bool has_extra_name(Arguments &arguments, const Directive &directive) {
     if (!directive.keyword->unique || arguments.empty()) return false;
     diagnostics().add(FindingId::bad_value, arguments.peek()->span,
                       fmt::format("`{}` takes one name; the block is ignored", directive.keyword->name),
@@ -223,7 +224,7 @@ class Builder {
   }
 
   void items(void *parent, const Directive &directive, std::uint32_t at) {
-    if (auto arguments = arguments_of(directive, true); directive.has_block) superfluous(arguments, directive);
+    if (auto arguments = arguments_of(directive, true); directive.has_block) report_extra_words(arguments, directive);
     for (auto child = at + 1; child < directive.end; child = tree_[child].end)
       item(parent, tree_[child], *directive.keyword);
     if (directive.keyword->wants_items && !directive.keyword->opens.at(parent, 0)) empty(directive);
@@ -232,14 +233,14 @@ class Builder {
   void empty(const Directive &directive) {
     const bool implied = diagnostics().explained(directive.keyword->name, directive.line, tree_line(directive.end));
     diagnostics()
-        .add(FindingId::empty_list, span(directive), fmt::format("`{}` has nothing in it", directive.keyword->name))
+        .add(FindingId::empty_list, span(directive), fmt::format("`{}` is empty", directive.keyword->name))
         .implied = implied;
   }
 
-  /// Of the directive that comes there, if there is one.
+  /// Returns the line of the directive at that index, or UINT32_MAX past the end.
   std::uint32_t tree_line(std::uint32_t at) const { return at < tree_.size() ? tree_[at].line : UINT32_MAX; }
 
-  /// One line of a list, read by the place inside `keyword`.
+  /// Reads one line of a list, using the table `keyword.inside`.
   void item(void *parent, const Directive &child, const Keyword &keyword) {
     auto arguments = arguments_of(child, false);
     if (arguments.empty()) return;
@@ -258,12 +259,12 @@ class Builder {
     if (directive.keyword->wants_items && at + 1 == directive.end) empty(directive);
   }
 
-  /// The positional rows of a place, in order.
-  bool header(const Place &place, void *object, Arguments &arguments, const Keyword &owner) {
+  /// Reads the positional values of a table, in order.
+  bool header(const Place &table, void *object, Arguments &arguments, const Keyword &owner) {
     reading_.owner = &owner;
-    for (const auto &row : place.rows) {
+    for (const auto &row : table.rows) {
       if (!row.positional) break;
-      const bool absent = arguments.empty() || find_keyword(place, arguments.peek()->text) != nullptr;
+      const bool absent = arguments.empty() || find_keyword(table, arguments.peek()->text) != nullptr;
       if (absent && row.takes.optional) continue;
       reading_.keyword = arguments.empty() ? &owner : &row;
       if (arguments.empty()) return missing(row, owner, arguments);
@@ -280,42 +281,43 @@ class Builder {
     return false;
   }
 
-  /// A line of positional values and options. An option that is wrong is left out
-  /// and the rest used, but of a strict place nothing is; without its first values
-  /// there is no object. `outer` are the places whose options end an inner line.
-  bool line(const Place &place, void *object, Arguments &arguments, const Keyword &owner,
+  /// Reads positional values and options. Returns false if the line must be dropped, as it is for a bad positional
+  /// value. A bad option is skipped, unless the table is strict. An option of an `outer` table ends a nested line.
+  bool line(const Place &table, void *object, Arguments &arguments, const Keyword &owner,
             const Outer *outer = nullptr) {
-    if (!header(place, object, arguments, owner)) return false;
-    bool sound = true;
+    if (!header(table, object, arguments, owner)) return false;
+    bool all_valid = true;
     bool kept = true;
     SeenOptions seen;
     while (const auto *word = arguments.peek()) {
-      reading_.mild = !place.strict;
-      const auto *row = find_keyword(place, word->text);
-      if (!row && knows(outer, word->text)) break;
-      if (row && !admits(*row, place, arguments, seen)) continue;
+      reading_.mild = !table.strict;
+      const auto *row = find_keyword(table, word->text);
+      if (!row && is_outer_option(outer, word->text)) break;
+      if (row && !accept_option(*row, table, arguments, seen)) continue;
       if (row) {
         const bool bare = arguments.left() == 1;
-        const bool good = option(*row, place, object, arguments, outer);
-        sound &= good;
-        kept &= good || !(row->vital || (place.whole && bare));
-      } else if (const auto *rest = find_fallback(place))
-        sound &= read_row(*rest, object, arguments);
-      else
-        sound = unknown_option(arguments, place, owner), kept &= !place.whole;
+        const bool good = option(*row, table, object, arguments, outer);
+        all_valid &= good;
+        kept &= good || !(row->vital || (table.whole && bare));
+      } else if (const auto *rest = find_fallback(table)) {
+        all_valid &= read_row(*rest, object, arguments);
+      } else {
+        all_valid = unknown_option(arguments, table, owner);
+        kept &= !table.whole;
+      }
     }
-    return kept && (sound || !place.strict);
+    return kept && (all_valid || !table.strict);
   }
 
-  /// Reports an option that is repeated or stands too late. Returns false if it is skipped.
-  bool admits(const Keyword &row, const Place &place, Arguments &arguments, SeenOptions &seen) {
+  /// Reports an option that is repeated or comes too late. Returns false if it is skipped.
+  bool accept_option(const Keyword &row, const Place &table, Arguments &arguments, SeenOptions &seen) {
     const auto where = arguments.peek()->span;
     if (seen.last && seen.last != &row)
       diagnostics().add(FindingId::tolerated, where,
                         fmt::format("keepalived ignores `{}` after `{}`", row.name, seen.last->name),
                         fmt::format("move it before the first `{}`", seen.last->name));
     if (row.stands_last) seen.last = &row;
-    const auto index = static_cast<std::size_t>(&row - place.rows.data());
+    const auto index = static_cast<std::size_t>(&row - table.rows.data());
     const bool again = row.repeated != Repeated::last_wins && seen.rows.test(index);
     seen.rows.set(index);
     if (again) repeated(row, where);
@@ -325,12 +327,12 @@ class Builder {
     return false;
   }
 
-  /// Whether it was right; so are those below.
-  bool option(const Keyword &row, const Place &place, void *object, Arguments &arguments, const Outer *outer) {
+  /// Reads one option. Returns whether it was valid, as do read_row() and unknown_option().
+  bool option(const Keyword &row, const Place &table, void *object, Arguments &arguments, const Outer *outer) {
     const auto span = arguments.take()->span;
-    note_row(row, span);
+    report_obsolete(row, span);
     if (row.shape != Shape::options) return read_row(row, object, arguments);
-    const Outer here{&place, outer};
+    const Outer here{&table, outer};
     void *inner = row.opens.open(object, span);
     const bool whole = line(*row.inside, inner, arguments, row, &here) && !incomplete(row, inner, arguments);
     if (!whole) row.opens.discard(object);
@@ -342,23 +344,23 @@ class Builder {
     return row.fills.read(object, arguments, reading_);
   }
 
-  static bool knows(const Outer *outer, std::string_view name) {
+  static bool is_outer_option(const Outer *outer, std::string_view name) {
     for (; outer; outer = outer->next)
-      if (find_keyword(*outer->place, name)) return true;
+      if (find_keyword(*outer->table, name)) return true;
     return false;
   }
 
-  /// One that is only misspelt takes its value with it, and so does a netmask.
-  bool unknown_option(Arguments &arguments, const Place &place, const Keyword &owner) {
+  /// Reports and skips an unknown option. Its value is skipped too if the option is a misspelling or `netmask`.
+  bool unknown_option(Arguments &arguments, const Place &table, const Keyword &owner) {
     const auto &word = *arguments.take();
-    const auto names = names_of(place);
-    const auto netmask = place.addresses ? netmask_length(word.text) : std::nullopt;
+    const auto names = names_of(table);
+    const auto netmask = table.addresses ? netmask_length(word.text) : std::nullopt;
     auto help =
         netmask ? fmt::format("write `{}/{}`", words_.words.front().text, *netmask) : option_advice(word.text, names);
     diagnostics().add(FindingId::unknown_option, word.span,
-                      fmt::format("`{}` is no option of `{}`", word.text, owner.name), std::move(help));
+                      fmt::format("`{}` is not an option of `{}`", word.text, owner.name), std::move(help));
     const auto meant = nearest(word.text, names);
-    const auto *row = meant.empty() ? nullptr : find_keyword(place, meant);
+    const auto *row = meant.empty() ? nullptr : find_keyword(table, meant);
     const bool misspelt = row && row->shape == Shape::value && row->takes.kind != Argument::Kind::none;
     if (misspelt || is_netmask(word.text)) arguments.take();
     return false;
@@ -371,7 +373,7 @@ class Builder {
   std::set<std::pair<const Place *, std::string_view>> names_;
 };
 
-/// Room for the blocks outside any other, so that thousands of them are not moved again and again.
+/// Reserves memory for the top-level blocks, to avoid moving thousands of them repeatedly.
 void reserve_blocks(Config &config, const Tree &tree) {
   std::map<const Keyword *, std::size_t> counts;
   for (std::uint32_t at = 0; at < tree.size(); at = tree[at].end) {

@@ -1,4 +1,4 @@
-/// Step 4: the tree into the typed model, by the rows of the schema.
+/// Step 4: builds the typed model from the tree, using the rows of the schema.
 #pragma once
 
 #include "parser/findings/diagnostics.hpp"
@@ -8,9 +8,8 @@
 
 namespace sempervivum::parser {
 
-/// Fills a Config. Statements that are wrong are reported and left out; a
-/// vrrp_instance, group or script whose name was used before is reported and skipped.
-/// `testing`: numbers with trailing text are refused, as under `-t`.
+/// Invalid statements are reported and dropped. So is a vrrp_instance, bfd_instance, sync group or track group whose
+/// name is already used. `testing` rejects numbers with trailing text, as `-t` does.
 Config build_config(const Source &source, const Tree &tree, Diagnostics &diagnostics, bool testing);
 
 }  // namespace sempervivum::parser

@@ -21,7 +21,7 @@ constexpr auto http_protocols = std::to_array<Choice>({{"1.0", int(HttpProtocol:
                                                        {"1.0C", int(HttpProtocol::http_1_0c)},
                                                        {"1.0c", int(HttpProtocol::http_1_0c)}});
 
-/// The rows of a Connection reached by `To` from the check's object.
+/// The rows of a Connection. `To` is the member path from the check's object to it.
 template <auto... To>
 constexpr auto connection_rows = std::to_array<Keyword>({
     value("connect_ip", address(), member<To..., &K::connect_ip>, "Address to connect to.", "(the real server's)"),
@@ -32,18 +32,18 @@ constexpr auto connection_rows = std::to_array<Keyword>({
     value("bind_if", interface_name(), member<To..., &K::bind_if>,
           "Interface to connect from; needed for link-local addresses."),
     value("connect_timeout", seconds(1, timer_limit_micro), member<To..., &K::timing, &T::connect_timeout>,
-          "How long a connection may take.", "(the real server's)"),
+          "Connection timeout.", "(the real server's)"),
     value("fwmark", integer(0, uint32_limit, "MARK"), member<To..., &K::fwmark>,
           "Firewall mark of the check's packets."),
     value("retry", integer(0, uint32_limit), member<To..., &K::timing, &T::retry>,
-          "Further tries after a failure before the check counts as failed.", "(the real server's)"),
+          "Number of retries before the check counts as failed.", "(the real server's)"),
     value("delay_before_retry", seconds(0, delay_limit_micro), member<To..., &K::timing, &T::delay_before_retry>,
-          "Time to a retry.", "(the real server's)"),
+          "Delay before a retry.", "(the real server's)"),
     value("warmup", seconds(0, delay_limit_micro), member<To..., &K::timing, &T::warmup>,
-          "The first check comes at random within this time.", "(the real server's)"),
+          "Maximum random delay before the first check.", "(the real server's)"),
     value("delay_loop", seconds(1, delay_limit_micro), member<To..., &K::timing, &T::delay_loop>,
-          "Time between checks.", "(the real server's)"),
-    value("alpha", boolean(), member<To..., &K::alpha>, "Counts as failed until the first success.",
+          "Interval between checks.", "(the real server's)"),
+    value("alpha", boolean(), member<To..., &K::alpha>, "The check counts as failed until it first succeeds.",
           "(the real server's)"),
     value("log_all_failures", boolean(), member<To..., &K::log_all_failures>, "Logs every failure, not only changes.",
           "(checker_log_all_failures)"),
@@ -64,16 +64,16 @@ constexpr auto ping_rows = connection_rows<&PingCheck::connection>;
 constexpr auto udp_rows =
     connection_rows<&UdpCheck::connection> +
     std::to_array<Keyword>({
-        mild(secret(value("payload", exact(special("HEX ...")), member<&UdpCheck::payload>, "The bytes sent."))),
+        mild(secret(value("payload", exact(special("HEX ...")), member<&UdpCheck::payload>, "Payload to send."))),
         secret(value("require_reply", maybe(special("[HEX ...]")), reply,
-                     "An answer must come, which begins with these bytes; x is any digit.")),
+                     "Requires a reply that begins with these bytes; x matches any digit.")),
         value("min_reply_length", exact(integer(0, 65535, "BYTES")), member<&UdpCheck::min_reply_length>,
-              "The shortest answer that counts.", "0"),
+              "Minimum length of a valid reply.", "0"),
         value("max_reply_length", exact(integer(0, 65535, "BYTES")), member<&UdpCheck::max_reply_length>,
-              "The longest answer that counts.", "255"),
+              "Maximum length of a valid reply.", "255"),
     });
 
-/// It takes what others connect with, and has no use for it; keepalived has no such keywords here.
+/// MISC_CHECK accepts the connection keywords of the other checks and ignores them. keepalived does not have them here.
 constexpr auto misc_connection_rows = [] {
   auto rows = connection_rows<&MiscCheck::connection>;
   for (auto row = rows.begin(); row->name != "retry"; ++row) {
@@ -86,30 +86,32 @@ constexpr auto misc_rows =
     misc_connection_rows +
     std::to_array<Keyword>({
         mild(value("misc_path", command(), member<&MiscCheck::misc_path>,
-                   "The command line of the check; in quotes when it has arguments.")),
+                   "Command line of the check. Quote it if it has arguments.")),
         value("misc_timeout", whole_seconds(0, timer_limit), member<&MiscCheck::misc_timeout>,
-              "How long it may take; 0: delay_loop.", "(delay_loop)"),
+              "Timeout of the command; 0 means delay_loop.", "(delay_loop)"),
         flag("misc_dynamic", member<&MiscCheck::misc_dynamic>,
-             "Exit statuses from 2 to 255 succeed and set the weight to the status less 2."),
-        mild(value("user", identity(), member<&MiscCheck::user>, "User and group it runs as.", "(script_user)")),
+             "An exit status from 2 to 255 is a success and sets the weight to the status minus 2."),
+        mild(value("user", identity(), member<&MiscCheck::user>, "User and group that the command runs as.",
+                   "(script_user)")),
     });
 
 constexpr auto host_rows = connection_rows<>;
 constexpr Place host_place{"virtual_server/real_server/SMTP_CHECK/host", host_rows, "host"};
 
-constexpr auto smtp_rows = std::to_array<Keyword>({
-                               mild(value("helo_name", word("NAME"), member<&SmtpCheck::helo_name>, "The name in HELO.",
-                                          "smtpchecker.keepalived.org")),
-                           }) +
-                           connection_rows<&SmtpCheck::connection> +
-                           std::to_array<Keyword>({
-                               discouraged(block("host", object<&SmtpCheck::hosts>, host_place,
-                                                 "One of several addresses checked; better write several checks.")),
-                           });
+constexpr auto smtp_rows =
+    std::to_array<Keyword>({
+        mild(value("helo_name", word("NAME"), member<&SmtpCheck::helo_name>, "Name to send in the HELO command.",
+                   "smtpchecker.keepalived.org")),
+    }) +
+    connection_rows<&SmtpCheck::connection> +
+    std::to_array<Keyword>({
+        discouraged(block("host", object<&SmtpCheck::hosts>, host_place,
+                          "One of several addresses to check. Use one SMTP_CHECK for each address instead.")),
+    });
 
-// What HTTP_GET and SSL_GET ask for, and what must be answered.
+// The requests of HTTP_GET and SSL_GET, and the expected responses.
 
-/// One word, written as a command is.
+/// A regex is one word, quoted and escaped like a command.
 constexpr Binding pattern{
     [](void *object, Arguments &arguments, Reading &reading) {
       const auto line = arguments.line();
@@ -129,41 +131,42 @@ constexpr Binding pattern{
 
 constexpr auto stack_rows = std::to_array<Keyword>({
     silent(positional(
-        value("START", integer(0, uint32_limit, "BYTES"), member<&Url::regex_stack_start>, "Its size at first."))),
-    silent(positional(
-        value("MAX", integer(0, uint32_limit, "BYTES"), member<&Url::regex_stack_max>, "Its largest size."))),
+        value("START", integer(0, uint32_limit, "BYTES"), member<&Url::regex_stack_start>, "Initial size."))),
+    silent(positional(value("MAX", integer(0, uint32_limit, "BYTES"), member<&Url::regex_stack_max>, "Maximum size."))),
 });
 constexpr Place stack_line{"virtual_server/real_server/HTTP_GET/url/regex_stack (line)", stack_rows, "regex_stack"};
 
-Fault other_than_digest(const std::string &digest, std::string_view) {
+Fault validate_digest(const std::string &digest, std::string_view) {
   const bool good = digest.size() == 32 && digest.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos;
   return good ? Fault{} : Fault{"a digest has 32 hexadecimal digits; this one is ignored", "genhash(1) prints it"};
 }
 
 constexpr auto url_rows = std::to_array<Keyword>({
-    secret(value("path", path(), member<&Url::path>, "The path asked for; required."), Secret::query),
-    once(value("digest", word("MD5"), checked<&Url::digest, other_than_digest>,
-               "MD5 of the answer in 32 hexadecimal digits, as genhash(1) prints it.")),
-    value("status_code", special("CODE|CODE-CODE ..."), member<&Url::status_code>, "Status codes that succeed.",
-          "200-299"),
-    mild(value("virtualhost", word("HOST"), member<&Url::virtualhost>, "The Host header.", "(the check's)")),
-    silent(value("regex", text_pattern(), pattern, "A PCRE2 pattern the answer must match.")),
-    flag("regex_no_match", member<&Url::regex_no_match>, "The answer must not match."),
+    secret(value("path", path(), member<&Url::path>, "Path to request; required."), Secret::query),
+    once(value("digest", word("MD5"), checked<&Url::digest, validate_digest>,
+               "Expected MD5 digest of the response: 32 hexadecimal digits, as genhash(1) prints them.")),
+    value("status_code", special("CODE|CODE-CODE ..."), member<&Url::status_code>,
+          "HTTP status codes that count as success.", "200-299"),
+    mild(value("virtualhost", word("HOST"), member<&Url::virtualhost>, "Value of the Host header.", "(the check's)")),
+    silent(value("regex", text_pattern(), pattern, "PCRE2 pattern that the response must match.")),
+    flag("regex_no_match", member<&Url::regex_no_match>, "The response must not match the pattern."),
     silent(value("regex_options", words("OPTION ..."), member<&Url::regex_options>,
                  "Options of the pattern, such as caseless, dotall, multiline, ungreedy, utf.")),
     silent(value("regex_min_offset", integer(0, uint32_limit, "BYTES"), member<&Url::regex_min_offset>,
-                 "The match must not begin before.")),
+                 "The match must not begin before this offset.")),
     silent(value("regex_max_offset", integer(0, uint32_limit, "BYTES"), member<&Url::regex_max_offset>,
-                 "The match must not begin behind.")),
+                 "The match must not begin after this offset.")),
     needless(silent(options("regex_stack", itself, stack_line, "Stack of the pattern matcher, in bytes.")),
-             "patterns are matched without a stack of their own, within fixed limits"),
+             "patterns are matched within fixed limits, without a separate stack"),
 });
-constexpr auto ssl_url_rows = url_rows + std::to_array<Keyword>({
-                                             value("tls_compliant", boolean(), member<&Url::tls_compliant>,
-                                                   "A connection closed without close_notify fails.", {}, "2.2.8"),
-                                             value("sni_name", word("HOST"), member<&Url::sni_name>,
-                                                   "Sent in TLS as the host name.", "(the check's)", "2.4.4"),
-                                         });
+constexpr auto ssl_url_rows =
+    url_rows +
+    std::to_array<Keyword>({
+        value("tls_compliant", boolean(), member<&Url::tls_compliant>,
+              "The check fails if the server closes the connection without a TLS close_notify.", {}, "2.2.8"),
+        value("sni_name", word("HOST"), member<&Url::sni_name>, "Host name to send in the TLS SNI extension.",
+              "(the check's)", "2.4.4"),
+    });
 constexpr Place url_place{"virtual_server/real_server/HTTP_GET/url", url_rows, "url"};
 constexpr Place ssl_url_place{"virtual_server/real_server/SSL_GET/url", ssl_url_rows, "url"};
 
@@ -172,27 +175,29 @@ constexpr auto common_http_rows =
     std::to_array<Keyword>({
         old_name("nb_get_retry", value("retry", exact(integer(0, uint32_limit)),
                                        member<&H::connection, &K::timing, &T::retry>, "The same as retry.")),
-        mild(value("virtualhost", word("HOST"), member<&H::virtualhost>, "The Host header.", "(the real server's)")),
+        mild(value("virtualhost", word("HOST"), member<&H::virtualhost>, "Value of the Host header.",
+                   "(the real server's)")),
         mild(value("http_protocol", choice(http_protocols), member<&H::http_protocol>,
-                   "Version of the request; 1.0C adds Connection: close.", "1.0")),
-        value("enable_sni", boolean(), member<&H::enable_sni>, "Sends the host name in TLS."),
+                   "HTTP version of the request; 1.0C adds the header Connection: close.", "1.0")),
+        value("enable_sni", boolean(), member<&H::enable_sni>, "Sends the host name in the TLS SNI extension."),
         needless(value("fast_recovery", boolean(), member<&H::fast_recovery>,
-                       "No pause between the pages of a server that was down."),
-                 "no check pauses between its pages"),
+                       "Does not pause between the URLs of a server that was down."),
+                 "checks never pause between their URLs"),
     });
 
-constexpr Keyword url_row(const Place &place) {
-  return block("url", object<&H::url>, place, "What is asked for, and what must be answered.");
+constexpr Keyword url_row(const Place &table) {
+  return block("url", object<&H::url>, table, "A URL to request, and the expected response.");
 }
 constexpr auto http_rows = common_http_rows + std::to_array<Keyword>({url_row(url_place)});
 constexpr auto ssl_get_rows =
-    common_http_rows + std::to_array<Keyword>({
-                           value("tls_compliant", boolean(), member<&H::tls_compliant>,
-                                 "A connection closed without close_notify fails.", {}, "2.2.8"),
-                           value("sni_name", word("HOST"), member<&H::sni_name>, "Sent in TLS as the host name.",
-                                 "(the virtualhost with enable_sni)", "2.4.4"),
-                           url_row(ssl_url_place),
-                       });
+    common_http_rows +
+    std::to_array<Keyword>({
+        value("tls_compliant", boolean(), member<&H::tls_compliant>,
+              "The check fails if the server closes the connection without a TLS close_notify.", {}, "2.2.8"),
+        value("sni_name", word("HOST"), member<&H::sni_name>, "Host name to send in the TLS SNI extension.",
+              "(the virtualhost with enable_sni)", "2.4.4"),
+        url_row(ssl_url_place),
+    });
 
 constexpr auto dns_types = std::to_array<Choice>({{"A", 1},
                                                   {"NS", 2},
@@ -203,28 +208,29 @@ constexpr auto dns_types = std::to_array<Choice>({{"A", 1},
                                                   {"AAAA", 28},
                                                   {"RRSIG", 46},
                                                   {"DNSKEY", 48}});
-/// No label of a name is empty; the root is ".".
-Fault empty_label(const std::string &name, std::string_view) {
+/// Rejects a domain name with an empty label, except for the root ".".
+Fault validate_domain(const std::string &name, std::string_view) {
   const bool good = name == "." || (!name.starts_with('.') && name.find("..") == std::string::npos);
   return good ? Fault{} : Fault{fmt::format("`{}` has an empty label", name)};
 }
 constexpr auto dns_rows =
     connection_rows<&DnsCheck::connection> +
     std::to_array<Keyword>({
-        value("type", any_case(dns_types), member<&DnsCheck::type>, "The record asked for.", "SOA"),
-        once(value("name", word("DOMAIN"), checked<&DnsCheck::name, empty_label>, "The name asked for.", ".")),
+        value("type", any_case(dns_types), member<&DnsCheck::type>, "Record type to query.", "SOA"),
+        once(value("name", word("DOMAIN"), checked<&DnsCheck::name, validate_domain>, "Domain name to query.", ".")),
     });
 
 constexpr auto file_check_rows = std::to_array<Keyword>({
-    value("track_file", word("NAME"), member<&FileCheck::track_file>, "The track_file whose number decides; required."),
+    value("track_file", word("NAME"), member<&FileCheck::track_file>, "Name of the track_file to monitor; required."),
     mild(value("weight", overriding_weight(int32_limit), member<&FileCheck::weight>,
-               "The number times this is added to the weight.", "(the track_file's)")),
+               "The value in the file is multiplied by this number and added to the server's weight.",
+               "(the track_file's)")),
 });
 
 constexpr auto bfd_check_rows = std::to_array<Keyword>({
     once(no_extra_words(mild(
-        value("name", word("NAME", 31), member<&BfdCheck::name>, "The bfd_instance whose state decides; required.")))),
-    value("alpha", boolean(), member<&BfdCheck::alpha>, "Counts as failed until the first success."),
+        value("name", word("NAME", 31), member<&BfdCheck::name>, "Name of the bfd_instance to monitor; required.")))),
+    value("alpha", boolean(), member<&BfdCheck::alpha>, "The check counts as failed until it first succeeds."),
 });
 
 }  // namespace

@@ -1,7 +1,6 @@
-/// Binding rows to members: `member<&VrrpInstance::priority>` is a Binding.
+/// Binds rows to members of the model: `member<&VrrpInstance::priority>` is a Binding.
 ///
-/// A path of several members goes inwards: `member<&VrrpInstance::notify,
-/// &NotifyScripts::notify_master>`.
+/// A path of several members reaches a nested one: `member<&VrrpInstance::notify, &NotifyScripts::notify_master>`.
 #pragma once
 
 #include <optional>
@@ -146,14 +145,14 @@ inline constexpr Binding member{&detail::read_member<Path...>, &detail::write_me
 template <auto... Path>
 inline constexpr Binding word_list{&detail::append_word<Path...>, &detail::write_words<Path...>};
 
-/// A block or item whose object is a member: appended to a vector, made in an
-/// optional, or the plain member itself.
+/// Binds a block or item to a member. Its object is appended to a vector, created in an optional, or is the member
+/// itself.
 template <auto... Path>
 inline constexpr Opening object{&detail::open_member<Path...>, &detail::discard_member<Path...>,
                                 &detail::member_at<Path...>, &detail::reserve_members<Path...>,
                                 detail::is_vector<detail::TypeOf<Path...>>};
 
-/// The row's rows fill the parent object itself.
+/// The nested rows write directly to the parent object.
 inline constexpr Opening itself{
     [](void *parent, SourceSpan) { return parent; },
     [](void *) {},

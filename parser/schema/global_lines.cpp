@@ -17,7 +17,7 @@ using G = GlobalDefs;
 using F = NotifyFifo;
 using S = LvsSyncDaemon;
 
-/// Whether it looks like an IPv4 address but is none, such as 192.0.2.300.
+/// Whether the host looks like an IPv4 address but is invalid, such as 192.0.2.300.
 bool is_mistyped_address(const std::string &host) {
   if (host.find(':') != std::string::npos) return false;
   const auto last_label = host.rfind('.') + 1;
@@ -26,28 +26,28 @@ bool is_mistyped_address(const std::string &host) {
          inet_aton(host.c_str(), &unused) == 0;
 }
 
-/// Finds the names that no name server resolves, such as host:25.
-Fault impossible_host(const std::string &host, std::string_view) {
+/// Rejects host names that can never be resolved, such as host:25.
+Fault validate_smtp_host(const std::string &host, std::string_view) {
   if (host.empty() || host.find('/') != std::string::npos || is_mistyped_address(host))
     return {fmt::format("`{}` is neither an IP address nor a host name", host)};
   const auto colon = host.rfind(':');
   const bool port = colon != std::string::npos && colon + 1 < host.size() && !base::IpAddress::parse(host) &&
                     host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
   if (!port) return {};
-  return {
-      fmt::format("there is no mail server called {}", host),
-      fmt::format("the port is a word of its own: `smtp_server {} {}`", host.substr(0, colon), host.substr(colon + 1))};
+  return {fmt::format("there is no mail server called {}", host),
+          fmt::format("separate the port with a space: `smtp_server {} {}`", host.substr(0, colon),
+                      host.substr(colon + 1))};
 }
 
 constexpr auto smtp_server_rows = std::to_array<Keyword>({
     positional(
-        value("HOST", word("HOST"), checked<&G::smtp_server, impossible_host>, "Name or address of the server.")),
-    positional(value("PORT", maybe(integer(1, 65535)), member<&G::smtp_server_port>, "Its port.", "25")),
+        value("HOST", word("HOST"), checked<&G::smtp_server, validate_smtp_host>, "Name or address of the server.")),
+    positional(value("PORT", maybe(integer(1, 65535)), member<&G::smtp_server_port>, "Port of the server.", "25")),
 });
 
 constexpr auto fifo_rows = std::to_array<Keyword>({
-    positional(value("PATH", path(), member<&F::path>, "The FIFO; made if it does not exist.")),
-    positional(value("USER", maybe(identity()), member<&F::owner>, "Its owner and group.")),
+    positional(value("PATH", path(), member<&F::path>, "Path of the FIFO. It is created if it does not exist.")),
+    positional(value("USER", maybe(identity()), member<&F::owner>, "Owner and group of the FIFO.")),
 });
 
 constexpr Keyword timeout_row(std::string_view name, Binding fills) {
@@ -68,36 +68,45 @@ bool read_sync_word(void *object, Arguments &arguments, Reading &reading) {
   const auto number = read_integer(word->text);
   if (position != 3 || number.quality != Number::Quality::good || number.value < 0 || number.value > 255) {
     reading.complain(FindingId::unknown_option, word->span,
-                     fmt::format("`{}` is no option of `lvs_sync_daemon`", word->text));
+                     fmt::format("`{}` is not an option of `lvs_sync_daemon`", word->text));
     return false;
   }
-  reading.complain(FindingId::deprecated, word->span, "an ID without `id` is an old form",
+  reading.complain(FindingId::deprecated, word->span, "an ID without `id` is deprecated",
                    fmt::format("write `id {}`", word->text));
   daemon.id = static_cast<std::uint8_t>(number.value);
   return true;
 }
 constexpr Binding sync_word{&read_sync_word, &unwritten};
 
-Fault other_than_multicast(const base::IpAddress &group, std::string_view written) {
+Fault validate_sync_group(const base::IpAddress &group, std::string_view written) {
   return group.is_multicast() ? Fault{} : Fault{fmt::format("{} is not a multicast address", written)};
 }
 
 constexpr auto sync_rows = std::to_array<Keyword>({
-    positional(value("INTERFACE", interface_name(), member<&S::interface>, "Where the messages go.")),
-    once(value("inst", word("INSTANCE"), member<&S::instance>, "The instance that decides which end sends.")),
-    value("id", integer(0, 255, "ID"), member<&S::id>, "Number of the synchronisation.", "(the instance's VRID, or 0)"),
-    value("maxlen", integer(1, 65507, "BYTES"), member<&S::maxlen>, "Longest message."),
+    positional(value("INTERFACE", interface_name(), member<&S::interface>, "Interface for the sync messages.")),
+    once(value("inst", word("INSTANCE"), member<&S::instance>, "VRRP instance whose state decides which node sends.")),
+    value("id", integer(0, 255, "ID"), member<&S::id>, "Sync ID.", "(the instance's VRID, or 0)"),
+    value("maxlen", integer(1, 65507, "BYTES"), member<&S::maxlen>, "Maximum length of a sync message."),
     value("port", integer(1, 65535, "PORT"), member<&S::port>, "UDP port.", "8848"),
     value("ttl", integer(1, 255, "TTL"), member<&S::ttl>, "TTL of the messages."),
-    value("group", address(), checked<&S::group, other_than_multicast>, "Multicast group.", "224.0.0.81"),
-    fallback(value("INSTANCE", word("[INSTANCE [ID]]"), sync_word, "The instance that decides which end sends.")),
+    value("group", address(), checked<&S::group, validate_sync_group>, "Multicast group.", "224.0.0.81"),
+    fallback(
+        value("INSTANCE", word("[INSTANCE [ID]]"), sync_word, "VRRP instance whose state decides which node sends.")),
 });
 
 constexpr Binding rx_word{[](void *object, Arguments &arguments, Reading &reading) {
                             auto &policy = *static_cast<ReceiveBuffers *>(object);
                             const auto word = arguments.peek()->text;
-                            if (same_but_case(word, "MTU")) return arguments.take(), policy.mtu = true;
-                            if (same_but_case(word, "ADVERT")) return arguments.take(), policy.advert = true;
+                            if (same_but_case(word, "MTU")) {
+                              arguments.take();
+                              policy.mtu = true;
+                              return true;
+                            }
+                            if (same_but_case(word, "ADVERT")) {
+                              arguments.take();
+                              policy.advert = true;
+                              return true;
+                            }
                             return read_value(arguments, reading, policy.bytes);
                           },
                           [](const void *object, const Keyword &, std::string &out) {
@@ -110,7 +119,7 @@ constexpr Binding rx_word{[](void *object, Arguments &arguments, Reading &readin
                           }};
 constexpr auto rx_rows = std::to_array<Keyword>({
     fallback(value("MTU|ADVERT|BYTES", integer(0, uint32_limit, "MTU|ADVERT|BYTES"), rx_word,
-                   "By the interface's MTU, by the advert's size, or so many bytes.")),
+                   "Sizes the buffers by the interface's MTU, by the size of an advert, or to this number of bytes.")),
 });
 
 std::string_view lacks_timeout(const void *object) {

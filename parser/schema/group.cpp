@@ -28,7 +28,7 @@ constexpr Place entry_line{"virtual_server_group/ (line)", entry_rows, "virtual_
 constexpr auto group_rows = std::to_array<Keyword>({
     name_row<VirtualServerGroup>("Name of the group."),
     fallback(items("ENTRY", object<&VirtualServerGroup::entries>, entry_line,
-                   "The addresses and marks of the group, one a line.")),
+                   "The addresses and firewall marks of the group, one per line.")),
 });
 
 // SSL.
@@ -36,9 +36,10 @@ constexpr auto group_rows = std::to_array<Keyword>({
 using L = SslSettings;
 constexpr auto ssl_rows = std::to_array<Keyword>({
     mild(last(secret(value("password", word("PASSWORD"), member<&L::password>, "Password of the key.")))),
-    mild(last(value("ca", path(), member<&L::ca>, "Certificates of authorities."))),
-    mild(last(value("certificate", path(), member<&L::certificate>, "Our certificate."))),
-    mild(last(value("key", path(), member<&L::key>, "Our key."))),
+    mild(last(value("ca", path(), member<&L::ca>,
+                    "File with CA certificates. The certificate of the server is not verified."))),
+    mild(last(value("certificate", path(), member<&L::certificate>, "Client certificate file."))),
+    mild(last(value("key", path(), member<&L::key>, "Private key file of the client certificate."))),
 });
 
 // bfd_instance.
@@ -46,7 +47,7 @@ constexpr auto ssl_rows = std::to_array<Keyword>({
 constexpr Argument milliseconds(std::int64_t min) {
   return {Argument::Kind::decimal, "MILLISECONDS", min * 1000, 4'294'967'000, 3};
 }
-/// Milliseconds with three places are microseconds, not the seconds a decimal is otherwise.
+/// Reads milliseconds with three places as microseconds. The generic reader would treat the decimal as seconds.
 template <auto Member>
 constexpr Binding milli{
     [](void *object, Arguments &arguments, Reading &reading) {
@@ -60,7 +61,7 @@ constexpr Binding milli{
       return true;
     }};
 
-/// A link-local neighbour is behind an interface.
+/// Reads an address with an optional %INTERFACE, which a link-local neighbour needs.
 constexpr Binding neighbor{[](void *object, Arguments &arguments, Reading &reading) {
                              const auto *word = arguments.peek();
                              const auto zone = word != nullptr ? word->text.find('%') : std::string::npos;
@@ -79,36 +80,36 @@ constexpr Binding neighbor{[](void *object, Arguments &arguments, Reading &readi
                              return written;
                            }};
 
-constexpr Keyword neighbor_row = value("neighbor_ip", address(), neighbor,
-                                       "The other end; required. A link-local one with its interface: "
-                                       "fe80::1%eth0.");
-constexpr Keyword ttl_row = value("ttl", integer(1, 255, "TTL"), member<&B::ttl>,
-                                  "TTL or hop limit of our packets, and the least that the neighbour's may have, less "
-                                  "max_hops.",
-                                  "(255; from an IPv6 neighbour 64 will do)");
+constexpr Keyword neighbor_row =
+    value("neighbor_ip", address(), neighbor,
+          "Address of the neighbour; required. Give a link-local address with its interface: fe80::1%eth0.");
+constexpr Keyword ttl_row =
+    value("ttl", integer(1, 255, "TTL"), member<&B::ttl>,
+          "TTL or hop limit of sent packets. Received packets must have at least this value minus max_hops.",
+          "(255; 64 is accepted from an IPv6 neighbour)");
 
 constexpr auto bfd_rows = std::to_array<Keyword>({
     name_row<B>("Name of the session.", 31),
-    value("source_ip", address(), member<&B::source_ip>, "Our address."),
+    value("source_ip", address(), member<&B::source_ip>, "Local address of the session."),
     neighbor_row,
     alias("neighbour_ip", neighbor_row),
-    value("min_rx", milliseconds(1), milli<&B::min_rx>, "Shortest interval at which we receive.", "10"),
-    value("min_tx", milliseconds(1), milli<&B::min_tx>, "Interval at which we send.", "10"),
-    value("idle_tx", milliseconds(1000), milli<&B::idle_tx>, "Interval at which we send while the session is down.",
-          "1000"),
-    value("multiplier", integer(1, 255), member<&B::multiplier>, "Packets missed until the session counts as down.",
-          "5"),
-    flag("passive", member<&B::passive>, "We wait for the other end to begin."),
+    value("min_rx", milliseconds(1), milli<&B::min_rx>, "Required minimum receive interval.", "10"),
+    value("min_tx", milliseconds(1), milli<&B::min_tx>, "Desired minimum transmit interval.", "10"),
+    value("idle_tx", milliseconds(1000), milli<&B::idle_tx>, "Transmit interval while the session is down.", "1000"),
+    value("multiplier", integer(1, 255), member<&B::multiplier>,
+          "Number of missed packets after which the session is down.", "5"),
+    flag("passive", member<&B::passive>, "Waits for the neighbour to start the session."),
     ttl_row,
     alias("hoplimit", ttl_row),
-    value("max_hops", integer(-1, 255), member<&B::max_hops>, "Hops a packet may have made; -1: not checked.", "0"),
-    value("multihop", boolean(), member<&B::multihop>, "A session over several hops (RFC 5883).", "false", "2.2.8"),
+    value("max_hops", integer(-1, 255), member<&B::max_hops>,
+          "Maximum number of hops of a received packet; -1 disables the check.", "0"),
+    value("multihop", boolean(), member<&B::multihop>, "Uses multihop BFD (RFC 5883).", "false", "2.2.8"),
     value("weight", weight(253), member<&B::weight>,
-          "Added to the priority of tracking instances while it is up (positive) or down (negative); 0: down is a "
-          "fault.",
+          "A positive weight is added to the priority of tracking instances while the session is up, a negative one "
+          "while it is down. With 0, they enter FAULT state while it is down.",
           "0"),
-    flag("vrrp", member<&B::vrrp>, "For VRRP only."),
-    flag("checker", member<&B::checker>, "For virtual servers only."),
+    flag("vrrp", member<&B::vrrp>, "Reports the session state to VRRP only."),
+    flag("checker", member<&B::checker>, "Reports the session state to virtual servers only."),
 });
 
 }  // namespace

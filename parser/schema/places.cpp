@@ -16,7 +16,7 @@ SourceSpan value_in(std::uint32_t line, std::string_view statement, std::string_
   return {line, static_cast<std::uint32_t>(shown.data() - statement.data()), static_cast<std::uint32_t>(shown.size())};
 }
 
-/// No block has one of its own kind in it. If one begins, the brace that would have ended the first is missing.
+/// Blocks of one kind never nest. If another one begins, the closing brace of the first is missing.
 bool begins_same_block(std::span<const Source::Line> lines, std::size_t block, std::size_t at) {
   return at + 1 < lines.size() && lines[at + 1].text == "{" &&
          first_word(lines[at].text) == first_word(lines[block].text);

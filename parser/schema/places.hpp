@@ -1,4 +1,4 @@
-/// Where a block's settings stand, for findings about one of them that come when all is read.
+/// Finds the source position of a setting, for findings that are made after parsing.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,16 @@ class Places {
  public:
   explicit Places(const Source &source) : source_{source} {}
 
-  /// The value of the last statement `keyword` directly in the block that `block` begins, or the keyword if
-  /// it stands alone; `block` itself if there is none. "authentication/auth_pass" leads into an inner block.
+  /// Returns the span of the value of the last `keyword` statement directly inside the block that starts at `block`.
+  /// Falls back to the keyword if it has no value, and to `block` if there is no such statement. A path such as
+  /// "authentication/auth_pass" descends into a nested block.
   SourceSpan of(SourceSpan block, std::string_view keyword) const;
 
-  /// The same in the last block `block` outside any other that has it; not set if none has.
+  /// Like of(), in the last top-level block named `block` that contains the keyword. Unset if none does.
   SourceSpan anywhere(std::string_view block, std::string_view keyword) const;
 
-  /// The keyword directly in the block that `block` begins whose statement or inner block has `line`; empty
-  /// if that is not in the block.
+  /// Returns the keyword, directly inside the block that starts at `block`, whose statement or nested block contains
+  /// `line`. Empty if the line is outside the block.
   std::string_view keyword_at(SourceSpan block, std::uint32_t line) const;
 
  private:

@@ -1,4 +1,4 @@
-// What stands outside any block.
+// The top-level keywords.
 #include <array>
 
 #include "parser/schema/tables.hpp"
@@ -9,44 +9,44 @@ namespace {
 
 using P = ProcessSettings;
 
-constexpr Keyword track_file_row =
-    block("track_file", object<&Config::track_files>, track_file_place, "A file whose number changes priorities.");
+constexpr Keyword track_file_row = block("track_file", object<&Config::track_files>, track_file_place,
+                                         "A file with a number that adjusts priorities.");
 
-/// In the order of a dump: what is referred to stands before what refers to it.
+/// The rows are in dump order: definitions come before the blocks that refer to them.
 constexpr auto root_rows = std::to_array<Keyword>({
     mild(once(value("net_namespace", word("NAME"), member<&Config::process, &P::net_namespace>,
                     "Network namespace to run in."))),
     mild(once(value("instance", word("NAME"), member<&Config::process, &P::instance>,
                     "Name of this keepalived, for pid files and the log."))),
-    flag("use_pid_dir", member<&Config::process, &P::use_pid_dir>, "Pid files go into a directory of their own."),
+    flag("use_pid_dir", member<&Config::process, &P::use_pid_dir>, "Puts the pid files into their own directory."),
     value("child_wait_time", exact(whole_seconds(0, uint32_limit)), member<&Config::process, &P::child_wait_time>,
-          "How long to wait for child processes at stop.", "5"),
+          "Timeout for the child processes to exit at shutdown.", "5"),
     needless(flag("linkbeat_use_polling", member<&Config::process, &P::linkbeat_use_polling>,
                   "Polls the link state of interfaces."),
              nothing_polled),
     once(value("net_namespace_ipvs", maybe(word("[NAME]")), member<&Config::process, &P::net_namespace_ipvs>,
-               "Network namespace of IPVS; alone: that of process 1.")),
+               "Network namespace for IPVS. Without a name: the namespace of process 1.")),
     needless(flag("namespace_with_ipsets", member<&Config::process, &P::namespace_with_ipsets>,
-                  "ipsets are used although in a namespace."),
-             "nftables is used, which every namespace has for itself"),
-    block("global_defs", object<&Config::global>, global_place, "Settings for everything, and defaults."),
-    block("vrrp_script", object<&Config::scripts>, script_place, "A check that runs again and again."),
+                  "Uses ipsets even in a network namespace."),
+             "nftables is used, which is separate in each namespace"),
+    block("global_defs", object<&Config::global>, global_place, "Global settings and defaults."),
+    block("vrrp_script", object<&Config::scripts>, script_place, "A health check script that runs periodically."),
 
     track_file_row,
     former_name("vrrp_track_file", track_file_row),
     block("vrrp_track_process", object<&Config::track_processes>, track_process_place,
-          "A process whose running changes priorities."),
+          "A process to monitor; whether it runs affects the instances that track it."),
     block("garp_group", object<&Config::garp_groups>, garp_group_place,
-          "Interfaces whose gratuitous ARPs are spaced together."),
+          "Interfaces that share one rate limit for gratuitous ARPs (GARPs)."),
 
     unique(block("bfd_instance", object<&Config::bfd_instances>, bfd_place,
-                 "A BFD session: whether a neighbour is reachable, within milliseconds.")),
+                 "A BFD session, which detects the loss of a neighbour within milliseconds.")),
     last(block("SSL", object<&Config::ssl>, ssl_place, "Keys and certificates of SSL_GET checks.")),
     no_extra_words(block("virtual_server_group", object<&Config::virtual_server_groups>, virtual_server_group_place,
-                         "Addresses that are one service.")),
+                         "A group of addresses that form one virtual server.")),
     block("virtual_server", object<&Config::virtual_servers>, virtual_server_place, "A load-balanced service."),
     silent(items("interface_up_down_delays", object<&Config::interface_delays>, interface_delay_line,
-                 "How long a change of an interface must last to count.")),
+                 "Debounce times: how long a link state change must last before it takes effect.")),
     needless(items("linkbeat_interfaces", object<&Config::linkbeat_interfaces>, linkbeat_line,
                    "Interfaces whose link state is polled."),
              nothing_polled),
@@ -54,11 +54,13 @@ constexpr auto root_rows = std::to_array<Keyword>({
     mild(unique(block("vrrp_sync_group", object<&Config::sync_groups>, sync_group_place,
                       "Virtual routers that change state together."))),
     mild(unique(block("track_group", object<&Config::track_groups>, track_group_place,
-                      "Instances that static addresses, routes and rules follow."))),
+                      "A group of instances that track static addresses, routes and rules."))),
     items("static_ipaddress", object<&Config::static_addresses>, static_address_place,
-          "Addresses that are always there."),
-    items("static_routes", object<&Config::static_routes>, static_route_line, "Routes that are always there."),
-    items("static_rules", object<&Config::static_rules>, static_rule_line, "Rules that are always there."),
+          "Addresses that are configured regardless of the VRRP state."),
+    items("static_routes", object<&Config::static_routes>, static_route_line,
+          "Routes that are configured regardless of the VRRP state."),
+    items("static_rules", object<&Config::static_rules>, static_rule_line,
+          "Routing rules that are configured regardless of the VRRP state."),
 });
 
 }  // namespace

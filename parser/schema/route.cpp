@@ -13,7 +13,7 @@ using N = NextHop;
 
 constexpr auto ttl_propagation = std::to_array<Choice>({{"enabled", 1}, {"disabled", 0}});
 
-// Values of their own kind.
+// Values with a special syntax.
 
 /// default, any, all, default6, or a prefix.
 bool read_destination(void *object, Arguments &arguments, Reading &reading) {
@@ -34,10 +34,10 @@ bool write_destination(const void *object, const Keyword &keyword, std::string &
   return route.is_default || write_value(route.destination, keyword.takes, out);
 }
 constexpr Binding destination{&read_destination, &write_destination};
-/// Written with `to`.
+/// A destination without `to`. The dump writes it through the `to` row.
 constexpr Binding bare_destination{&read_destination, &unwritten};
 
-/// A bare address behind inet or inet6, as via takes it.
+/// Reads the argument of `via`: an address without a prefix length, optionally after inet or inet6.
 template <auto... Path>
 bool read_gateway(void *object, Arguments &arguments, Reading &reading) {
   const auto *word = arguments.peek();
@@ -123,7 +123,7 @@ bool write_time(const void *object, const Keyword &, std::string &out) {
 template <auto Member>
 constexpr Binding time_metric{&read_time<Member>, &write_time<Member>};
 
-/// There is one. A wrong one does not cost the route.
+/// The only feature is ecn. An invalid feature is reported, but the route is kept.
 constexpr Binding features{[](void *object, Arguments &arguments, Reading &reading) {
                              const auto *word = require(arguments, reading);
                              if (!word) return false;
@@ -135,7 +135,7 @@ constexpr Binding features{[](void *object, Arguments &arguments, Reading &readi
                            },
                            member<&R::features>.write};
 
-/// A wrong value does not cost the route.
+/// An invalid value is reported, but the route is kept.
 constexpr Binding propagation{[](void *object, Arguments &arguments, Reading &reading) {
                                 const bool has_value = !arguments.empty();
                                 return member<&R::ttl_propagate>.read(object, arguments, reading) || has_value;
@@ -205,7 +205,7 @@ constexpr auto nexthop_rows = std::to_array<Keyword>({
     value("via", exact(address("[inet|inet6] ADDRESS")), gateway<&N::via>, "The gateway."),
     value("dev", interface_name(), member<&N::dev>, "The interface."),
     value("weight", integer(1, 256), member<&N::weight>, "Share of the traffic."),
-    flag("onlink", member<&N::onlink>, "The gateway is on the link although no prefix says so."),
+    flag("onlink", member<&N::onlink>, "Treats the gateway as on-link even if no prefix of the interface matches it."),
     mild(options("encap", object<&N::encap>, encap_line, "Encapsulates packets.")),
     value("realms", word("[SOURCE/]REALM"), member<&N::realms>, "Realms of the next hop."),
 });
@@ -217,7 +217,7 @@ constexpr Place nexthop_line{
 constexpr Keyword lockable(std::string_view name, Binding fills, std::string_view help) {
   return value(name, integer(0, uint32_limit, "[lock] NUMBER"), fills, help);
 }
-/// `units`: how many of the kernel's units a millisecond has. The limit is two minutes in these units.
+/// `units` is the number of kernel units per millisecond. The limit is two minutes in these units.
 constexpr Keyword timed(std::string_view name, std::int64_t units, Binding fills, std::string_view help) {
   return value(name, {Argument::Kind::special, "[lock] TIME[s|ms]", 0, 120'000 * units}, fills, help);
 }
@@ -233,7 +233,7 @@ constexpr Keyword broadcast_row =
 
 constexpr auto route_rows = std::to_array<Keyword>({
     mark<&R::type, RouteType::unicast>("unicast", "Route type: an ordinary route, the default."),
-    mark<&R::type, RouteType::local>("local", "Route type: the destinations are this host's."),
+    mark<&R::type, RouteType::local>("local", "Route type: the destinations are local addresses."),
     broadcast_row,
     alias("brd", broadcast_row),
     mark<&R::type, RouteType::anycast>("anycast", "Route type: the destinations are anycast addresses of this host."),
@@ -253,7 +253,7 @@ constexpr auto route_rows = std::to_array<Keyword>({
     old_name("gw", via_row),
     deprecated(
         value("or", exact(address("[inet|inet6] ADDRESS")), gateway<&R::or_via>, "A second gateway; use nexthop.")),
-    deprecated(value("as", word("[to] ADDRESS"), member<&R::as>, "Read and ignored.")),
+    deprecated(value("as", word("[to] ADDRESS"), member<&R::as>, "Accepted and ignored.")),
     tos_row,
     alias("dsfield", tos_row),
     text("table", "TABLE", member<&R::table>, "Routing table, a number or a name of rt_tables; main by default."),
@@ -264,7 +264,7 @@ constexpr auto route_rows = std::to_array<Keyword>({
     alias("preference", metric_row),
     dev_row,
     alias("oif", dev_row),
-    flag("onlink", member<&R::onlink>, "The gateway is on the link although no prefix says so."),
+    flag("onlink", member<&R::onlink>, "Treats the gateway as on-link even if no prefix of the interface matches it."),
     mild(options("encap", object<&R::encap>, encap_line, "Encapsulates packets.")),
     number("expires", uint32_limit, member<&R::expires>, "Lifetime in seconds. IPv6 only."),
     lockable("mtu", metric<&R::mtu>, "MTU along the path."),
@@ -287,13 +287,14 @@ constexpr auto route_rows = std::to_array<Keyword>({
     value("ttl-propagate", choice(ttl_propagation), propagation, "Whether the TTL is copied to an MPLS header."),
     number("fastopen_no_cookie", 1, member<&R::fastopen_no_cookie>,
            "TCP fast open without a cookie, on (1) or off (0)."),
-    mark<&R::placing, R::Placing::add>("add", "The route must not exist before."),
-    mark<&R::placing, R::Placing::prepend>("prepend", "The route goes before others of its metric, the default."),
-    mark<&R::placing, R::Placing::append>("append", "The route goes behind others of its metric."),
+    mark<&R::placing, R::Placing::add>("add", "Adds the route only if it does not exist yet."),
+    mark<&R::placing, R::Placing::prepend>("prepend",
+                                           "Inserts the route before others with the same metric (the default)."),
+    mark<&R::placing, R::Placing::append>("append", "Inserts the route after others with the same metric."),
     value("vrf", interface_name(), member<&R::vrf>, "The VRF whose table is used."),
-    flag("no_track", member<&R::no_track>,
-         "It is not put back when somebody removes it, and its interface is not tracked."),
-    stands_last(options("nexthop", object<&R::nexthop>, nexthop_line, "One of several next hops; they stand last.")),
+    flag("no_track", member<&R::no_track>, "Does not restore it if it is deleted, and does not track its interface."),
+    stands_last(options("nexthop", object<&R::nexthop>, nexthop_line,
+                        "One of several next hops. They must come last on the line.")),
     fallback(value("ADDRESS[/LENGTH]", prefix("ADDRESS[/LENGTH]|default"), bare_destination, "The destination.")),
 });
 

@@ -1,4 +1,4 @@
-/// What the tables of routes and rules share.
+/// Helpers shared by the tables of routes and rules.
 #pragma once
 
 #include <fmt/format.h>
@@ -12,7 +12,7 @@
 
 namespace sempervivum::parser {
 
-/// Complains about a word; false.
+/// Reports an invalid value and returns false.
 inline bool wrong(const Word &word, Reading &reading) {
   reading.complain(FindingId::bad_value, word.span, fmt::format("`{}` cannot be {}", reading.keyword->name, word.text),
                    fmt::format("expected {}", describe(reading.keyword->takes)));
@@ -25,7 +25,7 @@ constexpr Keyword text(std::string_view name, std::string_view shown, Binding fi
 constexpr Keyword number(std::string_view name, std::int64_t max, Binding fills, std::string_view help) {
   return value(name, integer(0, max), fills, help);
 }
-/// The value as it is, if there is one.
+/// Writes the value unquoted, if it is set.
 template <auto Member>
 bool write_plainly(const void *object, const Keyword &, std::string &out) {
   const auto &value = member_of<Member>(object);
@@ -58,7 +58,8 @@ template <auto Member>
 constexpr Binding number_text{&read_number_text<Member>, &write_plainly<Member>};
 
 constexpr Keyword track_group_row(Binding fills) {
-  return once(value("track_group", word("NAME"), fills, "The track_group in whose members' fault it is not restored."));
+  return once(value("track_group", word("NAME"), fills,
+                    "It is not restored while all instances of this track_group are in FAULT state."));
 }
 
 }  // namespace sempervivum::parser

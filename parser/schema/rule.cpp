@@ -19,10 +19,11 @@ bool read_range(Arguments &arguments, Reading &reading, std::optional<NumberRang
   const bool good = first.quality == Number::Quality::good && last.quality == Number::Quality::good &&
                     first.value >= 0 && last.value >= 0 && last.value <= uint32_limit;
   if (!good) return wrong(*word, reading);
-  // The incumbent passes such a range on; no kernel takes it.
+  // keepalived passes such a range to the kernel, which always rejects it.
   if (first.value > last.value || last.value > takes.max) {
-    reading.complain(FindingId::ignored_value, word->span,
-                     fmt::format("`{}` is no range of numbers up to {}; the rule is left out", word->text, takes.max));
+    reading.complain(
+        FindingId::ignored_value, word->span,
+        fmt::format("`{}` is not a range of numbers up to {}; the rule is left out", word->text, takes.max));
     return false;
   }
   range = NumberRange{static_cast<std::uint32_t>(first.value), static_cast<std::uint32_t>(last.value)};
@@ -106,21 +107,21 @@ constexpr Binding any_prefix{&read_any_prefix<Member>, member<Member>.write};
 
 constexpr Keyword table_row =
     value("table", word("TABLE"), action<&U::table, RuleAction::table>, "Action: look up in this routing table.");
-constexpr Keyword preference_row =
-    value("preference", c_integer(0, uint32_limit), member<&U::preference>, "Preference of the rule; unique is best.");
+constexpr Keyword preference_row = value("preference", c_integer(0, uint32_limit), member<&U::preference>,
+                                         "Preference of the rule; it should be unique.");
 constexpr Keyword rule_tos_row =
     text("tos", "DSFIELD", member<&U::tos>, "Type of service, a number or a name of rt_dsfield.");
 constexpr Keyword suppress_length_row = number("suppress_prefixlength", int32_limit, member<&U::suppress_prefixlength>,
-                                               "Routes found with a prefix of this length or shorter do not count.");
+                                               "Ignores routes whose prefix has this length or less.");
 constexpr Keyword suppress_group_row = text("suppress_ifgroup", "GROUP", member<&U::suppress_ifgroup>,
-                                            "Routes found over interfaces of this group do not count.");
+                                            "Ignores routes that use an interface of this group.");
 constexpr Keyword iif_row =
-    value("dev", interface_name(), member<&U::iif>, "Interface the packets come in by; its state is tracked.");
+    value("dev", interface_name(), member<&U::iif>, "Incoming interface; its state is tracked.");
 
 constexpr auto rule_rows = std::to_array<Keyword>({
     mark<&U::family, base::Family::ipv4>("inet", "An IPv4 rule."),
     mark<&U::family, base::Family::ipv6>("inet6", "An IPv6 rule."),
-    flag("not", member<&U::inverted>, "The rule is for packets that do not match."),
+    flag("not", member<&U::inverted>, "Inverts the match."),
     value("from", prefix("ADDRESS[/LENGTH]|all"), any_prefix<&U::from>, "Source of the packets."),
     value("to", prefix("ADDRESS[/LENGTH]|all"), any_prefix<&U::to>, "Destination of the packets."),
     table_row,
@@ -131,16 +132,16 @@ constexpr auto rule_rows = std::to_array<Keyword>({
     rule_tos_row,
     alias("dsfield", rule_tos_row),
     value("fwmark", special("MARK[/MASK]"), {&read_fwmark, &write_fwmark}, "Firewall mark of the packets."),
-    text("realms", "[SOURCE/]REALM", member<&U::realms>, "Realms looked up. IPv4 only."),
+    text("realms", "[SOURCE/]REALM", member<&U::realms>, "Realms to select if the lookup succeeds. IPv4 only."),
     suppress_length_row,
     alias("sup_pl", suppress_length_row),
     suppress_group_row,
     alias("sup_group", suppress_group_row),
     iif_row,
     alias("iif", iif_row),
-    value("oif", interface_name(), member<&U::oif>, "Interface the packets go out by; its state is tracked."),
+    value("oif", interface_name(), member<&U::oif>, "Outgoing interface; its state is tracked."),
     value("tunnel-id", special("ID"), wide<&U::tunnel_id>, "Tunnel ID of the packets."),
-    value("uidrange", range_of(uint32_limit), range<&U::uidrange>, "Users whose packets match."),
+    value("uidrange", range_of(uint32_limit), range<&U::uidrange>, "Range of user IDs to match."),
     plain_action<RuleAction::l3mdev>("l3mdev", "Action: look up in the table of the interface's VRF."),
     value("protocol", integer(0, 255, "PROTOCOL"), number_text<&U::protocol>,
           "Routing protocol; keepalived's own unless no_track is given."),
@@ -148,15 +149,14 @@ constexpr auto rule_rows = std::to_array<Keyword>({
     value("sport", range_of(65535), range<&U::sport>, "Source ports of the packets."),
     value("dport", range_of(65535), range<&U::dport>, "Destination ports of the packets."),
     flag("type", {[](void *, Arguments &, Reading &) { return true; }, &unwritten},
-         "May stand before an action; means nothing."),
+         "Optional word before an action; it has no effect."),
     plain_action<RuleAction::blackhole>("blackhole", "Action: packets are dropped silently."),
     plain_action<RuleAction::unreachable>("unreachable", "Action: packets are dropped, network unreachable is sent."),
     plain_action<RuleAction::prohibit>("prohibit", "Action: packets are dropped, prohibited is sent."),
     value("goto", c_integer(0, uint32_limit, "PREFERENCE"), action<&U::goto_preference, RuleAction::goto_>,
-          "Action: go on with the rule of this higher preference."),
+          "Action: continue at the rule with this preference, which must be higher."),
     plain_action<RuleAction::nop>("nop", "Action: none."),
-    flag("no_track", member<&U::no_track>,
-         "It is not put back when somebody removes it, and its interface is not tracked."),
+    flag("no_track", member<&U::no_track>, "Does not restore it if it is deleted, and does not track its interface."),
 });
 constexpr auto static_rule_rows = rule_rows + std::array{track_group_row(member<&U::track_group>)};
 

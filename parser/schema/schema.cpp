@@ -6,36 +6,36 @@ namespace sempervivum::parser {
 
 namespace {
 
-std::vector<const Place *> reachable_places() {
-  std::vector<const Place *> places{&root_place};
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    for (const auto &row : places[i]->rows)
-      if (row.inside && std::ranges::find(places, row.inside) == places.end()) places.push_back(row.inside);
+std::vector<const Place *> reachable_tables() {
+  std::vector<const Place *> tables{&root_place};
+  for (std::size_t i = 0; i < tables.size(); ++i) {
+    for (const auto &row : tables[i]->rows)
+      if (row.inside && std::ranges::find(tables, row.inside) == tables.end()) tables.push_back(row.inside);
   }
-  return places;
+  return tables;
 }
 
 }  // namespace
 
 std::span<const Place *const> all_places() {
-  static const auto places = reachable_places();
-  return places;
+  static const auto tables = reachable_tables();
+  return tables;
 }
 
-const Keyword *find_keyword(const Place &place, std::string_view name) {
+const Keyword *find_keyword(const Place &table, std::string_view name) {
   const auto found = std::ranges::find_if(
-      place.rows, [=](const Keyword &row) { return row.name == name && !row.positional && !row.fallback; });
-  return found == place.rows.end() ? nullptr : &*found;
+      table.rows, [=](const Keyword &row) { return row.name == name && !row.positional && !row.fallback; });
+  return found == table.rows.end() ? nullptr : &*found;
 }
 
-const Keyword *find_fallback(const Place &place) {
-  const auto found = std::ranges::find_if(place.rows, &Keyword::fallback);
-  return found == place.rows.end() ? nullptr : &*found;
+const Keyword *find_fallback(const Place &table) {
+  const auto found = std::ranges::find_if(table.rows, &Keyword::fallback);
+  return found == table.rows.end() ? nullptr : &*found;
 }
 
-std::vector<std::string_view> names_of(const Place &place) {
+std::vector<std::string_view> names_of(const Place &table) {
   std::vector<std::string_view> names;
-  for (const auto &row : place.rows)
+  for (const auto &row : table.rows)
     if (!row.positional) names.push_back(row.name);
   return names;
 }

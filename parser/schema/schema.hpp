@@ -1,10 +1,8 @@
 /// Step 3: the keywords, one row each.
 ///
-/// A Place is a table of rows: the keywords of a block, or the options of a
-/// line. A row says what the keyword takes, which member of the model it fills,
-/// and what the manual says about it. Parsing, checking, suggestions, dumping,
-/// the manual page and the schema dump all work from these tables; adding a
-/// keyword is adding a row (and the member).
+/// A `Place` is a table of rows: the keywords of a block, or the options of a line. A row defines the keyword's
+/// argument, the member of the model that it sets, and its description in the manual. Parsing, checking, suggestions,
+/// dumps, the manual page and the schema dump all use these tables. To add a keyword, add a row and a member.
 #pragma once
 
 #include <cstddef>
@@ -28,28 +26,27 @@ enum class Shape : std::uint8_t {
   value,    // keyword VALUE
   options,  // keyword and options of its `inside` on the same line
   block,    // keyword [HEADER] { keywords of its `inside` }
-  items,    // keyword { one item a line, read by `inside` }
+  items,    // keyword { one item per line, read by `inside` }
   words,    // keyword { every word is an item }
 };
 
-/// How a value gets into its member and out again. The object is the model
-/// object of the row's place.
+/// Reads a value into its member and writes it back as text. `object` is the model object of the row's table.
 struct Binding {
   bool (*read)(void *object, Arguments &arguments, Reading &reading) = nullptr;
-  /// Appends the value as it would be written; false when there is none.
+  /// Appends the value in configuration syntax. Returns false if it is not set.
   bool (*write)(const void *object, const Keyword &keyword, std::string &out) = nullptr;
 };
 
-/// How a block's or item's object is made and found again.
+/// Creates and accesses the model object of a block or item.
 struct Opening {
   void *(*open)(void *parent, SourceSpan span) = nullptr;
-  /// Removes what open() made last.
+  /// Removes the object that open() created last.
   void (*discard)(void *parent) = nullptr;
-  /// Null behind the last.
+  /// Returns null past the last object.
   const void *(*at)(const void *parent, std::size_t index) = nullptr;
-  /// Makes room for so many more.
+  /// Reserves memory for `count` more objects.
   void (*reserve)(void *parent, std::size_t count) = nullptr;
-  /// There may be several.
+  /// The parent can hold several objects.
   bool repeats = false;
 };
 
@@ -59,7 +56,7 @@ enum class Repeated : std::uint8_t {
   last_reported,  // the last one wins, and that is reported
 };
 
-/// Which part of a value no output shows (parser/schema/secrets.hpp). The arguments of a command are always secret.
+/// The part of a value that is masked in output (parser/schema/secrets.hpp). Command arguments are always secret.
 enum class Secret : std::uint8_t { nothing, value, query, arguments };
 
 struct Keyword {
@@ -70,52 +67,52 @@ struct Keyword {
   Opening opens{};
   const Place *inside = nullptr;
   std::string_view help{};
-  /// The default as it would be written, or in words within parentheses.
+  /// The default in configuration syntax, or a description of it in parentheses.
   std::string_view otherwise{};
-  /// The first keepalived that has it; empty: none has.
+  /// The first keepalived release with this keyword; empty if keepalived does not have it.
   std::string_view since = "2.2.7";
-  /// The keyword this is another name of.
+  /// The keyword that this one is an alias of.
   std::string_view alias_of{};
   bool deprecated = false;
-  /// Deprecated, but the incumbent says nothing about it.
+  /// Deprecated, but keepalived does not warn about it.
   bool discouraged = false;
-  /// Not introduced by its name: the value's place on the line decides.
+  /// The value is identified by its position on the line, not by a keyword.
   bool positional = false;
-  /// Without its value the statement is dropped, where others end the program.
+  /// A missing value only drops the statement. For other keywords it is fatal.
   bool mild = false;
-  /// The incumbent says nothing about a wrong or missing value and goes on.
+  /// keepalived silently ignores an invalid or missing value.
   bool silent = false;
-  /// A block whose name may be used once; a second one is dropped.
+  /// The block's name must be unique; a second block with that name is dropped.
   bool unique = false;
-  /// A list without any item is reported: it was hardly meant.
+  /// An empty list is reported, because it is probably a mistake.
   bool wants_items = false;
-  /// An option without whose right value its line is left out.
+  /// If the value of this option is invalid, the whole line is dropped.
   bool vital = false;
   /// keepalived complains if more words follow the value.
   bool no_extra_words = false;
   /// keepalived complains if another option follows this one on its line.
   bool stands_last = false;
-  /// Takes the words of its line that are no options.
+  /// The row receives the words on its line that are not options.
   bool fallback = false;
   Repeated repeated = Repeated::last_wins;
   Secret secret = Secret::nothing;
-  /// Why nothing is to be done for it, ever: "nothing is polled".
+  /// Why the keyword has no effect in this implementation: "nothing is polled". Empty if it has an effect.
   std::string_view needless{};
 };
 
-/// Another name of a row.
+/// Makes an alias of a row.
 constexpr Keyword alias(std::string_view name, Keyword row) {
   row.alias_of = row.name;
   row.name = name;
   return row;
 }
-/// An old name, about which the incumbent complains.
+/// Makes a deprecated alias that keepalived warns about.
 constexpr Keyword old_name(std::string_view name, Keyword row) {
   row = alias(name, row);
   row.deprecated = true;
   return row;
 }
-/// An old name the incumbent takes silently.
+/// Makes a deprecated alias that keepalived accepts silently.
 constexpr Keyword former_name(std::string_view name, Keyword row) {
   row = alias(name, row);
   row.discouraged = true;
@@ -123,35 +120,35 @@ constexpr Keyword former_name(std::string_view name, Keyword row) {
 }
 
 struct Place {
-  /// As in "vrrp_instance/authentication"; "" is outside any block.
+  /// For example "vrrp_instance/authentication"; "" is the top level.
   std::string_view path;
   std::span<const Keyword> rows;
-  /// What its object is called in messages: "vrrp_instance".
+  /// The name used in messages: "vrrp_instance".
   std::string_view title;
-  /// Items begin with an address, so a keyword at their beginning is a missing brace.
+  /// Items begin with an address, so an item that begins with a keyword indicates a missing brace.
   bool addresses = false;
-  /// A line that is dropped for one wrong option, and whose option without its value ends the program;
-  /// on others only the option is lost.
+  /// One invalid option drops the whole line, and an option without its value is fatal. In other tables only the option
+  /// is dropped.
   bool strict = false;
-  /// A line that is left out for a word that is none of its options.
+  /// An unknown option, or an option without its value, drops the whole line.
   bool whole = false;
-  /// What a line's object lacks when all of it is read: "a destination"; nothing when it is whole.
+  /// Returns the required part that a parsed line lacks, such as "a destination"; empty if the line is complete.
   std::string_view (*lacks)(const void *object) = nullptr;
 };
 
-/// The place outside any block; its object is a Config.
+/// The table of the top-level keywords. Its object is a Config.
 extern const Place root_place;
 
-/// Every place reachable from the root, each once, root first.
+/// Returns each table that is reachable from the root once, the root first.
 std::span<const Place *const> all_places();
 
-/// The row of that name, or null. Positional and fallback rows have no name to find.
+/// Returns the row with that name, or null. Positional and fallback rows are never found by name.
 const Keyword *find_keyword(const Place &place, std::string_view name);
 
-/// The row that takes what no other row does, or null.
+/// Returns the row that receives the words that no other row matches, or null.
 const Keyword *find_fallback(const Place &place);
 
-/// The names by which its rows are found, and those of fallback rows.
+/// Returns the names of all rows except the positional ones.
 std::vector<std::string_view> names_of(const Place &place);
 
 }  // namespace sempervivum::parser

@@ -9,7 +9,7 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// The parser may cut a line at any of these, and a message may quote any part.
+/// The parser may split a line at any of these characters, and a message may quote any part.
 constexpr bool ends_quoted_word(char c) {
   return is_blank(c) || std::string_view{"\"'`\\{}#!"}.find(c) != std::string_view::npos;
 }
@@ -25,7 +25,7 @@ void for_each_quoted_word(std::string_view text, Visit visit) {
   }
 }
 
-/// The name of a placeholder is what the user needs to know, and is not the secret yet.
+/// The user needs the name of a placeholder, and the name is not a secret.
 bool quotes_a_placeholder(const Finding &finding) {
   return finding.id == FindingId::unknown_parameter || finding.id == FindingId::unfilled_placeholder;
 }
@@ -102,15 +102,15 @@ const SecretMask::MaskedLine &SecretMask::masked_statement(std::uint32_t line) {
 }
 
 const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &position) {
-  const FileLine place{position.file, position.line};
-  if (const auto known = file_lines_.find(place); known != file_lines_.end()) return known->second;
+  const FileLine key{position.file, position.line};
+  if (const auto known = file_lines_.find(key); known != file_lines_.end()) return known->second;
   const auto clear = source_.file_line(position);
   auto masked = masked_line(clear);
-  if (const auto origins = origins_.find(place); origins != origins_.end()) {
+  if (const auto origins = origins_.find(key); origins != origins_.end()) {
     for (const auto &[offset, length] : origins->second) mask_origin(masked, offset, length);
     mask_lists(masked, clear);
   }
-  return file_lines_.try_emplace(place, clear, std::move(masked)).first->second;
+  return file_lines_.try_emplace(key, clear, std::move(masked)).first->second;
 }
 
 std::string SecretMask::message(const SourceSpan &span, std::string text) {
@@ -119,7 +119,7 @@ std::string SecretMask::message(const SourceSpan &span, std::string text) {
   const auto &logical = masked_statement(span.line);
   const auto &physical = masked_file_line(source_.outermost(span));
   if (logical.secret_words.empty() && physical.secret_words.empty()) return text;
-  // A text that was clipped ends in half a word, which cannot be recognised.
+  // A truncated text ends in a partial word, which could not be recognised as a secret.
   const bool is_clipped = text.size() + 4 > Diagnostics::longest_text;
   if (is_clipped) text = text.substr(0, text.find_last_of(" `") + 1) + "...";
   const auto quoted = text.substr(first_quote, is_clipped ? text.npos : text.rfind('`') - first_quote);

@@ -1,5 +1,5 @@
-/// Keeps secrets out of findings: out of the source lines that are shown with them, and out of what their
-/// messages quote. A secret is followed back to the parameter or the list that it comes from.
+/// Masks secrets in findings: in the source lines shown with them, and in the text that their messages quote. A secret
+/// is traced back to the parameter or list that it comes from.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +17,14 @@ namespace sempervivum::parser {
 
 class SecretMask {
  public:
-  /// `source` must outlive it. The findings tell which keywords are unknown.
+  /// `source` must outlive this object. The findings identify the unknown keywords.
   SecretMask(const Source &source, const Diagnostics &diagnostics);
 
   /// Source::file_line() with its secrets masked.
   std::string_view file_line(const Position &position) { return masked_file_line(position).text; }
   /// A logical line with its secrets masked.
   std::string_view statement(std::uint32_t line) { return masked_statement(line).text; }
-  /// A text about `span`. Secrets of that line are masked where the text quotes them in backticks.
+  /// Masks the secrets of the line of `span` where `text` quotes them in backticks.
   std::string message(const SourceSpan &span, std::string text);
 
  private:
@@ -44,9 +44,9 @@ class SecretMask {
   const MaskedLine &masked_file_line(const Position &position);
 
   const Source &source_;
-  /// The statements with an unknown keyword, and the keyword that seems to be meant.
+  /// The statements with an unknown keyword, and the keyword that was probably meant.
   std::map<std::uint32_t, std::string_view> unknown_;
-  /// Secrets that their line in the file does not show to be one: offset and length.
+  /// Offset and length of the secrets that cannot be recognised from their physical line alone.
   std::map<FileLine, std::set<std::pair<std::size_t, std::size_t>>> origins_;
   std::map<std::uint32_t, MaskedLine> statements_;
   std::map<FileLine, MaskedLine> file_lines_;

@@ -25,10 +25,10 @@ bool is_plain_option(std::string_view argument) {
 /// "|", "&&", "2>&1", ">/dev/null".
 bool is_shell_operator(std::string_view argument) {
   constexpr std::string_view null_device = "/dev/null";
-  constexpr std::size_t longest = 4;
+  constexpr std::size_t max_length = 4;
   if (argument == null_device) return true;
   if (argument.ends_with(null_device)) argument.remove_suffix(null_device.size());
-  return argument.size() <= longest && argument.find_first_not_of("<>|&;12") == argument.npos &&
+  return argument.size() <= max_length && argument.find_first_not_of("<>|&;12") == argument.npos &&
          argument.find_first_of("<>|&;") != argument.npos;
 }
 
@@ -42,7 +42,7 @@ struct ByteRange {
   std::string_view of(std::string_view text) const { return text.substr(begin, end - begin); }
 };
 
-/// The user and the query, in this order, where the URL has them.
+/// Returns the ranges of the user and the query of a URL, in this order, if present.
 std::vector<ByteRange> url_secrets(std::string_view url) {
   std::vector<ByteRange> secrets;
   const auto path = url.substr(0, url.find('?'));
@@ -73,7 +73,7 @@ std::vector<std::string> conceal_arguments(std::vector<std::string> argv, const 
   return argv;
 }
 
-/// The user and the group behind the command stay.
+/// The user and group after the command are not masked.
 std::string conceal_command(std::string_view written, const Conceal &conceal) {
   const auto split = split_escaped(written);
   const auto argv = split.words.empty() ? std::nullopt : split_command(split.words.front().text);
@@ -83,7 +83,7 @@ std::string conceal_command(std::string_view written, const Conceal &conceal) {
   return text;
 }
 
-/// A program and its arguments as ordinary words. People also write all of them within one pair of quotes.
+/// Masks the arguments of a program given as ordinary words. Users also put the whole command in one pair of quotes.
 std::string conceal_words(std::string_view written, const Conceal &conceal) {
   Words split;
   split_words(written, 0, split);
@@ -100,11 +100,11 @@ std::string conceal_words(std::string_view written, const Conceal &conceal) {
 
 // Lines of a file.
 
-/// What follows a keyword.
+/// Describes which of the values after a keyword are secret.
 struct SecretValues {
   Secret part = Secret::nothing;
   /// USER and GROUP may follow the command.
-  std::size_t public_words_behind = 0;
+  std::size_t public_words_after = 0;
   /// As in `key ID VALUE`.
   bool begins_with_id = false;
 };
@@ -115,15 +115,15 @@ SecretValues secret_values_of(const Keyword &row) {
     if (std::ranges::any_of(row.inside->rows, holds_secret)) return {.part = Secret::value, .begins_with_id = true};
   }
   const bool is_command = row.takes.kind == Argument::Kind::command;
-  return {.part = secret_part(row), .public_words_behind = is_command ? static_cast<std::size_t>(row.takes.max) : 0};
+  return {.part = secret_part(row), .public_words_after = is_command ? static_cast<std::size_t>(row.takes.max) : 0};
 }
 
 using SecretKeywords = std::map<std::string_view, SecretValues>;
 
 SecretKeywords collect_secret_keywords() {
   SecretKeywords keywords;
-  for (const auto *place : all_places())
-    for (const auto &row : place->rows)
+  for (const auto *table : all_places())
+    for (const auto &row : table->rows)
       if (const auto values = secret_values_of(row); values.part != Secret::nothing && !row.positional)
         keywords.emplace(row.name, values);
   return keywords;
@@ -139,7 +139,7 @@ constexpr bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 
 constexpr bool is_in_keyword(char c) { return is_ascii_letter(c) || (c >= '0' && c <= '9') || c == '_'; }
 constexpr bool is_multibyte(char c) { return (static_cast<unsigned char>(c) & 0x80U) != 0; }
 
-/// Not `/` or `.`: a path may have a keyword in it.
+/// `/` and `.` do not delimit a keyword, because a path may contain one.
 constexpr bool may_border_keyword(char c) {
   return is_blank(c) || is_multibyte(c) || std::string_view{"{}=:\"#!$"}.find(c) != std::string_view::npos;
 }
@@ -150,13 +150,13 @@ class LineMasker {
 
   std::string take() { return std::move(masked_); }
 
-  void mask_behind_keywords() {
+  void mask_after_keywords() {
     for (auto at = find_where(is_in_keyword, line_); at != line_.npos; at = find_where(is_in_keyword, line_, at)) {
       const auto end = std::min(find_where(std::not_fn(is_in_keyword), line_, at), line_.size());
       const bool is_word =
           (at == 0 || may_border_keyword(line_[at - 1])) && end < line_.size() && may_border_keyword(line_[end]);
       const auto *values = is_word ? find_secret_keyword(line_.substr(at, end - at)) : nullptr;
-      at = values == nullptr ? end : mask_values(behind_separator(end), *values);
+      at = values == nullptr ? end : mask_values(after_separator(end), *values);
     }
   }
 
@@ -165,8 +165,8 @@ class LineMasker {
     const ByteRange range{begin, end_of_values(begin, values.part)};
     switch (values.part) {
       case Secret::nothing: break;
-      case Secret::value: mask({values.begins_with_id ? behind_id(range) : range.begin, range.end}); break;
-      case Secret::arguments: mask_arguments(range, values.public_words_behind); break;
+      case Secret::value: mask({values.begins_with_id ? after_id(range) : range.begin, range.end}); break;
+      case Secret::arguments: mask_arguments(range, values.public_words_after); break;
       case Secret::query:
         for (const auto &secret : url_secrets(range.of(line_))) mask({begin + secret.begin, begin + secret.end});
     }
@@ -175,14 +175,14 @@ class LineMasker {
 
  private:
   /// A wrong separator (`=`, a no-break space) stays visible, because it is the mistake.
-  std::size_t behind_separator(std::size_t at) const {
+  std::size_t after_separator(std::size_t at) const {
     if (line_[at] == '"') return at;
     do ++at;
     while (at < line_.size() && (static_cast<unsigned char>(line_[at]) & 0xc0U) == 0x80U);
     return at;
   }
 
-  /// A brace or a `#` that touches a word may have been meant as a part of it. So may any comment behind a password.
+  /// A brace or `#` that touches a word may be meant as part of it, and so may any comment after a password.
   std::size_t end_of_values(std::size_t begin, Secret part) const {
     const auto is_brace = [](char c) { return c == '{' || c == '}'; };
     bool quoted = false;
@@ -203,11 +203,11 @@ class LineMasker {
     return {begin, std::min(find_where(is_blank, text, begin), end)};
   }
 
-  std::size_t behind_id(const ByteRange &values) const {
-    constexpr std::size_t most_digits = 3;
+  std::size_t after_id(const ByteRange &values) const {
+    constexpr std::size_t max_digits = 3;
     const auto word = word_from(values.begin, values.end);
     const auto id = word.of(line_);
-    return id.size() <= most_digits && id.find_first_not_of("0123456789") == id.npos ? word.end : values.begin;
+    return id.size() <= max_digits && id.find_first_not_of("0123456789") == id.npos ? word.end : values.begin;
   }
 
   ByteRange without_quotes(ByteRange word) const {
@@ -217,16 +217,16 @@ class LineMasker {
     return word;
   }
 
-  /// Where USER and GROUP stand.
-  ByteRange words_behind_command(const ByteRange &values, std::size_t count) const {
+  /// Returns the range of USER and GROUP.
+  ByteRange words_after_command(const ByteRange &values, std::size_t count) const {
     const auto split = count == 0 ? EscapedWords{} : split_escaped(values.of(line_));
     if (split.unterminated || split.words.size() < 2) return {};
     const auto &last = split.words[std::min(count, split.words.size() - 1)];
     return {values.begin + split.words[1].offset, values.begin + last.offset + last.written.size()};
   }
 
-  void mask_arguments(const ByteRange &values, std::size_t public_words_behind) {
-    const auto identity = words_behind_command(values, public_words_behind);
+  void mask_arguments(const ByteRange &values, std::size_t public_words_after) {
+    const auto identity = words_after_command(values, public_words_after);
     bool is_program = true;
     for (auto word = word_from(values.begin, values.end); word.begin < word.end;
          word = word_from(word.end, values.end)) {
@@ -281,13 +281,13 @@ std::vector<std::string> masked_command(std::vector<std::string> argv) {
 
 std::string masked_line(std::string_view line) {
   LineMasker masker{line};
-  masker.mask_behind_keywords();
+  masker.mask_after_keywords();
   return masker.take();
 }
 
 std::string masked_unknown_statement(std::string_view statement, std::string_view meant) {
   LineMasker masker{statement};
-  masker.mask_behind_keywords();
+  masker.mask_after_keywords();
   const auto keyword = statement.substr(0, find_where(is_blank, statement));
   // An address, or the comment of another language, is not a misspelt keyword.
   if (keyword.size() == statement.size() || std::ranges::none_of(keyword, is_ascii_letter)) return masker.take();

@@ -19,14 +19,14 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// Longer words are no typing mistakes of any keyword.
-constexpr std::size_t longest = 64;
+/// A longer word cannot be a misspelt keyword.
+constexpr std::size_t max_misspelt_length = 64;
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 bool same(char left, char right) { return lower(left) == lower(right); }
 
-/// One word's letters in another order or with `-` for `_` count less than their edits.
+/// The largest edit distance at which a word of this length counts as a misspelling.
 unsigned tolerance(std::string_view word) { return word.size() <= 3 ? 1 : word.size() <= 6 ? 2 : 3; }
 
 }  // namespace
@@ -55,7 +55,7 @@ unsigned edit_distance(std::string_view left, std::string_view right) {
 
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates) {
   std::string_view best;
-  if (word.size() > longest || candidates.size() > most_candidates) return best;
+  if (word.size() > max_misspelt_length || candidates.size() > most_candidates) return best;
   auto best_distance = tolerance(word) + 1;
   for (const auto candidate : candidates) {
     const auto distance = edit_distance(word, candidate);
@@ -73,10 +73,10 @@ std::string did_you_mean(std::string_view word, std::span<const std::string_view
 
 namespace {
 
-/// Longer lists help nobody.
-constexpr std::size_t most_listed = 12;
+/// A hint lists at most this many options.
+constexpr std::size_t max_listed_options = 12;
 
-/// 192.0.2.1:80
+/// Matches a word such as 192.0.2.1:80.
 bool has_port(std::string_view word) {
   const auto colon = word.find(':');
   return colon != std::string_view::npos && word.find('.') < colon && colon + 1 < word.size() &&
@@ -90,7 +90,7 @@ bool is_typographic_quote(std::string_view character) {
          character.starts_with("\xc2\xab") || character.starts_with("\xc2\xbb");
 }
 
-/// 192.0.2.10 as in <IP>, %IP%, @IP@, __IP__, {{ IP }}, or x.x.x.x.
+/// Matches placeholders such as <IP>, %IP%, @IP@, __IP__, {{ IP }} and x.x.x.x.
 bool is_placeholder(std::string_view word) {
   constexpr auto pairs = std::to_array<std::pair<std::string_view, std::string_view>>(
       {{"<", ">"}, {"%", "%"}, {"@", "@"}, {"__", "__"}, {"{{", "}}"}, {"[", "]"}});
@@ -102,16 +102,16 @@ bool is_placeholder(std::string_view word) {
          word.starts_with("your_") || word.starts_with("CHANGE");
 }
 
-/// What typesetters put in the place of a character of the keyboard.
+/// Returns a hint if the word has a typographic character instead of an ASCII one.
 std::string typographic_advice(std::string_view word) {
-  if (is_typographic_quote(word)) return "typographic quotes are letters like any other; use \"";
+  if (is_typographic_quote(word)) return "typographic quotes are ordinary characters; use \"";
   for (const std::string_view dash : {"\xe2\x80\x93", "\xe2\x80\x94", "\xe2\x88\x92", "\xe2\x80\x90", "\xe2\x80\x91"})
-    if (word.find(dash) != std::string_view::npos) return "this dash is no minus; type `-`";
+    if (word.find(dash) != std::string_view::npos) return "this dash is not a minus sign; type `-`";
   if (word.starts_with("\xef\xbc")) return "these are full-width characters; type ordinary ones";
   return {};
 }
 
-/// 0,5
+/// Matches a word such as 0,5.
 bool has_decimal_comma(std::string_view word) {
   const auto comma = word.find(',');
   return comma != std::string_view::npos && comma > 0 && comma + 1 < word.size() &&
@@ -137,8 +137,8 @@ bool is_netmask(std::string_view word) { return word == "netmask" || word == "ma
 std::string value_advice(std::string_view word, std::string otherwise) {
   if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
   if (word.ends_with(',')) return "remove the `,`: blanks or lines separate values";
-  if (is_placeholder(word)) return "this is a placeholder that nobody has filled in";
-  if (word.starts_with('\'')) return "a single quote is a letter like any other; use \" or leave it out";
+  if (is_placeholder(word)) return "this is a placeholder that was not filled in";
+  if (word.starts_with('\'')) return "a single quote is an ordinary character; use \" or leave it out";
   if (has_decimal_comma(word))
     return fmt::format("write `{}.{}`", word.substr(0, word.find(',')), word.substr(word.find(',') + 1));
   if (auto typographic = typographic_advice(word); !typographic.empty()) return typographic;
@@ -148,17 +148,17 @@ std::string value_advice(std::string_view word, std::string otherwise) {
   if (word.find('$') != std::string_view::npos) return "within a word a parameter is written `${NAME}`";
   if (has_port(word)) {
     const auto colon = word.find(':');
-    return fmt::format("the port is a word of its own: `{} {}`", word.substr(0, colon), word.substr(colon + 1));
+    return fmt::format("separate the port with a space: `{} {}`", word.substr(0, colon), word.substr(colon + 1));
   }
   return otherwise;
 }
 
 std::string option_advice(std::string_view word, std::span<const std::string_view> options) {
-  if (is_netmask(word)) return "the length of the network stands behind the address: 192.0.2.1/24";
+  if (is_netmask(word)) return "write the prefix length after the address: 192.0.2.1/24";
   auto help = did_you_mean(word, options);
   if (help.empty()) help = value_advice(word, {});
-  if (!help.empty() || options.empty() || options.size() > most_listed) return help;
-  return fmt::format("there are {}", fmt::join(options, ", "));
+  if (!help.empty() || options.empty() || options.size() > max_listed_options) return help;
+  return fmt::format("the options are {}", fmt::join(options, ", "));
 }
 
 std::string line_advice(std::string_view word) {
@@ -177,16 +177,16 @@ namespace {
 constexpr std::string_view global_prefix = "vrrp_";
 
 /// Defaults are called vrrp_X in global_defs and X in an instance.
-const Keyword *find_twin(const Place &place, std::string_view word) {
-  if (word.starts_with(global_prefix)) return find_keyword(place, word.substr(global_prefix.size()));
-  return find_keyword(place, fmt::format("{}{}", global_prefix, word));
+const Keyword *find_prefix_variant(const Place &table, std::string_view word) {
+  if (word.starts_with(global_prefix)) return find_keyword(table, word.substr(global_prefix.size()));
+  return find_keyword(table, fmt::format("{}{}", global_prefix, word));
 }
 
-/// The block that knows a keyword, if exactly these few do.
-std::string home_of(std::string_view word) {
+/// Names the blocks that have this keyword; empty if there are more than three.
+std::string blocks_with_keyword(std::string_view word) {
   std::vector<std::string_view> blocks;
-  for (const auto *place : all_places())
-    if (!place->title.empty() && find_keyword(*place, word)) blocks.push_back(place->title);
+  for (const auto *table : all_places())
+    if (!table->title.empty() && find_keyword(*table, word)) blocks.push_back(table->title);
   std::ranges::sort(blocks);
   blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
   return blocks.size() > 3 ? std::string{} : fmt::format("{}", fmt::join(blocks, " or "));
@@ -194,19 +194,19 @@ std::string home_of(std::string_view word) {
 
 }  // namespace
 
-KeywordAdvice advise_on_keyword(const Place &place, std::string_view statement) {
+KeywordAdvice advise_on_keyword(const Place &table, std::string_view statement) {
   const auto word = first_word(statement);
   const auto seen = as_seen(statement);
-  if (const auto *hidden = find_keyword(place, first_word(without_outer_blanks(seen))))
-    return {"type it anew", hidden->name, false};
-  const auto *twin = place.title.empty() ? nullptr : find_twin(place, word);
-  if (twin) return {fmt::format("within {} it is `{}`", place.title, twin->name), twin->name, true};
-  const auto names = names_of(place);
+  if (const auto *hidden = find_keyword(table, first_word(without_outer_blanks(seen))))
+    return {"retype it", hidden->name, false};
+  const auto *variant = table.title.empty() ? nullptr : find_prefix_variant(table, word);
+  if (variant) return {fmt::format("within {} it is `{}`", table.title, variant->name), variant->name, true};
+  const auto names = names_of(table);
   KeywordAdvice advice{did_you_mean(word, names), nearest(word, names), false};
   if (advice.help.empty()) advice.help = line_advice(word);
   if (word.ends_with('\\')) advice.help = "a backslash continues a line only in a `$NAME=` definition";
-  const auto home = advice.help.empty() ? home_of(word) : std::string{};
-  if (!home.empty()) advice = {fmt::format("it belongs into {}", home), advice.meant, true};
+  const auto home = advice.help.empty() ? blocks_with_keyword(word) : std::string{};
+  if (!home.empty()) advice = {fmt::format("it belongs in {}", home), advice.meant, true};
   return advice;
 }
 

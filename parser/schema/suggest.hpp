@@ -1,4 +1,4 @@
-/// "Did you mean": the nearest of some words.
+/// Suggestions for misspelt words, and hints for other common mistakes.
 #pragma once
 
 #include <optional>
@@ -10,52 +10,51 @@
 
 namespace sempervivum::parser {
 
-/// Among more names than this none is looked for: it would take longer than it helps.
+/// With more candidates than this nothing is suggested, because the search would be too slow.
 inline constexpr std::size_t most_candidates = 1000;
 
-/// Whether two words differ in capitals at most.
 bool same_but_case(std::string_view left, std::string_view right);
 
-/// Edits (insert, delete, replace, swap neighbours) from one word to the other, ignoring case.
+/// Counts the edits (insert, delete, replace, swap adjacent letters) between two words, ignoring case.
 unsigned edit_distance(std::string_view left, std::string_view right);
 
-/// The candidate nearest to `word`, or empty when none is near enough to be meant.
+/// Returns the candidate closest to `word`; empty if none is close enough.
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates);
 
 /// "did you mean `priority`?", or empty.
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates);
 
-/// For a value that cannot be read: what other languages write here and ours does not (a `;`, `=`,
-/// a `$NAME` that nobody defined, a port behind a colon), or else `otherwise`.
+/// Returns a hint for an invalid value that uses the syntax of another language (a `;`, an `=`, an undefined `$NAME`, a
+/// port after a colon), or else `otherwise`.
 std::string value_advice(std::string_view word, std::string otherwise);
 
-/// Whether the text begins with one of the quotes of typesetters, which group nothing.
+/// Whether the word begins with a typographic quote. Such quotes do not group words.
 bool begins_with_typographic_quote(std::string_view word);
 
-/// 24 for 255.255.255.0; nothing for what is no netmask.
+/// Returns 24 for 255.255.255.0, and nullopt if the word is not a netmask.
 std::optional<unsigned> netmask_length(std::string_view word);
 
-/// The word that brings a netmask in other languages.
+/// Whether the word is `netmask` or `mask`, which introduce a netmask in other tools.
 bool is_netmask(std::string_view word);
 
-/// For a word that is none of a line's options: what may have been meant, or what there is.
+/// Returns a hint for an unknown option: the probable spelling, or the list of valid options.
 std::string option_advice(std::string_view word, std::span<const std::string_view> options);
 
-/// For a line that begins with no keyword: comments and line ends of other languages; or empty.
+/// Returns a hint for a line with merge markers, or the comments or separators of another language; otherwise empty.
 std::string line_advice(std::string_view word);
 
-/// What to say of a line that begins with no keyword of its block.
+/// Advice for a line that does not begin with a keyword of its block.
 struct KeywordAdvice {
   std::string help;
-  /// The keyword of the same block that seems to be meant; empty without one.
+  /// The keyword of the same block that was probably meant; empty if there is none.
   std::string_view meant;
-  /// It is a keyword, but of another block or by another name here.
+  /// The word is a keyword of another block, or has a different name in this one.
   bool misplaced = false;
 };
 
 KeywordAdvice advise_on_keyword(const Place &place, std::string_view statement);
 
-/// Whether older guides have the keyword in that block, where it does nothing any more.
+/// Whether the word is an obsolete keyword of that block, which old guides still show but which has no effect.
 bool is_former_keyword(std::string_view title, std::string_view word);
 
 }  // namespace sempervivum::parser

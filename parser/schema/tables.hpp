@@ -1,4 +1,4 @@
-/// The places that several tables share, and the names tables use.
+/// Declares the keyword tables, and the helpers that their rows are written with.
 #pragma once
 
 #include <algorithm>
@@ -62,7 +62,7 @@ extern const Place dns_place;
 extern const Place file_place;
 extern const Place bfd_check_place;
 
-/// A keyword that stands alone.
+/// A keyword without an argument.
 constexpr Keyword flag(std::string_view name, Binding fills, std::string_view help) {
   return {.name = name, .takes = nothing(), .fills = fills, .help = help};
 }
@@ -83,7 +83,7 @@ constexpr Keyword block(std::string_view name, Opening opens, const Place &insid
   return {.name = name, .shape = Shape::block, .opens = opens, .inside = &inside, .help = help};
 }
 
-/// A keyword with a list in braces, one item a line.
+/// A keyword with a list in braces, one item per line.
 constexpr Keyword items(std::string_view name, Opening opens, const Place &inside, std::string_view help) {
   return {.name = name, .shape = Shape::items, .opens = opens, .inside = &inside, .help = help};
 }
@@ -93,7 +93,7 @@ constexpr Keyword word_items(std::string_view name, std::string_view shown, Bind
   return {.name = name, .shape = Shape::words, .takes = words(shown), .fills = fills, .help = help};
 }
 
-// What else schema.hpp says of a row.
+// Modifiers that set the properties of a row; schema.hpp describes them.
 
 constexpr Keyword with(bool Keyword::*property, Keyword row) {
   row.*property = true;
@@ -108,9 +108,7 @@ constexpr Keyword unique(Keyword row) { return with(&Keyword::unique, row); }
 constexpr Keyword wanting(Keyword row) { return with(&Keyword::wants_items, row); }
 constexpr Keyword deprecated(Keyword row) { return with(&Keyword::deprecated, row); }
 constexpr Keyword discouraged(Keyword row) { return with(&Keyword::discouraged, row); }
-/// Without its value the statement is only dropped.
 constexpr Keyword mild(Keyword row) { return with(&Keyword::mild, row); }
-/// The incumbent goes on without a word when its value is wrong or missing.
 constexpr Keyword silent(Keyword row) { return with(&Keyword::silent, row); }
 
 constexpr Keyword secret(Keyword row, Secret what = Secret::value) {
@@ -122,22 +120,22 @@ constexpr Keyword since(std::string_view version, Keyword row) {
   row.since = version;
   return row;
 }
-/// keepalived passes it over, with a message.
+/// Marks an extension of this implementation. keepalived logs the keyword and ignores it.
 constexpr Keyword ours(Keyword row) { return since({}, row); }
 
-/// A second one is reported and passed over.
+/// A repetition of the keyword is reported and ignored.
 constexpr Keyword once(Keyword row) {
   row.repeated = Repeated::first_kept;
   return row;
 }
 
-/// The last one is reported and used.
+/// A repetition of the keyword is reported, and the last value is used.
 constexpr Keyword last(Keyword row) {
   row.repeated = Repeated::last_reported;
   return row;
 }
 
-/// The row, read and kept, and there is nothing to do for it.
+/// The keyword is parsed and stored but has no effect, for the reason `why`.
 constexpr Keyword needless(Keyword row, std::string_view why) {
   row.needless = why;
   return row;
@@ -151,12 +149,12 @@ constexpr Keyword name_row(std::string_view help, std::int64_t longest = INT64_M
   return positional(value("NAME", word("NAME", longest), member<&Object::name>, help));
 }
 
-/// A command that is run when something happens.
+/// A notify script.
 constexpr Keyword notify_row(std::string_view name, Binding fills, std::string_view help) {
   return once(value(name, command_as(), fills, help));
 }
 
-/// A word alone that sets a member to one value.
+/// A keyword without an argument that sets a member to a fixed value.
 template <auto Member, auto Value>
 constexpr Keyword mark(std::string_view name, std::string_view help) {
   return flag(name,
@@ -168,12 +166,12 @@ constexpr Keyword mark(std::string_view name, std::string_view help) {
               help);
 }
 
-// Values that several tables read in a way of their own.
+// Special bindings that several tables share.
 
-/// What another row writes.
+/// The writer for a row whose value another row dumps.
 inline bool unwritten(const void *, const Keyword &, std::string &) { return false; }
 
-/// `Alone` is what the keyword means without a value.
+/// `Alone` is the value to use if the keyword has no argument.
 template <auto Member, auto Alone>
 constexpr Binding or_alone{[](void *object, Arguments &arguments, Reading &reading) {
                              if (!arguments.empty()) return member<Member>.read(object, arguments, reading);
@@ -182,7 +180,7 @@ constexpr Binding or_alone{[](void *object, Arguments &arguments, Reading &readi
                            },
                            member<Member>.write};
 
-/// For checks that come later, `Span` says where the value stands. `Outer` leads to the struct that has both.
+/// Also stores the position of the value in `Span`, for later checks. `Outer` is the path to the struct with both.
 template <auto Member, auto Span, auto... Outer>
 constexpr Binding placed{[](void *object, Arguments &arguments, Reading &reading) {
                            if (const auto *word = arguments.peek()) member_of<Outer..., Span>(object) = word->span;
@@ -190,19 +188,22 @@ constexpr Binding placed{[](void *object, Arguments &arguments, Reading &reading
                          },
                          member<Outer..., Member>.write};
 
-/// What is wrong with a value, and what helps; empty when it is right.
+/// The error and the remedy for an invalid value; empty for a valid one.
 struct Fault {
   std::string message{};
   std::string help{};
 };
-/// A value in which `find_fault(value, as written)` finds none.
+/// Accepts a value only if `find_fault(value, text)` returns no error.
 template <auto Member, auto find_fault>
 constexpr Binding checked{[](void *object, Arguments &arguments, Reading &reading) {
                             const auto *word = arguments.peek();
                             std::decay_t<decltype(member_of<Member>(object))> read;
                             if (!read_value(arguments, reading, read)) return false;
                             auto fault = find_fault(*read, word->text);
-                            if (fault.message.empty()) return member_of<Member>(object) = std::move(read), true;
+                            if (fault.message.empty()) {
+                              member_of<Member>(object) = std::move(read);
+                              return true;
+                            }
                             reading.complain(FindingId::bad_value, word->span, std::move(fault.message),
                                              std::move(fault.help));
                             return false;
@@ -210,17 +211,17 @@ constexpr Binding checked{[](void *object, Arguments &arguments, Reading &readin
                           member<Member>.write};
 
 inline constexpr auto versions = std::to_array<Choice>({{"2", 2}, {"3", 3}});
-inline constexpr std::string_view nothing_polled = "link states are told by the kernel; nothing is polled";
+inline constexpr std::string_view nothing_polled = "the kernel reports link state changes; nothing is polled";
 
 inline constexpr std::int64_t uint32_limit = 4294967295;
 inline constexpr std::int64_t int32_limit = 2147483647;
-/// The longest time the incumbent's timers take, in seconds and millionths.
+/// The longest time that keepalived's timers accept, in seconds and in microseconds.
 inline constexpr std::int64_t timer_limit = 4294;
 inline constexpr std::int64_t timer_limit_micro = 4294967295;
-/// Delays of checks are not bound by that.
+/// That limit does not apply to the delays of checks.
 inline constexpr std::int64_t delay_limit_micro = uint32_limit * 1000000;
 
-/// The rows of two tables in one.
+/// Concatenates two arrays of rows.
 template <std::size_t Left, std::size_t Right>
 constexpr std::array<Keyword, Left + Right> operator+(const std::array<Keyword, Left> &left,
                                                       const std::array<Keyword, Right> &right) {

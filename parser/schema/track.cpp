@@ -15,16 +15,18 @@ constexpr auto param_matches = std::to_array<Choice>(
 constexpr auto script_rows = std::to_array<Keyword>({
     name_row<Script>("Name of the script, for track_script."),
     mild(value("script", command(), member<&Script::script>,
-               "The command line; in quotes when it has arguments. Exit status 0 is success.")),
-    value("interval", coarse_seconds(1, timer_limit * 1000), member<&Script::interval>, "Time between two runs.", "1"),
+               "Command line. Quote it if it has arguments. Exit status 0 means success.")),
+    value("interval", coarse_seconds(1, timer_limit * 1000), member<&Script::interval>, "Interval between runs.", "1"),
     value("timeout", coarse_seconds(1, timer_limit * 1000), placed<&Script::timeout, &Script::timeout_span>,
-          "A run that takes longer counts as a failure and is ended.", "(interval)"),
+          "A run that takes longer is killed and counts as a failure.", "(interval)"),
     value("weight", weight(254), member<&Script::weight>,
-          "Added to the priority while the script succeeds (positive) or fails (negative); 0: failure is a fault.",
+          "A positive weight is added to the priority while the script succeeds, a negative one while it fails. With "
+          "0, a failure causes FAULT state.",
           "0"),
-    value("rise", integer(1, int32_limit), member<&Script::rise>, "Successes in a row until it counts as succeeding.",
-          "1"),
-    value("fall", integer(1, int32_limit), member<&Script::fall>, "Failures in a row until it counts as failing.", "1"),
+    value("rise", integer(1, int32_limit), member<&Script::rise>,
+          "Number of consecutive successes after which the script counts as succeeding.", "1"),
+    value("fall", integer(1, int32_limit), member<&Script::fall>,
+          "Number of consecutive failures after which the script counts as failing.", "1"),
     value("user", identity(), member<&Script::user>, "User and group the script runs as.", "(script_user)"),
     flag("init_fail", member<&Script::init_fail>, "The script counts as failing until it has succeeded."),
 });
@@ -44,15 +46,15 @@ constexpr auto sync_group_rows = std::to_array<Keyword>({
     items("track_process", object<&Sync::track_process>, track_process_line, "Tracked for all members."),
     items("track_bfd", object<&Sync::track_bfd>, track_bfd_line, "Tracked for all members."),
     notify_row("notify_master", member<&Sync::notify, &NotifyScripts::notify_master>,
-               "Run when the group becomes master."),
+               "Script to run when the group becomes master."),
     notify_row("notify_backup", member<&Sync::notify, &NotifyScripts::notify_backup>,
-               "Run when the group becomes backup."),
+               "Script to run when the group becomes backup."),
     notify_row("notify_fault", member<&Sync::notify, &NotifyScripts::notify_fault>,
-               "Run when the group goes to fault."),
-    notify_row("notify_stop", member<&Sync::notify, &NotifyScripts::notify_stop>, "Run when VRRP stops."),
+               "Script to run when the group enters FAULT state."),
+    notify_row("notify_stop", member<&Sync::notify, &NotifyScripts::notify_stop>, "Script to run when VRRP stops."),
     notify_row("notify", member<&Sync::notify, &NotifyScripts::notify>,
-               "Run on every change with four more arguments: GROUP, the name, the state, 0."),
-    value("smtp_alert", boolean(), member<&Sync::smtp_alert>, "Sends mail on changes of state.",
+               "Script to run on every state change, with four more arguments: GROUP, the name, the state and 0."),
+    value("smtp_alert", boolean(), member<&Sync::smtp_alert>, "Sends email on state changes.",
           "(smtp_alert_vrrp, else smtp_alert, else false)"),
     value("notify_priority_changes", boolean(), member<&Sync::notify_priority_changes>,
           "Writes changes of the members' priorities to the FIFOs."),
@@ -66,13 +68,14 @@ constexpr auto track_group_rows = std::to_array<Keyword>({
 });
 
 constexpr auto init_file_rows = std::to_array<Keyword>({
-    fallback(value("VALUE", maybe(integer(-int32_limit, int32_limit)), member<&InitFile::value>, "The number.", "0")),
-    flag("overwrite", member<&InitFile::overwrite>, "Also when the file exists."),
+    fallback(
+        value("VALUE", maybe(integer(-int32_limit, int32_limit)), member<&InitFile::value>, "Value to write.", "0")),
+    flag("overwrite", member<&InitFile::overwrite>, "Writes the value even if the file exists."),
 });
 
 constexpr Place init_file_line{"track_file/init_file (line)", init_file_rows, "init_file"};
 
-/// The first weight that differs from the default counts.
+/// Keeps the first weight that differs from the default.
 template <auto Member, int Default>
 constexpr Binding first_weight{[](void *object, Arguments &arguments, Reading &reading) {
                                  const std::optional<Weight> before = member_of<Member>(object);
@@ -87,7 +90,7 @@ constexpr Binding first_weight{[](void *object, Arguments &arguments, Reading &r
 constexpr auto track_file_rows = std::to_array<Keyword>({
     name_row<TrackFile>("Name of the file, for track_file."),
     mild(once(value("file", path(), member<&TrackFile::file>,
-                    "The file that holds a number; missing or no number counts as 0."))),
+                    "File that contains the value. A missing file, or one without a number, counts as 0."))),
     mild(value("weight", weight(254), first_weight<&TrackFile::weight, 1>,
                "The number times this is added to the priority; 0: a number other than 0 is a fault.", "1")),
     options("init_file", object<&TrackFile::init_file>, init_file_line,
@@ -100,10 +103,10 @@ bool read_both_delays(void *object, Arguments &arguments, Reading &reading) {
   process.terminate_delay = process.fork_delay;
   return true;
 }
-/// Written as the two keywords it stands for.
+/// The dump writes fork_delay and terminate_delay instead.
 constexpr Binding both_delays{&read_both_delays, &unwritten};
 
-/// Of a quorum and a smaller quorum_max the one that comes second is ignored.
+/// If quorum_max is less than quorum, whichever comes second is ignored.
 bool read_quorum(void *object, Arguments &arguments, Reading &reading) {
   auto &process = *static_cast<TrackProcess *>(object);
   const bool is_max = reading.name() == "quorum_max";
@@ -124,20 +127,24 @@ bool read_quorum(void *object, Arguments &arguments, Reading &reading) {
 constexpr auto track_process_rows = std::to_array<Keyword>({
     name_row<TrackProcess>("Name of the tracker, for track_process."),
     once(secret(value("process", words("PATH [PARAMETER ...]"), member<&TrackProcess::process>,
-                      "The program, and parameters it must have been started with."),
+                      "The program, and the parameters that it must have been started with."),
                 Secret::arguments)),
     value("param_match", maybe(choice(param_matches)), member<&TrackProcess::param_match>,
-          "initial: the last parameter may be longer, and more may follow; partial: more may follow; alone: neither."),
+          "How parameters are compared. Without a value they must match exactly. With partial, more parameters may "
+          "follow. With initial, the last one may also be longer."),
     mild(value("weight", exact(weight(254)), first_weight<&TrackProcess::weight, 0>,
-               "Added to the priority while it runs (positive) or not (negative); 0: not running is a fault.", "0")),
-    value("quorum", integer(1, 65535), {&read_quorum, member<&TrackProcess::quorum>.write}, "How many must run.", "1"),
+               "A positive weight is added to the priority while the process runs, a negative one while it does not. "
+               "With 0, a missing process causes FAULT state.",
+               "0")),
+    value("quorum", integer(1, 65535), {&read_quorum, member<&TrackProcess::quorum>.write},
+          "Minimum number of matching processes.", "1"),
     value("quorum_max", integer(0, 65535), {&read_quorum, member<&TrackProcess::quorum_max>.write},
-          "How many may run; 0 without quorum: none.", "(no limit)"),
+          "Maximum number of matching processes. 0 without quorum means that none may run.", "(no limit)"),
     value("delay", seconds(1, 3'600'000'000), both_delays, "Sets fork_delay and terminate_delay."),
     value("terminate_delay", seconds(1, 3'600'000'000), member<&TrackProcess::terminate_delay>,
-          "How long too few may run before it counts."),
+          "Delay before the loss of the quorum takes effect."),
     value("fork_delay", seconds(1, 3'600'000'000), member<&TrackProcess::fork_delay>,
-          "How long enough must run before it counts."),
+          "Delay before a regained quorum takes effect."),
     flag("full_command", member<&TrackProcess::full_command>, "Compares the whole command line instead of the name."),
 });
 
@@ -149,14 +156,14 @@ bool read_interface(void *object, Arguments &arguments, Reading &reading) {
   static_cast<GarpGroup *>(object)->interfaces.push_back(std::move(interface));
   return true;
 }
-/// Written by `interfaces`.
+/// The dump writes the interface through the `interfaces` row.
 constexpr Binding one_interface{&read_interface, &unwritten};
 
 constexpr auto garp_group_rows = std::to_array<Keyword>({
     value("garp_interval", seconds(0, int32_limit), member<&GarpGroup::garp_interval>,
-          "Time between two gratuitous ARPs on the interfaces together."),
+          "Interval between GARPs, across all interfaces of the group."),
     value("gna_interval", seconds(0, int32_limit), member<&GarpGroup::gna_interval>,
-          "Time between two neighbour advertisements on the interfaces together."),
+          "Interval between unsolicited neighbour advertisements, across all interfaces of the group."),
     value("interface", interface_name(), one_interface, "An interface of the group."),
     wanting(
         word_items("interfaces", "INTERFACE ...", word_list<&GarpGroup::interfaces>, "The interfaces of the group.")),

@@ -17,13 +17,13 @@ bool is_open(std::string_view text) { return text == "{"; }
 bool is_close(std::string_view text) { return text == "}"; }
 
 constexpr std::uint32_t no_directive = 0xffffffff;
-/// Of many blocks that are never closed so many are named.
-constexpr std::size_t most_related = 8;
+/// Limits how many unclosed blocks a finding lists.
+constexpr std::size_t max_related_blocks = 8;
 
 /// A block being read.
 struct Frame {
   /// Null while an unknown block is skipped.
-  const Place *place = nullptr;
+  const Place *table = nullptr;
   Shape shape = Shape::block;
   std::uint32_t directive = no_directive;
   std::uint32_t opened_at = 0;  // line of the statement
@@ -57,7 +57,7 @@ class TreeBuilder {
   Frame &frame() { return frames_.back(); }
   bool at_root() const { return frames_.size() == 1; }
 
-  /// How many `}` are missing (positive) or too many (negative) in the whole text.
+  /// Counts the missing (positive) or extra (negative) `}` in the whole text.
   void balance() {
     for (const auto &line : lines_) {
       if (line.hidden) continue;
@@ -79,14 +79,14 @@ class TreeBuilder {
     return false;
   }
 
-  /// Steps onto the `{` that brace_follows() saw.
+  /// Advances to the `{` that brace_follows() found.
   void take_brace() {
     do ++at_;
     while (lines_[at_].hidden);
   }
 
-  void push(const Place *place, Shape shape, std::uint32_t directive, std::uint32_t line) {
-    frames_.push_back({place, shape, directive, line});
+  void push(const Place *table, Shape shape, std::uint32_t directive, std::uint32_t line) {
+    frames_.push_back({table, shape, directive, line});
   }
 
   void pop() {
@@ -105,7 +105,7 @@ class TreeBuilder {
   void stray_open() {
     --missing_closes_;
     ++ignored_opens_;
-    if (frame().place) diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing");
+    if (frame().table) diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing");
   }
 
   void close() {
@@ -138,7 +138,7 @@ class TreeBuilder {
           count == 1 ? fmt::format("the block of `{}` is never closed", first_word(lines_[outermost.opened_at].text))
                      : fmt::format("{} blocks are never closed", count),
           "add the missing `}`");
-      for (std::size_t i = 2; i < std::min(frames_.size(), most_related); ++i)
+      for (std::size_t i = 2; i < std::min(frames_.size(), max_related_blocks); ++i)
         finding.related.push_back({word_span(frames_[i].opened_at), "and the one opened here"});
     }
     while (!at_root()) pop();
@@ -149,14 +149,14 @@ class TreeBuilder {
   void statement(std::string_view text) {
     if (frame().shape == Shape::items || frame().shape == Shape::words) return item(text);
     const auto word = first_word(text);
-    if (!frame().place) return skipped(word);
-    if (const auto *keyword = find_keyword(*frame().place, word)) {
+    if (!frame().table) return skipped(word);
+    if (const auto *keyword = find_keyword(*frame().table, word)) {
       ignoring_ = ignoring_ && !at_root();
       return known(*keyword);
     }
     if (ignoring_) return ignore(word);
     if (belongs_outside(word, 1)) return statement(text);
-    if (const auto *fallback = find_fallback(*frame().place)) {
+    if (const auto *fallback = find_fallback(*frame().table)) {
       add(fallback);
       return;
     }
@@ -179,7 +179,8 @@ class TreeBuilder {
     push(keyword.inside, keyword.shape, index, line);
   }
 
-  /// `virtual_ipaddress 192.0.2.10/24`: no brace is missing elsewhere, so the list is meant to be one line.
+  /// Reports a list without braces, such as `virtual_ipaddress 192.0.2.10/24`. If the file has no extra `}`, the list
+  /// is taken to end with this line.
   bool list_without_braces(const Keyword &keyword) {
     const auto text = lines_[at_].text;
     if (keyword.shape == Shape::block || keyword.name.size() >= text.size() || missing_closes_ < 0) return false;
@@ -197,14 +198,14 @@ class TreeBuilder {
                      fmt::format("`{}` begins a block, but no `{{` follows", keyword.name), "add `{` at its end");
   }
 
-  /// A keyword that takes no block has one: what is inside goes with it, unless
-  /// it is only a brace too many.
+  /// Handles a `{` after a keyword that takes no block. The block is skipped, unless the next line shows that the brace
+  /// is merely stray.
   void superfluous_block(const Keyword &keyword) {
     take_brace();
     diagnostics_.add(FindingId::extra_open_brace, span_of(at_), fmt::format("`{}` takes no block", keyword.name),
                      "remove the `{`");
     const auto next = at_ + 1 < lines_.size() ? lines_[at_ + 1].text : std::string_view{};
-    if (find_keyword(*frame().place, first_word(next))) {
+    if (find_keyword(*frame().table, first_word(next))) {
       --missing_closes_;
       ++ignored_opens_;
       return;
@@ -212,8 +213,7 @@ class TreeBuilder {
     push(nullptr, Shape::block, no_directive, at_ - 1);
   }
 
-  /// Inside a block that is skipped only the braces matter, and the keywords
-  /// that say the block was never closed.
+  /// In a skipped block only braces matter, and keywords that reveal that the block was never closed.
   void skipped(std::string_view word) {
     if (!brace_follows()) return;
     if (belongs_outside(word, frames_.size() - 1)) return statement(lines_[at_].text);
@@ -230,17 +230,17 @@ class TreeBuilder {
   void item(std::string_view text) {
     const auto word = first_word(text);
     const bool brace = brace_follows();
-    const bool place_decides = frame().place && frame().place->addresses;
-    if ((brace || place_decides) && belongs_outside(word, 1)) return statement(text);
+    const bool expects_address = frame().table && frame().table->addresses;
+    if ((brace || expects_address) && belongs_outside(word, 1)) return statement(text);
     if (brace) return block_in_list(word);
-    if (frame().place || frame().shape == Shape::words) add(nullptr);
+    if (frame().table || frame().shape == Shape::words) add(nullptr);
   }
 
-  /// A list takes lines or words only: the block goes with the item that brought it.
+  /// A list cannot contain blocks. The block is skipped together with the item that opens it.
   void block_in_list(std::string_view word) {
     const auto list = first_word(lines_[frame().opened_at].text);
     const auto home = fmt::format("vrrp_{}", list);
-    const bool has_home = find_keyword(*frames_.front().place, home) != nullptr;
+    const bool has_home = find_keyword(*frames_.front().table, home) != nullptr;
     diagnostics_.add(FindingId::extra_open_brace, word_span(at_), fmt::format("`{}` takes no blocks, only names", list),
                      has_home
                          ? fmt::format("put the block into `{} {} {{ }}` above, and only its name here", home, word)
@@ -248,15 +248,15 @@ class TreeBuilder {
     skip_block();
   }
 
-  /// Whether the keyword is one of an enclosing block, at least `levels` out,
-  /// and a `}` is missing somewhere: then the blocks between are closed here.
+  /// If a `}` is missing and the keyword belongs to a block at least `levels` further out, closes the blocks in between
+  /// and returns true.
   bool belongs_outside(std::string_view word, std::size_t levels) {
     if (missing_closes_ <= 0) return false;
     // Within an unknown block every other one is unknown too.
-    const auto known = std::ranges::partition_point(frames_, [](const Frame &f) { return f.place != nullptr; });
+    const auto known = std::ranges::partition_point(frames_, [](const Frame &f) { return f.table != nullptr; });
     for (auto outer = std::min(frames_.size() - 1, static_cast<std::size_t>(known - frames_.begin())); outer-- > 0;) {
-      if (frames_.size() - 1 - outer < levels || !frames_[outer].place) continue;
-      const auto *keyword = find_keyword(*frames_[outer].place, word);
+      if (frames_.size() - 1 - outer < levels || !frames_[outer].table) continue;
+      const auto *keyword = find_keyword(*frames_[outer].table, word);
       if (!keyword) continue;
       close_early(outer, word);
       return true;
@@ -277,10 +277,11 @@ class TreeBuilder {
     }
   }
 
-  /// What stands behind a block closed too early: said already, but not that it lacks nothing.
+  /// Skips a statement after a block that was closed too early. The finding is implied, because the brace was already
+  /// reported; it keeps later checks from reporting the keyword as missing.
   void ignore(std::string_view word) {
     auto &finding = diagnostics_.add(FindingId::extra_close_brace, word_span(at_),
-                                     fmt::format("`{}` stands outside any block and is ignored", word));
+                                     fmt::format("`{}` is outside any block and is ignored", word));
     finding.implied = true;
     finding.about = word;
     skip_block();
@@ -291,10 +292,10 @@ class TreeBuilder {
     skip_block();
   }
 
-  /// At the root, a keyword of the block closed last: there was one `}` too many.
+  /// Detects an extra `}`: a top-level statement has a keyword of the block that was closed last.
   bool closed_too_early(std::string_view word) {
-    if (!at_root() || missing_closes_ >= 0 || !last_closed_.place) return false;
-    if (!find_keyword(*last_closed_.place, word)) return false;
+    if (!at_root() || missing_closes_ >= 0 || !last_closed_.table) return false;
+    if (!find_keyword(*last_closed_.table, word)) return false;
     const auto block = first_word(lines_[last_closed_.opened_at].text);
     auto &finding = diagnostics_.add(FindingId::extra_close_brace, span_of(last_closed_at_),
                                      fmt::format("this `}}` closes `{}` before `{}`", block, word), "remove it");
@@ -310,14 +311,14 @@ class TreeBuilder {
       diagnostics_.add(FindingId::unknown_keyword, word_span(at_), {});
       return;
     }
-    const auto &place = *frame().place;
-    if (is_former_keyword(place.title, word)) {
+    const auto &table = *frame().table;
+    if (is_former_keyword(table.title, word)) {
       diagnostics_.add(FindingId::former_keyword, word_span(at_),
-                       fmt::format("`{}` has had no effect in {} for years", word, place.title), "remove it");
+                       fmt::format("`{}` has had no effect in {} for years", word, table.title), "remove it");
       return;
     }
-    const auto advice = diagnostics_.crowded() ? KeywordAdvice{} : advise_on_keyword(place, lines_[at_].text);
-    const auto where = place.title.empty() ? std::string{"here"} : fmt::format("in {}", place.title);
+    const auto advice = diagnostics_.crowded() ? KeywordAdvice{} : advise_on_keyword(table, lines_[at_].text);
+    const auto where = table.title.empty() ? std::string{"here"} : fmt::format("in {}", table.title);
     auto &finding =
         diagnostics_.add(advice.misplaced ? FindingId::misplaced_keyword : FindingId::unknown_keyword, word_span(at_),
                          advice.misplaced ? fmt::format("`{}` has no meaning {}", word, where)
@@ -336,7 +337,7 @@ class TreeBuilder {
   unsigned explained_closes_ = 0;
   Frame last_closed_;
   std::uint32_t last_closed_at_ = 0;
-  /// After a block closed too early: skip to the next statement the root knows.
+  /// Set after a block was closed too early: statements are skipped up to the next top-level keyword.
   bool ignoring_ = false;
 };
 

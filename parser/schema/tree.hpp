@@ -1,11 +1,10 @@
-/// Step 2, the file: logical lines to a tree of directives.
+/// Step 2 for the whole file: builds a tree of directives from the logical lines.
 ///
-/// The tree is flat: a directive's block is the directives behind it up to
-/// `end`, so neither building nor freeing it recurses, however deep a file nests.
+/// The tree is a flat array: a directive's block consists of the directives after it, up to `end`. Neither building nor
+/// freeing it recurses, however deeply the file nests.
 ///
-/// One mistake gives one finding. A missing or superfluous brace is recognised
-/// by a keyword that stands in a place where only an enclosing (or the block
-/// closed last) knows it; an unknown keyword is skipped together with its block.
+/// One mistake produces one finding. A missing or extra brace is detected by a keyword that is valid only in an
+/// enclosing block, or in the block that was closed last. An unknown keyword is skipped together with its block.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +20,7 @@ namespace sempervivum::parser {
 
 struct Directive {
   std::uint32_t line = 0;  // of the keyword or item
-  std::uint32_t end = 0;   // index behind the last directive of its block
+  std::uint32_t end = 0;   // index after the last directive of its block
   /// Null for an item.
   const Keyword *keyword = nullptr;
   bool has_block = false;
@@ -29,8 +28,7 @@ struct Directive {
 
 using Tree = std::vector<Directive>;
 
-/// The directives of `lines` by the keywords of `root`. Unknown statements are
-/// reported and left out.
+/// Builds the tree, starting with the keywords of `root`. Unknown statements are reported and dropped.
 Tree build_tree(const Source &source, const Place &root, Diagnostics &diagnostics);
 
 /// A statement's first word, without its quotes.

@@ -15,9 +15,9 @@ namespace {
 
 using Kind = Argument::Kind;
 
-/// Whether a word that is no number has a value nevertheless: its first digits, or 0 without any. The incumbent
-/// does so unless it only tests.
-bool is_taken(const Number &number, const Word &word, const Reading &reading) {
+/// Whether a malformed number is accepted as its leading digits, or as 0 if it has none. keepalived does this except
+/// with -t.
+bool accepts_malformed(const Number &number, const Word &word, const Reading &reading) {
   const auto &takes = reading.keyword->takes;
   const bool lenient = reading.lenient || takes.kind == Kind::decimal || takes.kind == Kind::weight;
   const bool too_large = number.quality == Number::Quality::none && word.text.find_first_of("0123456789") == 0;
@@ -25,7 +25,7 @@ bool is_taken(const Number &number, const Word &word, const Reading &reading) {
   return lenient && in_range && !too_large && !takes.exact && !reading.testing;
 }
 
-/// Whether a number that is not quite one may be used.
+/// Reports a malformed number, and returns whether the value may be used.
 bool acceptable(const Number &number, const Word &word, const Reading &reading) {
   using Quality = Number::Quality;
   const auto &takes = reading.keyword->takes;
@@ -41,14 +41,14 @@ bool acceptable(const Number &number, const Word &word, const Reading &reading) 
                      fmt::format("at most {} decimal places", takes.places));
     return true;
   }
-  if (is_taken(number, word, reading)) {
+  if (accepts_malformed(number, word, reading)) {
     reading.complain(FindingId::lenient_number, word.span,
                      fmt::format("`{}` is taken as {}", word.text, write_decimal(number.value, takes.places)),
                      value_advice(word.text, "write the number alone; `-t` refuses this"));
     return true;
   }
   reading.complain(FindingId::bad_number, word.span,
-                   fmt::format("`{}` is not a number `{}` can take", word.text, reading.name()),
+                   fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
                    value_advice(word.text, fmt::format("expected {}", describe(takes))));
   return false;
 }
@@ -135,7 +135,7 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, Reading &reading) 
   const auto all = words_of(takes.choices);
   auto help = did_you_mean(text, all);
   if (help.empty()) help = value_advice(text, fmt::format("expected {}", fmt::join(all, " or ")));
-  reading.complain(FindingId::bad_word, word->span, fmt::format("`{}` does not know `{}`", reading.name(), text),
+  reading.complain(FindingId::bad_word, word->span, fmt::format("`{}` does not accept `{}`", reading.name(), text),
                    std::move(help));
   return std::nullopt;
 }
@@ -165,7 +165,10 @@ bool read_value(Arguments &arguments, Reading &reading, base::Duration &value) {
 }
 
 bool read_value(Arguments &arguments, Reading &reading, std::string &value) {
-  if (arguments.empty() && reading.keyword->takes.optional) return value.clear(), true;
+  if (arguments.empty() && reading.keyword->takes.optional) {
+    value.clear();
+    return true;
+  }
   const auto *word = require(arguments, reading);
   if (!word || !fits(*word, reading)) return false;
   value = word->text;
@@ -173,7 +176,10 @@ bool read_value(Arguments &arguments, Reading &reading, std::string &value) {
 }
 
 bool read_value(Arguments &arguments, Reading &reading, std::vector<std::string> &value) {
-  if (arguments.empty() && reading.keyword->takes.optional) return value.clear(), true;
+  if (arguments.empty() && reading.keyword->takes.optional) {
+    value.clear();
+    return true;
+  }
   const auto *word = require(arguments, reading);
   if (!word) return false;
   value.clear();
@@ -250,8 +256,8 @@ bool read_value(Arguments &arguments, Reading &reading, Weight &value) {
   if (word->text == "reverse" || word->text == "noreverse")
     value.reverse = word->text == "reverse";
   else
-    reading.complain(FindingId::unknown_option, word->span, fmt::format("a weight knows no `{}`", word->text),
-                     "`reverse` may follow");
+    reading.complain(FindingId::unknown_option, word->span,
+                     fmt::format("`{}` is not an option of a weight", word->text), "`reverse` may follow");
   if (word->text == "noreverse" && !reading.keyword->takes.overrides)
     reading.complain(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
                      "remove it: it is the default");

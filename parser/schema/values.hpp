@@ -1,6 +1,5 @@
-/// Reading and writing the values of members: the type of a member chooses the
-/// grammar, its row's Argument the limits. A failed read has been reported and
-/// leaves the member alone.
+/// Reads and writes the values of members. The member's type selects the grammar, and the row's Argument the limits. A
+/// failed read reports the error and leaves the member unchanged.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +33,7 @@ class Arguments {
   std::size_t position() const { return at_; }
   /// The word taken last, or the next one at the beginning.
   SourceSpan last_span() const;
-  /// Where a missing word should have stood.
+  /// The span for a finding about a missing word: the whole statement.
   SourceSpan end_span() const;
   std::uint32_t line() const { return line_; }
   std::string_view statement() const { return statement_; }
@@ -49,26 +48,26 @@ class Arguments {
 
 struct Config;
 
-/// What reading a value needs besides the words.
+/// The context for reading a value.
 struct Reading {
   Diagnostics &diagnostics;
-  /// -t: numbers with trailing text are refused instead of accepted with a warning.
+  /// Set by -t: numbers with trailing text are rejected instead of accepted with a warning.
   bool testing = false;
-  /// The value of a statement of its own, for which a number need not be quite one.
+  /// Set for the value of a whole statement, as opposed to an option. A malformed number may then be accepted.
   bool lenient = false;
-  /// A line of options is dropped where a keyword without its value ends the program.
+  /// A missing value is not fatal. Set for the options of a table that is not strict.
   bool mild = false;
   /// The row being read.
   const Keyword *keyword = nullptr;
-  /// The row whose line it stands on.
+  /// The row of the keyword that the line belongs to.
   const Keyword *owner = nullptr;
-  /// What has been read so far.
+  /// The configuration parsed so far.
   const Config *config = nullptr;
 
-  /// What the person who wrote it calls it: a value without a name of its own goes by its line's.
+  /// The keyword to name in messages. A positional value uses the keyword of its line.
   std::string_view name() const { return keyword->positional && owner ? owner->name : keyword->name; }
 
-  /// A value is not there: fatal, or only the end of this statement.
+  /// The finding for a missing value, which is either fatal or only drops the statement.
   FindingId missing() const { return mild || keyword->mild ? FindingId::missing_value : FindingId::missing_parameter; }
   void complain(FindingId id, SourceSpan span, std::string message, std::string help = {}) const {
     auto &finding =
@@ -84,23 +83,24 @@ inline constexpr bool is_optional<std::optional<T>> = true;
 template <class T>
 inline constexpr bool is_optional<base::Rare<T>> = true;
 
-// Reading. Each takes its words and returns whether there is a value.
+// Readers. Each consumes its words and returns whether it read a value.
 
-/// The next word, or a complaint that there is none.
+/// Consumes the next word. Reports an error and returns null if there is none.
 const Word *require(Arguments &arguments, const Reading &reading);
 
-/// Takes the rest of a line of options, with a warning if there is any.
+/// Consumes the rest of a line of options, with a warning if it is not empty.
 void ignore_rest(Arguments &arguments, const Reading &reading);
 
-/// Within the row's limits.
+/// Reads a number within the row's limits.
 std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading);
 std::optional<std::int64_t> read_choice(Arguments &arguments, Reading &reading);
 
-/// A numeric address; unless the row wants it exact, "/LENGTH" or "-LAST" behind
-/// it is ignored with a warning, as the incumbent does silently.
+/// Reads a numeric address. Unless the row is `exact`, a trailing "/LENGTH" or "-LAST" is ignored with a warning;
+/// keepalived ignores it silently.
 std::optional<base::IpAddress> read_address(const Word &word, const Reading &reading);
 
-/// The whole statement, keyword first, for what is written as a command is; nothing after a complaint.
+/// Splits the whole statement, including the keyword, with the quoting rules of commands. Returns nullopt after
+/// reporting an error.
 std::optional<EscapedWords> read_escaped(Arguments &arguments, const Reading &reading);
 
 bool read_value(Arguments &arguments, Reading &reading, bool &value);
@@ -140,7 +140,7 @@ bool read_value(Arguments &arguments, Reading &reading, Optional &value) {
   return true;
 }
 
-// Writing: the value as configuration text. False when there is nothing to write.
+// Writers. Each appends the value as configuration text, and returns false if there is nothing to write.
 
 void write_number(std::int64_t value, const Argument &argument, std::string &out);
 bool write_choice(std::int64_t value, const Argument &argument, std::string &out);

@@ -187,7 +187,7 @@ bool read_value(Arguments &arguments, Reading &reading, BytePattern &pattern) {
   const auto *word = next(arguments, reading, "hexadecimal digits");
   for (; word; word = arguments.take()) {
     for (const char c : word->text) {
-      if (c == ' ' || c == '\t') continue;  // within quotes they may group the digits
+      if (c == ' ' || c == '\t') continue;  // blanks may group digits within quotes
       const bool wild = !reading.keyword->takes.exact && (c == 'x' || c == 'X');
       const auto digit = wild ? std::optional<int>{0} : hex_digit(c);
       if (!digit) return wrong(*word, reading, "a string of hexadecimal digits");

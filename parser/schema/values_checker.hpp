@@ -1,4 +1,4 @@
-/// Values only virtual servers and their checks have.
+/// Value types that only virtual servers and their checks use.
 #pragma once
 
 #include "parser/model/checker.hpp"
@@ -8,14 +8,14 @@ namespace sempervivum::parser {
 
 /// ADDRESS [PORT]
 bool read_value(Arguments &arguments, Reading &reading, Service &service);
-/// The same, fwmark NUMBER or group NAME.
+/// ADDRESS [PORT], fwmark NUMBER or group NAME.
 bool read_service(Arguments &arguments, Reading &reading, Service &service);
 bool write_value(const Service &service, const Argument &argument, std::string &out);
 
 /// ADDRESS[-LAST|-ADDRESS|/LENGTH] [PORT] or fwmark NUMBER [inet|inet6].
 bool read_value(Arguments &arguments, Reading &reading, GroupEntry &entry);
 
-/// Hexadecimal digits in any number of words; unless the row wants them exact, an x is any digit.
+/// Hexadecimal digits in any number of words. Unless the row is `exact`, x matches any digit.
 bool read_value(Arguments &arguments, Reading &reading, BytePattern &pattern);
 bool write_value(const BytePattern &pattern, const Argument &argument, std::string &out);
 

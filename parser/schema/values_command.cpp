@@ -1,4 +1,4 @@
-// Commands and who runs them.
+// Reads and writes commands, and the user and group that they run as.
 #include <fmt/format.h>
 
 #include "parser/schema/suggest.hpp"
@@ -12,8 +12,8 @@ SourceSpan span_of(const EscapedWord &word, const Arguments &arguments) {
   return {arguments.line(), word.offset, static_cast<std::uint32_t>(word.written.size())};
 }
 
-/// USER and GROUP behind a command, or what is passed over there.
-void read_followers(const EscapedWords &split, const Arguments &arguments, const Reading &reading, Command &value) {
+/// Reads USER and GROUP after a command. If the keyword does not take them, reports the extra words.
+void read_run_as(const EscapedWords &split, const Arguments &arguments, const Reading &reading, Command &value) {
   constexpr std::size_t first = 2;
   if (split.words.size() <= first) return;
   if (reading.keyword->takes.max > 0) {
@@ -25,11 +25,12 @@ void read_followers(const EscapedWords &split, const Arguments &arguments, const
   const auto rest = arguments.statement().substr(begin);
   const auto whole = arguments.statement().substr(split.words[1].offset);
   reading.complain(FindingId::unquoted_command, {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
-                   fmt::format("`{}` is no part of the command: `{}` takes one word", rest, reading.name()),
+                   fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
                    fmt::format("put the command and its arguments in quotes: `{} \"{}\"`", reading.name(), whole));
 }
 
-/// Later versions resolve the escapes of a command once: what only they understand is meant for them.
+/// keepalived releases after 2.2.7 resolve the escapes of a command only once. A command that parses only that way is
+/// assumed to be written for them.
 std::optional<std::vector<std::string>> split_once(const EscapedWord &word, SourceSpan span, const Reading &reading) {
   if (word.written.size() < 2 || word.written.front() != word.written.back()) return std::nullopt;
   auto argv = split_command(word.written.substr(1, word.written.size() - 2));
@@ -67,7 +68,7 @@ bool read_value(Arguments &arguments, Reading &reading, Command &value) {
     return false;
   }
   value = {std::move(*argv), std::nullopt, span};
-  read_followers(*split, arguments, reading, value);
+  read_run_as(*split, arguments, reading, value);
   return true;
 }
 

@@ -58,11 +58,11 @@ bool read_mask(void *object, Arguments &arguments, Reading &reading) {
   std::string text;
   if (!read_value(arguments, reading, text)) return false;
   const bool is_number = text.find_first_of("0123456789") == 0;
-  // Blanks may stand around the bars.
+  // Blanks are allowed around the bars.
   while (!is_number && !arguments.empty()) text += arguments.take()->text;
   const auto bits = is_number ? parse_mask_number(text) : parse_mask_names(text);
   if (!bits) {
-    reading.complain(FindingId::bad_value, span, fmt::format("`{}` is no set of mode bits", text));
+    reading.complain(FindingId::bad_value, span, fmt::format("`{}` is not a set of mode bits", text));
     return false;
   }
   if (text.find("S_") != std::string::npos)
@@ -87,7 +87,7 @@ bool read_include_checks(void *object, Arguments &arguments, Reading &reading) {
     if (std::ranges::count(include_problems, word->text.substr(sign)) > 0)
       kept.emplace_back(word->text);
     else
-      reading.complain(FindingId::bad_word, word->span, fmt::format("`include_check` does not know `{}`", word->text),
+      reading.complain(FindingId::bad_word, word->span, fmt::format("`include_check` does not accept `{}`", word->text),
                        did_you_mean(word->text, include_problems));
   }
   static_cast<GlobalDefs *>(object)->files.include_check = std::move(kept);

@@ -9,18 +9,17 @@
 
 namespace sempervivum::parser {
 
-/// umask: a number in C notation up to 0777, or names of bits with bars between
-/// them: "IRUSR|IWUSR". Both take a GlobalDefs.
+/// umask: a number in C notation up to 0777, or bit names separated by bars: "IRUSR|IWUSR". `object` is a GlobalDefs.
 bool read_mask(void *object, Arguments &arguments, Reading &reading);
 bool write_mask(const void *object, const Keyword &keyword, std::string &out);
 
-/// include_check: words it does not know are reported and left out.
+/// include_check: unknown words are reported and dropped.
 bool read_include_checks(void *object, Arguments &arguments, Reading &reading);
 
-/// Reports a setting of iptables, in whose place nftables is used.
+/// Reports that nftables is used instead of an iptables setting.
 void report_iptables(const Arguments &arguments, Reading &reading);
 
-/// A setting of iptables: reported, and read into that member of FirewallSettings.
+/// Reports an iptables setting and reads it into that member of FirewallSettings.
 template <auto Member>
 inline constexpr Binding by_nftables{[](void *object, Arguments &arguments, Reading &reading) {
                                        report_iptables(arguments, reading);
@@ -28,14 +27,15 @@ inline constexpr Binding by_nftables{[](void *object, Arguments &arguments, Read
                                      },
                                      member<&GlobalDefs::firewall, Member>.write};
 
-/// For checked<>.
+/// A validator for checked<>.
 template <base::Family Family>
 Fault other_than_multicast(const base::IpAddress &group, std::string_view written) {
   if (group.is_multicast() && group.family() == Family) return {};
   return {fmt::format("{} is not an {} multicast address", written, Family == base::Family::ipv4 ? "IPv4" : "IPv6")};
 }
 
-/// No time between packets is the default, of which the incumbent wants to hear nothing.
+/// Reads the interval between GARPs or neighbour advertisements. An explicit 0 is the default, and is reported because
+/// keepalived complains about it.
 template <auto Member>
 inline constexpr Binding spacing{[](void *object, Arguments &arguments, Reading &reading) {
                                    const auto *word = arguments.peek();
@@ -43,8 +43,8 @@ inline constexpr Binding spacing{[](void *object, Arguments &arguments, Reading 
                                      return member<&GlobalDefs::garp, Member>.read(object, arguments, reading);
                                    arguments.take();
                                    reading.complain(FindingId::default_value, word->span,
-                                                    fmt::format("0 is what `{}` is without this line", reading.name()),
-                                                    "remove the line: keepalived complains of it");
+                                                    fmt::format("0 is the default of `{}`", reading.name()),
+                                                    "remove the line: keepalived complains about it");
                                    member_of<&GlobalDefs::garp, Member>(object).reset();
                                    return true;
                                  },

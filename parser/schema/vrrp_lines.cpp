@@ -10,7 +10,7 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// Takes the next word and reports why it is ignored. The rest of the line is used.
+/// Consumes the next word and reports why it is ignored. The rest of the line is still used.
 bool skip_link_word(Arguments &arguments, const Reading &reading, std::string_view why) {
   const auto *word = arguments.take();
   reading.complain(FindingId::ignored_setting, word->span, fmt::format("`{}` is ignored: {}", word->text, why));
@@ -26,7 +26,7 @@ bool read_link_name(Arguments &arguments, Reading &reading, std::optional<std::s
 }
 
 /// Why a VMAC cannot have this address; empty if it can.
-std::string_view fault_of_mac(const std::optional<base::HardwareAddress> &address) {
+std::string_view vmac_address_error(const std::optional<base::HardwareAddress> &address) {
   if (!address || address->bytes().size() > 6) return "a MAC address has 6 octets, or 5 to which the VRID is appended";
   if ((address->bytes().front() & std::byte{1}) != std::byte{}) return "it is a multicast address";
   const auto text = address->to_string();
@@ -34,7 +34,7 @@ std::string_view fault_of_mac(const std::optional<base::HardwareAddress> &addres
   return reserved ? "VRRP reserves it for the default addresses" : std::string_view{};
 }
 
-/// Words of use_vmac that are no options: a hardware address, or the name.
+/// Reads a word of use_vmac that is not an option: a MAC address or the interface name.
 bool read_vmac_word(void *object, Arguments &arguments, Reading &reading) {
   auto &vmac = *static_cast<Vmac *>(object);
   auto text = arguments.peek()->text;
@@ -42,7 +42,7 @@ bool read_vmac_word(void *object, Arguments &arguments, Reading &reading) {
   if (vmac.address) return skip_link_word(arguments, reading, "the interface has a MAC address already");
   if (text.ends_with(':')) text.remove_suffix(1);
   const auto address = read_hardware_address(text);
-  if (const auto fault = fault_of_mac(address); !fault.empty()) return skip_link_word(arguments, reading, fault);
+  if (const auto fault = vmac_address_error(address); !fault.empty()) return skip_link_word(arguments, reading, fault);
   arguments.take();
   vmac.address = address;
   return true;
@@ -54,12 +54,12 @@ constexpr auto vmac_rows = std::to_array<Keyword>({
     value("group", integer(0, uint32_limit, "GROUP"), member<&Vmac::group>,
           "Link group of the VMAC interface; the base interface's by default.", {}, "2.3.0"),
     value("netlink_notify_msg", nothing(), member<&Vmac::netlink_notify_msg>,
-          "Makes the kernel send a link message for the base interface when the VMAC is made.", {}, "2.3.0"),
+          "Makes the kernel send a netlink message for the base interface when the VMAC is created.", {}, "2.3.0"),
     fallback(value("MAC", {Argument::Kind::interface, "[INTERFACE] [MAC]", 0, 15}, vmac_word,
-                   "Its name, and its hardware address: 6 octets, or 5 to which the VRID is appended.")),
+                   "Name and MAC address of the VMAC. The address has 6 octets, or 5 to which the VRID is appended.")),
 });
 
-/// Words of use_ipvlan that are no options: an address, or the name.
+/// Reads a word of use_ipvlan that is not an option: an address or the interface name.
 constexpr Binding ipvlan_word{[](void *object, Arguments &arguments, Reading &reading) {
                                 auto &ipvlan = *static_cast<Ipvlan *>(object);
                                 if (!read_prefix(arguments.peek()->text).address)
@@ -70,7 +70,7 @@ constexpr Binding ipvlan_word{[](void *object, Arguments &arguments, Reading &re
                               },
                               member<&Ipvlan::address>.write};
 
-/// The first mode counts.
+/// The first mode is kept.
 template <Ipvlan::Mode Mode>
 constexpr Keyword ipvlan_mode(std::string_view name, std::string_view help) {
   auto row = mark<&Ipvlan::mode, Mode>(name, help);
@@ -94,17 +94,17 @@ constexpr auto ipvlan_rows = std::to_array<Keyword>({
     value("group", integer(0, uint32_limit, "GROUP"), member<&Ipvlan::group>, "Link group of the interface.", {},
           "2.3.0"),
     fallback(value("ADDRESS", {Argument::Kind::interface, "[INTERFACE] [ADDRESS[/LENGTH]]", 0, 15}, ipvlan_word,
-                   "Its name, and its address, which is also the source of the adverts.")),
+                   "Name and address of the ipvlan interface. The address is also the source of the adverts.")),
 });
 
 constexpr auto extra_rows(std::int64_t shortest, std::string_view help) {
   return std::to_array<Keyword>({
-      flag("all", member<&ExtraInterfaces::all>, "On every interface with addresses, not only on VMACs."),
+      flag("all", member<&ExtraInterfaces::all>, "Sends the GARPs on every interface with VIPs, not only on VMACs."),
       fallback(value("SECONDS", whole_seconds(shortest, 86400), member<&ExtraInterfaces::interval>, help)),
   });
 }
-constexpr auto instance_extra_rows = extra_rows(0, "The interval; 0: none.");
-constexpr auto default_extra_rows = extra_rows(1, "The interval.");
+constexpr auto instance_extra_rows = extra_rows(0, "Interval between the GARPs; 0 disables them.");
+constexpr auto default_extra_rows = extra_rows(1, "Interval between the GARPs.");
 
 std::string_view lacks_interval(const void *object) {
   return static_cast<const ExtraInterfaces *>(object)->interval ? std::string_view{} : "SECONDS";
@@ -117,20 +117,25 @@ constexpr auto hmac_modes = std::to_array<Choice>({{"enforce", int(A::Mode::enfo
                                                    {"permissive", int(A::Mode::permissive)},
                                                    {"receive-only", int(A::Mode::receive_only)}});
 constexpr auto key_rows = std::to_array<Keyword>({
-    positional(value("ID", integer(1, 255, "ID"), member<&HmacKey::id>, "Number of the key.")),
+    positional(value("ID", integer(1, 255, "ID"), member<&HmacKey::id>, "ID of the key.")),
     secret(positional(value("VALUE", word("TEXT|hex:DIGITS|file:PATH"), member<&HmacKey::value>,
                             "The key: 32 to 64 bytes as text, in hexadecimal, or in a file."))),
 });
 constexpr Place key_line{"vrrp_instance/auth_hmac/key (line)", key_rows, "key"};
 constexpr auto hmac_rows = std::to_array<Keyword>({
     since("2.4.0", options("key", object<&A::key>, key_line, "One of several keys.")),
-    value("active_key", integer(1, 255, "ID"), member<&A::active_key>, "The key adverts are sent with.", {}, "2.4.0"),
-    value("time_window", whole_seconds(1, 300), member<&A::time_window>, "How far the clocks may be apart.",
-          "(three times advert_int, within 5..300)", "2.4.0"),
-    value("anti_replay", choice(anti_replays), member<&A::anti_replay>, "How repeated adverts are recognised.", "time",
+    value("active_key", integer(1, 255, "ID"), member<&A::active_key>, "ID of the key that signs outgoing adverts.", {},
           "2.4.0"),
+    value("time_window", whole_seconds(1, 300), member<&A::time_window>, "Maximum clock difference between the nodes.",
+          "(three times advert_int, within 5..300)", "2.4.0"),
+    value("anti_replay", choice(anti_replays), member<&A::anti_replay>,
+          "Replay protection. monotonic rejects an advert that is not newer than the last one; time also rejects one "
+          "outside time_window.",
+          "time", "2.4.0"),
     value("mode", choice(hmac_modes), member<&A::mode>,
-          "Whether adverts must have a good trailer, may have one, or are only checked.", "enforce", "2.4.0"),
+          "enforce drops adverts without a trailer; permissive accepts them; receive-only accepts them and sends no "
+          "trailer. An invalid trailer is always rejected.",
+          "enforce", "2.4.0"),
 });
 
 }  // namespace
