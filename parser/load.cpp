@@ -9,12 +9,12 @@ namespace sempervivum::parser {
 
 namespace {
 
-Loaded understand(Source source, Diagnostics diagnostics, const LoadOptions &options) {
+Loaded parse_and_check(Source source, Diagnostics diagnostics, const LoadOptions &options) {
   Loaded loaded{{}, std::move(diagnostics), std::move(source)};
   const auto tree = build_tree(loaded.source, root_place, loaded.diagnostics);
   loaded.config = build_config(loaded.source, tree, loaded.diagnostics, options.testing);
-  const auto &space = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
-  if (!options.known) check_config(loaded.config, loaded.source, options.host, space, loaded.diagnostics);
+  const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
+  if (!options.known) check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
   mask_secrets(loaded.source, loaded.diagnostics);
@@ -26,13 +26,13 @@ Loaded understand(Source source, Diagnostics diagnostics, const LoadOptions &opt
 Loaded load(const LoadOptions &options, FileReader &files) {
   Diagnostics diagnostics;
   auto source = read_source(options.source, files, diagnostics);
-  return understand(std::move(source), std::move(diagnostics), options);
+  return parse_and_check(std::move(source), std::move(diagnostics), options);
 }
 
 Loaded load_snapshot(std::string_view bytes, const LoadOptions &options) {
   auto source = Source::deserialise(bytes);
   Diagnostics diagnostics;
-  if (source) return understand(std::move(*source), std::move(diagnostics), options);
+  if (source) return parse_and_check(std::move(*source), std::move(diagnostics), options);
   diagnostics.add(FindingId::file_unreadable, {}, source.error());
   return {{}, std::move(diagnostics), {}};
 }

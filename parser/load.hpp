@@ -1,4 +1,4 @@
-/// The parser's entry: a configuration file to a Config, with everything there is to say about it.
+/// The parser's entry point: loads a configuration file into a Config and collects the findings about it.
 ///
 ///     DiskFiles files;
 ///     const auto loaded = load({.source = {.file = path, .built_ins = {.config_id = id}}}, files);
@@ -24,13 +24,13 @@ namespace sempervivum::parser {
 
 struct LoadOptions {
   SourceOptions source;
-  /// -t: numbers with trailing text are refused, as the incumbent does there.
+  /// Set by -t: rejects numbers with trailing text, as keepalived does with that option.
   bool testing = false;
-  /// For the checks that need the host; null leaves them out. Must outlive the call.
+  /// Used by the checks that inspect the host; null skips them. Must outlive the call.
   const HostFacts *host = nullptr;
-  /// Whether it was loaded before, and all there is to say about its contents has been said.
+  /// Skips check_config(), because this configuration was checked and reported before.
   bool known = false;
-  /// Outweighs the configuration's.
+  /// Overrides the configuration's net_namespace.
   std::optional<std::string> net_namespace;
 };
 
@@ -39,16 +39,15 @@ struct Loaded {
   Diagnostics diagnostics;
   Source source;
 
-  /// Whether the incumbent would run this, and so do we: nothing fatal was found.
+  /// Whether there is no fatal finding, so that the daemon starts, as keepalived would.
   bool runnable() const { return !diagnostics.fatal(); }
-  /// Whether nothing is wrong, though something may be doubtful: what --check
-  /// and a reload ask for.
+  /// Whether there are no errors; warnings are allowed. --check and a reload test this.
   bool valid() const { return diagnostics.count(Severity::error) == 0; }
 };
 
 Loaded load(const LoadOptions &options, FileReader &files);
 
-/// From Source::serialise(); bytes that are no snapshot give one fatal finding.
+/// Loads the output of Source::serialise(). An invalid snapshot produces one fatal finding.
 Loaded load_snapshot(std::string_view bytes, const LoadOptions &options);
 
 /// The default config id: a host name up to its first dot.

@@ -1,4 +1,4 @@
-# Text to typed configuration; knows nothing of the rest of the house.
+# Parses text into the typed configuration. Of this project's libraries it depends only on base.
 
 parser_lib = static_library('parser',
   'findings/diagnostics.cpp',

@@ -15,7 +15,7 @@
 namespace sempervivum::parser {
 namespace {
 
-/// After one of these errors it is not known what the rest of the file means.
+/// After one of these errors the rest of the file cannot be interpreted reliably.
 constexpr std::array file_damage{FindingId::missing_open_brace,
                                  FindingId::missing_close_brace,
                                  FindingId::extra_open_brace,
@@ -52,7 +52,7 @@ struct OutlineBlock {
 class Outline {
  public:
   struct Line {
-    /// The headers of all blocks around it.
+    /// The headers of all enclosing blocks.
     std::string path;
     OutlineStatement statement;
     bool opens_block = false;
@@ -67,13 +67,13 @@ class Outline {
       read(lines[number], number, wrong_lines.contains(number));
   }
 
-  /// Null if the block is not there.
+  /// Returns null if there is no such block.
   const OutlineBlock *block(const std::string &path) const {
     const auto at = blocks_.find(path);
     return at == blocks_.end() ? nullptr : &at->second;
   }
 
-  /// Only lines with an error are kept.
+  /// Returns null for a line without an error.
   const Line *wrong_line(std::uint32_t number) const {
     const auto at = wrong_lines_.find(number);
     return at == wrong_lines_.end() ? nullptr : &at->second;
@@ -84,7 +84,7 @@ class Outline {
     std::string path;
     std::string title;
     /// Null in a list.
-    const Place *place = nullptr;
+    const Place *table = nullptr;
     bool is_routing = false;
   };
 
@@ -96,7 +96,7 @@ class Outline {
     }
     const auto &frame = frames_.back();
     if (frame.is_routing) return;
-    auto statement = split_statement(line.text, frame.place == nullptr);
+    auto statement = split_statement(line.text, frame.table == nullptr);
     auto &block = blocks_.try_emplace(frame.path, OutlineBlock{frame.title, {}, {}}).first->second;
     if (is_wrong) wrong_lines_.emplace(number, Line{frame.path, statement});
     auto &statements = is_wrong || line.hidden ? block.wrong : block.correct;
@@ -108,13 +108,13 @@ class Outline {
 
   void open_block() {
     const auto &outer = frames_.back();
-    const auto *keyword = outer.place == nullptr ? nullptr : find_keyword(*outer.place, last_.keyword);
+    const auto *keyword = outer.table == nullptr ? nullptr : find_keyword(*outer.table, last_.keyword);
     const auto title = last_.values.empty() ? last_.keyword : last_.keyword + ' ' + last_.values;
     if (const auto header = wrong_lines_.find(last_number_); header != wrong_lines_.end())
       header->second.opens_block = true;
     frames_.push_back({.path = outer.path + title + '\n',
                        .title = title,
-                       .place = keyword != nullptr && keyword->shape == Shape::block ? keyword->inside : nullptr,
+                       .table = keyword != nullptr && keyword->shape == Shape::block ? keyword->inside : nullptr,
                        .is_routing = outer.is_routing || is_routing_keyword(last_.keyword)});
   }
 
@@ -130,14 +130,14 @@ class Outline {
     return statement;
   }
 
-  std::vector<Frame> frames_{{.path = {}, .title = {}, .place = &root_place}};
+  std::vector<Frame> frames_{{.path = {}, .title = {}, .table = &root_place}};
   OutlineStatement last_;
   std::uint32_t last_number_ = SourceSpan::no_line;
   std::map<std::string, OutlineBlock> blocks_;
   std::map<std::uint32_t, Line> wrong_lines_;
 };
 
-/// The lines that give an address, whatever is wrong with their options.
+/// Returns the lines that yield an address, even if their options have errors.
 std::set<std::uint32_t> address_lines(const Config &config) {
   std::set<std::uint32_t> lines;
   for (const auto &instance : config.instances)
@@ -146,15 +146,15 @@ std::set<std::uint32_t> address_lines(const Config &config) {
   return lines;
 }
 
-/// Whether the wrong line was meant to take the place of `lost`.
+/// Whether the line with the error was meant to replace `lost`.
 bool was_meant_as(const Outline::Line &line, const Finding &error, const OutlineStatement &lost) {
   const auto &wrong = line.statement;
   if (wrong == lost) return true;
-  // A repetition or a parameter can stand for anything.
+  // A repetition or a parameter can expand to anything.
   if (wrong.keyword.starts_with('~') || wrong.keyword.starts_with('$')) return true;
   if (error.id == FindingId::unknown_keyword || error.id == FindingId::misplaced_keyword)
     return error.meant == lost.keyword || (line.opens_block && !wrong.values.empty() && wrong.values == lost.values);
-  // An error that is about a whole new block says nothing of an old block that is gone.
+  // An error about a whole new block does not imply that it replaces a removed block.
   if (line.opens_block && error.span.offset == 0) return false;
   return wrong.keyword == lost.keyword;
 }
@@ -171,7 +171,7 @@ std::string describe_line(const Source &source, const Finding &error) {
 }
 
 std::optional<std::string> find_damage(const Diagnostics &running, const Diagnostics &fresh) {
-  if (fresh.full(Severity::error)) return "the file has too many errors to tell what they would cost";
+  if (fresh.full(Severity::error)) return "the file has too many errors to tell what a reload would remove";
   for (const auto &error : fresh.findings()) {
     if (error.implied || std::ranges::find(file_damage, error.id) == file_damage.end()) continue;
     const auto known = std::ranges::count(running.findings(), error.message, &Finding::message);
@@ -197,7 +197,7 @@ std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded 
     const auto &kept = after.block(line->path)->correct;
     for (const auto &lost : old_block->correct)
       if (!kept.contains(lost) && !is_routing_keyword(lost.keyword) && was_meant_as(*line, error, lost))
-        return fmt::format("{} would cost {}", describe_line(fresh.source, error), describe_loss(lost, *old_block));
+        return fmt::format("{} would remove {}", describe_line(fresh.source, error), describe_loss(lost, *old_block));
   }
   return std::nullopt;
 }

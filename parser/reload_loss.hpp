@@ -1,9 +1,8 @@
-/// Whether the errors of a new configuration would take away something that runs. Pure.
+/// Decides whether the errors in a new configuration would remove something that is running. Does no I/O.
 ///
-/// An error costs its own statement. That is a loss if the running configuration has a correct
-/// statement in the same block that the new one lacks, and the wrong one looks like its successor:
-/// it has the same keyword, a misspelling of it, or the same values. An error in something new, in
-/// a route or in a rule is never a loss.
+/// A statement with an error is dropped. That is a loss if the new configuration lacks a correct statement that the
+/// running one has in the same block, and the dropped statement looks like its replacement: it has the same keyword, a
+/// misspelling of it, or the same values. An error in something new, in a route or in a rule is never a loss.
 #pragma once
 
 #include <optional>
@@ -13,8 +12,8 @@
 
 namespace sempervivum::parser {
 
-/// Describes the first loss, or the damage to the file as a whole (braces, encoding, endless
-/// includes): "line 7 of keepalived.conf would cost `priority` of `vrrp_instance VI_1`".
+/// Describes the first loss, or damage to the whole file (braces, encoding, include loops). Example: "the error in line
+/// 7 of keepalived.conf would remove `priority` of `vrrp_instance VI_1`".
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh);
 
 }  // namespace sempervivum::parser

@@ -5,7 +5,7 @@
 
 namespace sempervivum::parser {
 
-/// What a virtual server, or a real one, is: an address with a port, a firewall mark, or a group.
+/// Identifies a virtual or real server: an address with a port, a firewall mark, or a group.
 struct Service {
   enum class Kind : std::uint8_t { address, fwmark, group };
   Kind kind = Kind::address;
@@ -24,7 +24,7 @@ struct GroupEntry {
   base::IpAddress last;
   std::optional<std::uint16_t> port;
   std::uint32_t fwmark = 0;
-  std::optional<base::Family> family;  // of a mark: inet, inet6
+  std::optional<base::Family> family;  // only for a firewall mark: inet, inet6
   /// As written, for dumps.
   std::string text;
   SourceSpan span;
@@ -56,8 +56,7 @@ struct ForwardingMethod {
 enum class Scheduler : std::uint8_t { rr, wrr, lc, wlc, lblc, sh, mh, dh, fo, ovf, lblcr, sed, nq, twos };
 enum class Protocol : std::uint8_t { tcp, udp, sctp };
 
-/// Timing and retries of checks; a check takes what is not set from its real
-/// server, that from its virtual server.
+/// Timing and retries of checks. A check inherits unset values from its real server, and that from its virtual server.
 struct CheckTiming {
   std::optional<std::uint32_t> retry;
   std::optional<base::Duration> delay_before_retry;
@@ -68,7 +67,7 @@ struct CheckTiming {
   bool operator==(const CheckTiming &) const = default;
 };
 
-/// What every check that connects has.
+/// The settings common to all checks that connect.
 struct Connection {
   std::optional<base::IpAddress> connect_ip;
   std::optional<std::uint16_t> connect_port;
@@ -247,7 +246,7 @@ struct RealServer {
   bool operator==(const RealServer &) const = default;
 };
 
-/// The fixed flags of a scheduler; flag-1 to flag-3 under their common names.
+/// Scheduler flags. The sh and mh flags are names for the generic flag-1 to flag-3.
 struct SchedulerFlags {
   bool hashed = false;
   bool ops = false;
@@ -288,7 +287,7 @@ struct VirtualServer {
   std::optional<Service> sorry_server;
   bool sorry_server_inhibit = false;
   std::optional<ForwardingMethod> sorry_server_lvs_method;
-  std::optional<base::Duration> drain_timeout;  // not set: 0, removed servers go at once
+  std::optional<base::Duration> drain_timeout;  // not set: 0, servers are removed at once
   std::vector<RealServer> real_server;
   SourceSpan span;
 

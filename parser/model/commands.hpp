@@ -1,4 +1,4 @@
-/// All commands of a configuration, one after the other.
+/// Iterates over all commands of a configuration.
 #pragma once
 
 #include <cstdint>
@@ -7,11 +7,11 @@
 
 namespace sempervivum::parser {
 
-/// Who runs a command: a tracker that cannot be run is the incumbent's error, a notify script is not.
+/// What a command is used for. keepalived treats a tracker that cannot run as an error, but not a notify script.
 enum class CommandRole : std::uint8_t { tracker, check, notify };
 
-/// Calls visit(command, user, role) for each; `user` is null where none is named with it. Trackers run only
-/// beside instances.
+/// Calls visit(command, user, role) for each command. `user` is null if the command names none. Trackers are skipped if
+/// there are no instances, because they do not run then.
 template <class Visit>
 void for_each_command(const Config &config, Visit visit) {
   const auto optional = [&](const OptionalCommand &given) {

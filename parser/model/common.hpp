@@ -1,4 +1,4 @@
-/// What several parts of the model share: commands, weights, trackers, addresses.
+/// Types that several parts of the model share: commands, weights, trackers and addresses.
 #pragma once
 
 #include <chrono>
@@ -33,10 +33,10 @@ struct Command {
   bool operator==(const Command &) const = default;
 };
 
-/// Most keywords that take a command are not there.
+/// Stored out of line, because most keywords that take a command are not set.
 using OptionalCommand = base::Rare<Command>;
 
-/// What a tracker adds to the priority; value 0 means "fault instead".
+/// A tracker's adjustment of the priority. With value 0 a failure causes FAULT state instead.
 struct Weight {
   int value = 0;
   bool reverse = false;
@@ -64,7 +64,7 @@ struct Prefix {
   bool operator==(const Prefix &) const = default;
 };
 
-/// `brd +` sets the host bits, `brd -` clears them; both are worked out by the user of the model.
+/// `brd +` sets the host bits and `brd -` clears them. The user of the model computes the resulting address.
 struct Broadcast {
   enum class Kind : std::uint8_t { host_bits_set, host_bits_clear, given };
   Kind kind = Kind::given;
@@ -101,7 +101,7 @@ using StaticAddress = VirtualAddress;
 
 inline constexpr std::uint32_t lifetime_forever = 0xffffffff;
 
-/// All scripts told about state changes. `notify` gets the state as an argument.
+/// The scripts that run on state changes. `notify` receives the state as an argument.
 struct NotifyScripts {
   OptionalCommand notify_master;
   OptionalCommand notify_backup;
@@ -112,7 +112,7 @@ struct NotifyScripts {
   bool operator==(const NotifyScripts &) const = default;
 };
 
-/// A value of the configuration's own and where it stands, for checks that come later.
+/// A name and its source position, for checks that run after parsing.
 struct Named {
   std::string name;
   SourceSpan span;

@@ -32,15 +32,15 @@ void resolve(GarpDefaults &garp) {
   garp.master_refresh_repeat = std::max(*garp.master_refresh_repeat, 1U);
 }
 
-/// vrrp_min_garp, for what is not set otherwise.
-void minimise(GarpDefaults &garp) {
+/// Applies vrrp_min_garp to the values that are not set explicitly.
+void apply_min_garp(GarpDefaults &garp) {
   set_if_unset(garp.master_delay, std::chrono::seconds{0});
   set_if_unset(garp.master_repeat, 1U);
   set_if_unset(garp.master_refresh, std::chrono::seconds{0});
 }
 
 void resolve(GlobalDefs &global) {
-  if (global.vrrp_min_garp) minimise(global.garp);
+  if (global.vrrp_min_garp) apply_min_garp(global.garp);
   resolve(global.garp);
   set_if_unset(global.vrrp_down_timer_adverts, 3U);
   global.vrrp_mcast_group4 = global_group(global, base::Family::ipv4);
@@ -54,7 +54,7 @@ class RunningSessions {
     if (!session.neighbor_ip) return "has no neighbor_ip";
     if (session.source_ip && session.source_ip->family() != session.neighbor_ip->family())
       return "has addresses of different families";
-    if (names_.contains(session.name)) return "is there already";
+    if (names_.contains(session.name)) return "is already defined";
     const auto [first, last] = by_neighbour_.equal_range(*session.neighbor_ip);
     for (auto at = first; at != last; ++at) {
       const auto &other = *at->second;
@@ -76,7 +76,8 @@ class RunningSessions {
   std::multimap<base::IpAddress, const BfdInstance *> by_neighbour_;
 };
 
-/// Of two that go to one neighbour from the same address, or from any, the second is left out.
+/// Removes invalid sessions. Of two sessions with the same neighbour and the same or an unset source address, the
+/// second is removed.
 void resolve(std::vector<BfdInstance> &sessions) {
   std::vector<BfdInstance> kept;
   const auto faults = faults_of(sessions);
@@ -96,7 +97,7 @@ void resolve(std::vector<VirtualAddress> &addresses) {
   }
 }
 
-/// A method with wrong tunnel options keeps its kind.
+/// Drops invalid tunnel options but keeps the forwarding method.
 void resolve(std::optional<ForwardingMethod> &method) {
   if (!method || fault_of(*method).empty()) return;
   const auto kind = method->kind;
@@ -124,7 +125,7 @@ using Definitions = std::map<std::string, SourceSpan, std::less<>>;
 
 /// The names trackers and groups may refer to.
 struct KnownNames {
-  /// BFD sessions that VRRP is told of.
+  /// The BFD sessions that report to VRRP.
   Definitions sessions;
   Definitions scripts;
   Definitions files;
@@ -141,7 +142,8 @@ struct KnownNames {
   }
 };
 
-/// What is defined only below does not count, as the incumbent has it: the file would mean something else.
+/// Removes references to trackers that are undefined or defined later in the file. keepalived ignores forward
+/// references, so accepting them would change the meaning of existing files.
 void keep_defined(std::vector<Track> &tracks, const Definitions &known) {
   std::erase_if(tracks, [&](const Track &track) {
     const auto found = known.find(track.name);
@@ -150,7 +152,7 @@ void keep_defined(std::vector<Track> &tracks, const Definitions &known) {
   });
 }
 
-/// Of several lines about one object the first counts.
+/// Keeps only the first line for each tracked object.
 void keep_first(std::vector<Track> &tracks) {
   std::set<std::string, std::less<>> seen;
   std::erase_if(tracks, [&](const Track &track) { return !seen.insert(track.name).second; });
@@ -170,7 +172,7 @@ void resolve_tracks(const KnownNames &known, Tracker &tracker) {
       if (track.weight) clamp(*track.weight);
 }
 
-void resolve_announcements(const GarpDefaults &garp, VrrpInstance &instance) {
+void resolve_garp(const GarpDefaults &garp, VrrpInstance &instance) {
   set_if_unset(instance.garp_master_delay, *garp.master_delay);
   set_if_unset(instance.garp_master_repeat, *garp.master_repeat);
   set_if_unset(instance.garp_master_refresh, *garp.master_refresh);
@@ -181,7 +183,7 @@ void resolve_announcements(const GarpDefaults &garp, VrrpInstance &instance) {
   instance.garp_master_refresh_repeat = std::max(*instance.garp_master_refresh_repeat, 1U);
 }
 
-void resolve_switches(const GlobalDefs &global, VrrpInstance &instance) {
+void inherit_global_flags(const GlobalDefs &global, VrrpInstance &instance) {
   set_if_unset(instance.down_timer_adverts, *global.vrrp_down_timer_adverts);
   set_if_unset(instance.lower_prio_no_advert, global.vrrp_lower_prio_no_advert);
   set_if_unset(instance.higher_prio_send_advert, global.vrrp_higher_prio_send_advert);
@@ -240,8 +242,8 @@ void resolve(const Config &config, const KnownNames &known, VrrpInstance &instan
   remove_faulty(instance.virtual_routes);
   remove_faulty(instance.virtual_rules);
   instance.advert_int = rounded_interval(instance.advert_int.value_or(std::chrono::seconds{1}), *instance.version);
-  resolve_announcements(config.global.garp, instance);
-  resolve_switches(config.global, instance);
+  resolve_garp(config.global.garp, instance);
+  inherit_global_flags(config.global, instance);
   resolve_state(instance);
   resolve_strict(instance);
   resolve_authentication(instance);
@@ -277,9 +279,9 @@ VrrpVersion deduced_version(const Config &config, const VrrpInstance &instance) 
 base::Duration rounded_interval(base::Duration interval, VrrpVersion version) {
   const bool whole_seconds = version == VrrpVersion::v2;
   const base::Duration step = base::Centiseconds{whole_seconds ? 100 : 1};
-  const base::Duration most = base::Centiseconds{whole_seconds ? 25500 : 4095};
+  const base::Duration max_interval = base::Centiseconds{whole_seconds ? 25500 : 4095};
   const auto steps = (interval + step / 2) / step;
-  return std::clamp<base::Duration>(steps * step, step, most);
+  return std::clamp<base::Duration>(steps * step, step, max_interval);
 }
 
 std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> sessions) {

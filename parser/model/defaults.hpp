@@ -1,4 +1,4 @@
-/// From what is written to what is meant: the last part of loading.
+/// The last step of loading: fills in defaults and removes invalid settings.
 #pragma once
 
 #include <optional>
@@ -10,38 +10,37 @@
 
 namespace sempervivum::parser {
 
-/// The family of an instance: of its first virtual address, else of its peers
-/// and source addresses.
+/// Returns the address family of the instance's first VIP, or else of its source addresses and peers.
 base::Family deduced_family(const VrrpInstance &instance);
 
-/// version as written; without it 3 for IPv6, else the global one. In strict mode IPv6 always has 3.
+/// Returns the configured version. The default is 3 for IPv6, otherwise the global version. In strict mode IPv6 always
+/// uses 3.
 VrrpVersion deduced_version(const Config &config, const VrrpInstance &instance);
 
-/// advert_int in the steps the version has: whole seconds 1..255, or hundredths up to 40.95 s.
+/// Rounds advert_int to what the version supports: whole seconds 1..255, or centiseconds up to 40.95 s.
 base::Duration rounded_interval(base::Duration interval, VrrpVersion version);
 
 /// Whether an instance is in strict mode.
 bool is_strict(const Config &config, const VrrpInstance &instance);
 
-/// For each bfd_instance, why it cannot run beside those before it; nothing if it can.
+/// Returns for each bfd_instance why it is invalid or conflicts with an earlier one; nullopt if it can run.
 std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> sessions);
 
-/// Why the tunnel options of a forwarding method are ignored; empty if they are right.
+/// Returns why the tunnel options of a forwarding method are ignored; empty if they are valid.
 std::string_view fault_of(const ForwardingMethod &method);
 
-/// Whether mcast_dst_ip may be this address: a multicast one, for IPv6 of link-local scope.
+/// Whether the address is valid for mcast_dst_ip: multicast, and for IPv6 of link-local scope.
 bool is_advert_group(const base::IpAddress &address);
 
-/// The multicast group of instances that name none.
+/// The multicast group of instances without mcast_dst_ip.
 base::IpAddress global_group(const GlobalDefs &global, base::Family family);
 
-/// Whether its priority is 255, be it written or what `state MASTER` alone means: it owns its
-/// addresses, and no weight changes that.
+/// Whether the instance is the address owner: its priority is 255, explicitly or through `state MASTER` without a
+/// priority. Weights do not change an owner's priority.
 bool is_owner(const VrrpInstance &instance);
 
-/// Removes what cannot be used (scripts without a command, trackers of things
-/// that do not exist, addresses of the wrong family) and sets everything that
-/// model.hpp calls "set by load()". The checks have reported it before.
+/// Removes unusable settings (scripts without a command, references to undefined trackers, addresses of the wrong
+/// family), which the checks have already reported. Fills in every member marked "set by load()".
 void resolve_defaults(Config &config);
 
 }  // namespace sempervivum::parser

@@ -1,4 +1,4 @@
-/// global_defs and the settings that stand outside any block.
+/// global_defs and the top-level settings.
 #pragma once
 
 #include "parser/model/common.hpp"
@@ -21,7 +21,7 @@ struct ProcessTuning {
   bool operator==(const ProcessTuning &) const = default;
 };
 
-/// A FIFO that is told every state change, and the script that reads it.
+/// A FIFO that receives every state change, and the script that reads it.
 struct NotifyFifo {
   std::optional<std::string> path;
   std::optional<Identity> owner;
@@ -30,16 +30,16 @@ struct NotifyFifo {
   bool operator==(const NotifyFifo &) const = default;
 };
 
-/// garp_extra_if: gratuitous ARPs on VMACs, or with `all` on every interface used.
+/// garp_extra_if: periodic GARPs on VMACs, or with `all` on every interface that has VIPs.
 struct ExtraInterfaces {
   bool all = false;
-  /// Always set once loaded; 0: none.
+  /// Always set after loading; 0 disables the GARPs.
   std::optional<base::Duration> interval;
 
   bool operator==(const ExtraInterfaces &) const = default;
 };
 
-/// lvs_timeouts; 0 leaves the kernel's value, as none does.
+/// lvs_timeouts. 0 or an unset value leaves the kernel's timeout unchanged.
 struct LvsTimeouts {
   std::optional<std::uint32_t> tcp;
   std::optional<std::uint32_t> tcpfin;
@@ -81,7 +81,7 @@ struct ReceiveBuffers {
   bool operator==(const ReceiveBuffers &) const = default;
 };
 
-/// nftables or iptables: which tables and chains are ours.
+/// The names of the nftables or iptables tables and chains that the daemon uses.
 struct FirewallSettings {
   std::optional<std::vector<std::string>> iptables;  // [INCHAIN [OUTCHAIN]]
   std::optional<std::vector<std::string>> ipsets;    // up to six names; empty: none are used
@@ -118,7 +118,7 @@ struct DbusSettings {
   bool operator==(const DbusSettings &) const = default;
 };
 
-/// How the parent reloads and where files go.
+/// Reload settings and file locations.
 struct FileSettings {
   std::optional<std::string> reload_check_config;  // log file; empty: /dev/null
   std::optional<std::string> reload_time_file;

@@ -1,10 +1,8 @@
 /// The typed configuration: plain values, no behaviour.
 ///
-/// load() fills it from text. Members are named as the keyword that fills them.
-/// `std::optional` means "not set"; those that resolve_defaults() fills (it is
-/// part of load()) are marked "set by load()" and can be read without asking.
-/// All durations are base::Duration. Equality ignores source spans, so that a
-/// reload compares what is configured and not where.
+/// load() fills it from text. Members are named after their keywords. An empty `std::optional` means "not set". Members
+/// marked "set by load()" are filled in by resolve_defaults() and always have a value. All durations are
+/// base::Duration. Equality ignores source spans, so that a reload compares settings and not their positions.
 #pragma once
 
 #include "parser/model/checker.hpp"
@@ -41,11 +39,11 @@ struct Config {
   bool operator==(const Config &) const = default;
 };
 
-/// The script of that name, or null.
+/// Returns null if there is no script with that name.
 const Script *find_script(const Config &config, std::string_view name);
 const VrrpInstance *find_instance(const Config &config, std::string_view name);
 
-/// Its virtual addresses, the excluded ones behind the others.
+/// Returns the VIPs of the instance, with the excluded ones last.
 std::vector<const VirtualAddress *> all_addresses(const VrrpInstance &instance);
 
 }  // namespace sempervivum::parser

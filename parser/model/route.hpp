@@ -1,4 +1,4 @@
-/// Routes and rules, in the words of ip-route(8) and ip-rule(8).
+/// Routes and rules, in the terms of ip-route(8) and ip-rule(8).
 ///
 /// Names of tables, protocols, scopes and the like stay text; the runtime looks
 /// them up in iproute2's files.
@@ -22,7 +22,7 @@ enum class RouteType : std::uint8_t {
   xresolve,
 };
 
-/// What may be locked against the kernel's own findings.
+/// A route metric that `lock` can protect from updates by the kernel.
 template <class Value>
 struct Lockable {
   Value value{};

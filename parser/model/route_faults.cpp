@@ -4,8 +4,8 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// Collects the address families that the options of a line ask for.
-class FamilyDemands {
+/// Collects the address families that the options of a line require.
+class RequiredFamilies {
  public:
   void add(const std::optional<base::Family> &family) {
     ipv4_ = ipv4_ || family == base::Family::ipv4;
@@ -27,8 +27,8 @@ class FamilyDemands {
   bool ipv6_ = false;
 };
 
-FamilyDemands families_of(const Route &route) {
-  FamilyDemands families;
+RequiredFamilies families_of(const Route &route) {
+  RequiredFamilies families;
   families.add(route.family);
   families.add(route.destination);
   families.add(route.src);
@@ -51,7 +51,7 @@ std::optional<LineFault> fault_of(const Route &route) {
 }
 
 std::optional<LineFault> fault_of(const Rule &rule) {
-  FamilyDemands families;
+  RequiredFamilies families;
   families.add(rule.family);
   families.add(rule.from);
   families.add(rule.to);

@@ -17,7 +17,7 @@ struct LineFault {
   std::string_view message;
 };
 
-/// Why the line is left out; nothing if it is used.
+/// Returns why the line is dropped; nullopt if it is valid.
 std::optional<LineFault> fault_of(const Route &route);
 std::optional<LineFault> fault_of(const Rule &rule);
 

@@ -10,7 +10,7 @@ namespace sempervivum::parser {
 enum class InitialState : std::uint8_t { backup, master };
 enum class AuthType : std::uint8_t { none, pass, ah };
 
-/// vrrp_script: a check that runs again and again.
+/// vrrp_script: a health check that runs periodically.
 struct Script {
   std::string name;
   OptionalCommand script;  // always set after load(): scripts without one are dropped
@@ -66,7 +66,7 @@ struct Ipvlan {
   bool operator==(const Ipvlan &) const = default;
 };
 
-/// auth_hmac: an HMAC-SHA256 trailer behind each advert.
+/// A key of auth_hmac, which appends an HMAC-SHA256 trailer to each advert.
 struct HmacKey {
   std::uint8_t id = 0;
   std::string value;  // as written: text, hex:DIGITS or file:PATH
@@ -86,7 +86,7 @@ struct AuthHmac {
   bool operator==(const AuthHmac &) const = default;
 };
 
-/// old_unicast_checksum: bare is `yes`, with its argument `never`.
+/// old_unicast_checksum: the keyword without an argument means `yes`.
 enum class OldUnicastChecksum : std::uint8_t { automatic, yes, never };
 
 struct NotifyDeleted {
@@ -106,7 +106,7 @@ struct VrrpInstance {
   std::optional<VrrpVersion> version;           // set by load(): 3 for IPv6, else the global one
   /// set by load(): 1 s. v2: whole seconds 1..255; v3: whole centiseconds up to 40.95 s.
   std::optional<base::Duration> advert_int;
-  /// Of the virtual addresses, or else of the peers and source address. set by load()
+  /// The family of the VIPs, or else of the peers and source address; set by load().
   base::Family family = base::Family::ipv4;
   bool native_ipv6 = false;
 
@@ -124,7 +124,7 @@ struct VrrpInstance {
   std::optional<bool> lower_prio_no_advert;          // set by load()
   std::optional<bool> higher_prio_send_advert;       // set by load()
   std::optional<bool> owner_ignore_adverts;          // set by load()
-  std::optional<std::uint8_t> timer_expired_backup;  // the rival's priority
+  std::optional<std::uint8_t> timer_expired_backup;  // the highest priority of the peers
 
   std::optional<Authentication> authentication;
   base::Rare<AuthHmac> auth_hmac;
@@ -205,7 +205,7 @@ struct TrackGroup {
   bool operator==(const TrackGroup &) const = default;
 };
 
-/// init_file: write a value at start, also over an existing one.
+/// init_file: the value to write at startup, and whether to overwrite an existing file.
 struct InitFile {
   int value = 0;
   bool overwrite = false;
@@ -274,7 +274,7 @@ struct BfdInstance {
   std::string name;
   std::optional<base::IpAddress> source_ip;
   std::optional<base::IpAddress> neighbor_ip;
-  /// Of a link-local neighbour: fe80::1%eth0.
+  /// The interface of a link-local neighbour: eth0 in fe80::1%eth0.
   std::string neighbor_interface;
   base::Duration min_rx = std::chrono::milliseconds{10};
   base::Duration min_tx = std::chrono::milliseconds{10};

@@ -9,7 +9,7 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// The size of `{NAME}` at `at` if a `$` stands before it; else 0.
+/// Returns the length of `{NAME}` at `at` if a `$` precedes it, otherwise 0.
 std::size_t parameter_size(std::string_view text, std::size_t at) {
   if (at == 0 || text.compare(at - 1, 2, "${") != 0) return 0;
   const auto close = text.substr(at, Parameters::max_use).find('}');

@@ -1,4 +1,4 @@
-/// Tells the braces of blocks from those of parameters and templates.
+/// Distinguishes the braces of blocks from those of parameters and templates.
 #pragma once
 
 #include <cstddef>

@@ -21,7 +21,7 @@ namespace {
 
 using Cause = FileFailure::Kind;
 
-std::optional<FileFailure> unsuitable(const struct stat &status) {
+std::optional<FileFailure> check_file_status(const struct stat &status) {
   if (S_ISDIR(status.st_mode)) return FileFailure{Cause::directory, EISDIR};
   if (!S_ISREG(status.st_mode)) return FileFailure{Cause::not_regular, 0};
   if (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) return FileFailure{Cause::executable, 0};
@@ -31,7 +31,7 @@ std::optional<FileFailure> unsuitable(const struct stat &status) {
 
 base::Expected<std::string, FileFailure> read_all(base::Fd fd, std::size_t expected_size) {
   std::string bytes;
-  bytes.resize(expected_size + 1);  // one more, so that the end is seen without growing
+  bytes.resize(expected_size + 1);  // one extra byte, to detect EOF without growing
   std::size_t used = 0;
   for (;;) {
     const auto got = ::read(fd.number(), bytes.data() + used, bytes.size() - used);
@@ -48,7 +48,7 @@ base::Expected<std::string, FileFailure> read_all(base::Fd fd, std::size_t expec
 
 constexpr std::string_view utf_8_mark = "\xef\xbb\xbf";
 
-/// With its mark, or plain text whose every other byte is 0.
+/// Detects UTF-16 by its byte order mark, or by a zero in every other byte.
 bool is_utf_16(std::string_view bytes) {
   if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff")) return true;
   constexpr std::size_t sample = 8;
@@ -56,7 +56,10 @@ bool is_utf_16(std::string_view bytes) {
   const auto is_zero = [&](std::size_t at) { return bytes[at] == '\0'; };
   bool even = true;
   bool odd = true;
-  for (std::size_t at = 0; at < sample; ++at) (at % 2 == 0 ? even : odd) &= is_zero(at);
+  for (std::size_t at = 0; at < sample; at += 2) {
+    even &= is_zero(at);
+    odd &= is_zero(at + 1);
+  }
   return even != odd;
 }
 
@@ -78,18 +81,19 @@ std::string FileFailure::message(std::string_view path) const {
 
 std::string FileFailure::advice(std::string_view path) const {
   if (kind != Cause::executable) return {};
-  return fmt::format("a configuration has no execute bits, which Windows shares set for all files: chmod a-x {}", path);
+  return fmt::format("a configuration file must not be executable (Windows shares make all files so): chmod a-x {}",
+                     path);
 }
 
 base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {
   struct stat status {};
-  // Before it is opened: opening some devices already does something.
+  // Check before opening, because opening some devices has side effects.
   if (::stat(path.c_str(), &status) == 0)
-    if (const auto failure = unsuitable(status)) return base::unexpected(*failure);
+    if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
   const base::UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
   if (!fd) return base::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
   if (::fstat(fd.number(), &status) < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
-  if (const auto failure = unsuitable(status)) return base::unexpected(*failure);
+  if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
   return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
 }
 

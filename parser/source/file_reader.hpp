@@ -1,4 +1,4 @@
-/// How the parser reaches files: an interface, so that tests need none.
+/// File access for the parser. It is an interface so that tests need no real files.
 #pragma once
 
 #include <cstdint>
@@ -16,17 +16,17 @@ struct FileFailure {
   Kind kind = Kind::missing;
   int error = 0;  // errno
 
-  /// As the incumbent says it: "Config files missing '/etc/x'."
+  /// The error in keepalived's wording: "Config files missing '/etc/x'."
   std::string message(std::string_view path) const;
-  /// What helps, or empty.
+  /// The remedy; empty if there is none.
   std::string advice(std::string_view path) const;
 };
 
-/// How an editor saved a file: what stands around and between its lines.
+/// The encoding and line endings of a file.
 struct Encoding {
-  /// Sixteen bits a character, which nobody reads here.
+  /// The file is in UTF-16, which is not supported.
   bool utf_16 = false;
-  /// NUL bytes alone: what a crash leaves of a file that was being written.
+  /// The file contains only NUL bytes, as after a crash while it was being written.
   bool blank = false;
   /// UTF-8 with a byte order mark.
   bool marked = false;
@@ -36,7 +36,7 @@ struct Encoding {
 
 Encoding encoding_of(std::string_view bytes);
 
-/// The text alone: no mark, and lines that end in LF; empty for UTF-16.
+/// Removes the byte order mark and converts bare CR line endings to LF. Returns an empty text for UTF-16.
 std::string plain_text(std::string bytes, const Encoding &encoding);
 
 class FileReader {
@@ -52,7 +52,7 @@ class FileReader {
   virtual std::vector<std::string> glob(const std::string &pattern) = 0;
 };
 
-/// The real thing. Reads at most `limit` bytes of a file; never waits on a FIFO.
+/// Reads files from disk, at most `limit` bytes each. Never blocks on a FIFO.
 class DiskFiles final : public FileReader {
  public:
   static constexpr std::size_t limit = 256UL << 20U;
@@ -61,7 +61,7 @@ class DiskFiles final : public FileReader {
   std::vector<std::string> glob(const std::string &pattern) override;
 };
 
-/// Files in memory, for tests, fuzzing and text that is no file.
+/// Files in memory, for tests, fuzzing and text that does not come from a file.
 class MemoryFiles final : public FileReader {
  public:
   explicit MemoryFiles(std::map<std::string, std::string> files) : files_{std::move(files)} {}

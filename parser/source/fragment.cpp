@@ -8,7 +8,7 @@ namespace {
 
 constexpr bool is_special(char c) { return c == '!' || c == '#' || c == '"' || c == '\\'; }
 
-/// The first byte that ends plain text in a scan for comments.
+/// Finds the next byte that matters to the scan for comments.
 std::size_t next_special(std::string_view text, std::size_t from) { return find_where(is_special, text, from); }
 
 struct CommentScan {

@@ -1,4 +1,4 @@
-/// Text that knows where each part of it stands: the unit step 1 works on.
+/// Text with the source position of each of its parts. Step 1 works on these fragments.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct Fragment {
   std::uint32_t expansion() const { return first.expansion; }
 };
 
-/// Collects fragments into one; the text is kept by the source at the end.
+/// Concatenates fragments. finish() stores the text in the Source.
 class FragmentBuilder {
  public:
   void append(const Fragment &part);
@@ -33,11 +33,11 @@ class FragmentBuilder {
   std::vector<Piece> pieces_;
 };
 
-/// Space, tab, form feed, vertical tab, CR or LF: what separates words.
+/// Whether `c` separates words.
 constexpr bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v'; }
 
-/// The first byte from `from` on that `is_wanted`, or npos. Every byte of a configuration
-/// comes by here; std::string_view::find_first_of() calls a function for each.
+/// Returns the index of the first byte at or after `from` that satisfies `is_wanted`, or npos. Every byte of a
+/// configuration passes through here, and std::string_view::find_first_of() would make a function call for each.
 template <class Wanted>
 std::size_t find_where(Wanted is_wanted, std::string_view text, std::size_t from = 0) {
   for (; from < text.size(); ++from)
@@ -48,8 +48,8 @@ std::size_t find_where(Wanted is_wanted, std::string_view text, std::size_t from
 std::string_view without_outer_blanks(std::string_view text);
 Fragment trimmed(const Fragment &fragment);
 
-/// Without its comment and outer blanks. `!` and `#` begin a comment outside
-/// double quotes unless a backslash stands before them, which is removed then.
+/// Strips the comment and the outer blanks. Outside double quotes, `!` and `#` begin a comment unless a backslash
+/// precedes them; that backslash is removed.
 Fragment without_comment(const Fragment &fragment, Source &source);
 
 }  // namespace sempervivum::parser

@@ -34,7 +34,7 @@ void set_check(IncludeChecks &checks, std::string_view name, bool value) {
   if (name == "brace_match") checks.brace_match = value;
 }
 
-/// The alternatives of the first brace expression, written out.
+/// Expands the first brace expression of the pattern.
 std::vector<std::string> brace_alternatives(const std::string &pattern) {
   const auto open = pattern.find('{');
   const auto close = pattern.find('}', open == std::string::npos ? 0 : open);
@@ -48,7 +48,7 @@ std::vector<std::string> brace_alternatives(const std::string &pattern) {
   return all;
 }
 
-/// Reads what a brace expression stands for and counts it: sums within braces, products beside them.
+/// Counts the expansions of a pattern: alternatives within braces add up, and consecutive braces multiply.
 class Alternatives {
  public:
   explicit Alternatives(std::string_view pattern) : rest_{pattern} {}
@@ -80,7 +80,7 @@ class Alternatives {
   std::size_t depth_ = 0;
 };
 
-/// The limit that keeps the search for matches from taking for ever, if the pattern exceeds one.
+/// Returns a message if the pattern exceeds one of the limits that bound the time of a glob.
 std::optional<std::string> exceeded_limit(std::string_view pattern) {
   std::size_t directories = 0;
   for (auto rest = pattern; !rest.empty();) {
@@ -91,7 +91,7 @@ std::optional<std::string> exceeded_limit(std::string_view pattern) {
   if (directories > max_wildcard_levels)
     return fmt::format("this pattern has wildcards in more than {} parts of its path", max_wildcard_levels);
   if (Alternatives{pattern}.too_many())
-    return fmt::format("the braces of this pattern make more than {} alternatives", max_pattern_alternatives);
+    return fmt::format("the braces of this pattern expand to more than {} alternatives", max_pattern_alternatives);
   return std::nullopt;
 }
 
@@ -165,8 +165,8 @@ std::vector<std::string> IncludeProblems::matches(const Include &include, const 
 void IncludeProblems::quoted() {
   reports_
       .add(FindingId::quoted_include, line_,
-           "keepalived takes the quotes for a part of the name and finds no such file")
-      .help = "leave them out: the name goes to the end of the line";
+           "keepalived treats the quotes as part of the name and does not find the file")
+      .help = "remove the quotes: the name extends to the end of the line";
 }
 
 void IncludeProblems::unreadable(const std::string &path, const FileFailure &failure) {
@@ -175,7 +175,7 @@ void IncludeProblems::unreadable(const std::string &path, const FileFailure &fai
 }
 
 void IncludeProblems::loop(const std::string &path) {
-  reports_.add(FindingId::include_too_deep, line_, fmt::format("{} is included by itself", path));
+  reports_.add(FindingId::include_too_deep, line_, fmt::format("{} includes itself", path));
 }
 
 void IncludeProblems::too_deep(const std::string &path, unsigned limit) {

@@ -12,7 +12,7 @@
 
 namespace sempervivum::parser {
 
-/// A pattern is refused if its braces make more alternatives, or if more parts of its path have wildcards.
+/// Limits of a pattern: the alternatives that its braces expand to, and the path components with wildcards.
 inline constexpr std::size_t max_pattern_alternatives = 1000;
 inline constexpr std::size_t max_wildcard_levels = 5;
 
@@ -30,11 +30,11 @@ struct IncludeChecks {
 struct Include {
   IncludeChecks checks;
   std::string pattern;
-  /// Which keepalived takes for a part of the pattern.
+  /// The pattern was in quotes, which keepalived treats as part of it.
   bool quoted = false;
 };
 
-/// `include PATTERN` and its variants; nothing for any other statement.
+/// Parses `include PATTERN` and its variants. Returns nullopt for any other statement.
 std::optional<Include> read_include(const Fragment &line);
 
 /// The checks in force after an `include_check` statement.
@@ -46,7 +46,7 @@ class IncludeProblems {
   IncludeProblems(IncludeChecks checks, const Fragment &line, const TextReports &reports)
       : checks_{checks}, line_{line}, reports_{reports} {}
 
-  /// Paths to read, relative patterns taken from `directory`.
+  /// Returns the paths to read. A relative pattern is resolved against `directory`.
   std::vector<std::string> matches(const Include &include, const std::string &directory, FileReader &files);
   void quoted();
   void unreadable(const std::string &path, const FileFailure &failure);

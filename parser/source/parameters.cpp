@@ -26,7 +26,7 @@ std::string_view skip_blanks(std::string_view text) {
   return text;
 }
 
-/// `MIN [MAX]` of ${_RANDOM}; the default range is rand()'s portable one.
+/// Parses `MIN [MAX]` of ${_RANDOM}. The default is the portable range of rand().
 std::pair<std::uint32_t, std::uint32_t> random_range(std::string_view argument) {
   std::uint32_t low = 0;
   std::uint32_t high = 32767;

@@ -14,7 +14,7 @@
 
 namespace sempervivum::parser {
 
-/// Reports about text that becomes no logical line: it gets a hidden one.
+/// Adds findings about text that does not become a logical line. A hidden line is added for the finding to point at.
 struct TextReports {
   Source &source;
   Diagnostics &diagnostics;
@@ -39,16 +39,16 @@ struct Substituted {
 
 class Parameters {
  public:
-  /// No text grows beyond this by substitution.
+  /// The maximum length of a line after substitution.
   static constexpr std::size_t max_line = 1UL << 20U;
-  /// The closing brace of `${NAME ARGUMENT}` or of a placeholder is looked for within so many bytes.
+  /// The closing brace of `${NAME ARGUMENT}` or of a placeholder must be within this many bytes.
   static constexpr std::size_t max_use = 1023;
-  /// A parameter that needs more passes than this refers to itself.
+  /// A parameter that needs more substitution passes than this is treated as recursive.
   static constexpr unsigned max_passes = 64;
 
   Parameters(BuiltIns built_ins, const TextReports &reports);
 
-  /// The name in `$NAME=TEXT` and what stands behind the `=`, if that is what the line is.
+  /// The two parts of a `$NAME=TEXT` line.
   struct Definition {
     std::string_view name;
     Fragment text;
@@ -56,11 +56,10 @@ class Parameters {
   static std::optional<Definition> definition(const Fragment &line);
 
   void define(std::string_view name, std::vector<Fragment> lines);
-  /// The directory `${_PWD}` stands for.
+  /// Sets the value of `${_PWD}`.
   void set_directory(std::string directory) { directory_ = std::move(directory); }
 
-  /// Replaces all known parameters; nothing when the result would be too large
-  /// or endless, which is reported.
+  /// Substitutes all known parameters. Reports an error and returns nullopt if the result is too large or recursive.
   std::optional<Substituted> substitute(const Fragment &line);
 
  private:

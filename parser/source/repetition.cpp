@@ -35,7 +35,7 @@ Pieces split_tuple(std::string_view text) {
   return split(text.substr(1, text.size() - 2));
 }
 
-/// C notation: 0x and 0 prefixes, a sign.
+/// Parses a number in C notation: an optional sign, and the prefix 0x or 0.
 std::optional<std::int64_t> number(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) text.remove_prefix(1);
@@ -85,7 +85,7 @@ base::Expected<Repetition, Failure> read_sequence(const Pieces &arguments, bool 
     return base::unexpected(Failure{"~SEQx takes no negative numbers"});
   const auto rounds = static_cast<std::size_t>((range->end - range->start) / range->step) + 1;
   if (rounds > Repetition::max_rounds)
-    return base::unexpected(fmt::format("{} repetitions are more than {}", rounds, Repetition::max_rounds));
+    return base::unexpected(fmt::format("{} repetitions exceed the limit of {}", rounds, Repetition::max_rounds));
   Repetition result{{std::string{arguments.front()}}, {}};
   for (std::size_t i = 0; i < rounds; ++i) {
     const auto value = range->start + static_cast<std::int64_t>(i) * range->step;

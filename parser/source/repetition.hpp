@@ -11,20 +11,20 @@
 
 namespace sempervivum::parser {
 
-/// What a repetition directive means: in each round the variables get one row of values.
+/// A parsed repetition directive. Each element of `rounds` holds the values of the variables for one iteration.
 struct Repetition {
-  /// More rounds than this are refused.
+  /// The maximum number of iterations of a ~SEQ.
   static constexpr std::size_t max_rounds = 100000;
 
   std::vector<std::string> variables;
   std::vector<std::vector<std::string>> rounds;
 };
 
-/// `~SEQ(…)`, `~SEQx(…)` or `~LST(…)` at the beginning of a statement: the size
-/// of the directive with its closing parenthesis, or nothing.
+/// If the statement begins with `~SEQ(…)`, `~SEQx(…)` or `~LST(…)`, returns the length of that directive including its
+/// closing parenthesis.
 std::optional<std::size_t> repetition_size(std::string_view statement);
 
-/// Reads a directive whose parameters are already substituted. The error is a sentence.
+/// Parses a directive whose parameters are already substituted. The error is a message for the user.
 base::Expected<Repetition, std::string> read_repetition(std::string_view directive);
 
 }  // namespace sempervivum::parser

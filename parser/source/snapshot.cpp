@@ -1,7 +1,7 @@
-// The bytes a parent hands to its children, and keeps: numbers of seven bits a byte,
-// the lowest first, the last byte without its highest bit, texts with their length in
-// front. A number is written as the one after it, so that "none" (all bits) is short.
-// Both ends are the same program, so there is a magic word but no versioning.
+// The snapshot that the parent keeps and passes to its children. Numbers are varints: seven bits per byte, least
+// significant first, with the top bit clear in the last byte. Each is stored plus one, so that "none" (all bits set) is
+// short. Texts are prefixed with their length. Both ends are the same program, so there is a magic string but no
+// versioning.
 #include <algorithm>
 #include <optional>
 
@@ -34,7 +34,7 @@ class Writer {
   std::string out_{magic};
 };
 
-/// Reads from the front of a view; after the first failure everything is zero.
+/// Consumes a view from the front. After the first failure every read returns zero.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : rest_{bytes} {}
@@ -165,7 +165,7 @@ std::string Source::serialise() const {
 base::Expected<Source, std::string> Source::deserialise(std::string_view bytes) {
   if (!bytes.starts_with(magic)) return base::unexpected(std::string{"not a configuration snapshot"});
   Source source;
-  // The lines' texts are parts of it.
+  // The Source keeps the bytes, because the texts of its lines point into them.
   Reader in{source.keep(std::string{bytes.substr(magic.size())})};
   read_files(in, source);
   if (!read_expansions(in, source) || !read_lines(in, source))

@@ -7,13 +7,13 @@ namespace sempervivum::parser {
 
 namespace {
 
-Position moved(Position position, std::uint32_t columns) {
+Position advanced_by(Position position, std::uint32_t columns) {
   position.column += columns;
   return position;
 }
 
-/// Where every 64th line begins, so that none has to be looked for from the beginning.
-std::vector<std::uint32_t> marks_of(std::string_view text) {
+/// Returns the offset of every 64th line, so that a line lookup need not scan from the start of the file.
+std::vector<std::uint32_t> index_line_offsets(std::string_view text) {
   std::vector<std::uint32_t> marks;
   std::uint32_t line = 1;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n', end + 1))
@@ -40,7 +40,7 @@ std::vector<TraceStep> Source::trace(const SourceSpan &span) const {
   const auto *piece = piece_at(span);
   if (!piece) return {};
   std::vector<TraceStep> steps;
-  auto position = moved(piece->position, span.offset - piece->offset);
+  auto position = advanced_by(piece->position, span.offset - piece->offset);
   steps.push_back({TraceStep::Kind::stands, position, {}});
   for (auto at = piece->expansion; at != Piece::no_expansion; at = expansions_[at].outer) {
     position = expansions_[at].used_at;
@@ -56,7 +56,7 @@ std::string_view Source::behind(const SourceSpan &span) const {
   const auto *piece = piece_at(span);
   if (!piece || piece->expansion != Piece::no_expansion) return {};
   const auto &position = piece->position;
-  // The line's end is not looked for: thousands of statements may stand on one line.
+  // Do not search for the end of the line: one line may hold thousands of statements.
   const auto line = text_from_line(position);
   const auto end = std::size_t{position.column - 1} + span.offset - piece->offset + span.length;
   const bool same = end <= line.size() && line.substr(end - span.length, span.length) == text(span);
@@ -66,7 +66,7 @@ std::string_view Source::behind(const SourceSpan &span) const {
 Position Source::outermost(const SourceSpan &span) const {
   const auto *piece = piece_at(span);
   if (!piece) return {};
-  auto position = moved(piece->position, span.offset - piece->offset);
+  auto position = advanced_by(piece->position, span.offset - piece->offset);
   for (auto at = piece->expansion; at != Piece::no_expansion; at = expansions_[at].outer)
     position = expansions_[at].used_at;
   return position;
@@ -98,7 +98,7 @@ std::string_view Source::keep(std::string text) {
 }
 
 std::uint32_t Source::add_file(SourceFile file) {
-  file.marks = marks_of(file.text);
+  file.marks = index_line_offsets(file.text);
   files_.push_back(std::move(file));
   return static_cast<std::uint32_t>(files_.size() - 1);
 }
@@ -111,7 +111,7 @@ std::uint32_t Source::add_expansion(Expansion expansion) {
 void Source::expect_lines(std::size_t count) {
   const auto wanted = lines_.size() + count;
   if (wanted <= lines_.capacity()) return;
-  // At least doubling, so that many small files cost no more than one large one.
+  // Grow at least twofold, so that many small files cost no more than one large file.
   lines_.reserve(std::max(wanted, lines_.capacity() * 2));
   pieces_.reserve(std::max(pieces_.size() + count, pieces_.capacity() * 2));
 }

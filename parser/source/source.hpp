@@ -1,12 +1,11 @@
-/// Step 1's result: the configuration as logical lines that know where they came from.
+/// The result of step 1: the configuration as logical lines with their source positions.
 ///
-/// A logical line is one statement or one brace, without comments and outer
-/// blanks, after includes, conditionals, parameters and repetitions. Its text is
-/// made of pieces; each piece stands contiguously in one file and may have got
-/// here through a chain of expansions and includes.
+/// A logical line is one statement or one brace, without comments and outer blanks, after includes, conditionals,
+/// parameters and repetitions are resolved. Its text consists of pieces. Each piece is contiguous in one file and may
+/// have come through a chain of expansions and includes.
 ///
-/// serialise() is the snapshot a parent hands to its children: they see the same
-/// lines even when the files change.
+/// serialise() returns the snapshot that the parent passes to its children, so that they see the same lines even if the
+/// files change.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +21,7 @@
 
 namespace sempervivum::parser {
 
-/// A place in a file. Lines and columns count from 1; a tab is one column.
+/// A position in a file. Lines and columns count from 1; a tab is one column.
 struct Position {
   std::uint32_t file = 0;
   std::uint32_t line = 0;
@@ -31,7 +30,7 @@ struct Position {
   bool operator==(const Position &) const = default;
 };
 
-/// Text from `offset` on stands at `position`.
+/// The text of a logical line from `offset` on comes from `position`.
 struct Piece {
   std::uint32_t offset = 0;
   Position position;
@@ -45,24 +44,24 @@ struct Piece {
 struct Expansion {
   std::string name;  // "$X", "~SEQ"
   Position used_at;
-  /// The expansion the use itself stands in.
+  /// The expansion that contains this use.
   std::uint32_t outer = Piece::no_expansion;
 };
 
 struct SourceFile {
   std::string name;
-  /// Where it was included; file is no_file for the main file.
+  /// The position of the include statement; its `file` is no_file for the main file.
   Position included_at;
   /// The bytes as read; empty in a Source made from a snapshot.
   std::string_view text;
-  /// Where every mark_distance-th line begins, the first one left out; set by Source::add_file().
+  /// The offset of every `mark_distance`-th line, except the first line. Set by Source::add_file().
   std::vector<std::uint32_t> marks{};
 
   static constexpr std::uint32_t no_file = 0xffffffff;
   static constexpr std::uint32_t mark_distance = 64;
 };
 
-/// One step of a finding's way: where its text stands, then what brought it there.
+/// One step of a finding's trace: first the position of its text, then each expansion and include that led to it.
 struct TraceStep {
   enum class Kind : std::uint8_t { stands, expanded_from, included_from };
   Kind kind = Kind::stands;
@@ -72,19 +71,19 @@ struct TraceStep {
 
 class Source {
  public:
-  /// A trace has at most so many steps, which bounds the size of a finding.
+  /// Limits the length of a trace, and so the size of a finding.
   static constexpr std::size_t max_trace_steps = 10;
 
   struct Line {
     std::string_view text;
     std::uint32_t first_piece = 0;
     std::uint32_t piece_count = 0;
-    /// Kept for a finding's sake only; no statement.
+    /// The line is not a statement; it exists only so that a finding can point at it.
     bool hidden = false;
   };
 
   Source() = default;
-  // A copy's lines would be those of the original.
+  // Not copyable: the lines of a copy would point into the original's text.
   Source(const Source &) = delete;
   Source &operator=(const Source &) = delete;
   Source(Source &&) = default;
@@ -94,34 +93,35 @@ class Source {
   std::span<const Line> lines() const { return lines_; }
   std::span<const SourceFile> files() const { return files_; }
   std::span<const Expansion> expansions() const { return expansions_; }
-  /// Pieces of a line, first one at offset 0.
+  /// The pieces of a line; the first has offset 0.
   std::span<const Piece> pieces(const Line &line) const {
     return {pieces_.data() + line.first_piece, line.piece_count};
   }
 
   std::string_view text(const SourceSpan &span) const;
-  /// Where the first byte of `span` stands, and the nearest steps of how it got here. Empty for an unset span.
+  /// Returns the position of the first byte of `span`, then the innermost expansions and includes that led to it. Empty
+  /// for an unset span.
   std::vector<TraceStep> trace(const SourceSpan &span) const;
-  /// What the file has behind `span`, or nothing when that is not known.
+  /// Returns the text of the file after `span`; empty if it is unknown.
   std::string_view behind(const SourceSpan &span) const;
-  /// Line number and file that the reader of the main text would name: the outermost use.
+  /// Returns the position to show to the user: the outermost use if the text comes from an expansion.
   Position outermost(const SourceSpan &span) const;
   /// A physical line's text without its line end; empty when unknown.
   std::string_view file_line(const Position &position) const;
 
-  /// Building: texts given to keep() live as long as the Source.
+  /// Stores a text for the lifetime of the Source.
   std::string_view keep(std::string text);
-  /// The size of all that was kept.
+  /// The total size of the texts passed to keep().
   std::size_t kept_bytes() const { return kept_bytes_; }
   std::uint32_t add_file(SourceFile file);
   std::uint32_t add_expansion(Expansion expansion);
-  /// Makes room for about so many more lines.
+  /// Reserves memory for about `count` more lines.
   void expect_lines(std::size_t count);
   void add_line(std::string_view text, std::span<const Piece> pieces);
-  /// Its index.
+  /// Returns the index of the new line.
   std::uint32_t add_hidden_line(std::string_view text, std::span<const Piece> pieces);
-  /// All of `other` behind what is here, for findings about both. Texts are not copied, so `other` must
-  /// outlive this one. Returns the index of its first line.
+  /// Appends `other`, for findings that refer to both sources. Texts are not copied, so `other` must outlive this
+  /// object. Returns the index of the first appended line.
   std::uint32_t append(const Source &other);
 
   std::string serialise() const;
@@ -130,7 +130,7 @@ class Source {
 
  private:
   const Piece *piece_at(const SourceSpan &span) const;
-  /// The file from the beginning of that line to its own end.
+  /// Returns the text from the start of that line to the end of the file.
   std::string_view text_from_line(const Position &position) const;
 
   std::deque<std::string> texts_;

@@ -16,15 +16,15 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// A file may have nothing but empty lines, so room for more is made only when it is needed.
-constexpr std::size_t most_reserved_lines = 1'000'000;
+/// Caps the advance reservation, because a huge file may consist of empty lines.
+constexpr std::size_t max_reserved_lines = 1'000'000;
 
 std::string directory_of(const std::string &path, const std::string &otherwise) {
   const auto slash = path.rfind('/');
   return slash == std::string::npos ? otherwise : path.substr(0, slash == 0 ? 1 : slash);
 }
 
-/// Whether it may be a condition, a definition, a repetition or an include.
+/// Whether the statement may be a conditional, a definition, a repetition or an include.
 bool may_be_directive(std::string_view statement) {
   return statement.starts_with('@') || statement.starts_with('$') || statement.starts_with('~') ||
          statement.starts_with("include");
@@ -67,9 +67,9 @@ class SourceReader {
     file_bytes_ += bytes.size();
     const auto file = source_.add_file({name, included_at, bytes});
     report(encoding, file, bytes);
-    // Braces make lines of their own, so there are more of them than the file has.
+    // Each brace becomes a separate logical line, so there are more logical lines than physical ones.
     const auto line_count = static_cast<std::size_t>(std::ranges::count(bytes, '\n'));
-    source_.expect_lines(std::min(line_count * 2, most_reserved_lines));
+    source_.expect_lines(std::min(line_count * 2, max_reserved_lines));
     physical_lines(file, bytes, depth);
     directory_ = outer_directory;
     parameters_.set_directory(directory_);
@@ -82,18 +82,18 @@ class SourceReader {
     if (encoding.utf_16)
       reports_.add(FindingId::utf_16, begin, "the file is in UTF-16 and is not read").help = "save it as UTF-8";
     if (encoding.blank)
-      reports_.add(FindingId::nul_file, begin, "the file has nothing but NUL bytes, as after a crash").help =
+      reports_.add(FindingId::nul_file, begin, "the file contains only NUL bytes, as after a crash").help =
           "restore it from a backup";
     if (encoding.marked)
       reports_
           .add(FindingId::byte_order_mark, begin,
-               "the file begins with a byte order mark, with which keepalived loses the first block")
+               "the file begins with a byte order mark, which makes keepalived lose the first block")
           .help = "save it as UTF-8 without a byte order mark";
     if (encoding.old_line_ends)
       reports_
           .add(FindingId::old_line_ends, begin,
-               "the lines end in a carriage return alone; for keepalived all of them are one line")
-          .help = "save it with the line ends of Unix";
+               "the lines end in a bare carriage return; keepalived reads them as one line")
+          .help = "save it with Unix line endings";
   }
 
   void physical_lines(std::uint32_t file, std::string_view bytes, unsigned depth) {
@@ -110,7 +110,7 @@ class SourceReader {
 
   void physical_line(const Fragment &whole, unsigned depth) {
     const auto line = whole.sub(0, whole.text.find('\0'));
-    // Nothing but NUL bytes is what a crash leaves at the end of a file.
+    // Trailing NUL bytes are not reported: a crash leaves them at the end of a file.
     if (whole.text.find_first_not_of('\0', line.text.size()) != std::string_view::npos)
       reports_.add(FindingId::nul_byte, whole.sub(line.text.size(), 0), "the line ends here, at a NUL byte").help =
           "remove the NUL byte";
@@ -118,29 +118,29 @@ class SourceReader {
       reports_.add(FindingId::long_line, line.sub(0, 1),
                    fmt::format("keepalived splits or ignores lines longer than {} characters", incumbent_line));
     const auto code = without_comment(line, source_);
-    // Also a comment with a backslash at its end continues a definition.
+    // A backslash at the end of a comment also continues a definition.
     continues_ = without_outer_blanks(line.text).ends_with('\\') || code.text.ends_with('\\');
     if (open_definition_) return continue_definition(code);
-    statement(begins_definition(code) ? code : with_backslash_glued(code), depth);
+    statement(begins_definition(code) ? code : with_backslash_joined(code), depth);
   }
 
-  /// A definition, perhaps behind a condition.
+  /// Whether the line may be a definition, possibly after a conditional.
   static bool begins_definition(const Fragment &code) {
     return code.text.starts_with('$') || code.text.starts_with('@');
   }
 
-  /// A backslash continues nothing here; it sticks to the word before it.
-  Fragment with_backslash_glued(const Fragment &code) {
+  /// Outside a definition a trailing backslash does not continue the line. It is joined to the preceding word.
+  Fragment with_backslash_joined(const Fragment &code) {
     if (!code.text.ends_with('\\')) return code;
     const auto word = trimmed(code.sub(0, code.text.size() - 1));
     if (word.text.size() + 1 == code.text.size()) return code;
-    FragmentBuilder glued;
-    glued.append(word);
-    glued.append(code.sub(code.text.size() - 1));
-    return std::move(glued).finish(source_);
+    FragmentBuilder joined;
+    joined.append(word);
+    joined.append(code.sub(code.text.size() - 1));
+    return std::move(joined).finish(source_);
   }
 
-  // `$NAME=TEXT \` goes on until a line without a backslash.
+  // `$NAME=TEXT \` continues up to the first line without a trailing backslash.
 
   void begin_definition(const Parameters::Definition &definition) {
     definition_name_ = definition.name;
@@ -154,17 +154,17 @@ class SourceReader {
     const auto kept = line.text.ends_with('\\') ? trimmed(line.sub(0, line.text.size() - 1)) : line;
     if (!kept.text.empty() || definition_lines_.empty()) definition_lines_.push_back(kept);
     if (open_definition_) return;
-    // `$X= \` followed by lines begins with the first of them.
+    // The value of `$X= \` begins on the next line.
     if (definition_lines_.size() > 1 && definition_lines_.front().text.empty())
       definition_lines_.erase(definition_lines_.begin());
     parameters_.define(definition_name_, std::move(definition_lines_));
     definition_lines_.clear();
   }
 
-  /// One line and everything it expands to. `depth` counts the includes, repetitions and parameters around it.
+  /// Processes one line and its expansions. `depth` counts the enclosing includes, repetitions and parameters.
   void statement(Fragment line, unsigned depth) {
     if (exceeds_limits(line, depth)) return;
-    // Each search through the rest of the line is made once, however many statements follow on it.
+    // The rest of the line is searched only once, however many statements it contains.
     bool substituted = false;
     bool may_repeat = true;
     while (!line.text.empty() && !stopped_) {
@@ -185,19 +185,19 @@ class SourceReader {
     }
   }
 
-  /// Stops the reading if one is exceeded.
+  /// Stops reading if a limit is exceeded.
   bool exceeds_limits(const Fragment &line, unsigned depth) {
-    const auto &most = options_.limits;
+    const auto &maximum = options_.limits;
     if (depth > max_depth)
       stop(line, fmt::format("includes, repetitions and parameters are nested more than {} deep", max_depth));
-    else if (source_.lines().size() >= most.lines)
-      stop(line, fmt::format("the configuration has more than {} statements and braces", most.lines));
-    else if (source_.expansions().size() >= most.expansions)
-      stop(line, fmt::format("parameters are used more than {} times", most.expansions));
-    else if (rounds_ > most.expansions)
-      stop(line, fmt::format("repetitions make more than {} rounds", most.expansions));
-    else if (source_.kept_bytes() - file_bytes_ + repeated_bytes_ > most.bytes)
-      stop(line, fmt::format("parameters and repetitions make more than {} MiB of text", most.bytes >> 20U));
+    else if (source_.lines().size() >= maximum.lines)
+      stop(line, fmt::format("the configuration has more than {} statements and braces", maximum.lines));
+    else if (source_.expansions().size() >= maximum.expansions)
+      stop(line, fmt::format("parameters are used more than {} times", maximum.expansions));
+    else if (rounds_ > maximum.expansions)
+      stop(line, fmt::format("repetitions expand to more than {} iterations", maximum.expansions));
+    else if (source_.kept_bytes() - file_bytes_ + repeated_bytes_ > maximum.bytes)
+      stop(line, fmt::format("parameters and repetitions expand to more than {} MiB of text", maximum.bytes >> 20U));
     return stopped_;
   }
 
@@ -207,7 +207,7 @@ class SourceReader {
     reports_.add(FindingId::expansion_too_large, line, std::move(message)).help = "nothing is read from here on";
   }
 
-  /// A line that a parameter or a repetition has made.
+  /// Processes a line that a parameter or a repetition generated.
   void generated(const Fragment &line, unsigned depth) {
     repeated_bytes_ += line.text.size();
     statement(line, depth + 1);
@@ -218,14 +218,15 @@ class SourceReader {
     for (const auto &line : result.rest) generated(without_comment(line, source_), depth);
   }
 
-  /// The rest of `@ID REST`, or nothing when it is not for us.
+  /// Returns REST of `@ID REST`, or an empty fragment if the condition does not match this node's config id.
   Fragment conditional(const Fragment &line) {
     const bool negated = line.text.starts_with("@^");
     const auto id_at = std::size_t{negated ? 2U : 1U};
     const auto blank = std::ranges::find_if(line.text.substr(id_at), is_blank) - line.text.substr(id_at).begin();
     const auto id = line.text.substr(id_at, static_cast<std::size_t>(blank));
     if (id.ends_with('@') && id_at + id.size() == line.text.size())
-      reports_.add(FindingId::unfilled_placeholder, line, fmt::format("nobody has filled in `{}`", line.text));
+      reports_.add(FindingId::unfilled_placeholder, line,
+                   fmt::format("the placeholder `{}` was not filled in", line.text));
     const bool wanted = (id == options_.built_ins.config_id) != negated;
     return wanted ? trimmed(line.sub(id_at + id.size())) : Fragment{};
   }
@@ -305,7 +306,7 @@ class SourceReader {
     if (source_.lines().size() >= options_.limits.lines) exceeds_limits(part, 0);
   }
 
-  /// `${NAME}` that is still there stands for nothing.
+  /// Reports a `${NAME}` that remains after substitution, which means that it is undefined.
   void report_unknown_parameter(std::string_view text) {
     const auto begin = text.find("${");
     const auto end = begin == std::string_view::npos ? begin : text.find('}', begin);
@@ -318,7 +319,7 @@ class SourceReader {
                      fmt::format("define it above, in a line of its own: `${}=VALUE`", use.substr(2, size - 3)));
   }
 
-  /// What a template left behind; within quotes it may be the template of a program that is called.
+  /// Reports unfilled template placeholders. Quoted ones are skipped: they may be meant for a called program.
   void report_placeholders(std::string_view text) {
     bool quoted = false;
     for (auto at = find_where(is_brace_or_quote, text); at != std::string_view::npos;
@@ -329,8 +330,8 @@ class SourceReader {
       const SourceSpan span{static_cast<std::uint32_t>(source_.lines().size() - 1), static_cast<std::uint32_t>(at),
                             static_cast<std::uint32_t>(size)};
       auto &finding = diagnostics_.add(FindingId::unfilled_placeholder, span,
-                                       fmt::format("nobody has filled in `{}`", text.substr(at, size)),
-                                       "this is a template; give keepalived what is made of it");
+                                       fmt::format("the placeholder `{}` was not filled in", text.substr(at, size)),
+                                       "this file is a template; give keepalived the rendered file");
       finding.about = text.substr(0, std::min(find_where(is_blank, text), text.size()));
       at += size - 1;
     }
@@ -344,9 +345,9 @@ class SourceReader {
   Parameters parameters_;
   IncludeChecks checks_;
   std::string directory_;
-  /// The file being read, behind those that include it.
+  /// The include stack; the file being read is last.
   std::vector<std::string> open_files_;
-  /// Of repetitions, all together.
+  /// The total number of iterations of all repetitions.
   std::size_t rounds_ = 0;
   std::size_t repeated_bytes_ = 0;
   std::size_t file_bytes_ = 0;

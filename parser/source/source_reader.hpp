@@ -1,8 +1,8 @@
-/// Step 1: files to logical lines.
+/// Step 1: reads files into logical lines.
 ///
-/// Comments go, includes, conditionals `@id`, parameters `$X` and repetitions
-/// `~SEQ` are resolved, and a line is cut at its braces. Depth, line length and
-/// the total of expanded text are bounded, so that no input hangs or exhausts us.
+/// The reader removes comments, resolves includes, conditionals `@id`, parameters `$X` and repetitions `~SEQ`, and
+/// splits lines at braces. Nesting depth, line length and total expanded text are limited, so that no input can hang
+/// the parser or exhaust memory.
 #pragma once
 
 #include <cstddef>
@@ -15,34 +15,34 @@
 
 namespace sempervivum::parser {
 
-/// What parameters, repetitions and files may make together; beyond it the
-/// configuration is refused, for nobody can have meant it.
+/// Limits on the total output of parameters, repetitions and files. A larger configuration is certainly a mistake and
+/// is rejected.
 struct ExpansionLimits {
   std::size_t lines = 4000000;
-  /// Uses of parameters, and rounds of repetitions.
+  /// Limits the uses of parameters, and separately the iterations of repetitions.
   std::size_t expansions = 500000;
-  /// Without those of the files themselves.
+  /// Bytes of generated text; the files themselves are not counted.
   std::size_t bytes = 64UL << 20U;
 };
 
 struct SourceOptions {
-  /// -f: a pattern; several matches are read one after the other.
+  /// The glob pattern from -f. If several files match, they are read in order.
   std::string file = "/etc/keepalived/keepalived.conf";
   /// -e: every problem with an include is an error.
   bool all_config = false;
-  /// What relative names and ${_PWD} are relative to.
+  /// The base directory of relative names and ${_PWD}.
   std::string working_directory;
   BuiltIns built_ins;
   ExpansionLimits limits{};
 };
 
-/// Files beyond this many, the main one counted, are refused.
+/// The maximum number of files, including the main file.
 inline constexpr std::size_t max_files = 20000;
-/// All files together have at most this many bytes.
+/// The maximum total size of all files.
 inline constexpr std::size_t max_bytes = DiskFiles::limit;
-/// Includes, repetitions and parameters may be nested this deep, all counted together.
+/// The maximum combined nesting depth of includes, repetitions and parameters.
 inline constexpr unsigned max_depth = 100;
-/// The incumbent reads lines of this many characters at most.
+/// The longest line that keepalived reads, in characters.
 inline constexpr std::size_t incumbent_line = 1023;
 
 Source read_source(const SourceOptions &options, FileReader &files, Diagnostics &diagnostics);

@@ -20,7 +20,7 @@ const auto blank = x3::char_(" \t\n\r\f\v");
 const auto bare_word = x3::raw[+~x3::char_(" \t\n\r\f\v\"")];
 const auto quoted_word = '"' >> x3::raw[*~x3::char_('"')] >> '"';
 
-/// Puts what the grammar finds into Words.
+/// Appends each word that the grammar matches to `out`.
 struct WordSink {
   std::string_view statement;
   std::uint32_t line;
@@ -35,7 +35,7 @@ struct WordSink {
   }
 };
 
-// Commands. A character is its byte, whatever its sign.
+// Commands. Characters are treated as bytes, whether or not char is signed.
 
 const auto byte_of = [](auto &context) { x3::_val(context) = static_cast<char>(x3::_attr(context)); };
 const auto control_of = [](auto &context) { x3::_val(context) = static_cast<char>(x3::_attr(context) & 0x1f); };
@@ -69,7 +69,7 @@ bool needs_quotes(std::string_view word) {
          word.front() == '~';
 }
 
-/// What would end a word or be an escape, in hexadecimal.
+/// Appends `text`, with control characters, quotes and backslashes as hexadecimal escapes.
 void append_escaped(std::string &out, std::string_view text, std::string_view backslash) {
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
@@ -80,7 +80,7 @@ void append_escaped(std::string &out, std::string_view text, std::string_view ba
   }
 }
 
-/// One argument inside a double-quoted command, whose escapes are resolved twice.
+/// Appends one argument of a double-quoted command, whose escapes are resolved twice.
 void append_argument(std::string &out, std::string_view argument_text) {
   const bool grouped = argument_text.empty() || argument_text.find_first_of(" \t\n\r\f\v'") != std::string_view::npos;
   if (grouped) out += '\'';

@@ -1,4 +1,4 @@
-/// Step 2, the line: statements to words, and quoted commands to argument vectors.
+/// Step 2 for one line: splits statements into words, and quoted commands into argument vectors.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@ struct Words {
   std::optional<std::uint32_t> unterminated;
 };
 
-/// Ordinary keywords: only the double quote groups, and one that follows
-/// unquoted text begins a new word. `words` is reused.
+/// Splits the statement of an ordinary keyword. Only double quotes group, and a quote after unquoted text begins a new
+/// word. `words` is overwritten, so that its memory is reused.
 void split_words(std::string_view statement, std::uint32_t line, Words &words);
 
 /// A word whose quotes and escapes are resolved.
@@ -36,24 +36,25 @@ struct EscapedWord {
 
 struct EscapedWords {
   std::vector<EscapedWord> words;
-  /// Offset of what cannot be read: a quote that is never closed, or a lone backslash.
+  /// Offset of an unclosed quote or a lone backslash.
   std::optional<std::uint32_t> unterminated;
 };
 
-/// Keywords that take a command or a pattern: both quotes group, also within a word, and the escapes
-/// \xHH, \0 to \377, \cX, \a \b \E \f \n \r \t \v are resolved; any other escaped character is itself.
+/// Splits the statement of a keyword that takes a command or a pattern. Single and double quotes group, also within a
+/// word. The escapes \xHH, \0 to \377, \cX, \a \b \E \f \n \r \t \v are resolved; any other escaped character is
+/// literal.
 EscapedWords split_escaped(std::string_view statement);
 
-/// A command line, which is one such word, to its arguments: it is split in the same way once more.
-/// So `"sh -c \"a b\""` has the arguments sh, -c and `a b`. Nothing when a quote is never closed.
+/// Splits a command line, which is one word from split_escaped(), a second time by the same rules. So `"sh -c \"a b\""`
+/// has the arguments sh, -c and `a b`. Returns nullopt if a quote is never closed.
 std::optional<std::vector<std::string>> split_command(std::string_view command);
 
-/// The inverse of both steps: a command in double quotes.
+/// The inverse of split_escaped() followed by split_command(): returns the command in double quotes.
 std::string quote_command(const std::vector<std::string> &argv);
-/// The inverse of the first step: one word in double quotes.
+/// The inverse of split_escaped(): returns one word in double quotes.
 std::string quote_text(std::string_view text);
 
-/// A word as an ordinary keyword takes it: in double quotes where it needs them.
+/// Returns a word for an ordinary keyword, in double quotes if it needs them.
 std::string quote_word(std::string_view word);
 
 }  // namespace sempervivum::parser
