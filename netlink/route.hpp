@@ -21,6 +21,11 @@
 
 namespace sempervivum::netlink {
 
+/// The preferences of an IPv6 route (RFC 4191). The kernel's header for them conflicts with <netinet/icmp6.h>.
+inline constexpr std::uint8_t medium_preference = 0;
+inline constexpr std::uint8_t high_preference = 1;
+inline constexpr std::uint8_t low_preference = 3;
+
 /// The parameters that a route sets for its connections (RTA_METRICS; the options of ip-route(8) from "mtu" to
 /// "fastopen_no_cookie").
 enum class Metric : std::uint8_t {
@@ -136,8 +141,8 @@ struct Route {
   Metrics metrics;
   /// The remaining lifetime in seconds, or 0 for infinite. IPv6 only.
   std::uint32_t expires = 0;
-  /// ICMPV6_ROUTER_PREF_LOW 3, _MEDIUM 0, _HIGH 1 (RFC 4191). IPv6 only.
-  std::uint8_t preference = 0;
+  /// IPv6 only.
+  std::uint8_t preference = medium_preference;
   /// Whether the MPLS TTL is propagated to IP. If unset, the system's setting applies.
   std::optional<bool> ttl_propagate;
 

@@ -1,7 +1,6 @@
 // Formats routes and rules as keepalived's dumps do.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <linux/icmpv6.h>
 #include <linux/rtnetlink.h>
 
 #include <algorithm>
@@ -112,8 +111,8 @@ void add_metrics(WordJoiner &words, const netlink::Metrics &metrics, const parse
 }
 
 std::string_view preference_word(std::uint8_t preference) {
-  if (preference == ICMPV6_ROUTER_PREF_MEDIUM) return "medium";
-  return preference == ICMPV6_ROUTER_PREF_HIGH ? "high" : "low";
+  if (preference == netlink::medium_preference) return "medium";
+  return preference == netlink::high_preference ? "high" : "low";
 }
 
 void add_options(WordJoiner &words, const PlannedRoute &planned, const parser::Route &line) {

@@ -1,7 +1,6 @@
 #include "vrrp/plan/planned_routing.hpp"
 
 #include <fmt/format.h>
-#include <linux/icmpv6.h>
 #include <netdb.h>
 
 #include <algorithm>
@@ -231,11 +230,11 @@ void set_features(const parser::Route &line, RouteNameResolver &resolver, netlin
 }
 
 std::uint8_t router_preference(const std::optional<std::string> &text, RouteNameResolver &resolver) {
-  if (!text || *text == "medium" || *text == "0") return ICMPV6_ROUTER_PREF_MEDIUM;
-  if (*text == "low" || *text == "3") return ICMPV6_ROUTER_PREF_LOW;
-  if (*text == "high" || *text == "1") return ICMPV6_ROUTER_PREF_HIGH;
+  if (!text || *text == "medium" || *text == "0") return netlink::medium_preference;
+  if (*text == "low" || *text == "3") return netlink::low_preference;
+  if (*text == "high" || *text == "1") return netlink::high_preference;
   resolver.refuse("there is no router preference " + *text);
-  return ICMPV6_ROUTER_PREF_MEDIUM;
+  return netlink::medium_preference;
 }
 
 // Rules.
