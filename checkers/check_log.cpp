@@ -18,7 +18,7 @@ std::string misc_retries(const CheckPlan &check, bool first) {
   return fmt::format(" after {} {}", retries, retries == 1 ? "retry" : "retries");
 }
 
-void log_misc_result(const MiscProbe &probe, const ProbeReport &report, const CheckPlace &place, Effects &effects) {
+void log_misc_result(const MiscProbe &probe, const ProbeReport &report, const CheckLocation &place, Effects &effects) {
   if (report.up && (report.changed || report.first))
     log(effects, messages::misc_succeeded, place.server, place.service, probe.command->path);
   if (!report.up && (report.changed || report.first))
@@ -34,7 +34,7 @@ void log_smtp_failure(const SmtpProbe &probe, const std::string &why, Effects &e
 }
 
 /// Logs keepalived's failure line for this kind of check, with or without the number of retries.
-void log_failure_line(const CheckPlace &place, const std::string &why, std::optional<unsigned> retries,
+void log_failure_line(const CheckLocation &place, const std::string &why, std::optional<unsigned> retries,
                       Effects &effects) {
   const auto &probe = place.check.probe;
   const auto name = probe_name(probe).log;
@@ -51,7 +51,7 @@ void log_failure_line(const CheckPlace &place, const std::string &why, std::opti
   log(effects, messages::check_failed, name, place.server);
 }
 
-void log_failure(const ProbeReport &report, const CheckPlace &place, Effects &effects) {
+void log_failure(const ProbeReport &report, const CheckLocation &place, Effects &effects) {
   const auto &why = report.outcome.why;
   const auto retries = place.check.verdict.retry;
   // The failure line of DNS_CHECK already contains the reason.
@@ -61,7 +61,7 @@ void log_failure(const ProbeReport &report, const CheckPlace &place, Effects &ef
   log_failure_line(place, why, counted ? std::optional<unsigned>{retries} : std::nullopt, effects);
 }
 
-void log_success(const CheckPlace &place, Effects &effects) {
+void log_success(const CheckLocation &place, Effects &effects) {
   const auto &probe = place.check.probe;
   if (std::holds_alternative<TcpProbe>(probe)) return log(effects, messages::tcp_succeeded, place.server);
   if (std::holds_alternative<UdpProbe>(probe)) return log(effects, messages::udp_succeeded, place.server);
@@ -72,7 +72,7 @@ void log_success(const CheckPlace &place, Effects &effects) {
 
 }  // namespace
 
-void tell_report(const ProbeReport &report, const CheckPlace &place, Effects &effects) {
+void log_probe_report(const ProbeReport &report, const CheckLocation &place, Effects &effects) {
   const bool good = report.outcome.kind == Outcome::Kind::good;
   const bool tried = report.outcome.kind != Outcome::Kind::untried;
   const auto *misc = std::get_if<MiscProbe>(&place.check.probe);

@@ -10,7 +10,7 @@
 
 namespace sempervivum::checkers {
 
-struct CheckPlace {
+struct CheckLocation {
   const CheckPlan &check;
   std::string_view server;
   std::string_view service;
@@ -18,6 +18,6 @@ struct CheckPlace {
 
 /// Logs the first result, every change of state, and the first of consecutive probes that could not run. Other failures
 /// are logged only with log_all_failures.
-void tell_report(const ProbeReport &report, const CheckPlace &place, Effects &effects);
+void log_probe_report(const ProbeReport &report, const CheckLocation &place, Effects &effects);
 
 }  // namespace sempervivum::checkers

@@ -36,7 +36,7 @@ void Checker::start(base::Duration delay) {
 
 void Checker::suspend() {
   running_ = false;
-  underway_.reset();
+  running_probe_.reset();
   cancel();
 }
 
@@ -45,7 +45,7 @@ void Checker::reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration 
   plan_ = std::move(plan);
   listener_ = &listener;
   take(id);
-  const bool waits = running_ && !underway_;
+  const bool waits = running_ && !running_probe_;
   if (waits && when() > base::Clock::now() + plan_->verdict.delay_loop) start(delay);
 }
 
@@ -56,18 +56,18 @@ base::Instant Checker::next_due(base::Duration delay, base::Instant now) const {
 }
 
 void Checker::pass(base::Instant) {
-  underway_ = std::make_unique<RunningProbe>(plan_, tools_, static_cast<Asker &>(*this));
+  running_probe_ = std::make_unique<RunningProbe>(plan_, tools_, static_cast<ProbeListener &>(*this));
 }
 
-void Checker::hear(Outcome outcome, base::Instant now) {
+void Checker::on_result(Outcome outcome, base::Instant now) {
   // The RunningProbe is the caller, so it must live until this function returns.
-  const auto ended = std::move(underway_);
+  const auto ended = std::move(running_probe_);
   finish(outcome, now);
 }
 
 void Checker::finish(const Outcome &outcome, base::Instant now) {
   const bool tried = outcome.kind != Outcome::Kind::untried;
-  const bool was_untried = std::exchange(hindered_, !tried);
+  const bool was_untried = std::exchange(last_untried_, !tried);
   ProbeReport report{outcome, false, verdict_.up(), tried ? !verdict_.checked() : !was_untried};
   auto next = plan_->verdict.delay_loop;
   if (tried) {
@@ -82,7 +82,7 @@ void Checker::finish(const Outcome &outcome, base::Instant now) {
     next = decision.next_check;
   }
   arm(next_due(next, now));
-  listener_->hear(id(), report);
+  listener_->on_result(id(), report);
 }
 
 }  // namespace sempervivum::checkers

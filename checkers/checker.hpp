@@ -36,20 +36,20 @@ struct ProbeReport {
   bool first = false;
 
   /// Whether this is a repeated success, which needs no action.
-  bool is_more_of_the_same() const {
+  bool is_repeated_success() const {
     return outcome.kind == Outcome::Kind::good && !changed && !first && !outcome.contribution;
   }
 };
 
 class CheckListener {
  public:
-  virtual void hear(CheckId id, const ProbeReport &report) = 0;
+  virtual void on_result(CheckId id, const ProbeReport &report) = 0;
 
  protected:
   ~CheckListener() = default;
 };
 
-class Checker final : private Asker, private event::Deadline {
+class Checker final : private ProbeListener, private event::Deadline {
  public:
   /// `id` is passed to the listener. `tools` and `listener` must outlive the checker.
   Checker(const ProbeTools &tools, std::shared_ptr<const CheckPlan> plan, const Assumption &assumed,
@@ -75,7 +75,7 @@ class Checker final : private Asker, private event::Deadline {
  private:
   base::Instant next_due(base::Duration delay, base::Instant now) const;
   void pass(base::Instant now) override;
-  void hear(Outcome outcome, base::Instant now) override;
+  void on_result(Outcome outcome, base::Instant now) override;
   void finish(const Outcome &outcome, base::Instant now);
 
   void take(CheckId id);
@@ -84,14 +84,14 @@ class Checker final : private Asker, private event::Deadline {
   const ProbeTools &tools_;
   std::shared_ptr<const CheckPlan> plan_;
   CheckListener *listener_;
-  std::unique_ptr<RunningProbe> underway_;
+  std::unique_ptr<RunningProbe> running_probe_;
   std::uint32_t server_ = 0;
   std::uint32_t check_ = 0;
   Verdict verdict_;
   bool running_ = false;
   base::Rare<Outcome> last_;
   /// The last probe could not run.
-  bool hindered_ = false;
+  bool last_untried_ = false;
 };
 
 }  // namespace sempervivum::checkers

@@ -47,7 +47,7 @@ struct SendMail {
 };
 
 /// A state change of a real server or of a service's quorum, for SNMP traps and other observers.
-struct TellManagers {
+struct ReportStateChange {
   std::shared_ptr<const ServicePlan> service;
   /// The index of the server in the plan; unset for a change of the quorum.
   std::optional<std::size_t> server;
@@ -56,10 +56,10 @@ struct TellManagers {
   bool stopping = false;
   std::size_t servers_up = 0;
 
-  bool operator==(const TellManagers &) const = default;
+  bool operator==(const ReportStateChange &) const = default;
 };
 
-using Effect = std::variant<WriteLog, RunScript, WriteLine, SendMail, TellManagers>;
+using Effect = std::variant<WriteLog, RunScript, WriteLine, SendMail, ReportStateChange>;
 using Effects = std::vector<Effect>;
 
 template <class... Args>

@@ -41,13 +41,13 @@ base::SystemResult<std::unique_ptr<Engine>> Engine::open(const World &world, con
   return std::unique_ptr<Engine>{new Engine{world, options, std::move(*table), std::move(*picture)}};
 }
 
-Engine::Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsPicture picture)
+Engine::Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsTableState picture)
     : world_{world},
       options_{options},
       tools_{world.loop, world.runner, tls_},
       table_{std::move(table), std::move(picture), world.log},
       scripts_{world.runner, timers_of(world.loop), world.log, {.most_waiting = 16, .patience = std::nullopt}},
-      files_{world.loop, world.log, [this](const std::string &name) { note_file(name); }},
+      files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{world.loop},
       random_{std::random_device{}()} {}
 
@@ -69,9 +69,9 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
     if (is_known && restore(*services_[index], inherited->services[index])) continue;
     begin(services_[index]->virtual_server, effects);
   }
-  table_.want(whole_picture());
+  table_.update(desired_table());
   carry_out(effects);
-  await_drained();
+  arm_drain_timer();
   // The checks start afterwards, because thousands of them would slow down filling the table.
   table_.drain(lifeline_.guard([this] {
     if (stage_ == Stage::filling) start_checks(std::vector<Service *>(services_.size()));
@@ -99,10 +99,10 @@ void Engine::start_checks(const std::vector<Service *> &before) {
 void Engine::apply_settings(const Plan &plan) {
   table_.set_timeouts(plan.timeouts.value_or(netlink::IpvsTimeouts{}));
   if (const auto configured = tls_.configure(plan.tls); !configured) world_.log.error("{}", configured.error());
-  ask_for_pings(plan);
+  update_ping_permission(plan);
 }
 
-void Engine::ask_for_pings(const Plan &plan) {
+void Engine::update_ping_permission(const Plan &plan) {
   if (!pings(plan)) return may_ping_.reset();
   if (may_ping_) return;
   auto permission = PingPermission::get();
@@ -114,7 +114,7 @@ std::unique_ptr<Engine::Service> Engine::make_service(const std::shared_ptr<cons
   const VirtualServer::Settings settings{plan->notify_at_start, plan->no_checker_mails};
   auto service =
       std::make_unique<Service>(*this, std::shared_ptr<const ServicePlan>{plan, &plan->services[index]}, settings);
-  recall_orders(service->virtual_server);
+  restore_overrides(service->virtual_server);
   return service;
 }
 
@@ -131,8 +131,8 @@ void Engine::share_entries() {
   }
 }
 
-netlink::IpvsPicture Engine::whole_picture() const {
-  netlink::IpvsPicture picture;
+netlink::IpvsTableState Engine::desired_table() const {
+  netlink::IpvsTableState picture;
   for (const auto &service : services_) service->virtual_server.fill(picture);
   return picture;
 }
@@ -165,42 +165,42 @@ void Engine::reload(Plan plan) {
   renew_table();
   carry_out(effects);
   start_checks(old_services);
-  await_drained();
+  arm_drain_timer();
 }
 
 // Pending changes must reach the kernel before the table is read.
 void Engine::renew_table() {
   table_.drain(lifeline_.guard([this] {
     if (stage_ == Stage::stopped) return;
-    table_.look();
-    table_.want_only(whole_picture());
+    table_.reread_table();
+    table_.update_and_prune(desired_table());
   }));
 }
 
 // All draining servers share one timer, because they are few and rare.
-void Engine::await_drained() {
+void Engine::arm_drain_timer() {
   std::optional<base::Instant> next;
   for (const auto &service : services_)
-    if (const auto due = service->virtual_server.next_forgotten()) next = std::min(*due, next.value_or(*due));
+    if (const auto due = service->virtual_server.next_drain_expiry()) next = std::min(*due, next.value_or(*due));
   drained_.cancel();
   if (!next) return;
   drained_.expires_at(*next);
   drained_.async_wait(lifeline_.guard([this](const boost::system::error_code &error) {
-    if (!error) forget_drained();
+    if (!error) remove_drained();
   }));
 }
 
-void Engine::forget_drained() {
+void Engine::remove_drained() {
   const auto now = base::Clock::now();
   Effects effects;
   for (const auto &service : services_) {
-    const auto due = service->virtual_server.next_forgotten();
+    const auto due = service->virtual_server.next_drain_expiry();
     if (!due || *due > now) continue;
     service->virtual_server.forget(now, effects);
     mark(*service);
   }
   carry_out(effects);
-  await_drained();
+  arm_drain_timer();
 }
 
 void Engine::start_checks(Service &service, Service *before) {
@@ -210,8 +210,8 @@ void Engine::start_checks(Service &service, Service *before) {
     const auto old = before != nullptr ? service.virtual_server.origin(server) : VirtualServer::npos;
     const bool as_before =
         old != VirtualServer::npos && before->virtual_server.alive(old) == service.virtual_server.alive(server);
-    const bool is_restored = server < service.turned.size();
-    if (!is_restored) service.turned.push_back(as_before ? before->turned[old] : base::Clock::now());
+    const bool is_restored = server < service.changed_at.size();
+    if (!is_restored) service.changed_at.push_back(as_before ? before->changed_at[old] : base::Clock::now());
     const auto origins = old != VirtualServer::npos ? predecessors(before->plan().servers[old], servers[server])
                                                     : std::vector<Predecessor>{};
     for (std::size_t check = 0; check < servers[server].checks.size(); ++check) {
@@ -251,26 +251,26 @@ base::Duration Engine::random_delay(base::Duration limit) {
   return base::Duration{std::uniform_int_distribution<base::Duration::rep>{0, limit.count()}(random_)};
 }
 
-void Engine::hear(Service &service, CheckId id, const ProbeReport &report) {
-  if (report.is_more_of_the_same()) return;
+void Engine::on_result(Service &service, CheckId id, const ProbeReport &report) {
+  if (report.is_repeated_success()) return;
   const auto &server = service.plan().servers[id.server];
   const auto name = server.name();
   Effects lines;
-  const CheckPlace place{server.checks[id.check], name, service.plan().name};
-  tell_report(report, place, lines);
-  if (report.changed && world_.tell_verdict) world_.tell_verdict(place, report);
+  const CheckLocation place{server.checks[id.check], name, service.plan().name};
+  log_probe_report(report, place, lines);
+  if (report.changed && world_.on_check_changed) world_.on_check_changed(place, report);
   const bool is_unconfirmed =
       report.outcome.kind != Outcome::Kind::untried && !service.virtual_server.assumption(id).proven;
   if (is_unconfirmed && report.first && !report.changed && !report.up) service.virtual_server.confirm(id, lines);
   carry_out(lines);
   change(service, id, report.up);
-  if (report.outcome.contribution) weigh(service, id, *report.outcome.contribution);
+  if (report.outcome.contribution) set_contribution(service, id, *report.outcome.contribution);
 }
 
-void Engine::weigh(Service &service, CheckId id, const Contribution &contribution) {
+void Engine::set_contribution(Service &service, CheckId id, const Contribution &contribution) {
   if (service.virtual_server.contribution(id) == contribution) return;
   Effects effects;
-  service.virtual_server.weigh(id, contribution, effects);
+  service.virtual_server.set_contribution(id, contribution, effects);
   mark(service);
   carry_out(effects);
 }
@@ -287,8 +287,8 @@ void Engine::change(Service &service, CheckId id, bool up) {
   if (service.virtual_server.check_up(id) == up) return;
   Effects effects;
   const bool was = service.virtual_server.alive(id.server);
-  service.virtual_server.note(id, up, effects);
-  if (service.virtual_server.alive(id.server) != was) service.turned[id.server] = base::Clock::now();
+  service.virtual_server.set_check_state(id, up, effects);
+  if (service.virtual_server.alive(id.server) != was) service.changed_at[id.server] = base::Clock::now();
   mark(service);
   carry_out(effects);
 }
@@ -304,8 +304,8 @@ struct EffectExecutor {
   void operator()(const RunScript &effect) const { scripts.submit(effect.subject, {effect.command}); }
   void operator()(const WriteLine &effect) const { world.messenger.write_line(effect.line); }
   void operator()(const SendMail &effect) const { world.messenger.send(effect.mail); }
-  void operator()(const TellManagers &effect) const {
-    if (world.tell_managers) world.tell_managers(effect);
+  void operator()(const ReportStateChange &effect) const {
+    if (world.report_state_change) world.report_state_change(effect);
   }
 };
 
@@ -330,9 +330,9 @@ void Engine::mark(Service &service) {
 }
 
 void Engine::update_marked() {
-  netlink::IpvsPicture picture;
+  netlink::IpvsTableState picture;
   for (const auto &[place, service] : std::exchange(marked_, {})) service->virtual_server.fill(picture);
-  table_.want(std::move(picture));
+  table_.update(std::move(picture));
 }
 
 void Engine::halt() {
@@ -355,7 +355,7 @@ void Engine::stop(std::function<void()> done) {
     if (plan_->flush_on_stop == parser::FlushOnStop::everything)
       table_.flush();
     else
-      table_.want_only({});
+      table_.update_and_prune({});
   }
   table_.drain(lifeline_.guard(std::move(done)));
 }

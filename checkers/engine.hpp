@@ -26,7 +26,7 @@
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/probes/tls.hpp"
-#include "checkers/server_orders.hpp"
+#include "checkers/server_overrides.hpp"
 #include "checkers/status.hpp"
 #include "checkers/virtual_server.hpp"
 #include "event/notify_scripts.hpp"
@@ -35,7 +35,7 @@
 
 namespace sempervivum::checkers {
 
-struct CheckPlace;
+struct CheckLocation;
 
 class Engine {
  public:
@@ -49,12 +49,12 @@ class Engine {
     base::ScriptRunner &runner;
     base::Messenger &messenger;
     /// May be empty.
-    std::function<void(const TellManagers &)> tell_managers;
+    std::function<void(const ReportStateChange &)> report_state_change;
     /// Called when a check goes up or down; may be empty.
-    std::function<void(const CheckPlace &, const ProbeReport &)> tell_verdict = {};
+    std::function<void(const CheckLocation &, const ProbeReport &)> on_check_changed = {};
   };
 
-  struct Obeyed {
+  struct OverrideResult {
     ServerPlace place;
     /// False if the server was already in that state.
     bool changed = false;
@@ -90,18 +90,18 @@ class Engine {
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 
   /// Restores the stored overrides. Call it before start().
-  void recall(ServerOrders orders) { orders_ = std::move(orders); }
-  const ServerOrders &orders() const { return orders_; }
+  void recall(RealServerOverrides orders) { orders_ = std::move(orders); }
+  const RealServerOverrides &orders() const { return orders_; }
   /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost.
-  base::Expected<Obeyed, Refusal> obey(const ServerOrder &order, bool forced);
+  base::Expected<OverrideResult, Refusal> obey(const RealServerOverride &order, bool forced);
 
   /// Records the state of a BFD session. It may be called before start().
-  void note_bfd(std::string_view session, bool up);
+  void on_bfd_state(std::string_view session, bool up);
 
  private:
   struct Service;
 
-  Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsPicture picture);
+  Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsTableState picture);
 
   std::unique_ptr<Service> make_service(const std::shared_ptr<const Plan> &plan, std::size_t index);
   /// `before` has the predecessor of each service after a reload, or nullptr.
@@ -114,32 +114,32 @@ class Engine {
   void apply_known_verdicts();
   void apply_session(std::string_view session, bool up);
   FileEffect effect_of(const FileProbe &probe) const;
-  void note_file(const std::string &name);
+  void on_file_changed(const std::string &name);
   void follow_addresses();
   void review_local_addresses();
   void review_local_addresses(Service &service);
   base::Duration random_delay(base::Duration limit);
 
-  void hear(Service &service, CheckId id, const ProbeReport &report);
-  void weigh(Service &service, CheckId id, const Contribution &contribution);
+  void on_result(Service &service, CheckId id, const ProbeReport &report);
+  void set_contribution(Service &service, CheckId id, const Contribution &contribution);
   void change(Service &service, CheckId id, bool up);
   void carry_out(const Effects &effects);
   void mark(Service &service);
   void update_marked();
-  void await_drained();
-  void forget_drained();
+  void arm_drain_timer();
+  void remove_drained();
   /// Starts a new service.
   void begin(VirtualServer &virtual_server, Effects &effects);
   bool restore(Service &service, const SavedService &state);
   void restore_settings(const HandoverState &state);
   /// Stops all checks.
   void halt();
-  void recall_orders(VirtualServer &virtual_server) const;
+  void restore_overrides(VirtualServer &virtual_server) const;
   void share_entries();
   void renew_table();
-  netlink::IpvsPicture whole_picture() const;
+  netlink::IpvsTableState desired_table() const;
   void apply_settings(const Plan &plan);
-  void ask_for_pings(const Plan &plan);
+  void update_ping_permission(const Plan &plan);
 
   /// The checks start once the table is filled.
   enum class Stage : std::uint8_t { filling, checking, stopped };
@@ -157,7 +157,7 @@ class Engine {
   netlink::Subscription host_changes_;
   std::optional<PingPermission> may_ping_;
   std::shared_ptr<const Plan> plan_;
-  ServerOrders orders_;
+  RealServerOverrides orders_;
   /// Whether each BFD session is up.
   std::map<std::string, bool, std::less<>> sessions_;
   std::vector<std::unique_ptr<Service>> services_;

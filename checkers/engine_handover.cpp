@@ -15,8 +15,8 @@ HandoverState Engine::hand_over() {
   HandoverState state{.sessions = {sessions_.begin(), sessions_.end()}};
   for (const auto &service : services_) {
     auto &servers = state.services.emplace_back(service->virtual_server.state()).servers;
-    for (std::size_t server = 0; server < service->turned.size(); ++server)
-      servers[server].since = std::chrono::nanoseconds{service->turned[server].time_since_epoch()}.count();
+    for (std::size_t server = 0; server < service->changed_at.size(); ++server)
+      servers[server].since = std::chrono::nanoseconds{service->changed_at[server].time_since_epoch()}.count();
     for (const auto &check : service->checks)
       if (check->verdict().checked()) servers[check->id().server].checks[check->id().check].proven = true;
   }
@@ -37,7 +37,7 @@ void Engine::restore_settings(const HandoverState &state) {
 
 bool Engine::restore(Service &service, const SavedService &state) {
   if (!service.virtual_server.restore(state, table_.picture())) return false;
-  for (const auto &server : state.servers) service.turned.emplace_back(std::chrono::nanoseconds{server.since});
+  for (const auto &server : state.servers) service.changed_at.emplace_back(std::chrono::nanoseconds{server.since});
   return true;
 }
 

@@ -9,7 +9,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-bool is_local_address(const base::IpAddress &address, const netlink::Picture &host) {
+bool is_local_address(const base::IpAddress &address, const netlink::LinkCache &host) {
   bool found = false;
   host.for_each_link([&](const netlink::Link &link) {
     host.for_each_address(link.index, [&](const netlink::Address &own) { found = found || own.address == address; });
@@ -45,11 +45,11 @@ void Engine::preset_verdicts(VirtualServer &virtual_server) const {
 
 /// Applies the file values and BFD states that arrived before the checks existed.
 void Engine::apply_known_verdicts() {
-  for (const auto &file : plan_->files) note_file(file.name);
+  for (const auto &file : plan_->files) on_file_changed(file.name);
   for (const auto &[session, up] : sessions_) apply_session(session, up);
 }
 
-void Engine::note_file(const std::string &name) {
+void Engine::on_file_changed(const std::string &name) {
   for (const auto &service : services_)
     for (const auto &check : service->checks) {
       const auto *probe = std::get_if<FileProbe>(&check->plan().probe);
@@ -59,7 +59,7 @@ void Engine::note_file(const std::string &name) {
         world_.log.info(fmt::runtime(effect.up ? messages::file_up : messages::file_down),
                         service->server_of(*check).name(), name);
       change(*service, check->id(), effect.up);
-      weigh(*service, check->id(), {effect.contribution});
+      set_contribution(*service, check->id(), {effect.contribution});
     }
 }
 
@@ -97,7 +97,7 @@ void Engine::review_local_addresses(Service &service) {
   }
 }
 
-void Engine::note_bfd(std::string_view session, bool up) {
+void Engine::on_bfd_state(std::string_view session, bool up) {
   sessions_.insert_or_assign(std::string{session}, up);
   apply_session(session, up);
 }
@@ -112,14 +112,14 @@ void Engine::apply_session(std::string_view session, bool up) {
     }
 }
 
-void Engine::recall_orders(VirtualServer &virtual_server) const {
+void Engine::restore_overrides(VirtualServer &virtual_server) const {
   const auto &plan = virtual_server.plan();
   for (const auto &order : orders_.all())
     for (std::size_t server = 0; order.service == plan.name && server < plan.servers.size(); ++server)
-      if (plan.servers[server].name() == order.server) virtual_server.recall_state(server, order.state);
+      if (plan.servers[server].name() == order.server) virtual_server.restore_override(server, order.state);
 }
 
-base::Expected<Engine::Obeyed, Engine::Refusal> Engine::obey(const ServerOrder &order, bool forced) {
+base::Expected<Engine::OverrideResult, Engine::Refusal> Engine::obey(const RealServerOverride &order, bool forced) {
   const auto place = find_server(*plan_, order.service, order.server);
   if (!place) return base::unexpected(Refusal{true, place.error()});
   auto &service = *services_[place->service];
@@ -133,7 +133,7 @@ base::Expected<Engine::Obeyed, Engine::Refusal> Engine::obey(const ServerOrder &
                                    resolved.service, resolved.server)});
   const auto *before = orders_.find(resolved.service, resolved.server);
   // A repeated command keeps the author and time of the first.
-  if ((before == nullptr ? AdminState::ready : before->state) == order.state) return Obeyed{*place, false};
+  if ((before == nullptr ? AdminState::ready : before->state) == order.state) return OverrideResult{*place, false};
   Effects effects;
   log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_word(order.state),
       order.by);
@@ -141,7 +141,7 @@ base::Expected<Engine::Obeyed, Engine::Refusal> Engine::obey(const ServerOrder &
   orders_.take(std::move(resolved));
   mark(service);
   carry_out(effects);
-  return Obeyed{*place, true};
+  return OverrideResult{*place, true};
 }
 
 }  // namespace sempervivum::checkers

@@ -17,7 +17,7 @@ std::string failure_text(const Checker &check) {
 
 ServiceStatus Engine::Service::status() const {
   auto status = virtual_server.status();
-  for (std::size_t server = 0; server < turned.size(); ++server) status.servers[server].since = turned[server];
+  for (std::size_t server = 0; server < changed_at.size(); ++server) status.servers[server].since = changed_at[server];
   for (const auto &check : checks) {
     auto &server = status.servers[check->id().server];
     if (!virtual_server.check_up(check->id()) && server.why.empty()) server.why = failure_text(*check);

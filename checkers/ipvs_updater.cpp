@@ -59,61 +59,62 @@ std::optional<Kind> fallback_change(const IpvsChange &change, int error) {
 
 }  // namespace
 
-void IpvsUpdater::want(netlink::IpvsPicture desired) {
+void IpvsUpdater::update(netlink::IpvsTableState desired) {
   auto changes = reconcile(desired, actual_, {});
-  take_over(std::move(desired));
-  carry_out(std::move(changes));
+  record_desired(std::move(desired));
+  send_changes(std::move(changes));
 }
 
-void IpvsUpdater::want_only(netlink::IpvsPicture desired) {
+void IpvsUpdater::update_and_prune(netlink::IpvsTableState desired) {
   auto changes = reconcile(desired, actual_, ours_);
   for (const auto &key : std::exchange(ours_, {}))
     if (!desired.contains(key)) actual_.erase(key);
-  take_over(std::move(desired));
-  carry_out(std::move(changes));
+  record_desired(std::move(desired));
+  send_changes(std::move(changes));
 }
 
 /// Records `desired` as the state of the table, and its services as ours.
-void IpvsUpdater::take_over(netlink::IpvsPicture &&desired) {
+void IpvsUpdater::record_desired(netlink::IpvsTableState &&desired) {
   for (auto &[key, entry] : desired) {
     ours_.insert(key);
     actual_.insert_or_assign(key, std::move(entry));
   }
 }
 
-void IpvsUpdater::look() {
+void IpvsUpdater::reread_table() {
   if (auto picture = table_.read())
     actual_ = std::move(*picture);
   else
     log_.error(messages::ipvs_failed, "read the table", picture.error().message());
 }
 
-void IpvsUpdater::carry_out(std::vector<IpvsChange> changes, bool mending) {
+void IpvsUpdater::send_changes(std::vector<IpvsChange> changes, bool is_repair) {
   if (changes.empty()) return;
   auto held = std::make_shared<const std::vector<IpvsChange>>(std::move(changes));
-  table_.apply(
-      *held, [this, held, mending](std::span<const netlink::RequestError> errors) { settle(*held, errors, mending); });
+  table_.apply(*held, [this, held, is_repair](std::span<const netlink::RequestError> errors) {
+    handle_errors(*held, errors, is_repair);
+  });
 }
 
 // Overwrites entries that other programs have added meanwhile, and restores those that they have removed.
-void IpvsUpdater::settle(std::span<const IpvsChange> changes, std::span<const netlink::RequestError> errors,
-                         bool mending) {
-  netlink::IpvsPicture lost;
+void IpvsUpdater::handle_errors(std::span<const IpvsChange> changes, std::span<const netlink::RequestError> errors,
+                                bool is_repair) {
+  netlink::IpvsTableState lost;
   std::vector<IpvsChange> again;
   for (const auto &error : errors) {
     const auto &change = changes[error.index];
     const auto known = actual_.find(change.service.key);
     if (is_done_already(change, error.code)) continue;
     if (lacks_service(change, error.code) && known == actual_.end()) continue;
-    if (const auto kind = fallback_change(change, error.code); kind && !mending)
+    if (const auto kind = fallback_change(change, error.code); kind && !is_repair)
       again.push_back({*kind, change.service, change.destination});
-    else if (lacks_service(change, error.code) && !mending)
+    else if (lacks_service(change, error.code) && !is_repair)
       lost.insert(*known);
     else
       give_up(change, error);
   }
   std::ranges::move(reconcile(lost, {}, {}), std::back_inserter(again));
-  carry_out(std::move(again), true);
+  send_changes(std::move(again), true);
 }
 
 // A failed addition is dropped from the cache, so that the next update tries it again.
@@ -125,7 +126,7 @@ void IpvsUpdater::give_up(const IpvsChange &change, const netlink::RequestError 
     found->second.destinations.erase(change.destination);
 }
 
-netlink::Socket::Done IpvsUpdater::explained(std::string action) {
+netlink::Socket::Done IpvsUpdater::error_logger(std::string action) {
   return [this, action = std::move(action)](std::span<const netlink::RequestError> errors) {
     for (const auto &error : errors) log_.error(messages::ipvs_failed, action, error.message());
   };
@@ -133,7 +134,7 @@ netlink::Socket::Done IpvsUpdater::explained(std::string action) {
 
 void IpvsUpdater::flush() {
   actual_.clear();
-  table_.flush(explained("flush the table"));
+  table_.flush(error_logger("flush the table"));
 }
 
 void IpvsUpdater::set_timeouts(const netlink::IpvsTimeouts &timeouts) {
@@ -144,7 +145,7 @@ void IpvsUpdater::set_timeouts(const netlink::IpvsTimeouts &timeouts) {
   auto wanted = timeouts;
   for (const auto timeout : {&IpvsTimeouts::tcp, &IpvsTimeouts::tcp_fin, &IpvsTimeouts::udp})
     if (wanted.*timeout == 0 && before.*timeout != 0) wanted.*timeout = (*original_timeouts_).*timeout;
-  table_.apply(wanted, explained("set timeouts"));
+  table_.apply(wanted, error_logger("set timeouts"));
 }
 
 // An empty batch is answered after those before it.

@@ -18,18 +18,18 @@ namespace sempervivum::checkers {
 class IpvsUpdater {
  public:
   /// `picture` is the current table.
-  IpvsUpdater(netlink::IpvsTable table, netlink::IpvsPicture picture, base::Log log)
+  IpvsUpdater(netlink::IpvsTable table, netlink::IpvsTableState picture, base::Log log)
       : table_{std::move(table)}, actual_{std::move(picture)}, log_{log} {}
 
   /// Adds or updates the services in `desired`, and leaves all others unchanged.
-  void want(netlink::IpvsPicture desired);
+  void update(netlink::IpvsTableState desired);
   /// Adds or updates the services in `desired`, and removes our other services.
-  void want_only(netlink::IpvsPicture desired);
+  void update_and_prune(netlink::IpvsTableState desired);
 
   /// Reads the table again, because other programs may have changed it.
-  void look();
+  void reread_table();
   /// The cached table.
-  const netlink::IpvsPicture &picture() const { return actual_; }
+  const netlink::IpvsTableState &picture() const { return actual_; }
 
   void flush();
   /// A timeout of 0 that an earlier call had set returns to the kernel's original value.
@@ -42,16 +42,16 @@ class IpvsUpdater {
   void drain(std::function<void()> done);
 
  private:
-  void take_over(netlink::IpvsPicture &&desired);
+  void record_desired(netlink::IpvsTableState &&desired);
   /// Sends the changes and tries to repair failures, unless the changes are themselves a repair.
-  void carry_out(std::vector<netlink::IpvsChange> changes, bool mending = false);
-  void settle(std::span<const netlink::IpvsChange> changes, std::span<const netlink::RequestError> errors,
-              bool mending);
+  void send_changes(std::vector<netlink::IpvsChange> changes, bool is_repair = false);
+  void handle_errors(std::span<const netlink::IpvsChange> changes, std::span<const netlink::RequestError> errors,
+                     bool is_repair);
   void give_up(const netlink::IpvsChange &change, const netlink::RequestError &error);
-  netlink::Socket::Done explained(std::string action);
+  netlink::Socket::Done error_logger(std::string action);
 
   netlink::IpvsTable table_;
-  netlink::IpvsPicture actual_;
+  netlink::IpvsTableState actual_;
   std::set<netlink::IpvsServiceKey> ours_;
   netlink::IpvsTimeouts configured_timeouts_;
   /// The kernel's values before the first timeout was configured.

@@ -9,8 +9,8 @@ namespace {
 using netlink::IpvsChange;
 using netlink::IpvsDestination;
 using netlink::IpvsEntry;
-using netlink::IpvsPicture;
 using netlink::IpvsService;
+using netlink::IpvsTableState;
 using Kind = IpvsChange::Kind;
 
 /// The changes, grouped by the step in which they are sent.
@@ -30,7 +30,7 @@ struct Steps {
 };
 
 /// Returns an upper bound. Reserved memory that stays unused costs nothing.
-std::size_t max_additions(const IpvsPicture &desired) {
+std::size_t max_additions(const IpvsTableState &desired) {
   std::size_t count = desired.size();
   for (const auto &[key, entry] : desired) count += entry.destinations.size();
   return count;
@@ -52,7 +52,7 @@ void compare(const IpvsEntry &desired, const IpvsEntry &actual, Steps &steps) {
 
 }  // namespace
 
-std::vector<IpvsChange> reconcile(const IpvsPicture &desired, const IpvsPicture &actual,
+std::vector<IpvsChange> reconcile(const IpvsTableState &desired, const IpvsTableState &actual,
                                   const std::set<netlink::IpvsServiceKey> &ours) {
   static const IpvsEntry nothing;
   Steps steps;

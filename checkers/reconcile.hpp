@@ -12,7 +12,8 @@
 
 namespace sempervivum::checkers {
 
-std::vector<netlink::IpvsChange> reconcile(const netlink::IpvsPicture &desired, const netlink::IpvsPicture &actual,
+std::vector<netlink::IpvsChange> reconcile(const netlink::IpvsTableState &desired,
+                                           const netlink::IpvsTableState &actual,
                                            const std::set<netlink::IpvsServiceKey> &ours);
 
 }  // namespace sempervivum::checkers

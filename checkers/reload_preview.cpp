@@ -19,7 +19,7 @@ void set_all_checks_up(VirtualServer &server, const ServicePlan &plan) {
   Effects ignored;
   for (std::size_t at = 0; at < plan.servers.size(); ++at)
     for (std::size_t check = 0; check < plan.servers[at].checks.size(); ++check)
-      server.note({at, check}, true, ignored);
+      server.set_check_state({at, check}, true, ignored);
 }
 
 /// Returns a started virtual server with all checks up.
@@ -45,7 +45,7 @@ std::string name_of(const IpvsChange &change, const ServicePlan &plan) {
   return plan.sorry ? plan.sorry->name : std::string{};
 }
 
-std::uint32_t weight_in(const netlink::IpvsPicture &table, const IpvsChange &change) {
+std::uint32_t weight_in(const netlink::IpvsTableState &table, const IpvsChange &change) {
   const auto entry = table.find(change.service.key);
   if (entry == table.end()) return 0;
   const auto server = entry->second.destinations.find(change.destination);
@@ -53,8 +53,8 @@ std::uint32_t weight_in(const netlink::IpvsPicture &table, const IpvsChange &cha
 }
 
 struct Tables {
-  netlink::IpvsPicture before;
-  netlink::IpvsPicture after;
+  netlink::IpvsTableState before;
+  netlink::IpvsTableState after;
 };
 
 /// Lists each server once, however many entries the service has.

@@ -10,7 +10,7 @@
 #include "base/clock.hpp"
 #include "base/rare.hpp"
 #include "checkers/plan/plan.hpp"
-#include "checkers/server_orders.hpp"
+#include "checkers/server_overrides.hpp"
 
 namespace sempervivum::checkers {
 
@@ -25,7 +25,7 @@ struct ServerStatus {
   /// The reason of the first failing check: "TCP_CHECK: Connection refused".
   std::string why{};
   /// The operator's override, if any.
-  base::Rare<ServerOrder> order{};
+  base::Rare<RealServerOverride> order{};
 };
 
 struct ServiceStatus {

@@ -20,12 +20,12 @@ namespace {
 /// The limit for what one side sends in a row, because a page may be long.
 constexpr std::size_t max_recorded_bytes = std::size_t{16} * 1024;
 
-class Recorder final : public Witness {
+class Recorder final : public ProbeTrace {
  public:
   explicit Recorder(Trial &trial) : trial_{trial} {}
 
-  void note_sent(std::string_view bytes) override { note(true, bytes); }
-  void note_received(std::string_view bytes) override { note(false, bytes); }
+  void on_sent(std::string_view bytes) override { note(true, bytes); }
+  void on_received(std::string_view bytes) override { note(false, bytes); }
 
  private:
   void note(bool ours, std::string_view bytes) {
@@ -38,11 +38,11 @@ class Recorder final : public Witness {
   Trial &trial_;
 };
 
-class Listener final : public Asker {
+class Listener final : public ProbeListener {
  public:
   explicit Listener(boost::asio::io_context &loop) : loop_{loop} {}
 
-  void hear(Outcome outcome, base::Instant) override {
+  void on_result(Outcome outcome, base::Instant) override {
     result = std::move(outcome);
     loop_.stop();
   }
@@ -62,12 +62,12 @@ Outcome run(const CheckPlan &plan, const ProbeTools &tools) {
 }
 
 /// Evaluates the tracked file. Like the daemon, it reads only the beginning and treats a missing file as 0.
-Outcome read_file(const FileProbe &plan, Witness &witness) {
+Outcome read_file(const FileProbe &plan, ProbeTrace &trace) {
   if (access(plan.path.c_str(), R_OK) != 0 && errno != ENOENT) return untried("cannot read " + plan.path);
   // The daemon does not track a file whose directory is missing.
   if (access(plan.path.substr(0, plan.path.rfind('/') + 1).c_str(), F_OK) != 0) return good();
-  const auto content = event::beginning_of(plan.path);
-  witness.note_received(content);
+  const auto content = event::read_file_start(plan.path);
+  trace.on_received(content);
   const auto number = event::file_number(content);
   if (!number) return untried(fmt::format(event::messages::file_bad_number, event::printable(content), plan.path));
   const auto effect = file_effect(*number, plan.weight);

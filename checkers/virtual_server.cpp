@@ -24,7 +24,7 @@ VirtualServer::VirtualServer(std::shared_ptr<const ServicePlan> plan, const Sett
   for (const auto &server : plan_->servers) {
     servers_.push_back({static_cast<std::uint32_t>(checks_.size()), no_origin, server.weight()});
     for (const auto &check : server.checks) checks_.push_back({!check.verdict.alpha, {!check.verdict.alpha}, {}});
-    judge(servers_.size() - 1);
+    update_alive(servers_.size() - 1);
   }
   checks_.shrink_to_fit();
 }
@@ -38,7 +38,7 @@ std::size_t VirtualServer::failed_checks(std::size_t server) const {
       std::ranges::count_if(checks_of(server), [](const Check &check) { return !check.up; }));
 }
 
-void VirtualServer::judge(std::size_t server) { set_alive(servers_[server], failed_checks(server) == 0); }
+void VirtualServer::update_alive(std::size_t server) { set_alive(servers_[server], failed_checks(server) == 0); }
 
 void VirtualServer::set_alive(Server &server, bool alive) {
   if (alive && !server.alive) ++servers_up_;
@@ -49,53 +49,53 @@ void VirtualServer::set_alive(Server &server, bool alive) {
 void VirtualServer::preset(CheckId id, bool up, const Contribution &contribution) {
   checks_[number(id)].up = up;
   checks_[number(id)].contribution = contribution;
-  judge(id.server);
+  update_alive(id.server);
 }
 
 void VirtualServer::start(Effects &effects) {
   for (std::size_t index = 0; index < servers_.size(); ++index)
-    if (settings_.notify_at_start) tell_server(plan_->servers[index], servers_[index].alive, effects);
+    if (settings_.notify_at_start) notify_server(plan_->servers[index], servers_[index].alive, effects);
   if (enough()) return gain_quorum(effects);
   quorum_ = false;
   // Nothing went down, so the missing quorum is reported only if a sorry server takes over.
   if (!plan_->sorry) return;
   log(effects, messages::starting_down, plan_->quorum, plan_->hysteresis, gain_level(), live_weight(), plan_->name);
-  bring_sorry(effects);
-  tell_quorum(false, effects);
+  log_sorry_added(effects);
+  notify_quorum(false, effects);
 }
 
-void VirtualServer::note(CheckId id, bool up, Effects &effects) {
+void VirtualServer::set_check_state(CheckId id, bool up, Effects &effects) {
   if (check_up(id) == up) return;
   checks_[number(id)].up = up;
-  tell_check(id, up, effects);
+  mail_check_change(id, up, effects);
   const bool was = alive(id.server);
-  judge(id.server);
+  update_alive(id.server);
   if (alive(id.server) == was) return;
   if (was) servers_[id.server].failed_in_drain = servers_[id.server].state == AdminState::drain;
-  tell_change(id.server, effects);
+  report_server_change(id.server, effects);
   update_quorum(effects);
 }
 
-void VirtualServer::weigh(CheckId id, const Contribution &contribution, Effects &effects) {
+void VirtualServer::set_contribution(CheckId id, const Contribution &contribution, Effects &effects) {
   const auto before = weight(id.server);
   checks_[number(id)].contribution = contribution;
-  tell_weight(id.server, before, effects);
+  on_weight_changed(id.server, before, effects);
 }
 
 void VirtualServer::set_weight(std::size_t server, std::int32_t weight, Effects &effects) {
   const auto before = this->weight(server);
   servers_[server].weight = weight;
-  tell_weight(server, before, effects);
+  on_weight_changed(server, before, effects);
 }
 
 void VirtualServer::set_state(std::size_t server, AdminState state, Effects &effects) {
   const auto before = weight(server);
   servers_[server].state = state;
   if (state != AdminState::drain) servers_[server].failed_in_drain = false;
-  tell_weight(server, before, effects);
+  on_weight_changed(server, before, effects);
 }
 
-void VirtualServer::tell_weight(std::size_t server, std::int32_t before, Effects &effects) {
+void VirtualServer::on_weight_changed(std::size_t server, std::int32_t before, Effects &effects) {
   const auto after = weight(server);
   if (before == after) return;
   log(effects, messages::changing_weight, before, after, servers_[server].alive ? "active" : "inactive",
@@ -111,7 +111,7 @@ ServiceStatus VirtualServer::status() const {
 }
 
 ServiceDetails VirtualServer::details() const {
-  netlink::IpvsPicture table;
+  netlink::IpvsTableState table;
   fill(table);
   ServiceDetails details{quorum_, reloaded_, table.begin()->second.destinations.size()};
   for (std::size_t index = 0; index < servers_.size(); ++index) {
@@ -159,15 +159,15 @@ void VirtualServer::gain_quorum(Effects &effects) {
   const bool was_without = !quorum_;
   quorum_ = true;
   log(effects, messages::gained_quorum, plan_->quorum, plan_->hysteresis, gain_level(), live_weight(), plan_->name);
-  if (was_without && plan_->sorry) put_sorry_away(effects);
-  tell_quorum(true, effects);
+  if (was_without && plan_->sorry) log_sorry_removed(effects);
+  notify_quorum(true, effects);
 }
 
 void VirtualServer::lose_quorum(Effects &effects) {
   quorum_ = false;
   log(effects, messages::lost_quorum, plan_->quorum, plan_->hysteresis, loss_level(), live_weight(), plan_->name);
-  if (plan_->sorry) bring_sorry(effects);
-  tell_quorum(false, effects);
+  if (plan_->sorry) log_sorry_added(effects);
+  notify_quorum(false, effects);
 }
 
 bool VirtualServer::stays_in_table(std::size_t server) const {
@@ -176,7 +176,7 @@ bool VirtualServer::stays_in_table(std::size_t server) const {
   return alive(server) || (servers_[server].failed_in_drain && std::ranges::none_of(plan_->entries, binds_clients));
 }
 
-void VirtualServer::fill(netlink::IpvsPicture &picture) const {
+void VirtualServer::fill(netlink::IpvsTableState &picture) const {
   for (const auto &entry : plan_->entries) {
     const auto [target, fresh] = picture.try_emplace(entry.key);
     if (fresh) target->second.service = entry;
@@ -194,13 +194,13 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
     wanted.back().weight = weight;
   };
   // The first of equal destinations wins, because a real server may also be the sorry server.
-  if (sorry_works()) put(plan_->sorry->destination, sorry_weight);
+  if (sorry_is_active()) put(plan_->sorry->destination, sorry_weight);
   for (std::size_t index = 0; index < servers_.size(); ++index) {
     const auto &server = plan_->servers[index];
     const auto state = servers_[index].state;
     const bool alive = servers_[index].alive;
     if (state == AdminState::off) continue;
-    if (alive && !sorry_works())
+    if (alive && !sorry_is_active())
       put(server.destination, static_cast<std::uint32_t>(weight(index)));
     else if (stays_in_table(index))
       put(server.destination, 0);

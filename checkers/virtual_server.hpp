@@ -45,33 +45,33 @@ class VirtualServer {
 
   /// Before start(): assumes that the servers in `table` are up and the missing ones down. It has no effect if the
   /// table has no server of this service.
-  void adopt(const netlink::IpvsPicture &table);
+  void adopt(const netlink::IpvsTableState &table);
   /// After adopt() and before start(): sets the already known state of a BFD or file check.
   void preset(CheckId id, bool up, const Contribution &contribution);
   /// Starts a new service.
   void start(Effects &effects);
   /// Replaces adopt() and start() after a handover: restores the state of the previous process, without effects.
   /// Returns false and changes nothing if `state` has other servers or checks.
-  bool restore(const SavedService &state, const netlink::IpvsPicture &table);
+  bool restore(const SavedService &state, const netlink::IpvsTableState &table);
   SavedService state() const;
   /// After a reload: takes over the state of the same virtual server in the previous plan.
   void succeed(const VirtualServer &before, base::Instant now, Effects &effects);
-  /// next_forgotten() returns when the next drain_timeout expires; forget() removes the expired servers.
-  std::optional<base::Instant> next_forgotten() const;
+  /// next_drain_expiry() returns when the next drain_timeout expires; forget() removes the expired servers.
+  std::optional<base::Instant> next_drain_expiry() const;
   void forget(base::Instant now, Effects &effects);
 
   /// Handles a check that has gone up or down.
-  void note(CheckId id, bool up, Effects &effects);
+  void set_check_state(CheckId id, bool up, Effects &effects);
   /// Sends the notifications for a first result that only confirms what alpha mode assumed.
   void confirm(CheckId id, Effects &effects) const;
   /// Sets the contribution of a check to its server's weight.
-  void weigh(CheckId id, const Contribution &contribution, Effects &effects);
+  void set_contribution(CheckId id, const Contribution &contribution, Effects &effects);
   /// Replaces the configured weight until the next reload.
   void set_weight(std::size_t server, std::int32_t weight, Effects &effects);
   /// Sets or clears the override of a server.
   void set_state(std::size_t server, AdminState state, Effects &effects);
   /// Restores a stored override. Call it before adopt(), start() or succeed().
-  void recall_state(std::size_t server, AdminState state) { servers_[server].state = state; }
+  void restore_override(std::size_t server, AdminState state) { servers_[server].state = state; }
   /// Whether the quorum would be lost without this server's weight.
   bool depends_on(std::size_t server) const;
 
@@ -82,7 +82,7 @@ class VirtualServer {
 
   /// Adds the IPVS entries of this service. If another service has already added an entry or a destination, its
   /// settings are kept.
-  void fill(netlink::IpvsPicture &picture) const;
+  void fill(netlink::IpvsTableState &picture) const;
 
   const ServicePlan &plan() const { return *plan_; }
   bool has_quorum() const { return quorum_; }
@@ -138,23 +138,23 @@ class VirtualServer {
   void assume(CheckId id, const Assumption &assumed);
   void inherit(std::size_t server, const VirtualServer &before, std::size_t old);
   /// Returns the weight of the server in `table`, or nothing if it is absent.
-  std::optional<std::uint32_t> weight_in(const netlink::IpvsPicture &table,
+  std::optional<std::uint32_t> weight_in(const netlink::IpvsTableState &table,
                                          const netlink::IpvsDestination &destination) const;
-  bool is_known_to(const netlink::IpvsPicture &table) const;
-  void adopt(std::size_t server, const netlink::IpvsPicture &table);
-  void judge(std::size_t server);
+  bool is_known_to(const netlink::IpvsTableState &table) const;
+  void adopt(std::size_t server, const netlink::IpvsTableState &table);
+  void update_alive(std::size_t server);
   /// Whether the server stays in the table, with weight 0, while it gets no connections.
   bool stays_in_table(std::size_t server) const;
   void set_alive(Server &server, bool alive);
-  void tell_weight(std::size_t server, std::int32_t before, Effects &effects);
-  void tell_managers(std::optional<std::size_t> server, bool up, bool stopping, Effects &effects) const;
+  void on_weight_changed(std::size_t server, std::int32_t before, Effects &effects);
+  void report_state_change(std::optional<std::size_t> server, bool up, bool stopping, Effects &effects) const;
   void take_draining(const VirtualServer &before);
   bool configures(const netlink::IpvsDestinationKey &key) const;
-  void tell_change(std::size_t index, Effects &effects) const;
-  void tell_server(const ServerPlan &server, bool up, Effects &effects) const;
-  void tell_removed(const ServerPlan &server, bool alive, Effects &effects) const;
-  void tell_check(CheckId id, bool up, Effects &effects) const;
-  void tell_quorum(bool up, Effects &effects) const;
+  void report_server_change(std::size_t index, Effects &effects) const;
+  void notify_server(const ServerPlan &server, bool up, Effects &effects) const;
+  void report_server_removed(const ServerPlan &server, bool alive, Effects &effects) const;
+  void mail_check_change(CheckId id, bool up, Effects &effects) const;
+  void notify_quorum(bool up, Effects &effects) const;
   /// These run the scripts, write the FIFO lines and send the quorum mail.
   void announce_server(const ServerPlan &server, bool up, Effects &effects) const;
   void announce_quorum(bool up, Effects &effects) const;
@@ -162,13 +162,13 @@ class VirtualServer {
   void update_quorum(Effects &effects);
   void gain_quorum(Effects &effects);
   void lose_quorum(Effects &effects);
-  void bring_sorry(Effects &effects) const;
-  void put_sorry_away(Effects &effects) const;
+  void log_sorry_added(Effects &effects) const;
+  void log_sorry_removed(Effects &effects) const;
   bool enough() const { return live_weight() >= gain_level(); }
   bool is_too_little(std::int64_t weight) const { return weight == 0 || weight < loss_level(); }
   std::int64_t gain_level() const { return std::int64_t{plan_->quorum} + plan_->hysteresis; }
   std::int64_t loss_level() const { return std::int64_t{plan_->quorum} - plan_->hysteresis; }
-  bool sorry_works() const { return plan_->sorry && !quorum_; }
+  bool sorry_is_active() const { return plan_->sorry && !quorum_; }
   void fill(const netlink::IpvsService &entry, netlink::IpvsEntry &target) const;
 
   std::shared_ptr<const ServicePlan> plan_;

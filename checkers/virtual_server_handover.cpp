@@ -10,7 +10,7 @@ namespace {
 
 /// The table has the method and the thresholds of a draining server, which the configuration no longer has.
 std::optional<netlink::IpvsDestination> draining_destination(const SavedDrain &server, const ServicePlan &plan,
-                                                             const netlink::IpvsPicture &table) {
+                                                             const netlink::IpvsTableState &table) {
   const auto address = base::IpAddress::parse(server.address);
   if (!address) return std::nullopt;
   for (const auto &entry : plan.entries) {
@@ -42,7 +42,7 @@ SavedService VirtualServer::state() const {
   return state;
 }
 
-bool VirtualServer::restore(const SavedService &state, const netlink::IpvsPicture &table) {
+bool VirtualServer::restore(const SavedService &state, const netlink::IpvsTableState &table) {
   const auto is_same_server = [](const SavedServer &server, const ServerPlan &plan) {
     return server.name == plan.name() && server.checks.size() == plan.checks.size();
   };
@@ -55,7 +55,7 @@ bool VirtualServer::restore(const SavedService &state, const netlink::IpvsPictur
       const auto &[up, proven, amount, replaces] = server.checks[check];
       checks_[number({index, check})] = {up, {up, proven}, {amount, replaces}};
     }
-    judge(index);
+    update_alive(index);
   }
   for (const auto &server : state.draining)
     if (const auto destination = draining_destination(server, *plan_, table))

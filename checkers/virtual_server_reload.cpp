@@ -14,7 +14,7 @@ void VirtualServer::assume(CheckId id, const Assumption &assumed) {
   check.assumed = assumed;
 }
 
-std::optional<std::uint32_t> VirtualServer::weight_in(const netlink::IpvsPicture &table,
+std::optional<std::uint32_t> VirtualServer::weight_in(const netlink::IpvsTableState &table,
                                                       const netlink::IpvsDestination &destination) const {
   for (const auto &entry : plan_->entries) {
     const auto found = table.find(entry.key);
@@ -26,20 +26,20 @@ std::optional<std::uint32_t> VirtualServer::weight_in(const netlink::IpvsPicture
   return std::nullopt;
 }
 
-bool VirtualServer::is_known_to(const netlink::IpvsPicture &table) const {
+bool VirtualServer::is_known_to(const netlink::IpvsTableState &table) const {
   if (plan_->sorry && weight_in(table, plan_->sorry->destination)) return true;
   return std::ranges::any_of(plan_->servers,
                              [&](const auto &server) { return weight_in(table, server.destination).has_value(); });
 }
 
-void VirtualServer::adopt(const netlink::IpvsPicture &table) {
+void VirtualServer::adopt(const netlink::IpvsTableState &table) {
   if (!is_known_to(table)) return;
   for (std::size_t server = 0; server < servers_.size(); ++server) adopt(server, table);
 }
 
 // With inhibit_on_failure, weight 0 means a failed server, unless 0 is the configured weight. The table also has the
 // weight that a misc_dynamic script has set.
-void VirtualServer::adopt(std::size_t server, const netlink::IpvsPicture &table) {
+void VirtualServer::adopt(std::size_t server, const netlink::IpvsTableState &table) {
   const auto &plan = plan_->servers[server];
   const auto state = servers_[server].state;
   const auto weight = weight_in(table, plan.destination);
@@ -54,7 +54,7 @@ void VirtualServer::adopt(std::size_t server, const netlink::IpvsPicture &table)
     if (up && state == AdminState::ready && program != nullptr && program->dynamic)
       checks_[number({server, check})].contribution = {*weight, true};
   }
-  judge(server);
+  update_alive(server);
 }
 
 // A changed check starts with the state of its predecessor, and a new check with the state of its server.
@@ -70,7 +70,7 @@ void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std
     if (place != Predecessor::none && !same) assume(id, {check_up(id), true});
     if (place == Predecessor::none && is_probed(plan.checks[check].probe)) assume(id, {before.alive(old), true});
   }
-  judge(server);
+  update_alive(server);
 }
 
 void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effects &effects) {
@@ -92,7 +92,7 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
   for (std::size_t index = 0; index < kept.size(); ++index) {
     if (kept[index]) continue;
     const auto &gone = before.plan_->servers[index];
-    before.tell_removed(gone, before.servers_[index].alive, effects);
+    before.report_server_removed(gone, before.servers_[index].alive, effects);
     const bool used = before.servers_[index].alive && before.servers_[index].state != AdminState::off;
     if (used && plan_->drain > base::Duration::zero()) {
       draining_.push_back({gone.name(), gone.destination, now + plan_->drain});
@@ -101,7 +101,7 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
   }
   // A server may have been down because of a check that the reload has removed.
   for (std::size_t index = 0; index < servers_.size(); ++index)
-    if (origin(index) != npos && alive(index) != before.alive(origin(index))) tell_change(index, effects);
+    if (origin(index) != npos && alive(index) != before.alive(origin(index))) report_server_change(index, effects);
   quorum_ = before.quorum_;
   reloaded_ = true;
   update_quorum(effects);
@@ -117,7 +117,7 @@ void VirtualServer::take_draining(const VirtualServer &before) {
                        [this](const Draining &server) { return !configures(server.destination.key); });
 }
 
-std::optional<base::Instant> VirtualServer::next_forgotten() const {
+std::optional<base::Instant> VirtualServer::next_drain_expiry() const {
   if (draining_.empty()) return std::nullopt;
   return std::ranges::min(draining_, {}, &Draining::until).until;
 }

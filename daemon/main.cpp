@@ -46,7 +46,7 @@ void find_config_file(ParsedOptions &parsed) {
   if (options.config_file_given || std::ranges::find(reading, options.action) == reading.end()) return;
   namespace fs = std::filesystem;
   std::error_code ignored;
-  const auto [first, second] = usual_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
+  const auto [first, second] = default_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
   const bool has_first = fs::exists(first, ignored);
   const bool has_second = fs::exists(second, ignored);
   if (has_first || has_second) options.config_file = has_first ? first : second;
@@ -56,10 +56,10 @@ void find_config_file(ParsedOptions &parsed) {
 
 // A SIGHUP must not kill a daemon that has just started, so signals are blocked before any of our code runs, including
 // static constructors.
-[[gnu::section(".preinit_array"), gnu::used]] void (*const hold_signals_first)() = sempervivum::event::hold_signals;
+[[gnu::section(".preinit_array"), gnu::used]] void (*const hold_signals_first)() = sempervivum::event::block_signals;
 
 int perform(const Options &options, std::span<char *const> argv) {
-  if (options.action != Action::run) sempervivum::event::release_signals();
+  if (options.action != Action::run) sempervivum::event::unblock_signals();
   switch (options.action) {
     case Action::print_usage: print(stderr, usage_text()); return exit_ok;
     case Action::print_version: print(stderr, version_text()); return exit_ok;
@@ -94,11 +94,11 @@ int usage_status(const ParsedOptions &parsed) {
 int main(int argc, char *argv[]) try {
   const std::span<char *const> words{argv, static_cast<std::size_t>(argc)};
   if (is_genhash(words)) {
-    sempervivum::event::release_signals();
+    sempervivum::event::unblock_signals();
     return run_genhash(words);
   }
   if (is_trial(words)) {
-    sempervivum::event::release_signals();
+    sempervivum::event::unblock_signals();
     return run_trial(words);
   }
   if (is_status_server(words)) return run_status_server(words);

@@ -113,8 +113,8 @@ std::uint32_t Channel::port() const { return mnl_socket_get_portid(socket_.get()
 
 base::Fd Channel::fd() const { return base::Fd{mnl_socket_get_fd(socket_.get())}; }
 
-base::SystemResult<void> inquire(Channel &channel, Batch request, const std::function<void(const Message &)> &visit,
-                                 base::Duration timeout) {
+base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
+                                          const std::function<void(const Message &)> &visit, base::Duration timeout) {
   const auto end = base::Clock::now() + timeout;
   ReceiveBuffer buffer(reply_buffer_size);
   if (auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;

@@ -74,7 +74,8 @@ class Channel {
 
 /// Sends one request and blocks until the end of the dump or the acknowledgement, calling `visit` for each message of
 /// the reply. Returns the kernel's error, if any. It is meant for start-up, before the event loop runs.
-base::SystemResult<void> inquire(Channel &channel, Batch request, const std::function<void(const Message &)> &visit,
-                                 base::Duration timeout = std::chrono::seconds{5});
+base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
+                                          const std::function<void(const Message &)> &visit,
+                                          base::Duration timeout = std::chrono::seconds{5});
 
 }  // namespace sempervivum::netlink

@@ -107,7 +107,7 @@ void IpvsRequests::start_daemon(const IpvsSyncDaemon &daemon) {
   batch_.put(IPVS_DAEMON_ATTR_STATE, static_cast<std::uint32_t>(daemon.role));
   batch_.put_text(IPVS_DAEMON_ATTR_MCAST_IFN, daemon.interface);
   batch_.put(IPVS_DAEMON_ATTR_SYNC_ID, daemon.id);
-  if (daemon.longest) batch_.put(IPVS_DAEMON_ATTR_SYNC_MAXLEN, *daemon.longest);
+  if (daemon.max_length) batch_.put(IPVS_DAEMON_ATTR_SYNC_MAXLEN, *daemon.max_length);
   if (daemon.port) batch_.put(IPVS_DAEMON_ATTR_MCAST_PORT, *daemon.port);
   if (daemon.ttl) batch_.put(IPVS_DAEMON_ATTR_MCAST_TTL, *daemon.ttl);
   if (!daemon.group) return;

@@ -165,7 +165,7 @@ struct IpvsSyncDaemon {
   std::string interface;
   std::uint32_t id = 0;
   /// The following members need Linux 4.3. Unset ones keep the kernel's default.
-  std::optional<std::uint16_t> longest;  // bytes of UDP payload
+  std::optional<std::uint16_t> max_length;  // bytes of UDP payload
   std::optional<base::IpAddress> group;
   std::optional<std::uint16_t> port;
   std::optional<std::uint8_t> ttl;

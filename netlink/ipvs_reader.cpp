@@ -16,7 +16,7 @@ base::SystemResult<std::uint16_t> find_family(Channel &channel) {
   Batch request;
   request_family(request, ipvs_family_name);
   std::uint16_t id = 0;
-  const auto asked = inquire(channel, std::move(request), [&id](const Message &message) {
+  const auto asked = request_and_wait(channel, std::move(request), [&id](const Message &message) {
     if (const auto family = parse_family(message)) id = family->id;
   });
   if (!asked) return base::unexpected(base::SystemError{asked.error().code, "find IPVS in the kernel"});
@@ -29,7 +29,7 @@ template <class Report>
 base::SystemResult<std::vector<Report>> collect(Channel &channel, Batch request, std::uint16_t family,
                                                 Parsed<Report> (*parse)(const Message &, std::uint16_t)) {
   std::vector<Report> reports;
-  const auto asked = inquire(channel, std::move(request), [&](const Message &message) {
+  const auto asked = request_and_wait(channel, std::move(request), [&](const Message &message) {
     if (auto report = parse(message, family)) reports.push_back(std::move(*report));
   });
   if (!asked) return base::unexpected(asked.error());

@@ -31,10 +31,10 @@ base::SystemResult<IpvsTable> IpvsTable::open(boost::asio::io_context &loop) {
   return IpvsTable{std::move(*socket), std::move(*reader)};
 }
 
-base::SystemResult<IpvsPicture> IpvsTable::read() {
+base::SystemResult<IpvsTableState> IpvsTable::read() {
   const auto services = reader_.services();
   if (!services) return base::unexpected(services.error());
-  IpvsPicture picture;
+  IpvsTableState picture;
   for (const auto &[service, statistics] : *services) {
     auto &entry = picture[service.key];
     entry.service = service;

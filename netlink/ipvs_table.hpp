@@ -46,7 +46,7 @@ struct IpvsEntry {
 
   bool operator==(const IpvsEntry &) const = default;
 };
-using IpvsPicture = std::map<IpvsServiceKey, IpvsEntry>;
+using IpvsTableState = std::map<IpvsServiceKey, IpvsEntry>;
 
 class IpvsTable {
  public:
@@ -55,7 +55,7 @@ class IpvsTable {
   static base::SystemResult<IpvsTable> open(boost::asio::io_context &loop);
 
   /// Reads the table of the network namespace in which open() was called.
-  base::SystemResult<IpvsPicture> read();
+  base::SystemResult<IpvsTableState> read();
   base::SystemResult<IpvsTimeouts> read_timeouts() { return reader_.timeouts(); }
 
   /// `done` gets the failures by position in `changes`.

@@ -60,12 +60,12 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   base::SystemResult<void> read_everything(base::Duration timeout);
   void wait();
   void refresh();
-  void rest();
+  void stop_notifications();
   base::SystemResult<void> follow_routes();
   bool knows_routes() const { return routes_read_; }
 
-  Picture picture;
-  RoutePicture routes{keepalived_protocol};
+  LinkCache picture;
+  RouteCache routes{keepalived_protocol};
   Counters counters;
   Observers<Change> observers;
   Observers<RouteChange> route_observers;
@@ -141,14 +141,14 @@ void Monitor::Impl::end_full_dump() {
   const auto first_change = changes_.size();
   picture.end_dump(changes_);
   if (!dumps_routes_) return;
-  for (auto i = first_change; i < changes_.size(); ++i) routes.note(changes_[i], picture, route_changes_);
+  for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], picture, route_changes_);
   routes.end_dump(route_changes_);
   routes_read_ = true;
 }
 
 base::SystemResult<void> Monitor::Impl::follow_routes() {
   if (follows_routes_) return {};
-  const auto filter = route_news_filter(keepalived_protocol);
+  const auto filter = route_notification_filter(keepalived_protocol);
   if (auto attached = channel_.attach(filter); !attached) return attached;
   auto joined = channel_.join({RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
   if (!joined) return joined;
@@ -157,7 +157,7 @@ base::SystemResult<void> Monitor::Impl::follow_routes() {
   return {};
 }
 
-void Monitor::Impl::rest() {
+void Monitor::Impl::stop_notifications() {
   channel_.leave({RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR, RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE,
                   RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
   timer_.cancel();
@@ -226,7 +226,7 @@ void Monitor::Impl::update_caches(const Message &message) {
   const auto first_change = changes_.size();
   picture.apply(message, changes_);
   if (!follows_routes_) return;
-  for (auto i = first_change; i < changes_.size(); ++i) routes.note(changes_[i], picture, route_changes_);
+  for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], picture, route_changes_);
   routes.apply(message, route_changes_);
 }
 
@@ -269,8 +269,8 @@ void Monitor::Impl::receive_some() {
 void Monitor::Impl::notify_observers() {
   const auto changes = std::exchange(changes_, {});
   const auto route_changes = std::exchange(route_changes_, {});
-  for (const auto &change : changes) observers.tell(change);
-  for (const auto &change : route_changes) route_observers.tell(change);
+  for (const auto &change : changes) observers.notify(change);
+  for (const auto &change : route_changes) route_observers.notify(change);
 }
 
 void Monitor::Impl::on_readable() {
@@ -302,7 +302,7 @@ base::SystemResult<Monitor> Monitor::open(boost::asio::io_context &loop, const O
   return Monitor{std::move(impl)};
 }
 
-const Picture &Monitor::picture() const { return impl_->picture; }
+const LinkCache &Monitor::picture() const { return impl_->picture; }
 
 Subscription Monitor::observe(Observer observer) { return impl_->observers.add(std::move(observer)); }
 
@@ -310,16 +310,16 @@ base::SystemResult<void> Monitor::follow_routes() { return impl_->follow_routes(
 
 bool Monitor::knows_routes() const { return impl_->knows_routes(); }
 
-const RoutePicture &Monitor::routes() const { return impl_->routes; }
+const RouteCache &Monitor::routes() const { return impl_->routes; }
 
 Subscription Monitor::observe_routes(RouteObserver observer) { return impl_->route_observers.add(std::move(observer)); }
 
 void Monitor::refresh() { impl_->refresh(); }
-void Monitor::rest() { impl_->rest(); }
+void Monitor::stop_notifications() { impl_->stop_notifications(); }
 
 const Monitor::Counters &Monitor::counters() const { return impl_->counters; }
 
-std::array<sock_filter, 9> route_news_filter(std::uint8_t protocol) {
+std::array<sock_filter, 9> route_notification_filter(std::uint8_t protocol) {
   return {
       load(BPF_H, type_at),
       jump(BPF_JEQ, as_loaded(RTM_DELROUTE), 3, 0),  // to 5

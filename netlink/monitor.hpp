@@ -24,8 +24,8 @@
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
-#include "netlink/picture.hpp"
-#include "netlink/route_picture.hpp"
+#include "netlink/link_cache.hpp"
+#include "netlink/route_cache.hpp"
 
 namespace sempervivum::netlink {
 
@@ -45,7 +45,7 @@ class Observers {
     return added;
   }
 
-  void tell(const Event &event) {
+  void notify(const Event &event) {
     std::erase_if(observers_, [](const auto &observer) { return observer.expired(); });
     const auto count = observers_.size();
     for (std::size_t i = 0; i < count && i < observers_.size(); ++i)
@@ -80,7 +80,7 @@ class Monitor {
   Monitor &operator=(const Monitor &) = delete;
   ~Monitor();
 
-  const Picture &picture() const;
+  const LinkCache &picture() const;
   const Link *link(base::InterfaceIndex index) const { return picture().link(index); }
   const Link *link(std::string_view name) const { return picture().link(name); }
 
@@ -92,7 +92,7 @@ class Monitor {
   base::SystemResult<void> follow_routes();
   /// Whether routes and rules are monitored and their first dump is complete.
   bool knows_routes() const;
-  const RoutePicture &routes() const;
+  const RouteCache &routes() const;
   /// Route changes are reported after the link and address changes of the same loop iteration.
   [[nodiscard]] Subscription observe_routes(RouteObserver observer);
 
@@ -101,7 +101,7 @@ class Monitor {
 
   /// Stops all notifications. At shutdown this saves one message for each address or route that is removed. The cache
   /// keeps its contents.
-  void rest();
+  void stop_notifications();
 
   const Counters &counters() const;
 
@@ -118,6 +118,6 @@ class Monitor {
 /// The filter passes all messages other than RTM_NEWROUTE and RTM_DELROUTE. Of these two it passes routes of
 /// `protocol`, replacements, and parts of a dump. It examines the first message of a datagram; a notification has only
 /// one.
-std::array<sock_filter, 9> route_news_filter(std::uint8_t protocol);
+std::array<sock_filter, 9> route_notification_filter(std::uint8_t protocol);
 
 }  // namespace sempervivum::netlink

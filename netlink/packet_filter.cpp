@@ -245,8 +245,8 @@ base::SystemResult<void> FilterSocket::request(Batch batch, const std::function<
   }
   // A transaction must be one datagram, however long it is.
   base::set_send_buffer(channel_->fd(), batch.bytes().size());
-  auto done = inquire(*channel_, std::move(batch), visit);
-  // inquire() stops at the first error. The remaining replies must not be taken for those of the next request.
+  auto done = request_and_wait(*channel_, std::move(batch), visit);
+  // request_and_wait() stops at the first error. The remaining replies must not be taken for those of the next request.
   ReceiveBuffer unused;
   auto arrival = Channel::Arrival::datagram;
   while (arrival != Channel::Arrival::nothing && arrival != Channel::Arrival::failed)

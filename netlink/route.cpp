@@ -119,8 +119,8 @@ class RouteReader {
   Parsed<Route> finish() {
     auto hop = hop_.finish();
     if (!hop) return base::unexpected(hop.error());
-    if (route_.refuses()) route_.hops.clear();
-    if (route_.refuses() || !route_.hops.empty()) return route_;
+    if (route_.is_reject_type()) route_.hops.clear();
+    if (route_.is_reject_type() || !route_.hops.empty()) return route_;
     hop->onlink = (header_.rtm_flags & RTNH_F_ONLINK) != 0;
     if (*hop != NextHop{}) route_.hops.push_back(*hop);
     return route_;
@@ -204,7 +204,7 @@ bool has_all_hops(const std::vector<NextHop> &hops, const std::vector<NextHop> &
 
 }  // namespace
 
-bool Route::refuses() const {
+bool Route::is_reject_type() const {
   return type == RouteType::blackhole || type == RouteType::unreachable || type == RouteType::prohibit ||
          type == RouteType::throw_;
 }
@@ -217,10 +217,10 @@ RouteKey Route::key() const {
 
 bool is_same_route(const Route &left, const Route &right) {
   if (left.key() != right.key() || left.type != right.type) return false;
-  return left.refuses() || (has_all_hops(left.hops, right.hops) && has_all_hops(right.hops, left.hops));
+  return left.is_reject_type() || (has_all_hops(left.hops, right.hops) && has_all_hops(right.hops, left.hops));
 }
 
-RouteInsert usual_insert(RouteType type) {
+RouteInsert default_insert(RouteType type) {
   return type == RouteType::unicast ? RouteInsert::prepend : RouteInsert::add;
 }
 

@@ -149,7 +149,7 @@ struct Route {
   base::Family family() const { return destination.address.family(); }
   RouteKey key() const;
   /// Whether it is a blackhole, unreachable, prohibit or throw route.
-  bool refuses() const;
+  bool is_reject_type() const;
   bool operator==(const Route &) const = default;
 };
 
@@ -165,7 +165,7 @@ enum class RouteInsert : std::uint16_t {
   replace = NLM_F_CREATE | NLM_F_REPLACE,
 };
 /// Returns keepalived's default: prepend for unicast routes, otherwise add.
-RouteInsert usual_insert(RouteType type);
+RouteInsert default_insert(RouteType type);
 
 /// Parses RTM_NEWROUTE or RTM_DELROUTE. Other messages, non-IP families and cached clones give ParseError::wrong_type.
 /// The hop through lo that IPv6 reports for blackhole and similar routes is dropped.

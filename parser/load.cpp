@@ -11,7 +11,7 @@ namespace {
 
 Loaded parse_and_check(Source source, Diagnostics diagnostics, const LoadOptions &options) {
   Loaded loaded{{}, std::move(diagnostics), std::move(source)};
-  const auto tree = build_tree(loaded.source, root_place, loaded.diagnostics);
+  const auto tree = build_tree(loaded.source, root_table, loaded.diagnostics);
   loaded.config = build_config(loaded.source, tree, loaded.diagnostics, options.testing);
   const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
   if (!options.known) check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);

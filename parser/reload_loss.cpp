@@ -84,7 +84,7 @@ class Outline {
     std::string path;
     std::string title;
     /// Null in a list.
-    const Place *table = nullptr;
+    const KeywordTable *table = nullptr;
     bool is_routing = false;
   };
 
@@ -130,7 +130,7 @@ class Outline {
     return statement;
   }
 
-  std::vector<Frame> frames_{{.path = {}, .title = {}, .table = &root_place}};
+  std::vector<Frame> frames_{{.path = {}, .title = {}, .table = &root_table}};
   OutlineStatement last_;
   std::uint32_t last_number_ = SourceSpan::no_line;
   std::map<std::string, OutlineBlock> blocks_;

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "parser/model/model.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/instance.hpp"
@@ -33,11 +33,11 @@ struct DumpView {
   const Groups &groups;
   const ScriptMonitor &scripts;
   const Trackers &trackers;
-  const netlink::Picture &picture;
+  const netlink::LinkCache &picture;
   const Plan &plan;
   const parser::Config &config;
   const decltype(IndexedConfig::instances) &settings;
-  const StandingOrders &orders;
+  const InstanceOverrides &orders;
   const InterfaceSettings &sysctls;
 };
 

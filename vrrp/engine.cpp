@@ -34,7 +34,7 @@ base::Duration since_boot() {
 }
 
 /// With -D, logs the addresses that the instances' interfaces have at the start.
-void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Picture &picture,
+void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::LinkCache &picture,
                        const OwnAddresses &own) {
   if (!log.detailed()) return;
   std::set<const netlink::Link *> seen{nullptr};
@@ -77,7 +77,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       options_{options},
       monitor_{std::move(parts.monitor)},
       own_{monitor_.picture()},
-      first_subscription_{monitor_.observe([this](const netlink::Change &change) { note_place(change); })},
+      first_subscription_{monitor_.observe([this](const netlink::Change &change) { on_interface_change(change); })},
       socket_{std::move(parts.socket)},
       timers_{io},
       sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { note_unknown(vrid, arrival); }},
@@ -117,18 +117,18 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 options.process_events},
       orders_{io, timers_, order_site()},
       groups_{Group::Services{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
-      again_{timers_, [this](base::Instant) { look_again(); }},
+      again_{timers_, [this](base::Instant) { poll_faults(); }},
       stop_limit_{io},
       subscription_{monitor_.observe([this](const netlink::Change &change) { note_change(change); })} {
-  timers_.when_served([this] {
+  timers_.after_wakeup([this] {
     sockets_.flush();
     deferred_effects_.run();
   });
 }
 
-OrderExecutor::Site Engine::order_site() {
+CommandExecutor::Site Engine::order_site() {
   const auto drivers = [this] {
-    OrderExecutor::Instances all;
+    CommandExecutor::Instances all;
     for (const auto &instance : instances_) all.push_back(instance.get());
     return all;
   };
@@ -150,26 +150,26 @@ void Engine::start_instances(Plan plan) {
   const auto now = base::Clock::now();
   adopt_settings(plan);
   watch(plan.trackers, true);
-  held_back_until_ = now + startup_wait(plan);
-  make_known(plan);
+  startup_delay_ends_ = now + startup_wait(plan);
+  distribute_plan(plan);
   own_.update();
   log_own_addresses(log_, plan, monitor_.picture(), own_);
   orders_.recall(std::move(options_.orders));
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
-  for (const auto &instance : instances_) take_place(*instance);
+  for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
   const auto handover_state = options_.inherit();
   if (handover_state) recall(*handover_state);
-  for (const auto &instance : instances_) instance->get_ready(health(*instance), now);
+  for (const auto &instance : instances_) instance->set_initial_health(health(*instance), now);
   if (handover_state) take_over(*handover_state, now);
   for (const auto &instance : instances_)
-    if (!instance->router().started()) prober_.begin(*instance, held_back_until_);
-  orders_.recall_reserves();
+    if (!instance->router().started()) prober_.begin(*instance, startup_delay_ends_);
+  orders_.restore_holds();
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
     if (instance->group() != nullptr) continue;
     if (instance->router().started())
-      instance->go_alone(now);
+      instance->run_ungrouped(now);
     else
       instance->start(now);
   }
@@ -200,7 +200,7 @@ void Engine::adopt_settings(Plan &plan) {
 }
 
 /// Passes the plan to the components that must know all instances before any of them acts.
-void Engine::make_known(const Plan &plan) {
+void Engine::distribute_plan(const Plan &plan) {
   options_.observer.meet(plan);
   own_.adopt(plan);
   owners_.adopt(plan);
@@ -209,7 +209,7 @@ void Engine::make_known(const Plan &plan) {
 
 std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {
   auto instance = std::make_unique<Instance>(std::move(plan), services_);
-  instance->router().hold_back(held_back_until_);
+  instance->router().set_startup_delay(startup_delay_ends_);
   instance->router().set_place(static_cast<std::uint16_t>(made_++));
   return instance;
 }
@@ -228,18 +228,18 @@ void Engine::report_bfd(const std::string &session, base::BfdEvent event) {
       for (const auto &instance : instances_) instance->lose(known.neighbor, now);
 }
 
-void Engine::take_place(Instance &instance) {
+void Engine::apply_binding(Instance &instance) {
   own_.update();
-  instance.take_place(find_place(instance.plan(), monitor_.picture(), own_));
+  instance.apply_binding(find_binding(instance.plan(), monitor_.picture(), own_));
 }
 
-/// Must be called after take_place().
+/// Must be called after apply_binding().
 Health Engine::health(const Instance &instance) {
   const Host host{.picture = monitor_.picture(), .own = own_, .sends_from_anywhere = sends_from_anywhere};
   auto health = judge(instance.plan(), host, trackers_.results(scripts_),
                       {instance.socket_trouble(), orders_.standing().maintenance_of(instance.plan().name)});
-  const bool must_poll = std::ranges::any_of(health.faults, may_end_silently, &Fault::reason);
-  if (must_poll && !std::exchange(looks_again_, true)) again_.arm(base::Clock::now() + fault_poll_interval);
+  const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
+  if (must_poll && !std::exchange(polls_faults_, true)) again_.arm(base::Clock::now() + fault_poll_interval);
   return health;
 }
 
@@ -281,7 +281,7 @@ void Engine::clear_counters() {
 
 // Notifications.
 
-void Engine::note_place(const netlink::Change &change) {
+void Engine::on_interface_change(const netlink::Change &change) {
   own_.note(change);
   if (const auto link = link_without_groups(change)) sockets_.renew(*link, base::Family::ipv6);
   changes_.note(change, monitor_.picture(), own_);
@@ -307,7 +307,7 @@ void Engine::note_carrier(const netlink::Change &change) {
   prober_.end(link->name, now);
   for (const auto &instance : instances_)
     if (instance->plan().awaits_link() && instance->plan().base_interface == link->name)
-      prober_.begin(*instance, std::max(now, held_back_until_));
+      prober_.begin(*instance, std::max(now, startup_delay_ends_));
 }
 
 void Engine::report_link_wait(const std::string &instance, const std::string &text) {
@@ -315,20 +315,20 @@ void Engine::report_link_wait(const std::string &instance, const std::string &te
   options_.observer.note({Remark::Kind::decision, instance, text});
 }
 
-void Engine::look_at_news() {
-  sockets_.try_again();
+void Engine::handle_interface_changes() {
+  sockets_.clear_open_errors();
   const auto now = base::Clock::now();
   const auto changes = std::exchange(changes_, {});
   for (const auto &instance : instances_)
     if (changes.concern(instance->plan())) refresh(*instance, now);
 }
 
-void Engine::look_again() {
-  looks_again_ = false;
-  sockets_.try_again();
+void Engine::poll_faults() {
+  polls_faults_ = false;
+  sockets_.clear_open_errors();
   const auto now = base::Clock::now();
   for (const auto &instance : instances_)
-    if (std::ranges::any_of(instance->health().faults, may_end_silently, &Fault::reason)) refresh(*instance, now);
+    if (std::ranges::any_of(instance->health().faults, needs_polling, &Fault::reason)) refresh(*instance, now);
 }
 
 void Engine::refresh_trackers(TrackKind kind, const std::string &name) {
@@ -350,13 +350,13 @@ void Engine::note_verdict(const std::string &script) {
 
 void Engine::refresh(Instance &instance, base::Instant now) {
   if (ending_) return;
-  take_place(instance);
+  apply_binding(instance);
   instance.set_health(health(instance), now);
   instance.complete();
-  look_around();
+  check_host_setup();
 }
 
-void Engine::look_around() {
+void Engine::check_host_setup() {
   host_setup_.look([this](const std::string &name) {
     const auto *instance = find(name);
     return instance == nullptr || instance->router().state() == State::fault;

@@ -87,8 +87,8 @@ class Engine {
     /// Called for every state change of an instance. It must not call back into the engine.
     StateCounter::Follower follower = {};
     /// The holds and the maintenance from a previous process, and the callback that stores their changes.
-    StandingOrders orders = {};
-    std::function<void(const StandingOrders &orders)> keep_orders = [](const StandingOrders &) {};
+    InstanceOverrides orders = {};
+    std::function<void(const InstanceOverrides &orders)> keep_orders = [](const InstanceOverrides &) {};
   };
 
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.
@@ -101,9 +101,9 @@ class Engine {
   void reload(Plan plan);
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
-  /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_told a master keeps its VIPs until a peer
-  /// has them, unless scripts or FIFOs are notified of the stop: those may rely on running before the peer's. `done` is
-  /// called when the kernel has confirmed and the scripts have ended; the scripts get a second at most.
+  /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a
+  /// peer has them, unless scripts or FIFOs are notified of the stop: those may rely on running before the peer's.
+  /// `done` is called when the kernel has confirmed and the scripts have ended; the scripts get a second at most.
   void stop(Hold hold, std::function<void()> done);
   /// Returns the state for the successor. Each master first sends an advert, which gives the successor a full master
   /// down interval. The engine must not run afterwards, and its destructor leaves the kernel's state unchanged.
@@ -111,13 +111,13 @@ class Engine {
   /// Returns the view for the dumps. `config` is the running configuration.
   DumpView view(const IndexedConfig &config) const;
   /// Returns the recent inputs of the routers.
-  std::vector<RecordedLife> recorded_lives() const { return inputs_.lives(); }
+  std::vector<RecordedRun> recorded_runs() const { return inputs_.lives(); }
   void clear_counters();
   /// Announces an instance's addresses once more if it is master; an unknown one is ignored.
   void announce(std::string_view instance);
   /// Operator commands (orders.hpp). unknown() returns a name that does not exist; such a command must not be executed.
-  std::optional<std::string> unknown(const Order &order) const { return orders_.unknown(order); }
-  void obey(Order order, Orders::Done done) { orders_.obey(std::move(order), std::move(done)); }
+  std::optional<std::string> unknown(const OperatorCommand &order) const { return orders_.unknown(order); }
+  void obey(OperatorCommand order, CommandRunner::Done done) { orders_.obey(std::move(order), std::move(done)); }
   /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
 
@@ -132,7 +132,7 @@ class Engine {
 
   std::unique_ptr<Instance> make_instance(InstancePlan plan);
   void adopt_settings(Plan &plan);
-  void make_known(const Plan &plan);
+  void distribute_plan(const Plan &plan);
 
   void change_instances(Plan plan);
   std::vector<InstanceKey> running_keys() const;
@@ -143,27 +143,27 @@ class Engine {
   void repeat_states(const PlanDiff &difference);
 
   bool watch(const TrackerPlan &plan, bool at_start);
-  void note_place(const netlink::Change &change);
+  void on_interface_change(const netlink::Change &change);
   void note_change(const netlink::Change &change);
   void note_carrier(const netlink::Change &change);
   void report_link_wait(const std::string &instance, const std::string &text);
-  void look_at_news();
-  void look_again();
+  void handle_interface_changes();
+  void poll_faults();
   void refresh(Instance &instance, base::Instant now);
   void note_verdict(const std::string &script);
   void refresh_trackers(TrackKind kind, const std::string &name);
-  void take_place(Instance &instance);
+  void apply_binding(Instance &instance);
   void note_unknown(base::Vrid vrid, const Arrival &arrival) const;
   Health health(const Instance &instance);
   void start_instances(Plan plan);
   void keep(Plan plan);
   void recall(const HandoverState &handover_state);
   void take_over(const HandoverState &handover_state, base::Instant now);
-  void look_around();
-  OrderExecutor::Site order_site();
+  void check_host_setup();
+  CommandExecutor::Site order_site();
   void leave_all();
   void shut_down_all(Hold hold, base::Instant now);
-  void end_with_last();
+  void finish_if_all_stopped();
   void await_end();
   void limit_stop();
   void finish_stop();
@@ -198,7 +198,7 @@ class Engine {
   InputRecord inputs_;
   StateCounter state_counter_;
   Effects effects_;
-  const std::function<void()> ended_ = [this] { end_with_last(); };
+  const std::function<void()> ended_ = [this] { finish_if_all_stopped(); };
   const std::function<void()> decided_ = [this] { orders_.note_decision(); };
   Services services_;
   ScriptMonitor scripts_;
@@ -206,18 +206,18 @@ class Engine {
   /// The running plan, without the instances and groups, which have been moved out.
   Plan plan_;
   Instances instances_;
-  Orders orders_;
+  CommandRunner orders_;
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_}};
   /// The number of instances created since the start.
   unsigned made_ = 0;
   Groups groups_;
   std::vector<std::string> remarks_;
-  base::Instant held_back_until_{};
+  base::Instant startup_delay_ends_{};
   bool logs_unknown_vrids_ = false;
   InterfaceChanges changes_;
-  /// Polls the faults that end without a notification (may_end_silently()).
+  /// Polls the faults that end without a notification (needs_polling()).
   event::Alarm again_;
-  bool looks_again_ = false;
+  bool polls_faults_ = false;
   boost::asio::steady_timer stop_limit_;
   std::function<void()> stopped_;
   /// The engine is stopping, and no instance waits for a successor any more.
@@ -230,7 +230,7 @@ class Engine {
   /// The instances that have just become backup, and when they did.
   std::map<std::string, base::Instant, std::less<>> new_backups_;
   event::Alarm prompt_{timers_, [this](base::Instant now) { prompt_silent_winners(now); }};
-  event::OncePerTurn look_soon_{io_, [this] { look_at_news(); }};
+  event::OncePerTurn look_soon_{io_, [this] { handle_interface_changes(); }};
   netlink::Subscription subscription_;
 };
 

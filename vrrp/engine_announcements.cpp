@@ -47,7 +47,7 @@ void Engine::note_announcement(base::InterfaceIndex link, const base::IpAddress 
 void Engine::end_announced_holds(base::Instant now) {
   const auto announced = std::exchange(announced_, {});
   for (const auto &instance : instances_) {
-    if (!instance->router().retires()) continue;
+    if (!instance->router().in_graceful_stop()) continue;
     const auto &plan = instance->plan();
     const auto vip = std::ranges::find_if(plan.addresses, [&](const PlannedAddress &one) {
       const bool is_on_vmac = one.interface == plan.interface;

@@ -13,16 +13,16 @@ void report_inherited_state(const Instance &instance, Observer &observer) {
 }  // namespace
 
 HandoverState Engine::hand_over() {
-  orders_.call_off(base::Clock::now());
+  orders_.cancel_switchovers(base::Clock::now());
   examiner_.stop();
   deferred_effects_.finish();
-  for (const auto &instance : instances_) instance->reassure();
+  for (const auto &instance : instances_) instance->send_advert_now();
   sockets_.flush();
   HandoverState handover_state;
   handover_state.scripts = scripts_.verdicts();
   handover_state.settings = host_setup_.settings().originals();
   for (const auto &instance : instances_)
-    if (instance->router().state() != State::init) handover_state.instances.push_back(instance->remembered());
+    if (instance->router().state() != State::init) handover_state.instances.push_back(instance->handover_record());
   for (const auto &group : groups_.all()) handover_state.groups.emplace(group->plan().name, group->state());
   for (const auto &session : plan_.trackers.sessions)
     handover_state.sessions.emplace(session.name, trackers_.is_session_up(session.name));

@@ -22,9 +22,9 @@ void Engine::change_instances(Plan plan) {
   auto before = std::exchange(instances_, {});
   stop_removed(before, difference, now);
 
-  make_known(plan);
+  distribute_plan(plan);
   const bool moved = own_.update();
-  sockets_.try_again();
+  sockets_.clear_open_errors();
   scripts_.watch(plan.scripts, now);
   const auto changed = reconfigure_kept(before, plan, difference, now);
   start_added(plan, difference, now);
@@ -77,9 +77,9 @@ std::vector<Instance *> Engine::reconfigure_kept(Instances &before, Plan &plan, 
 void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant now) {
   for (const auto at : difference.added) {
     auto &instance = *(instances_[at] = make_instance(std::move(plan.instances[at])));
-    take_place(instance);
-    instance.get_ready(health(instance), now);
-    prober_.begin(instance, std::max(now, held_back_until_));
+    apply_binding(instance);
+    instance.set_initial_health(health(instance), now);
+    prober_.begin(instance, std::max(now, startup_delay_ends_));
   }
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto at : difference.added)

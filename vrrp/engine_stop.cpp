@@ -20,14 +20,14 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   const auto now = base::Clock::now();
   const bool quietly = options_.keep_addresses_at_stop;
   const bool holds =
-      !quietly && std::ranges::any_of(instances_, [hold](const auto &one) { return one->may_retire(hold); });
+      !quietly && std::ranges::any_of(instances_, [hold](const auto &one) { return one->may_stop_gracefully(hold); });
   // A master that keeps its VIPs must notice if its link goes down.
-  if (!holds && !options_.log_addresses && !log_.detailed()) monitor_.rest();
+  if (!holds && !options_.log_addresses && !log_.detailed()) monitor_.stop_notifications();
   if (quietly)
     leave_all();
   else
     shut_down_all(hold, now);
-  end_with_last();
+  finish_if_all_stopped();
 }
 
 void Engine::leave_all() {
@@ -45,8 +45,8 @@ void Engine::shut_down_all(Hold hold, base::Instant now) {
   for (const auto &group : groups_.all()) group->shut_down(hold, now);
 }
 
-void Engine::end_with_last() {
-  const auto holds = [](const auto &instance) { return instance->router().retires(); };
+void Engine::finish_if_all_stopped() {
+  const auto holds = [](const auto &instance) { return instance->router().in_graceful_stop(); };
   if (!stopped_ || ending_ || std::ranges::any_of(instances_, holds)) return;
   ending_ = true;
   deferred_effects_.then([this] { await_end(); });

@@ -34,7 +34,7 @@ class Examiner {
     base::Log log;
     const std::vector<std::unique_ptr<Instance>> &instances;
     const std::vector<VirtualLinkPlan> &links;
-    const netlink::Picture &picture;
+    const netlink::LinkCache &picture;
     const OwnAddresses &own;
   };
 

@@ -46,7 +46,7 @@ void Groups::arrange(std::vector<GroupPlan> plans, Instances instances, base::In
   for (auto &plan : plans) form(std::move(plan), instances, now);
   for (const auto &past : std::exchange(past_, {}))
     for (auto *member : past.members)
-      if (member->group() == nullptr) member->go_alone(now);
+      if (member->group() == nullptr) member->run_ungrouped(now);
 }
 
 /// Returns the running group with exactly these members, or null.

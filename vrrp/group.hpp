@@ -61,7 +61,7 @@ class Groups {
   explicit Groups(const Group::Services &services) : services_{services} {}
 
   /// Creates, keeps and dissolves groups to match `plans`, whose indexes refer to `instances`. New instances must be
-  /// ready (Instance::get_ready()), and are started with their group.
+  /// ready (Instance::set_initial_health()), and are started with their group.
   void arrange(std::vector<GroupPlan> plans, Instances instances, base::Instant now);
   /// Restores the states of groups after a handover. Call it before the first arrange().
   void recall(const std::map<std::string, State> &states);

@@ -14,7 +14,7 @@ namespace sempervivum::vrrp {
 Instance::Instance(InstancePlan configured, const Services &services)
     : InstanceDriver{std::move(configured), services.effects},
       services_{services},
-      claim_{services.reconciler, [this](base::Instant now) { yield(now); }, Claim::Kind::resource,
+      claim_{services.reconciler, [this](base::Instant now) { yield(now); }, OwnedResources::Kind::resource,
              [this] { announce(plan().router.announce.repeat); }},
       port_{{plan(), router(), counters_, services.log, services.sockets, *this}} {
   port_.adopt();
@@ -34,11 +34,11 @@ void Instance::execute(const Effect &effect, base::Priority priority) {
   std::visit([this, priority](const auto &one) { this->perform(one, priority); }, effect);
 }
 
-void Instance::get_ready(const Health &health, base::Instant now) {
+void Instance::set_initial_health(const Health &health, base::Instant now) {
   if (!health.faults.empty()) note_faults(health.faults);
   if (health.priority != plan().router.priority)
-    services_.notifier.tell_priority(plan().name, State::backup, health.priority, plan().notify);
-  InstanceDriver::get_ready(health, now);
+    services_.notifier.notify_priority(plan().name, State::backup, health.priority, plan().notify);
+  InstanceDriver::set_initial_health(health, now);
 }
 
 // For a member of a sync group, the group applies the health afterwards.
@@ -52,11 +52,11 @@ void Instance::resume(const HandoverState::Instance &before, base::Instant now) 
   announce_extra();
 }
 
-void Instance::reassure() {
+void Instance::send_advert_now() {
   if (router().state() == State::master) port_.send(router().priority());
 }
 
-HandoverState::Instance Instance::remembered() const {
+HandoverState::Instance Instance::handover_record() const {
   return {.name = plan().name, .vrid = plan().router.vrid, .memory = router().snapshot(), .sequence = port_.sequence()};
 }
 
@@ -137,8 +137,8 @@ void Instance::repeat_state() {
     services_.notifier.repeat({{Subject::Kind::instance, plan().name}, *event, router().priority()}, plan().notify);
 }
 
-void Instance::take_place(const Place &place) {
-  const bool fell_silent = port_.take_place(place);
+void Instance::apply_binding(const Binding &place) {
+  const bool fell_silent = port_.apply_binding(place);
   router().set_own_address(port_.source());
   if (fell_silent && plan().unicast()) forget_neighbours(services_.netlink, place.link->index, plan().peers);
 }
@@ -177,7 +177,7 @@ void Instance::perform(const Announce &effect, base::Priority) { announce(effect
 
 /// The announcements wait until the kernel has set the VIPs.
 void Instance::announce(unsigned rounds) {
-  if (router().makes_room()) return;
+  if (router().in_switchover()) return;
   claim_.when_carried_out([this, rounds] {
     burst_ = services_.pacer.announce(announcements(plan(), services_.monitor.picture()), rounds);
   });
@@ -192,7 +192,7 @@ void Instance::announce_source() {
 /// Restarts the periodic extra announcements, if they are configured.
 void Instance::announce_extra() {
   extra_.reset();
-  if (plan().extra.interfaces.empty() || router().makes_room()) return;
+  if (plan().extra.interfaces.empty() || router().in_switchover()) return;
   const auto fresh = [this] {
     const auto &picture = services_.monitor.picture();
     return first_on_each(*announcements(plan(), picture), plan().extra.interfaces, picture);
@@ -206,7 +206,7 @@ void Instance::perform(const Notify &effect, base::Priority priority) {
 
 std::vector<std::string> Instance::refusals() const {
   auto all = claim_.refusals();
-  if (!port_.send_trouble().empty()) all.push_back(port_.send_trouble());
+  if (!port_.send_error().empty()) all.push_back(port_.send_error());
   return all;
 }
 
@@ -233,12 +233,12 @@ void Instance::count(const Explain &decision) {
 void Instance::on_resigning() {
   burst_ = {};
   extra_.reset();
-  answer_itself(false);
+  set_accept_local(false);
 }
 
-void Instance::answer_itself(bool answers) {
+void Instance::set_accept_local(bool answers) {
   const bool may = plan().family == base::Family::ipv4 && plan().key().virtual_link;
-  if (!may || std::exchange(answers_itself_, answers) == answers) return;
+  if (!may || std::exchange(accept_local_, answers) == answers) return;
   const auto setting = netlink::interface_setting(plan().family, plan().interface.view(), "accept_local");
   if (const auto written = netlink::write_sysctl(setting, answers ? 1 : 0); !written)
     services_.log.warning("{}", written.error().message());
@@ -253,12 +253,12 @@ void Instance::perform(const Explain &decision, base::Priority) {
   if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
   note_rival(decision);
   if (decision.why == Why::priority_changed)
-    services_.notifier.tell_priority(plan().name, decision.to, decision.own_priority, plan().notify);
+    services_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   services_.state_counter.move(plan().name, decision.from, decision.to);
   if (decision.why != Why::nearly_silent || incidents_.made().near_lines.admit(base::Clock::now()))
     log_decision(services_.log, plan().name, decision);
   if (decision.from == State::master && decision.to == State::init) services_.ended();
-  if (router().started() && !router().retires() && !router().makes_room()) answer_itself(true);
+  if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
   services_.decided();
 }
 

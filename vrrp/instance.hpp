@@ -106,20 +106,20 @@ class Instance final : public InstanceDriver,
   std::vector<std::string> refusals() const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
-  void get_ready(const Health &health, base::Instant now);
+  void set_initial_health(const Health &health, base::Instant now);
   /// Replaces start() after a handover: continues from the state in the previous process.
   void resume(const HandoverState::Instance &before, base::Instant now);
-  HandoverState::Instance remembered() const;
+  HandoverState::Instance handover_record() const;
   /// Master only: sends an advert now, to restart the backups' master down timers.
-  void reassure();
+  void send_advert_now();
   /// Backup only: sends one advert, which the master answers with announcements.
   void prompt_master() { carry_out(SendAdvert{router().priority()}); }
   /// Master only: restores the resources that were lost when an interface was replaced.
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
-  void take_place(const Place &place);
+  void apply_binding(const Binding &place);
   /// Returns why the instance has no socket; empty if it has one, or has no interface.
-  std::string socket_trouble() const { return port_.trouble(); }
+  std::string socket_trouble() const { return port_.socket_error(); }
   /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
   void leave() { carry_out(Notify{Event::stop}); }
   /// Releases the resources that `fresh` does not have. All instances do this before any is reconfigured, because a
@@ -144,7 +144,7 @@ class Instance final : public InstanceDriver,
   void on_new_health(const Health &before) override;
   void on_resigning() override;
   void on_hold_ending(const HeardAdvert &master) override;
-  void on_peer_news() override { services_.decided(); }
+  void on_advert_changed() override { services_.decided(); }
   void on_timer(Timer timer, base::Instant now);
   void note_lag(base::Duration lag);
   void hear(const HeardAdvert &advert, base::Instant now) override;
@@ -155,13 +155,13 @@ class Instance final : public InstanceDriver,
   void note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now);
   void suggest_await_link();
   void note_rival(const Explain &decision);
-  void tell_split_brain(const std::string &rival, std::string_view how);
+  void report_split_brain(const std::string &rival, std::string_view how);
   void count_second_master(std::string text);
   void count(const Explain &decision);
   void hold();
   void announce_extra();
   void announce_source();
-  void answer_itself(bool answers);
+  void set_accept_local(bool answers);
   // The priority is that at the time when the effect was queued.
   void perform(const SendAdvert &effect, base::Priority priority);
   void perform(const SetTimer &effect, base::Priority priority);
@@ -175,7 +175,7 @@ class Instance final : public InstanceDriver,
   void remember(const Explain &decision);
 
   const Services &services_;
-  Claim claim_;
+  OwnedResources claim_;
   Pacer::Burst burst_;
   InputRecord::Place recorded_;
   /// Each alarm is created when it is first armed.
@@ -189,7 +189,7 @@ class Instance final : public InstanceDriver,
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
   /// Whether accept_local is set on its VMAC interface.
-  bool answers_itself_ = true;
+  bool accept_local_ = true;
   AdvertPort port_;
 };
 

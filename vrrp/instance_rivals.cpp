@@ -25,10 +25,11 @@ void Instance::note_rival(const Explain &decision) {
 
 void Instance::note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now) {
   ++counters_.second_master_adverts;
-  if (incidents_.made().rivals.appears(now, router().master_down_interval())) tell_split_brain(sender.to_string(), how);
+  if (incidents_.made().rivals.appears(now, router().master_down_interval()))
+    report_split_brain(sender.to_string(), how);
 }
 
-void Instance::tell_split_brain(const std::string &rival, std::string_view how) {
+void Instance::report_split_brain(const std::string &rival, std::string_view how) {
   services_.log.warning("({}) split brain: {} is master as well ({}), our priority is {}", plan().name, rival, how,
                         router().priority().value());
   count_second_master(fmt::format("{} is master as well ({})", rival, how));
@@ -50,7 +51,7 @@ void Instance::note_findings(std::vector<DoctorFinding> findings) {
         before, [&](const DoctorFinding &one) { return one.kind == finding.kind && one.other == finding.other; });
     if (known != before.end() && (known->is_error || !finding.is_error)) continue;
     if (!finding.split_brain.empty()) {
-      tell_split_brain(finding.other, finding.split_brain);
+      report_split_brain(finding.other, finding.split_brain);
       continue;
     }
     if (known == before.end()) services_.log.warning("({}) {}", plan().name, finding.text);

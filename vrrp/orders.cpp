@@ -4,46 +4,46 @@
 
 namespace sempervivum::vrrp {
 
-Orders::Orders(boost::asio::io_context &io, event::Timers &timers, OrderExecutor::Site site)
+CommandRunner::CommandRunner(boost::asio::io_context &io, event::Timers &timers, CommandExecutor::Site site)
     : executor_{std::move(site)},
       end_{timers, [this](base::Instant now) { expire(now); }},
       poll_soon_{io, [this] { poll(); }} {}
 
-void Orders::recall(StandingOrders orders) {
+void CommandRunner::recall(InstanceOverrides orders) {
   executor_.recall(std::move(orders), base::Clock::now());
   arm();
 }
 
-void Orders::obey(Order order, Done done) {
+void CommandRunner::obey(OperatorCommand order, Done done) {
   executor_.execute(std::move(order), std::move(done), base::Clock::now());
   arm();
 }
 
-void Orders::retain() {
+void CommandRunner::retain() {
   executor_.retain(base::Clock::now());
   arm();
 }
 
-void Orders::call_off(base::Instant now) {
-  executor_.call_off(now);
+void CommandRunner::cancel_switchovers(base::Instant now) {
+  executor_.cancel_switchovers(now);
   arm();
 }
 
-void Orders::note_decision() {
+void CommandRunner::note_decision() {
   if (executor_.is_watching()) poll_soon_.ask();
 }
 
-void Orders::poll() {
+void CommandRunner::poll() {
   executor_.poll(base::Clock::now());
   arm();
 }
 
-void Orders::expire(base::Instant now) {
+void CommandRunner::expire(base::Instant now) {
   executor_.expire(now);
   arm();
 }
 
-void Orders::arm() {
+void CommandRunner::arm() {
   if (const auto deadline = executor_.deadline())
     end_.arm(*deadline);
   else

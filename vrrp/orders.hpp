@@ -1,4 +1,4 @@
-/// Runs the OrderExecutor (driver/order_executor.hpp) on the event loop: supplies its clocks and its timer, and polls
+/// Runs the CommandExecutor (driver/order_executor.hpp) on the event loop: supplies its clocks and its timer, and polls
 /// it after the routers' decisions.
 ///
 /// Thread: the protocol thread only.
@@ -17,21 +17,21 @@
 
 namespace sempervivum::vrrp {
 
-class Orders {
+class CommandRunner {
  public:
-  using Done = OrderExecutor::Done;
+  using Done = CommandExecutor::Done;
 
-  Orders(boost::asio::io_context &io, event::Timers &timers, OrderExecutor::Site site);
+  CommandRunner(boost::asio::io_context &io, event::Timers &timers, CommandExecutor::Site site);
 
-  // See OrderExecutor.
-  const StandingOrders &standing() const { return executor_.standing(); }
-  std::optional<std::string> unknown(const Order &order) const { return executor_.unknown(order); }
-  void recall(StandingOrders orders);
-  void recall_reserves() { executor_.recall_reserves(base::Clock::now()); }
-  void obey(Order order, Done done);
+  // See CommandExecutor.
+  const InstanceOverrides &standing() const { return executor_.standing(); }
+  std::optional<std::string> unknown(const OperatorCommand &order) const { return executor_.unknown(order); }
+  void recall(InstanceOverrides orders);
+  void restore_holds() { executor_.restore_holds(base::Clock::now()); }
+  void obey(OperatorCommand order, Done done);
   void forget(std::string_view instance) { executor_.forget(instance); }
   void retain();
-  void call_off(base::Instant now);
+  void cancel_switchovers(base::Instant now);
 
   /// A router has made a decision. The executor is polled when the current turn of the loop has ended.
   void note_decision();
@@ -41,7 +41,7 @@ class Orders {
   void expire(base::Instant now);
   void arm();
 
-  OrderExecutor executor_;
+  CommandExecutor executor_;
   event::Alarm end_;
   event::OncePerTurn poll_soon_;
 };

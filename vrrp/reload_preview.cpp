@@ -47,7 +47,8 @@ bool exchanges_adverts(const InstancePlan &before, const InstancePlan &after, co
     peer.peers.resize(1);
     peer.peers.front().address = old_source;
   }
-  return hears({peer, address}, {after, new_source}) && hears({after, new_source}, {peer, address});
+  return accepts_adverts_of({peer, address}, {after, new_source}) &&
+         accepts_adverts_of({after, new_source}, {peer, address});
 }
 
 void compare_peers(const InstancePlan &before, const InstancePlan &after, InstanceChange &change) {

@@ -7,13 +7,13 @@
 
 namespace sempervivum::checkers {
 
-std::string_view protocol_word(std::optional<parser::Protocol> protocol) {
+std::string_view protocol_name(std::optional<parser::Protocol> protocol) {
   constexpr std::array<std::string_view, 3> words{"tcp", "udp", "sctp"};
   return protocol ? words[static_cast<std::size_t>(*protocol)] : "none";
 }
 
 std::string address_name(const base::IpAddress &address, std::optional<parser::Protocol> protocol, std::uint16_t port) {
-  return fmt::format("[{}]:{}:{}", address.to_string(), protocol_word(protocol), port);
+  return fmt::format("[{}]:{}:{}", address.to_string(), protocol_name(protocol), port);
 }
 
 std::string service_name(const parser::Service &service, std::optional<parser::Protocol> protocol) {

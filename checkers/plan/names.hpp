@@ -11,7 +11,7 @@
 namespace sempervivum::checkers {
 
 /// "tcp", "udp", "sctp"; "none" where there is no protocol.
-std::string_view protocol_word(std::optional<parser::Protocol> protocol);
+std::string_view protocol_name(std::optional<parser::Protocol> protocol);
 
 /// "[192.0.2.1]:tcp:80"
 std::string address_name(const base::IpAddress &address, std::optional<parser::Protocol> protocol, std::uint16_t port);

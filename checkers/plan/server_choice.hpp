@@ -26,6 +26,6 @@ base::Expected<ServerPlace, std::string> find_server(const Plan &plan, std::stri
                                                      std::string_view server);
 
 /// Returns "10.0.0.100:443", or only the address if the port is 0.
-std::string written(const base::IpAddress &address, std::uint16_t port);
+std::string endpoint_text(const base::IpAddress &address, std::uint16_t port);
 
 }  // namespace sempervivum::checkers

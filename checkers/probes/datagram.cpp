@@ -21,7 +21,7 @@ std::string_view text_of(std::span<const std::byte> bytes) {
 }  // namespace
 
 std::optional<Outcome> Datagrams::send(std::span<const std::byte> payload) {
-  if (witness_ != nullptr) witness_->note_sent(text_of(payload));
+  if (trace_ != nullptr) trace_->on_sent(text_of(payload));
   if (const auto ready = prepare(socket_, target_); !ready) return untried(ready.error().message());
   error_code error;
   socket_.connect({to_asio(target_.address, interface_of(target_)), target_.port}, error);
@@ -40,9 +40,9 @@ asio::awaitable<Datagrams::Reply> Datagrams::receive() {
   watchdog.allow(target_.timeout);
   const auto size = co_await socket_.async_receive(asio::buffer(buffer_.data(), buffer_.size()),
                                                    asio::redirect_error(asio::use_awaitable, reply.error));
-  reply.timed_out = watchdog.bitten();
+  reply.timed_out = watchdog.expired();
   reply.bytes = std::span<const std::byte>{buffer_.data(), size};
-  if (witness_ != nullptr && size != 0) witness_->note_received(text_of(reply.bytes));
+  if (trace_ != nullptr && size != 0) trace_->on_received(text_of(reply.bytes));
   co_return reply;
 }
 

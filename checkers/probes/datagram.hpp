@@ -16,7 +16,7 @@ class Datagrams {
  public:
   /// A reply is truncated to `buffer_size` bytes.
   Datagrams(ProbeTools tools, const Target &target, base::Instant end, std::size_t buffer_size)
-      : socket_{tools.loop}, target_{target}, end_{end}, buffer_(buffer_size), witness_{tools.witness} {}
+      : socket_{tools.loop}, target_{target}, end_{end}, buffer_(buffer_size), trace_{tools.trace} {}
 
   /// Returns an outcome only on failure.
   std::optional<Outcome> send(std::span<const std::byte> payload);
@@ -36,7 +36,7 @@ class Datagrams {
   base::Instant end_;
   base::Instant answer_end_{};
   std::vector<std::byte> buffer_;
-  Witness *witness_;
+  ProbeTrace *trace_;
 };
 
 }  // namespace sempervivum::checkers

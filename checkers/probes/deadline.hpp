@@ -25,7 +25,7 @@ inline bool is_over(base::Instant end) { return base::Clock::now() >= end; }
 /// Enforces the timeouts of a probe.
 ///
 /// allow() starts a step, which may last that long but not beyond `end`. At the timeout the socket is closed and the
-/// pending operation fails. bitten() distinguishes this from other errors.
+/// pending operation fails. expired() distinguishes this from other errors.
 class Watchdog final : private event::Deadline {
  public:
   /// The socket must outlive it.
@@ -39,18 +39,18 @@ class Watchdog final : private event::Deadline {
         end_{end} {}
 
   void allow(base::Duration step) { arm(std::min(base::Clock::now() + step, end_)); }
-  bool bitten() const { return bitten_; }
+  bool expired() const { return expired_; }
   base::Instant end() const { return end_; }
 
  private:
   void pass(base::Instant) override {
-    bitten_ = true;
+    expired_ = true;
     close_();
   }
 
   std::function<void()> close_;
   base::Instant end_;
-  bool bitten_ = false;
+  bool expired_ = false;
 };
 
 }  // namespace sempervivum::checkers

@@ -71,7 +71,7 @@ std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::str
   return message;
 }
 
-DnsAnswer judge_answer(std::span<const std::byte> message, std::uint16_t id) {
+DnsAnswer evaluate_dns_answer(std::span<const std::byte> message, std::uint16_t id) {
   if (message.size() < dns_header_size) return {DnsAnswer::Kind::foreign, 0};
   const auto received_id = octet(message, 0) << 8 | octet(message, 1);
   if (received_id != id || (octet(message, 2) & response_bit) == 0) return {DnsAnswer::Kind::foreign, 0};
@@ -90,7 +90,7 @@ Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
     if (reply.timed_out) co_return bad("read timeout from socket.");
     if (reply.error)
       co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()));
-    const auto answer = judge_answer(reply.bytes, id);
+    const auto answer = evaluate_dns_answer(reply.bytes, id);
     if (answer.kind == DnsAnswer::Kind::good) co_return good();
     if (answer.kind == DnsAnswer::Kind::refused)
       co_return bad(fmt::format("read error occurred. (rcode = {})", answer.code));

@@ -30,6 +30,6 @@ struct DnsAnswer {
 };
 
 /// Evaluates only the header: id, response bit and RCODE.
-DnsAnswer judge_answer(std::span<const std::byte> message, std::uint16_t id);
+DnsAnswer evaluate_dns_answer(std::span<const std::byte> message, std::uint16_t id);
 
 }  // namespace sempervivum::checkers

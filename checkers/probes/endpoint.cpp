@@ -106,7 +106,7 @@ struct Attempt {
   std::optional<Outcome> ended;
 };
 
-Attempt request_connection(const Target &target, FirstWord first) {
+Attempt request_connection(const Target &target, FirstSender first) {
   Attempt attempt;
   attempt.fd = base::UniqueFd{
       ::socket(base::socket_family(target.address.family()), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_TCP)};
@@ -118,7 +118,7 @@ Attempt request_connection(const Target &target, FirstWord first) {
   const int fd = attempt.fd.number();
   if (const auto marked = mark_socket(fd, target); !marked) return local_error(marked.error());
   if (const auto bound = bind_socket(fd, target); !bound) return local_error(bound.error());
-  if (first == FirstWord::ours) acknowledge_later(fd);
+  if (first == FirstSender::ours) acknowledge_later(fd);
   const auto remote = endpoint_of(target.address, target, target.port);
   const int done = ::connect(fd, remote.data(), static_cast<socklen_t>(remote.size()));
   if (done == 0 || errno != EINPROGRESS) attempt.ended = outcome_of(done == 0 ? 0 : errno);
@@ -136,7 +136,7 @@ std::optional<Outcome> poll_connect(base::Fd socket) {
 }  // namespace
 
 asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, const Target &target, Watchdog &watchdog,
-                                                FirstWord first) {
+                                                FirstSender first) {
   auto attempt = request_connection(target, first);
   if (!attempt.ended) attempt.ended = poll_connect(attempt.fd.borrow());
   if (attempt.ended && attempt.ended->kind != Outcome::Kind::good) co_return *attempt.ended;
@@ -148,7 +148,7 @@ asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, c
   if (attempt.ended) co_return std::nullopt;
   watchdog.allow(target.timeout);
   co_await socket.async_wait(asio::socket_base::wait_write, asio::redirect_error(asio::use_awaitable, error));
-  if (watchdog.bitten()) co_return bad("connection timeout");
+  if (watchdog.expired()) co_return bad("connection timeout");
   if (error) co_return bad(error.message());
   auto outcome = outcome_of(pending_error(fd.number()));
   if (outcome.kind == Outcome::Kind::good) co_return std::nullopt;

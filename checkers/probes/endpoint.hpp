@@ -28,10 +28,10 @@ base::SystemResult<void> mark_socket(int fd, const Target &target);
 
 /// Which side sends data first. If we do, our first data also carries the final ACK of the handshake, which saves a
 /// packet.
-enum class FirstWord : std::uint8_t { anybodys, ours };
+enum class FirstSender : std::uint8_t { either, ours };
 
 /// Connects within the timeout. Returns an outcome only on failure.
 boost::asio::awaitable<std::optional<Outcome>> connect(boost::asio::ip::tcp::socket &socket, const Target &target,
-                                                       Watchdog &watchdog, FirstWord first = FirstWord::anybodys);
+                                                       Watchdog &watchdog, FirstSender first = FirstSender::either);
 
 }  // namespace sempervivum::checkers

@@ -46,7 +46,7 @@ asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
   fetch.begin_step();
   co_await fetch.stream.async_handshake(asio::ssl::stream_base::client,
                                         asio::redirect_error(asio::use_awaitable, error));
-  if (fetch.watchdog.bitten()) co_return bad("Timeout SSL handshake");
+  if (fetch.watchdog.expired()) co_return bad("Timeout SSL handshake");
   if (error) co_return bad("SSL handshake/communication error: " + error.message());
   co_return std::nullopt;
 }
@@ -57,7 +57,7 @@ asio::awaitable<Failed> send_http_request(Fetch<Stream> fetch) {
   error_code error;
   fetch.begin_step();
   co_await asio::async_write(fetch.stream, asio::buffer(request), asio::redirect_error(asio::use_awaitable, error));
-  if (fetch.watchdog.bitten()) co_return bad("Timeout WEB write");
+  if (fetch.watchdog.expired()) co_return bad("Timeout WEB write");
   if (error) co_return bad("Cannot send get request: " + error.message());
   co_return std::nullopt;
 }
@@ -81,7 +81,7 @@ asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
     fetch.begin_step();
     const auto size =
         co_await fetch.stream.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-    if (fetch.watchdog.bitten()) co_return bad("Timeout WEB read");
+    if (fetch.watchdog.expired()) co_return bad("Timeout WEB read");
     if (size != 0) state = fetch.reply.feed({bytes.data(), size});
     if (error && is_end(error, fetch)) break;
     if (error) co_return bad("Read error: " + error.message());
@@ -109,7 +109,7 @@ asio::awaitable<Failed> fetch_page(const HttpProbe &plan, const HttpPage &page, 
                                    base::Instant end) {
   tcp::socket socket{tools.loop};
   Watchdog watchdog{socket, end};
-  if (auto failed = co_await connect(socket, plan.target, watchdog, FirstWord::ours)) co_return failed;
+  if (auto failed = co_await connect(socket, plan.target, watchdog, FirstSender::ours)) co_return failed;
   const Fetch<tcp::socket> fetch{plan, page, reply, socket, watchdog};
   if (plan.tls) co_return co_await fetch_tls(fetch, tools.tls);
   if (auto failed = co_await send_http_request(fetch)) co_return failed;

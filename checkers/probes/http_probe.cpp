@@ -10,10 +10,10 @@ namespace sempervivum::checkers {
 
 Probing probe(const HttpProbe &plan, ProbeTools tools, base::Instant end) {
   for (const auto &page : plan.pages) {
-    if (tools.witness != nullptr) tools.witness->note_sent(http_request(page, plan.protocol));
-    HttpReply reply{page, false, tools.witness};
+    if (tools.trace != nullptr) tools.trace->on_sent(http_request(page, plan.protocol));
+    HttpReply reply{page, false, tools.trace};
     const auto failed = co_await fetch_page(plan, page, reply, tools, end);
-    auto outcome = failed ? *failed : reply.judge();
+    auto outcome = failed ? *failed : reply.evaluate();
     if (outcome.kind == Outcome::Kind::good) continue;
     outcome.why += fmt::format(" (url {})", parser::masked_url(page.path));
     outcome.page = static_cast<std::size_t>(&page - plan.pages.data());

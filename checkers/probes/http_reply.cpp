@@ -92,18 +92,18 @@ std::optional<std::size_t> loose_header_size(std::string_view bytes) {
   return bare && mixed ? std::min(bare, mixed) : bare ? bare : mixed;
 }
 
-HttpReply::HttpReply(const HttpPage &page, bool digested, Witness *witness) : page_{page}, witness_{witness} {
+HttpReply::HttpReply(const HttpPage &page, bool digested, ProbeTrace *trace) : page_{page}, trace_{trace} {
   if (digested || !page.digest.empty()) digest_.emplace();
   if (page.regex) search_ = PageSearch{*page.regex};
 }
 
 HttpReply::State HttpReply::refuse(std::string why) {
-  wrong_ = std::move(why);
+  error_ = std::move(why);
   return State::wrong;
 }
 
 HttpReply::State HttpReply::feed(std::string_view bytes) {
-  if (witness_ != nullptr) witness_->note_received(bytes);
+  if (trace_ != nullptr) trace_->on_received(bytes);
   return in_body_ ? feed_body(bytes) : feed_header(bytes);
 }
 
@@ -112,10 +112,10 @@ HttpReply::State HttpReply::feed_header(std::string_view bytes) {
   auto known = header_.size();
   if (known != 0) bytes = header_ += bytes;
   while (!in_body_) {
-    const auto head = bytes.substr(0, longest_header);
+    const auto head = bytes.substr(0, max_header_size);
     auto size = header_size(head, known);
-    if (!size && bytes.size() > longest_header) size = loose_header_size(head);
-    if (!size && bytes.size() > longest_header) return refuse("invalid HTTP response: the header is too long");
+    if (!size && bytes.size() > max_header_size) size = loose_header_size(head);
+    if (!size && bytes.size() > max_header_size) return refuse("invalid HTTP response: the header is too long");
     if (!size) {
       header_ = std::string{bytes};
       return State::more;
@@ -144,30 +144,30 @@ HttpReply::State HttpReply::feed_body(std::string_view bytes) {
   received_ += bytes.size();
   if (digest_) digest_->add(bytes);
   if (search_) search_->add(bytes);
-  if (received_ > longest_body) return refuse("the page is too long");
+  if (received_ > max_body_size) return refuse("the page is too long");
   return length_ && received_ == *length_ ? State::complete : State::more;
 }
 
 std::optional<Outcome> HttpReply::end() {
-  const auto loose = in_body_ || !wrong_.empty() ? std::nullopt : loose_header_size(header_);
+  const auto loose = in_body_ || !error_.empty() ? std::nullopt : loose_header_size(header_);
   if (loose && take_header(std::string_view{header_}.substr(0, *loose)) != State::wrong && in_body_)
     feed_body(std::string_view{header_}.substr(*loose));
-  if (!wrong_.empty()) return bad(wrong_);
+  if (!error_.empty()) return bad(error_);
   if (in_body_) return std::nullopt;
   return bad(header_.empty() && status_ == 0 ? "no data received" : "no complete HTTP header");
 }
 
-Outcome HttpReply::judge() {
+Outcome HttpReply::evaluate() {
   if (auto failed = end()) return std::move(*failed);
   if (!accepted(page_, status_)) return bad(fmt::format("HTTP status code {}", status_));
-  return judge_body();
+  return evaluate_body();
 }
 
-Outcome HttpReply::judge_body() {
+Outcome HttpReply::evaluate_body() {
   if (!page_.digest.empty()) {
     if (const auto sum = digest(); sum != page_.digest) return bad("MD5 digest " + sum);
   }
-  return search_ ? search_->judge() : good();
+  return search_ ? search_->evaluate() : good();
 }
 
 }  // namespace sempervivum::checkers

@@ -4,7 +4,7 @@
 /// a status and the end of the header, and tolerates malformed fields, control characters and bare line feeds. The body
 /// ends with the connection, or after Content-Length bytes if that is unambiguous. Chunked encoding is not decoded,
 /// because keepalived's genhash digests the raw body. Interim responses (100, 103) are skipped unless their status is
-/// the expected one. Memory is limited to the header (`longest_header`) and the part of the body that a regular
+/// the expected one. Memory is limited to the header (`max_header_size`) and the part of the body that a regular
 /// expression needs (page_search.hpp).
 #pragma once
 
@@ -43,11 +43,11 @@ std::optional<std::size_t> loose_header_size(std::string_view bytes);
 
 class HttpReply {
  public:
-  static constexpr std::size_t longest_header = std::size_t{64} * 1024;
-  static constexpr std::uint64_t longest_body = 1024UL * 1024 * 1024;
+  static constexpr std::size_t max_header_size = std::size_t{64} * 1024;
+  static constexpr std::uint64_t max_body_size = 1024UL * 1024 * 1024;
 
-  /// `page` and `witness` must outlive the reply. A digest is computed if the page has one or if `digested` is set.
-  explicit HttpReply(const HttpPage &page, bool digested = false, Witness *witness = nullptr);
+  /// `page` and `trace` must outlive the reply. A digest is computed if the page has one or if `digested` is set.
+  explicit HttpReply(const HttpPage &page, bool digested = false, ProbeTrace *trace = nullptr);
 
   enum class State : std::uint8_t { more, complete, wrong };
   State feed(std::string_view bytes);
@@ -57,7 +57,7 @@ class HttpReply {
   /// Marks the end of the input. Returns an outcome only if there was no valid response.
   std::optional<Outcome> end();
   /// Evaluates status, digest and regular expression after the end of the input.
-  Outcome judge();
+  Outcome evaluate();
 
   /// The MD5 of the body received so far.
   std::string digest() const { return digest_ ? digest_->hex() : std::string{}; }
@@ -68,10 +68,10 @@ class HttpReply {
   State take_header(std::string_view header);
   State feed_body(std::string_view bytes);
   State refuse(std::string why);
-  Outcome judge_body();
+  Outcome evaluate_body();
 
   const HttpPage &page_;
-  Witness *witness_;
+  ProbeTrace *trace_;
   /// The partial header, if it arrives in several pieces.
   std::string header_;
   unsigned status_ = 0;
@@ -80,7 +80,7 @@ class HttpReply {
   std::uint64_t received_ = 0;
   std::optional<Md5> digest_;
   base::Rare<PageSearch> search_;
-  std::string wrong_;
+  std::string error_;
 };
 
 }  // namespace sempervivum::checkers

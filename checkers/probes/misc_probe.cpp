@@ -27,7 +27,7 @@ asio::awaitable<base::RunResult> run(const MiscProbe &plan, ProbeTools tools) {
 
 }  // namespace
 
-Outcome judge_misc(const base::RunResult &result, bool dynamic) {
+Outcome evaluate_misc(const base::RunResult &result, bool dynamic) {
   switch (result.kind) {
     case base::RunResult::Kind::exited: break;
     case base::RunResult::Kind::signalled: return bad(fmt::format("due to signal {}", result.code));
@@ -43,7 +43,7 @@ Probing probe(const MiscProbe &plan, ProbeTools tools) {
   const auto began = base::seconds_since_1970();
   // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the analyzer misses the coroutine frame's set-up
   const auto result = co_await run(plan, tools);
-  auto outcome = judge_misc(result, plan.dynamic);
+  auto outcome = evaluate_misc(result, plan.dynamic);
   outcome.script.made() = {began, result.kind == base::RunResult::Kind::exited ? result.code : 0};
   co_return outcome;
 }

@@ -8,6 +8,6 @@ namespace sempervivum::checkers {
 
 /// Exit status 0 is a success. With `dynamic`, 0 restores the configured weight, and 2..255 are successes that set the
 /// weight to the status minus 2. Anything else is a failure, with keepalived's text as the reason.
-Outcome judge_misc(const base::RunResult &result, bool dynamic);
+Outcome evaluate_misc(const base::RunResult &result, bool dynamic);
 
 }  // namespace sempervivum::checkers

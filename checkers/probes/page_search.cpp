@@ -92,7 +92,7 @@ base::Expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
   return Regex{code};
 }
 
-std::vector<std::string_view> regex_option_words() {
+std::vector<std::string_view> regex_option_names() {
   std::vector<std::string_view> words;
   for (const auto &option : options) words.emplace_back(option.word);
   return words;
@@ -130,11 +130,11 @@ void PageSearch::add(std::string_view bytes) {
     const auto size = std::min(bytes.size(), window - text_.size());
     text_ += bytes.substr(0, size);
     bytes.remove_prefix(size);
-    if (text_.size() == window) sift();
+    if (text_.size() == window) discard_searched();
   }
 }
 
-Outcome PageSearch::judge() {
+Outcome PageSearch::evaluate() {
   if (!decided_) search(text_, Regex::Subject::whole);
   return decided_.value_or(outcome(false));
 }
@@ -151,8 +151,8 @@ bool PageSearch::compile() {
 
 std::optional<std::size_t> PageSearch::search(std::string_view text, Regex::Subject subject) {
   const auto &last = pattern_->max_offset;
-  if (next_ > text.size() || (last && *last < gone_ + next_) || !compile()) return std::nullopt;
-  const auto found = regex_->search(text, next_, last ? std::optional{*last - gone_} : std::nullopt, subject);
+  if (next_ > text.size() || (last && *last < discarded_ + next_) || !compile()) return std::nullopt;
+  const auto found = regex_->search(text, next_, last ? std::optional{*last - discarded_} : std::nullopt, subject);
   if (found.kind == Regex::Found::Kind::error) decided_ = untried("Regex: " + found.why);
   if (found.kind == Regex::Found::Kind::match) decided_ = outcome(true);
   if (found.kind == Regex::Found::Kind::beginning) return found.at;
@@ -160,7 +160,7 @@ std::optional<std::size_t> PageSearch::search(std::string_view text, Regex::Subj
 }
 
 // Discards the text in which no match can begin, except for what a lookbehind may need.
-void PageSearch::sift() {
+void PageSearch::discard_searched() {
   const auto text = without_last(text_);
   const auto begun = search(text, Regex::Subject::beginning);
   if (decided_) return text_.clear();
@@ -169,7 +169,7 @@ void PageSearch::sift() {
   const auto size = std::min(text.size(), next_ - std::min(next_, look_back));
   text_.erase(0, size);
   next_ -= size;
-  gone_ += size;
+  discarded_ += size;
 }
 
 }  // namespace sempervivum::checkers

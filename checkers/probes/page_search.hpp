@@ -70,7 +70,7 @@ class PageSearch {
   void add(std::string_view bytes);
 
   /// Call it after the end of the page. If the search exceeds its limits, the outcome is `untried`.
-  Outcome judge();
+  Outcome evaluate();
 
  private:
   /// The outcome of a page with or without a match.
@@ -78,7 +78,7 @@ class PageSearch {
   bool compile();
   /// Searches `text`, and returns the start of a partial match if there is no complete one.
   std::optional<std::size_t> search(std::string_view text, Regex::Subject subject);
-  void sift();
+  void discard_searched();
 
   const PagePattern *pattern_;
   std::optional<Regex> regex_;
@@ -86,12 +86,12 @@ class PageSearch {
   /// Where in `text_` the next match may begin.
   std::size_t next_;
   /// The number of bytes that were discarded before `text_`.
-  std::size_t gone_ = 0;
+  std::size_t discarded_ = 0;
   /// Set as soon as the outcome is known, which may be before the end of the page.
   std::optional<Outcome> decided_;
 };
 
 /// Returns all values that regex_options accepts.
-std::vector<std::string_view> regex_option_words();
+std::vector<std::string_view> regex_option_names();
 
 }  // namespace sempervivum::checkers

@@ -139,7 +139,7 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
     error_code error;
     const auto size =
         co_await socket.async_receive(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-    if (watchdog.bitten()) co_return bad("timeout");
+    if (watchdog.expired()) co_return bad("timeout");
     if (error) co_return bad(error.message());
     if (is_echo_reply(target.address.family(), std::span{bytes}.first(size), own_sequence)) co_return good();
   }

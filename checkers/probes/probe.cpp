@@ -32,7 +32,7 @@ bool is_probed(const Probe &probe) {
   return !std::holds_alternative<FileProbe>(probe) && !std::holds_alternative<BfdProbe>(probe);
 }
 
-base::Duration limit_of(const CheckPlan &plan) {
+base::Duration probe_timeout(const CheckPlan &plan) {
   const auto connect_and_answer = timeout_of(plan.probe) * 2 * static_cast<long>(steps_of(plan.probe));
   return std::max<base::Duration>(plan.verdict.delay_loop, connect_and_answer);
 }
@@ -51,7 +51,7 @@ Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
 
 // The coroutine keeps the plan alive until it ends.
 Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
-  const auto end = base::Clock::now() + limit_of(*plan);
+  const auto end = base::Clock::now() + probe_timeout(*plan);
   const auto &probed = plan->probe;
   if (const auto *tcp = std::get_if<TcpProbe>(&probed)) co_return co_await probe(*tcp, tools, end);
   if (const auto *ping = std::get_if<PingProbe>(&probed)) co_return co_await probe(*ping, tools, end);
@@ -65,10 +65,10 @@ Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
 
 }  // namespace
 
-RunningProbe::RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, Asker &asker) {
+RunningProbe::RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker) {
   boost::asio::co_spawn(tools.loop, run(std::move(plan), tools),
                         lifeline_.guard([&asker](const std::exception_ptr &thrown, Outcome outcome) {
-                          asker.hear(outcome_of(thrown, std::move(outcome)), base::Clock::now());
+                          asker.on_result(outcome_of(thrown, std::move(outcome)), base::Clock::now());
                         }));
 }
 

@@ -1,8 +1,8 @@
 /// A probe is one run of a check: connect, exchange data, return an outcome.
 ///
 /// Each kind of probe is a coroutine, which RunningProbe starts. Each step that waits (connect, read, write) may take
-/// target.timeout, and the whole probe limit_of(). Whatever the server does, the outcome arrives within that time and
-/// memory is bounded. A probe keeps its plan alive.
+/// target.timeout, and the whole probe probe_timeout(). Whatever the server does, the outcome arrives within that time
+/// and memory is bounded. A probe keeps its plan alive.
 ///
 /// Thread: that of the io_context. Nothing blocks.
 #pragma once
@@ -70,13 +70,13 @@ inline Outcome bad(std::string why) { return {Outcome::Kind::bad, std::move(why)
 inline Outcome untried(std::string why) { return {Outcome::Kind::untried, std::move(why), {}}; }
 
 /// Receives the unencrypted data that a probe sends and receives, for keepalivedctl try.
-class Witness {
+class ProbeTrace {
  public:
-  virtual void note_sent(std::string_view bytes) = 0;
-  virtual void note_received(std::string_view bytes) = 0;
+  virtual void on_sent(std::string_view bytes) = 0;
+  virtual void on_received(std::string_view bytes) = 0;
 
  protected:
-  ~Witness() = default;
+  ~ProbeTrace() = default;
 };
 
 struct ProbeTools {
@@ -84,7 +84,7 @@ struct ProbeTools {
   base::ScriptRunner &runner;
   TlsContext &tls;
   /// Usually null. For HTTP, the HttpReply passes the received data to it.
-  Witness *witness = nullptr;
+  ProbeTrace *trace = nullptr;
 };
 
 using Probing = boost::asio::awaitable<Outcome>;
@@ -102,23 +102,23 @@ Probing probe(const MiscProbe &plan, ProbeTools tools);
 bool is_probed(const Probe &probe);
 
 /// The timeout of a whole probe.
-base::Duration limit_of(const CheckPlan &plan);
+base::Duration probe_timeout(const CheckPlan &plan);
 
 /// Receives the outcome of a probe.
-class Asker {
+class ProbeListener {
  public:
   /// Called once, from the event loop. It may destroy the RunningProbe.
-  virtual void hear(Outcome outcome, base::Instant now) = 0;
+  virtual void on_result(Outcome outcome, base::Instant now) = 0;
 
  protected:
-  ~Asker() = default;
+  ~ProbeListener() = default;
 };
 
 /// Runs one probe and passes the outcome to the listener. If this object is destroyed first, the coroutine runs to its
 /// end and the outcome is discarded.
 class RunningProbe {
  public:
-  RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, Asker &asker);
+  RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker);
 
  private:
   base::Lifeline lifeline_;

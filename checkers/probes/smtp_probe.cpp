@@ -28,16 +28,16 @@ constexpr int helo_code = 250;
 
 class Dialogue {
  public:
-  Dialogue(asio::ip::tcp::socket &socket, base::Duration timeout, Watchdog &watchdog, Witness *witness)
-      : socket_{socket}, timeout_{timeout}, watchdog_{watchdog}, witness_{witness} {}
+  Dialogue(asio::ip::tcp::socket &socket, base::Duration timeout, Watchdog &watchdog, ProbeTrace *trace)
+      : socket_{socket}, timeout_{timeout}, watchdog_{watchdog}, trace_{trace} {}
 
   /// Sends a command. Returns an outcome only on failure.
   asio::awaitable<std::optional<Outcome>> send_command(std::string line) {
     error_code error;
-    if (witness_ != nullptr) witness_->note_sent(line);
+    if (trace_ != nullptr) trace_->on_sent(line);
     watchdog_.allow(timeout_);
     co_await asio::async_write(socket_, asio::buffer(line), asio::redirect_error(asio::use_awaitable, error));
-    if (watchdog_.bitten()) co_return bad("Write timeout to server");
+    if (watchdog_.expired()) co_return bad("Write timeout to server");
     if (error) co_return bad("Write failure to server");
     co_return std::nullopt;
   }
@@ -52,9 +52,9 @@ class Dialogue {
       watchdog_.allow(timeout_);
       const auto size =
           co_await socket_.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-      if (watchdog_.bitten()) co_return bad("Read timeout from server");
+      if (watchdog_.expired()) co_return bad("Read timeout from server");
       if (error) co_return bad("Read failure from server");
-      if (witness_ != nullptr) witness_->note_received({bytes.data(), size});
+      if (trace_ != nullptr) trace_->on_received({bytes.data(), size});
       state = reply.feed({bytes.data(), size});
     }
     if (state == SmtpReply::State::wrong) co_return bad(fmt::format("Oversized {} from server", what));
@@ -66,7 +66,7 @@ class Dialogue {
   asio::ip::tcp::socket &socket_;
   base::Duration timeout_;
   Watchdog &watchdog_;
-  Witness *witness_;
+  ProbeTrace *trace_;
 };
 
 }  // namespace
@@ -94,7 +94,7 @@ Probing probe(const SmtpProbe &plan, ProbeTools tools, base::Instant end) {
   asio::ip::tcp::socket socket{tools.loop};
   Watchdog watchdog{socket, end};
   if (auto failed = co_await connect(socket, plan.target, watchdog)) co_return *failed;
-  Dialogue dialogue{socket, plan.target.timeout, watchdog, tools.witness};
+  Dialogue dialogue{socket, plan.target.timeout, watchdog, tools.trace};
   if (auto failed = co_await dialogue.expect(greeting_code, "greeting banner")) co_return *failed;
   if (auto failed = co_await dialogue.send_command("HELO " + plan.helo_name + "\r\n")) co_return *failed;
   if (auto failed = co_await dialogue.expect(helo_code, "HELO response")) co_return *failed;

@@ -15,7 +15,7 @@ std::span<const std::byte> payload_of(const UdpProbe &plan) {
 
 }  // namespace
 
-Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
+Outcome evaluate_udp_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
   // As in keepalived, the length is checked only if there is a pattern.
   if (!plan.reply) return good();
   if (reply.size() < plan.shortest || reply.size() > plan.longest) return bad("reply of the wrong length");
@@ -36,7 +36,7 @@ Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end) {
   const auto reply = co_await socket.receive();
   if (reply.timed_out) co_return plan.require_reply ? bad("no reply") : good();
   if (reply.error) co_return bad(reply.error.message());
-  co_return plan.require_reply ? judge_reply(plan, reply.bytes) : good();
+  co_return plan.require_reply ? evaluate_udp_reply(plan, reply.bytes) : good();
 }
 
 }  // namespace sempervivum::checkers

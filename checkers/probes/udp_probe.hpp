@@ -10,6 +10,6 @@
 namespace sempervivum::checkers {
 
 /// If there is a pattern, the reply must have a length within the limits and begin with the pattern under its mask.
-Outcome judge_reply(const UdpProbe &plan, std::span<const std::byte> reply);
+Outcome evaluate_udp_reply(const UdpProbe &plan, std::span<const std::byte> reply);
 
 }  // namespace sempervivum::checkers

@@ -58,7 +58,7 @@ std::string privilege_paragraphs() {
   for (const auto &child : daemon::child_table) {
     text += fmt::format(".SS {} process\n", child.name);
     for (const auto &privilege : daemon::privileges(child.kind))
-      text += paragraph(fmt::format(".B {}", privilege.name), privilege.what_for);
+      text += paragraph(fmt::format(".B {}", privilege.name), privilege.purpose);
   }
   return text;
 }
@@ -72,7 +72,7 @@ std::string runtime_file_paragraphs() {
   auto text = file(parent_pid_path(options, settings), "the pid of the parent process, to which signals are sent");
   for (const auto &child : daemon::child_table)
     text += file(child_pid_path(child.kind, options, settings), fmt::format("the pid of the {} process", child.name));
-  return text + file(settings_memory_path(options, settings),
+  return text + file(saved_settings_path(options, settings),
                      "the interface settings to restore if the VRRP process is killed");
 }
 

@@ -65,12 +65,12 @@ using Rows = std::vector<const Keyword *>;
 bool is_named(const Keyword &row) { return !row.positional && !row.fallback; }
 bool is_alias(const Keyword &row) { return !row.alias_of.empty(); }
 bool is_block(const Keyword &row) { return row.shape == Shape::block || row.shape == Shape::items; }
-bool are_lines(const Place &place) { return place.path.ends_with("/ (line)"); }
+bool are_lines(const KeywordTable &place) { return place.path.ends_with("/ (line)"); }
 
 std::string bold(std::string_view text) { return fmt::format("\\fB{}\\fR", troff(text)); }
 
 /// Returns "url" for "virtual_server/real_server/HTTP_GET/url", and "static_routes" for "static_routes/ (line)".
-std::string_view title(const Place &place) {
+std::string_view title(const KeywordTable &place) {
   auto path = place.path.substr(0, place.path.find(" (line)"));
   if (path.ends_with('/')) path.remove_suffix(1);
   return path.substr(path.rfind('/') + 1);
@@ -84,7 +84,7 @@ bool same_keyword(const Keyword &a, const Keyword &b) {
 
 bool is_deprecated(const Keyword &row) { return row.deprecated || row.discouraged; }
 
-std::string alias_text(const Place &place, const Keyword &row, std::string_view word, bool old) {
+std::string alias_text(const KeywordTable &place, const Keyword &row, std::string_view word, bool old) {
   std::string names;
   for (const auto &other : place.rows)
     if (other.alias_of == row.name && is_deprecated(other) == old)
@@ -93,18 +93,18 @@ std::string alias_text(const Place &place, const Keyword &row, std::string_view 
 }
 
 /// Whether `model` has the same keyword as `place`, with the same deprecated aliases.
-bool has_same(const Place &model, const Place &place, const Keyword &row) {
+bool has_same(const KeywordTable &model, const KeywordTable &place, const Keyword &row) {
   return std::ranges::any_of(model.rows, [&](const Keyword &other) {
     return same_keyword(row, other) && alias_text(model, other, "", true) == alias_text(place, row, "", true);
   });
 }
 
-bool has_name(const Place &place, std::string_view name) {
+bool has_name(const KeywordTable &place, std::string_view name) {
   return std::ranges::find(place.rows, name, &Keyword::name) != place.rows.end();
 }
 
 /// Returns the syntax of a line, such as "PATH [USER]" or "INTERFACE [OPTION ...]".
-std::string synopsis(const Place &place) {
+std::string synopsis(const KeywordTable &place) {
   std::string text;
   bool options = false;
   for (const auto &row : place.rows) {
@@ -147,7 +147,7 @@ std::string default_text(std::string_view text) {
 }
 
 /// Names the keepalived release that introduced a keyword, unless the whole block came with that release.
-std::string release(const Place &place, const Keyword &row) {
+std::string release(const KeywordTable &place, const Keyword &row) {
   if (row.since.empty()) return "keepalived has no such keyword.\n";
   const bool all = std::ranges::all_of(place.rows, [&](const Keyword &other) { return other.since == row.since; });
   if (all) return {};
@@ -156,7 +156,7 @@ std::string release(const Place &place, const Keyword &row) {
 }
 
 /// Returns the text after a keyword's help: its default, aliases, deprecation and release.
-std::string remarks(const Place &place, const Keyword &row) {
+std::string remarks(const KeywordTable &place, const Keyword &row) {
   std::string text;
   if (!row.otherwise.empty()) text += default_text(row.otherwise);
   text += alias_text(place, row, "Also", false) + alias_text(place, row, "Formerly", true);
@@ -174,9 +174,9 @@ class Sections {
     for (const auto *row : blocks) chapter(*row);
     out_ += ".SH \"OUTSIDE ANY BLOCK\"\n";
     Rows rows;
-    for (const auto &row : root_place.rows)
+    for (const auto &row : root_table.rows)
       if (!is_block(row) || !row.needless.empty()) rows.push_back(&row);
-    entries(root_place, rows);
+    entries(root_table, rows);
     return std::move(out_);
   }
 
@@ -188,14 +188,14 @@ class Sections {
 
   static Rows ordered_blocks() {
     Rows rows;
-    for (const auto &row : root_place.rows)
+    for (const auto &row : root_table.rows)
       if (is_block(row) && !is_alias(row) && row.needless.empty()) rows.push_back(&row);
     std::ranges::stable_sort(rows, {}, [](const Keyword *row) { return std::ranges::find(first_blocks, row->name); });
     return rows;
   }
 
   void chapter(const Keyword &row) {
-    put(".SH {}\n{}\n{}", troff(row.name), troff(row.help), remarks(root_place, row));
+    put(".SH {}\n{}\n{}", troff(row.name), troff(row.help), remarks(root_table, row));
     labels_.emplace(row.inside, bold(row.name));
     body(*row.inside);
     while (!waiting_.empty()) {
@@ -207,7 +207,7 @@ class Sections {
   }
 
   /// Prints the keywords of a block, and refers to an earlier block for those that both have.
-  void body(const Place &place) {
+  void body(const KeywordTable &place) {
     if (are_lines(place)) put("Each line:\n.IR {} .\n", troff_argument(synopsis(place).substr(1)));
     const auto *model = model_of(place);
     printed_.push_back(&place);
@@ -220,7 +220,7 @@ class Sections {
   }
 
   /// Returns the keywords of `place` that `model` does not have.
-  static Rows own_rows(const Place &place, const Place *model) {
+  static Rows own_rows(const KeywordTable &place, const KeywordTable *model) {
     Rows rows;
     for (const auto &row : place.rows)
       if (model == nullptr || !has_same(*model, place, row)) rows.push_back(&row);
@@ -228,9 +228,9 @@ class Sections {
   }
 
   /// Returns the printed block that shares the best_count keywords with `place`, or null if none shares enough.
-  const Place *model_of(const Place &place) const {
+  const KeywordTable *model_of(const KeywordTable &place) const {
     constexpr std::size_t threshold = 5;
-    const Place *best = nullptr;
+    const KeywordTable *best = nullptr;
     std::size_t best_count = threshold;
     for (const auto *other : printed_) {
       const auto common = static_cast<std::size_t>(
@@ -242,7 +242,7 @@ class Sections {
     return best;
   }
 
-  void refer(const Place &place, const Place &model) {
+  void refer(const KeywordTable &place, const KeywordTable &model) {
     std::string missing;
     for (const auto &row : model.rows)
       if (!has_name(place, row.name)) missing += fmt::format("{}{}", missing.empty() ? "" : ", ", bold(row.name));
@@ -253,7 +253,7 @@ class Sections {
     out_ += more ? ", and:\n" : ".\n";
   }
 
-  void by_topic(const Place &place, const Rows &rows) {
+  void by_topic(const KeywordTable &place, const Rows &rows) {
     const auto part = [&](const Topic *topic) {
       Rows chosen;
       std::ranges::copy_if(rows, std::back_inserter(chosen),
@@ -269,17 +269,17 @@ class Sections {
     needless(rows);
   }
 
-  void entries(const Place &place, const Rows &rows) {
+  void entries(const KeywordTable &place, const Rows &rows) {
     const auto before = waiting_.size();
     for (const auto *row : rows)
       if (row->needless.empty() && !is_alias(*row)) entry(place, *row);
     needless(rows);
     // The smallest block comes first, because the others refer to it.
     std::stable_sort(waiting_.begin() + static_cast<std::ptrdiff_t>(before), waiting_.end(),
-                     [](const Place *a, const Place *b) { return a->rows.size() < b->rows.size(); });
+                     [](const KeywordTable *a, const KeywordTable *b) { return a->rows.size() < b->rows.size(); });
   }
 
-  void entry(const Place &place, const Keyword &row) {
+  void entry(const KeywordTable &place, const Keyword &row) {
     if (row.fallback && row.inside != nullptr) return entries(*row.inside, own_rows(*row.inside, nullptr));
     if (is_named(row))
       put(".TP\n.BR {} {}\n", troff(row.name), troff_argument(argument_text(row)));
@@ -290,7 +290,7 @@ class Sections {
   }
 
   /// Prints the content of a block or line inline, or a reference to its section.
-  void inside(const Place &place, const Keyword &row) {
+  void inside(const KeywordTable &place, const Keyword &row) {
     const auto &target = *row.inside;
     if (const auto known = labels_.find(&target); known != labels_.end()) return put("See {}.\n", known->second);
     if (own_rows(target, model_of(target)).size() > max_inline_keywords) {
@@ -319,11 +319,11 @@ class Sections {
   }
 
   std::string out_;
-  std::vector<const Place *> printed_;
+  std::vector<const KeywordTable *> printed_;
   /// The blocks whose sections are still to be printed in this chapter.
-  std::deque<const Place *> waiting_;
+  std::deque<const KeywordTable *> waiting_;
   /// The label by which the text refers to each block.
-  std::map<const Place *, std::string> labels_;
+  std::map<const KeywordTable *, std::string> labels_;
 };
 
 }  // namespace

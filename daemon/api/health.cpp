@@ -172,7 +172,7 @@ Health HealthCheck::result() {
 
 std::string_view to_words(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
 
-Health judge_health(const StatusPage &page, double now) {
+Health evaluate_health(const StatusPage &page, double now) {
   HealthCheck check{page, now};
   for (const auto &process : page.processes) check.process(process);
   check.reload(page.reload);
@@ -181,7 +181,7 @@ Health judge_health(const StatusPage &page, double now) {
   return check.result();
 }
 
-Health judge_instance(const StatusPage &page, const vrrp::InstanceStatus &instance) {
+Health instance_health(const StatusPage &page, const vrrp::InstanceStatus &instance) {
   HealthCheck check{page, page.time};
   check.instance(instance);
   return check.result();

@@ -26,9 +26,9 @@ struct Health {
 };
 
 /// `now` is in seconds since 1970.
-Health judge_health(const StatusPage &page, double now);
+Health evaluate_health(const StatusPage &page, double now);
 
 /// Returns the part of the verdict that concerns one instance of the page.
-Health judge_instance(const StatusPage &page, const vrrp::InstanceStatus &instance);
+Health instance_health(const StatusPage &page, const vrrp::InstanceStatus &instance);
 
 }  // namespace sempervivum::daemon

@@ -81,7 +81,7 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
       : peer_{peer},
         socket_{server.io_},
         timeout_timer_{server.io_},
-        ended_{server.lifeline_.guard([&server, user = peer.user] { server.note_end(user); })} {
+        ended_{server.lifeline_.guard([&server, user = peer.user] { server.on_session_end(user); })} {
     const int family = family_of(connection.borrow());
     socket_.assign(boost::asio::generic::stream_protocol{family, 0}, connection.release());
     parser_.header_limit(max_request_size);
@@ -130,15 +130,15 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
     response_.set(http::field::cache_control, "no-store");
     response_.body() = std::move(answer.body);
     if (!answer.allow.empty()) response_.set(http::field::allow, answer.allow);
-    if (!answer.go_on) response_.prepare_payload();
+    if (!answer.stream) response_.prepare_payload();
     if (is_head()) {
       response_.body().clear();
-      answer.go_on = nullptr;
+      answer.stream = nullptr;
     }
     http::async_write(socket_, response_,
-                      [self = shared_from_this(), go_on = std::move(answer.go_on)](
+                      [self = shared_from_this(), stream = std::move(answer.stream)](
                           const boost::system::error_code &error, std::size_t) {
-                        if (go_on && !error && self->socket_.is_open()) go_on(self->release_socket());
+                        if (stream && !error && self->socket_.is_open()) stream(self->release_socket());
                         self->close();
                       });
   }
@@ -209,7 +209,7 @@ void HttpServer::close_idle() {
     if (const auto session = one.lock()) session->close_if_idle();
 }
 
-void HttpServer::note_end(uid_t user) {
+void HttpServer::on_session_end(uid_t user) {
   --connections_;
   if (--users_[user] == 0) users_.erase(user);
   wait();

@@ -42,7 +42,7 @@ struct HttpAnswer {
   std::string body;
   std::string type = "text/plain; charset=utf-8";
   /// If set, the answer is a stream: this callback receives the non-blocking connection after the body is sent.
-  std::function<void(base::UniqueFd connection)> go_on{};
+  std::function<void(base::UniqueFd connection)> stream{};
   /// The value of the Allow header, if there is one.
   std::string allow{};
 };
@@ -75,7 +75,7 @@ class HttpServer {
   void accept_all();
   void begin(base::UniqueFd connection);
   void close_idle();
-  void note_end(uid_t user);
+  void on_session_end(uid_t user);
 
   boost::asio::io_context &io_;
   boost::asio::posix::stream_descriptor listener_;

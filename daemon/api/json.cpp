@@ -15,19 +15,19 @@ json::value read_json(std::string_view text) {
   return error ? json::value{} : value;
 }
 
-std::string_view text_of(const json::object &object, std::string_view key) {
+std::string_view get_string(const json::object &object, std::string_view key) {
   const auto *value = object.if_contains(key);
   const auto *text = value == nullptr ? nullptr : value->if_string();
   return text == nullptr ? std::string_view{} : std::string_view{text->data(), text->size()};
 }
 
-std::optional<double> number_of(const json::object &object, std::string_view key) {
+std::optional<double> get_number(const json::object &object, std::string_view key) {
   const auto *value = object.if_contains(key);
   if (value == nullptr || !value->is_number()) return std::nullopt;
   return value->to_number<double>();
 }
 
-std::optional<bool> truth_of(const json::object &object, std::string_view key) {
+std::optional<bool> get_bool(const json::object &object, std::string_view key) {
   const auto *value = object.if_contains(key);
   const auto *truth = value == nullptr ? nullptr : value->if_bool();
   return truth == nullptr ? std::nullopt : std::optional{*truth};
@@ -39,13 +39,13 @@ const json::object &as_object(const json::value &value) {
   return object == nullptr ? none : *object;
 }
 
-const json::object &object_of(const json::object &object, std::string_view key) {
+const json::object &get_object(const json::object &object, std::string_view key) {
   static const json::value null;
   const auto *value = object.if_contains(key);
   return as_object(value == nullptr ? null : *value);
 }
 
-const json::array &array_of(const json::object &object, std::string_view key) {
+const json::array &get_array(const json::object &object, std::string_view key) {
   static const json::array none;
   const auto *value = object.if_contains(key);
   const auto *array = value == nullptr ? nullptr : value->if_array();
@@ -55,7 +55,7 @@ const json::array &array_of(const json::object &object, std::string_view key) {
 const json::object &called(const json::array &list, std::string_view key, std::string_view text) {
   static const json::object none;
   for (const auto &one : list)
-    if (text_of(as_object(one), key) == text) return as_object(one);
+    if (get_string(as_object(one), key) == text) return as_object(one);
   return none;
 }
 

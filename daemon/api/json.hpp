@@ -12,11 +12,11 @@ namespace sempervivum {
 boost::json::value read_json(std::string_view text);
 
 /// These return a member of an object. Views and references are valid as long as the object is.
-std::string_view text_of(const boost::json::object &object, std::string_view key);
-std::optional<double> number_of(const boost::json::object &object, std::string_view key);
-std::optional<bool> truth_of(const boost::json::object &object, std::string_view key);
-const boost::json::object &object_of(const boost::json::object &object, std::string_view key);
-const boost::json::array &array_of(const boost::json::object &object, std::string_view key);
+std::string_view get_string(const boost::json::object &object, std::string_view key);
+std::optional<double> get_number(const boost::json::object &object, std::string_view key);
+std::optional<bool> get_bool(const boost::json::object &object, std::string_view key);
+const boost::json::object &get_object(const boost::json::object &object, std::string_view key);
+const boost::json::array &get_array(const boost::json::object &object, std::string_view key);
 
 /// Returns the value as an object, or an empty object if it has another type.
 const boost::json::object &as_object(const boost::json::value &value);

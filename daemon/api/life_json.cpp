@@ -11,15 +11,15 @@ namespace sempervivum::vrrp {
 
 BOOST_DESCRIBE_STRUCT(HeardAdvert, (), (sender, priority, interval))
 BOOST_DESCRIBE_STRUCT(OwnerConflict, (), (rival, patience_ends, last_heard))
-BOOST_DESCRIBE_STRUCT(Room, (), (patience, forced, for_fault))
+BOOST_DESCRIBE_STRUCT(Switchover, (), (patience, forced, for_fault))
 BOOST_DESCRIBE_STRUCT(AnnouncePolicy, (),
                       (repeat, delay, refresh, refresh_repeat, lower_priority_delay, lower_priority_repeat))
 
-/// The key `room` of a master in MasterPhase::making_room.
-struct MakingRoom : Room {
+/// The key `room` of a master in MasterPhase::switching_over.
+struct MakingRoom : Switchover {
   base::Instant since{};
 };
-BOOST_DESCRIBE_STRUCT(MakingRoom, (Room), (since))
+BOOST_DESCRIBE_STRUCT(MakingRoom, (Switchover), (since))
 
 }  // namespace sempervivum::vrrp
 
@@ -135,12 +135,12 @@ void describe_router(Fields &fields, T &router) {
   fields("source", router.own_address);
   fields("priority", router.priority);
   fields("place", router.place);
-  fields("held_back_until", router.held_back_until);
+  fields("held_back_until", router.startup_delay_ends);
   fields("link_blocked_at", router.link_blocked_at);
   fields("started", router.started);
   fields("ready", router.ready);
   fields("faulted", router.faulted);
-  fields("gate_open", router.gate_open);
+  fields("gate_open", router.may_become_master);
   fields("wants_master", router.wants_master);
   fields("listened", router.listened);
   fields("master_lost", router.master_lost);
@@ -163,7 +163,7 @@ void write_router(parser::JsonWriter &json, const RouterState &router, base::Ins
   describe_router(fields, router);
   fields("listening", router.phase == MasterPhase::listening);
   const MakingRoom room{router.room, router.resigned_at};
-  fields("room", router.phase == MasterPhase::making_room ? std::optional{room} : std::nullopt);
+  fields("room", router.phase == MasterPhase::switching_over ? std::optional{room} : std::nullopt);
   json.end_object();
 }
 
@@ -177,9 +177,9 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
     fields("last_advert", last_advert);
   }
   const auto what = input.what;
-  if (what == What::start || what == What::fault || what == What::gate || what == What::recall_reserve)
+  if (what == What::start || what == What::fault || what == What::gate || what == What::restore_hold)
     fields("yes", input.yes);
-  if (what == What::make_room) fields("room", input.room);
+  if (what == What::begin_switchover) fields("room", input.room);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
   if (what == What::advert || what == What::priority || what == What::source) fields("advert", input.advert);
@@ -201,9 +201,9 @@ std::optional<RouterInput::What> input_kind_named(std::string_view word) {
 
 /// Reads the timer and the reason. An unknown name, as from another version, leaves the member unchanged.
 void read_timer_and_reason(const json::object &line, RouterInput &input) {
-  const auto *timer = std::ranges::find(timer_names, text_of(line, "timer"));
+  const auto *timer = std::ranges::find(timer_names, get_string(line, "timer"));
   if (timer != timer_names.end()) input.timer = static_cast<Timer>(timer - timer_names.begin());
-  const auto *reason = std::ranges::find(reasons, text_of(line, "whose"), &Reason::name);
+  const auto *reason = std::ranges::find(reasons, get_string(line, "whose"), &Reason::name);
   if (reason != reasons.end()) input.why = reason->why;
 }
 
@@ -225,14 +225,14 @@ std::optional<RouterState> read_router(const json::object &object) {
   if (router.state != State::master) return router;
   if (listening) router.phase = MasterPhase::listening;
   if (!room) return router;
-  router.phase = MasterPhase::making_room;
+  router.phase = MasterPhase::switching_over;
   router.room = *room;
   router.resigned_at = room->since;
   return router;
 }
 
 std::optional<RecordedInput> read_input(const json::object &line) {
-  const auto what = input_kind_named(text_of(line, "what"));
+  const auto what = input_kind_named(get_string(line, "what"));
   if (!what) return std::nullopt;
   RecordedInput recorded{.input = {.what = *what}};
   auto &input = recorded.input;
@@ -247,7 +247,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   read_timer_and_reason(line, input);
   if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;
   RouterConfig config;
-  Reader inner{object_of(line, "config")};
+  Reader inner{get_object(line, "config")};
   describe_config(inner, config);
   input.config = std::make_shared<const RouterConfig>(config);
   return fields.good() && inner.good() && is_sound(config) ? std::optional{recorded} : std::nullopt;
@@ -255,7 +255,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
 
 }  // namespace
 
-std::string to_lines(const std::vector<RecordedLife> &lives, base::Instant epoch) {
+std::string to_lines(const std::vector<RecordedRun> &lives, base::Instant epoch) {
   std::string all;
   for (const auto &life : lives) {
     const auto add_line = [&](std::string_view what, auto write, const auto &value) {
@@ -270,10 +270,10 @@ std::string to_lines(const std::vector<RecordedLife> &lives, base::Instant epoch
   return all;
 }
 
-bool LifeReader::add(const json::object &line) {
-  const std::string name{text_of(line, "name")};
-  if (text_of(line, "what") == begin_marker) {
-    const auto router = read_router(object_of(line, "router"));
+bool RecordingReader::add(const json::object &line) {
+  const std::string name{get_string(line, "name")};
+  if (get_string(line, "what") == begin_marker) {
+    const auto router = read_router(get_object(line, "router"));
     if (router) lives_.push_back({name, *router, {}});
     return router.has_value();
   }

@@ -22,7 +22,7 @@ void make_socket_directory(const std::string &directory) {
   if (mkdir(directory.c_str(), 0755) == 0) chmod(directory.c_str(), 0755);
 }
 
-bool set_socket_access(const std::string &path, const SocketPlace &spec) {
+bool set_socket_access(const std::string &path, const SocketSpec &spec) {
   return chown(path.c_str(), static_cast<uid_t>(-1), spec.group) == 0 && chmod(path.c_str(), spec.mode) == 0;
 }
 
@@ -34,7 +34,7 @@ ino_t inode_at(const std::string &path) {
 
 }  // namespace
 
-base::SystemResult<base::UniqueFd> listen_at(const SocketPlace &spec) {
+base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec) {
   const auto &path = spec.path;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;

@@ -10,7 +10,7 @@
 
 namespace sempervivum::daemon {
 
-struct SocketPlace {
+struct SocketSpec {
   /// Empty if the socket is disabled.
   std::string path;
   mode_t mode = 0600;
@@ -20,7 +20,7 @@ struct SocketPlace {
 
 /// Listens on the path with the given mode and group, and replaces an existing socket. Creates a missing directory with
 /// mode 0755. Fails with ENAMETOOLONG above 107 bytes.
-base::SystemResult<base::UniqueFd> listen_at(const SocketPlace &spec);
+base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec);
 
 /// Removes a socket's file on destruction, unless another file has replaced it or the destructor runs in a forked
 /// child.

@@ -244,7 +244,7 @@ std::string metrics_text(const StatusPage &page) {
   return text.take();
 }
 
-std::string metrics_of_nobody() {
+std::string metrics_when_down() {
   Text text;
   write_up(text, false);
   return text.take();

@@ -13,6 +13,6 @@ inline constexpr const char *metrics_type = "text/plain; version=0.0.4; charset=
 std::string metrics_text(const StatusPage &page);
 
 /// Returns the metrics for a daemon that does not reply: only `keepalived_up 0`.
-std::string metrics_of_nobody();
+std::string metrics_when_down();
 
 }  // namespace sempervivum::daemon

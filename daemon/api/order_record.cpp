@@ -19,13 +19,13 @@ namespace sempervivum::daemon {
 namespace {
 
 namespace json = boost::json;
-using vrrp::StandingOrder;
-using vrrp::StandingOrders;
+using vrrp::InstanceOverride;
+using vrrp::InstanceOverrides;
 
 constexpr const char *held_key = "held";
 constexpr const char *maintenance_key = "maintenance";
 
-json::array list_of(const StandingOrders::List &orders) {
+json::array list_of(const InstanceOverrides::List &orders) {
   json::array list;
   for (const auto &[instance, by, since, until, awaits_other, master, master_priority] : orders) {
     json::object one{
@@ -39,22 +39,22 @@ json::array list_of(const StandingOrders::List &orders) {
   return list;
 }
 
-StandingOrder order_of(const json::object &entry) {
-  const auto priority = std::clamp(number_of(entry, "master_priority").value_or(0), 0.0, 255.0);
-  return {.instance = std::string{text_of(entry, "instance")},
-          .by = std::string{text_of(entry, "by")},
-          .since = number_of(entry, "since").value_or(0),
-          .until = number_of(entry, "until").value_or(0),
-          .awaits_other = truth_of(entry, "awaits_other").value_or(false),
-          .master = base::IpAddress::parse(text_of(entry, "master")),
+InstanceOverride order_of(const json::object &entry) {
+  const auto priority = std::clamp(get_number(entry, "master_priority").value_or(0), 0.0, 255.0);
+  return {.instance = std::string{get_string(entry, "instance")},
+          .by = std::string{get_string(entry, "by")},
+          .since = get_number(entry, "since").value_or(0),
+          .until = get_number(entry, "until").value_or(0),
+          .awaits_other = get_bool(entry, "awaits_other").value_or(false),
+          .master = base::IpAddress::parse(get_string(entry, "master")),
           .master_priority = base::Priority{static_cast<std::uint8_t>(priority)}};
 }
 
-std::string state_file_text(const char *key, const StandingOrders::List &orders) {
+std::string state_file_text(const char *key, const InstanceOverrides::List &orders) {
   return json::serialize(json::object{{"version", 1}, {key, list_of(orders)}}) + "\n";
 }
 
-base::SystemResult<void> save(const std::string &path, const char *key, const StandingOrders::List &orders) {
+base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &orders) {
   if (orders.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT || errno == ENOTDIR)) return {};
   if (orders.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   std::error_code ignored;
@@ -74,9 +74,9 @@ OrderFiles order_files(const std::string &control_socket) {
   return {base + ".held", persistent + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
 }
 
-OrderFiles adopted_order_files(const std::string &control_socket) {
-  const auto former_socket = sockets_beside(usual_pid_path()).control;
-  if (control_socket != usual_sockets().control && control_socket != former_socket) return order_files(control_socket);
+OrderFiles migrated_order_files(const std::string &control_socket) {
+  const auto former_socket = sockets_beside(system_pid_path()).control;
+  if (control_socket != system_sockets().control && control_socket != former_socket) return order_files(control_socket);
   const auto adopt = [](const std::string &former, const std::filesystem::path &usual) {
     std::error_code error;
     if (!std::filesystem::exists(former, error)) return usual.string();
@@ -86,22 +86,22 @@ OrderFiles adopted_order_files(const std::string &control_socket) {
     return error ? former : usual.string();
   };
   const auto former = order_files(former_socket);
-  const auto usual = order_files(usual_sockets().control);
+  const auto usual = order_files(system_sockets().control);
   return {adopt(former.held, usual.held), adopt(former.maintenance, usual.maintenance)};
 }
 
-std::string to_json(const StandingOrders &orders) {
+std::string to_json(const InstanceOverrides &orders) {
   return json::serialize(json::object{
       {"version", 1}, {held_key, list_of(orders.held())}, {maintenance_key, list_of(orders.maintenance())}});
 }
 
-bool read_orders(std::string_view text, StandingOrders &orders) {
+bool read_orders(std::string_view text, InstanceOverrides &orders) {
   const auto value = read_json(text);
   if (!value.is_object()) return false;
   const auto &root = value.get_object();
-  for (const auto &one : array_of(root, held_key))
+  for (const auto &one : get_array(root, held_key))
     if (auto order = order_of(as_object(one)); !order.instance.empty()) orders.hold(std::move(order));
-  for (const auto &one : array_of(root, maintenance_key))
+  for (const auto &one : get_array(root, maintenance_key))
     if (one.is_object()) orders.maintain(order_of(one.get_object()));
   return true;
 }
@@ -117,7 +117,7 @@ OrderRecord load_orders(const OrderFiles &files) {
   return record;
 }
 
-base::SystemResult<void> save_orders(const OrderFiles &files, const StandingOrders &orders) {
+base::SystemResult<void> save_orders(const OrderFiles &files, const InstanceOverrides &orders) {
   auto held = save(files.held, held_key, orders.held());
   auto maintenance = save(files.maintenance, maintenance_key, orders.maintenance());
   return maintenance ? std::move(held) : std::move(maintenance);

@@ -22,20 +22,20 @@ struct OrderFiles {
 OrderFiles order_files(const std::string &control_socket);
 /// Like order_files(), for a caller that is about to use the files. Earlier releases had other sockets and files for a
 /// daemon with `-p /run/keepalived.pid`; this function moves those files to the default paths.
-OrderFiles adopted_order_files(const std::string &control_socket);
+OrderFiles migrated_order_files(const std::string &control_socket);
 
 /// Returns holds and maintenance in one text, as the processes exchange them.
-std::string to_json(const vrrp::StandingOrders &orders);
+std::string to_json(const vrrp::InstanceOverrides &orders);
 /// Adds the entries of the text to `orders`. Returns false if it is not a JSON object.
-bool read_orders(std::string_view text, vrrp::StandingOrders &orders);
+bool read_orders(std::string_view text, vrrp::InstanceOverrides &orders);
 
 struct OrderRecord {
-  vrrp::StandingOrders orders;
+  vrrp::InstanceOverrides orders;
   /// The path of a file that exists but cannot be parsed; otherwise empty.
   std::string damaged;
 };
 OrderRecord load_orders(const OrderFiles &files);
 /// Replaces each file atomically, or removes it if it would have no entries.
-base::SystemResult<void> save_orders(const OrderFiles &files, const vrrp::StandingOrders &orders);
+base::SystemResult<void> save_orders(const OrderFiles &files, const vrrp::InstanceOverrides &orders);
 
 }  // namespace sempervivum::daemon

@@ -17,7 +17,7 @@ struct Route {
   /// `page` comes from status_page(), and `name` is the text after the path.
   HttpAnswer (*answer)(const StatusPage &page, std::string_view name);
   /// Whether `keepalivedctl metrics --listen` also serves it over TCP.
-  bool abroad = false;
+  bool over_tcp = false;
 };
 
 std::span<const Route> routes();

@@ -12,9 +12,9 @@ class LazyLibrary {
   explicit LazyLibrary(const char *file) : handle_{dlopen(file, RTLD_NOW | RTLD_LOCAL)} {}
 
   /// The address of a symbol, or null if it was not found. It converts to any pointer type.
-  class Place {
+  class SymbolAddress {
    public:
-    explicit Place(void *address) : address_{address} {}
+    explicit SymbolAddress(void *address) : address_{address} {}
     template <class Symbol>
     operator Symbol *() const {
       return reinterpret_cast<Symbol *>(address_);
@@ -25,10 +25,10 @@ class LazyLibrary {
   };
 
   /// Looks up a function or a variable.
-  Place find(const char *name) {
+  SymbolAddress find(const char *name) {
     auto *symbol = handle_ == nullptr ? nullptr : dlsym(handle_, name);
     complete_ = complete_ && symbol != nullptr;
-    return Place{symbol};
+    return SymbolAddress{symbol};
   }
 
   template <class Symbol>

@@ -16,7 +16,7 @@ class PassedFd {
  public:
   /// Attaches `file` to a message that is about to be sent.
   void attach(msghdr &header, Fd file) {
-    make_room(header);
+    set_buffer(header);
     auto *part = CMSG_FIRSTHDR(&header);
     part->cmsg_level = SOL_SOCKET;
     part->cmsg_type = SCM_RIGHTS;
@@ -25,12 +25,12 @@ class PassedFd {
     std::memcpy(CMSG_DATA(part), &number, sizeof number);
   }
   /// Sets the control buffer of `header`. Call it before recvmsg.
-  void make_room(msghdr &header) {
+  void set_buffer(msghdr &header) {
     header.msg_control = bytes_.data();
     header.msg_controllen = bytes_.size();
   }
   /// Returns the received descriptor, which is not open if the message had none.
-  static UniqueFd taken(msghdr &header) {
+  static UniqueFd received_fd(msghdr &header) {
     const auto *part = CMSG_FIRSTHDR(&header);
     if (part == nullptr || part->cmsg_type != SCM_RIGHTS) return {};
     int number = -1;

@@ -52,7 +52,7 @@ struct SpawnRequest {
   /// /dev/null, for the standard streams.
   Fd null;
   /// The kernel sends the program SIGALRM after this time, even if the daemon has exited. Zero means no limit.
-  std::chrono::seconds life{0};
+  std::chrono::seconds time_limit{0};
   bool want_pidfd = true;
 };
 
@@ -63,7 +63,7 @@ struct Spawned {
 };
 
 /// The scheduling settings and resource limits that a child inherits.
-struct Grants {
+struct InheritedLimits {
   int nice = 0;
   cpu_set_t cpus{};
   rlimit realtime{};
@@ -71,7 +71,7 @@ struct Grants {
 };
 
 /// Returns the settings of the calling thread.
-Grants present_grants();
+InheritedLimits current_limits();
 
 /// Owns the stack that a child uses until its exec, and the limits that it gets. One Spawner starts any number of
 /// programs, one at a time.
@@ -89,7 +89,7 @@ class Spawner {
 
   /// Mapped separately, so that it takes no memory until a script runs. Heap pages could already be resident.
   std::unique_ptr<std::byte[], Unmap> stack_;
-  Grants grants_;
+  InheritedLimits limits_;
   /// Reused from run to run.
   std::vector<char *> argv_;
 };

@@ -11,7 +11,7 @@
 
 namespace sempervivum::base {
 
-bool write_whole(Fd file, std::string_view text) {
+bool write_all(Fd file, std::string_view text) {
   while (!text.empty()) {
     const auto size = ::write(file.number(), text.data(), text.size());
     if (size < 0 && errno == EINTR) continue;
@@ -25,7 +25,7 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text) 
   auto temporary = path + ".XXXXXX";
   const UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
   if (!file) return unexpected(SystemError{errno, "write " + path});
-  if (write_whole(file.borrow(), text) && fsync(file.number()) == 0 && rename(temporary.c_str(), path.c_str()) == 0)
+  if (write_all(file.borrow(), text) && fsync(file.number()) == 0 && rename(temporary.c_str(), path.c_str()) == 0)
     return {};
   SystemError error{errno, "write " + path};
   unlink(temporary.c_str());

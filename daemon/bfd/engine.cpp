@@ -52,21 +52,21 @@ struct Engine::ListenPort {
   bool serves(const SessionPlan &plan) const { return plan.port == port && plan.neighbor.family() == family; }
 };
 
-Engine::Engine(boost::asio::io_context &io, base::Log log, Tell tell)
-    : io_{io}, log_{log}, tell_{std::move(tell)}, timers_{io}, again_{timers_, [this](base::Instant) {
-                                                                        try_again();
-                                                                      }} {}
+Engine::Engine(boost::asio::io_context &io, base::Log log, ReportCallback report)
+    : io_{io}, log_{log}, report_{std::move(report)}, timers_{io}, retry_timer_{timers_, [this](base::Instant) {
+                                                                                  open_listeners();
+                                                                                }} {}
 
 Engine::~Engine() = default;
 
-void Engine::start(std::vector<SessionPlan> plans, const Told &told, bool succeeds) {
+void Engine::start(std::vector<SessionPlan> plans, const ReportedEvents &reported, bool has_predecessor) {
   const auto now = base::Clock::now();
   for (auto &plan : plans) {
-    const auto before = told.find(plan.name);
-    Outcome outcome{before == told.end() ? std::nullopt : std::optional{before->second}, now};
-    if (succeeds) outcome.excuse(now);
+    const auto before = reported.find(plan.name);
+    Outcome outcome{before == reported.end() ? std::nullopt : std::optional{before->second}, now};
+    if (has_predecessor) outcome.start_grace_period(now);
     add(std::move(plan), outcome);
-    sessions_.back()->resumes = outcome.told() == base::BfdEvent::up;
+    sessions_.back()->resumes = outcome.reported() == base::BfdEvent::up;
   }
   start_added();
 }
@@ -80,11 +80,11 @@ void Engine::reload(std::vector<SessionPlan> plans) {
       continue;
     }
     // Report the state again, because the reload may have added a tracker that does not know it.
-    if (const auto &told = (*at)->outcome.told()) tell_(plan, *told);
+    if (const auto &reported = (*at)->outcome.reported()) report_(plan, *reported);
     if (!(*at)->plan.is_same(plan)) {
       auto outcome = (*at)->outcome;
       outcome.watch(true, base::Clock::now());
-      outcome.excuse(base::Clock::now());
+      outcome.start_grace_period(base::Clock::now());
       add(std::move(plan), outcome);
       continue;
     }
@@ -106,13 +106,13 @@ void Engine::stop() {
 void Engine::abandon() {
   by_discriminator_.clear();
   sessions_.clear();
-  again_.cancel();
+  retry_timer_.cancel();
 }
 
 void Engine::shut_down(Running &one) {
   Effects effects;
   one.session.shut_down(effects);
-  for (const auto &effect : effects) carry_out(one, effect);
+  for (const auto &effect : effects) execute(one, effect);
   by_discriminator_.erase(one.session.discriminator());
 }
 
@@ -149,10 +149,10 @@ void Engine::open_ports() {
   for (const auto &one : sessions_)
     if (std::ranges::none_of(ports_, [&](const auto &local) { return local->serves(one->plan); }))
       ports_.push_back(std::make_unique<ListenPort>(ListenPort{one->plan.neighbor.family(), one->plan.port}));
-  try_again();
+  open_listeners();
 }
 
-void Engine::try_again() {
+void Engine::open_listeners() {
   const auto now = base::Clock::now();
   for (const auto &local : ports_) {
     if (local->listener) continue;
@@ -168,12 +168,12 @@ void Engine::try_again() {
         if (opened.error().code == EADDRINUSE)
           log_.error("is another BFD daemon running (bfdd of FRR, BIRD)? Only one can use the port");
       }
-      again_.arm(now + listen_retry_delay);
+      retry_timer_.arm(now + listen_retry_delay);
     }
     for (const auto &one : sessions_)
       if (local->failure_logged && local->serves(one->plan)) {
         one->outcome.watch(local->listener != nullptr, now);
-        settle(*one, now);
+        report_and_rearm(*one, now);
       }
   }
 }
@@ -183,10 +183,10 @@ void Engine::receive(std::uint16_t port, const Arrival &arrival) {
   if (!packet) return refuse(packet.error(), arrival);
   auto *one = find(port, *packet, arrival);
   if (one == nullptr) return refuse({RejectReason::no_session, packet->your_discriminator}, arrival);
-  if (arrival.ttl < one->plan.least_ttl)
-    return refuse({RejectReason::too_far, arrival.ttl, one->plan.least_ttl}, arrival);
+  if (arrival.ttl < one->plan.min_accepted_ttl)
+    return refuse({RejectReason::ttl_too_low, arrival.ttl, one->plan.min_accepted_ttl}, arrival);
   const auto before = one->session.discriminator();
-  drive(*one, [&](base::Instant now, Effects &effects) { one->session.hear(*packet, now, effects); });
+  drive(*one, [&](base::Instant now, Effects &effects) { one->session.on_packet(*packet, now, effects); });
   if (one->session.discriminator() == before) return;
   by_discriminator_.erase(before);
   by_discriminator_.emplace(one->session.discriminator(), one);
@@ -207,13 +207,13 @@ Engine::Running *Engine::find(std::uint16_t port, const Packet &packet, const Ar
 }
 
 void Engine::refuse(const Reject &reject, const Arrival &arrival) {
-  if (!refusals_[static_cast<std::size_t>(reject.reason)].admit(base::Clock::now())) return;
+  if (!reject_limits_[static_cast<std::size_t>(reject.reason)].admit(base::Clock::now())) return;
   const auto words = to_words(reject);
   const auto source = arrival.source.to_string();
   const bool unfit = reject.reason == RejectReason::no_session || reject.reason == RejectReason::authenticated;
   if (unfit) return log_.detail(messages::unfit, source, arrival.source_port, words);
   log_.detail("{}", words);
-  if (reject.reason != RejectReason::too_far) log_.detail(messages::bogus, source, arrival.source_port);
+  if (reject.reason != RejectReason::ttl_too_low) log_.detail(messages::bogus, source, arrival.source_port);
 }
 
 template <class Input>
@@ -221,8 +221,8 @@ void Engine::drive(Running &one, Input input) {
   const auto now = base::Clock::now();
   Effects effects;
   input(now, effects);
-  for (const auto &effect : effects) carry_out(one, effect);
-  settle(one, now);
+  for (const auto &effect : effects) execute(one, effect);
+  report_and_rearm(one, now);
 }
 
 void Engine::pass(Running &one, base::Instant now) {
@@ -233,8 +233,8 @@ void Engine::pass(Running &one, base::Instant now) {
   drive(one, [&](base::Instant present, Effects &effects) { one.session.pass(present, effects); });
 }
 
-void Engine::settle(Running &one, base::Instant now) {
-  if (const auto event = one.outcome.look(one.session, now)) tell_(one.plan, *event);
+void Engine::report_and_rearm(Running &one, base::Instant now) {
+  if (const auto event = one.outcome.next_event(one.session, now)) report_(one.plan, *event);
   const auto next = std::min(one.session.next(), one.outcome.next());
   if (next == base::Instant::max())
     one.alarm.cancel();
@@ -253,7 +253,7 @@ int Engine::listening_descriptor() const {
   return -1;
 }
 
-void Engine::carry_out(Running &one, const Effect &effect) {
+void Engine::execute(Running &one, const Effect &effect) {
   std::visit([&](const auto &which) { apply(one, which); }, effect);
 }
 
@@ -291,8 +291,8 @@ void Engine::apply(Running &one, const DetectionTimeChanged &effect) {
   log_.info(messages::detection_time, "", one.plan.name.size() + 2, effect.to.count(), effect.from.count());
 }
 
-void Engine::apply(Running &one, const PollBegun &) { log_.detail(messages::polling, one.plan.name); }
+void Engine::apply(Running &one, const PollStarted &) { log_.detail(messages::polling, one.plan.name); }
 
-void Engine::apply(Running &one, const Overslept &) { one.outcome.excuse(base::Clock::now()); }
+void Engine::apply(Running &one, const SendDelayed &) { one.outcome.start_grace_period(base::Clock::now()); }
 
 }  // namespace sempervivum::bfd

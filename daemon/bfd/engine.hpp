@@ -31,16 +31,16 @@ namespace sempervivum::bfd {
 class Engine {
  public:
   /// Called with each event for the trackers, in order.
-  using Tell = std::function<void(const SessionPlan &session, base::BfdEvent event)>;
+  using ReportCallback = std::function<void(const SessionPlan &session, base::BfdEvent event)>;
   /// The last event reported for each session, by name.
-  using Told = std::map<std::string, base::BfdEvent, std::less<>>;
+  using ReportedEvents = std::map<std::string, base::BfdEvent, std::less<>>;
 
-  Engine(boost::asio::io_context &io, base::Log log, Tell tell);
+  Engine(boost::asio::io_context &io, base::Log log, ReportCallback report);
   ~Engine();
 
-  /// `told` has the events that a previous BFD process reported. `succeeds` means that there was a previous process
-  /// whose last reports only the trackers know.
-  void start(std::vector<SessionPlan> plans, const Told &told, bool succeeds);
+  /// `reported` has the events that a previous BFD process reported. `has_predecessor` means that there was a previous
+  /// process whose last reports only the trackers know.
+  void start(std::vector<SessionPlan> plans, const ReportedEvents &reported, bool has_predecessor);
   /// Unchanged sessions continue, with new intervals if necessary. A session whose addresses change is restarted and
   /// keeps its reported state meanwhile.
   void reload(std::vector<SessionPlan> plans);
@@ -67,7 +67,7 @@ class Engine {
   void shut_down(Running &one);
   void open_ports();
   void start_added();
-  void try_again();
+  void open_listeners();
   void receive(std::uint16_t port, const Arrival &arrival);
   Running *find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const;
   void refuse(const Reject &reject, const Arrival &arrival);
@@ -76,24 +76,24 @@ class Engine {
   template <class Input>
   void drive(Running &one, Input input);
   void pass(Running &one, base::Instant now);
-  void carry_out(Running &one, const Effect &effect);
+  void execute(Running &one, const Effect &effect);
   void apply(Running &one, const SendPacket &effect);
   void apply(Running &one, const StateChanged &effect);
   void apply(Running &one, const Expired &effect);
   void apply(Running &one, const DetectionTimeChanged &effect);
-  void apply(Running &one, const PollBegun &effect);
-  void apply(Running &one, const Overslept &effect);
-  void settle(Running &one, base::Instant now);
+  void apply(Running &one, const PollStarted &effect);
+  void apply(Running &one, const SendDelayed &effect);
+  void report_and_rearm(Running &one, base::Instant now);
 
   boost::asio::io_context &io_;
   base::Log log_;
-  Tell tell_;
+  ReportCallback report_;
   event::Timers timers_;
   std::vector<std::unique_ptr<ListenPort>> ports_;
   std::vector<std::unique_ptr<Running>> sessions_;
   std::map<std::uint32_t, Running *> by_discriminator_;
-  std::array<base::LineLimit, reject_reason_count> refusals_;
-  event::Alarm again_;
+  std::array<base::LineLimit, reject_reason_count> reject_limits_;
+  event::Alarm retry_timer_;
 };
 
 }  // namespace sempervivum::bfd

@@ -107,7 +107,7 @@ Listener::Listener(boost::asio::io_context &io, event::Timers &timers, base::Uni
                    Receiver receiver)
     : socket_{std::move(socket)},
       watched_{io},
-      rest_{timers, [this](base::Instant) { serve(true); }},
+      poll_timer_{timers, [this](base::Instant) { serve(true); }},
       family_{family},
       receiver_{std::move(receiver)} {
   watch();
@@ -128,7 +128,7 @@ void Listener::serve(bool busy) {
   if (!came || !busy) return watch();
   // Remove the socket from epoll, where each packet would wake the process.
   if (watched_.is_open()) watched_.release();
-  rest_.arm(served_ - served_.time_since_epoch() % batch_interval + batch_interval);
+  poll_timer_.arm(served_ - served_.time_since_epoch() % batch_interval + batch_interval);
 }
 
 bool Listener::drain() {

@@ -57,7 +57,7 @@ class Listener {
   base::UniqueFd socket_;
   /// Borrows `socket_` while the event loop waits for it.
   boost::asio::posix::stream_descriptor watched_;
-  event::Alarm rest_;
+  event::Alarm poll_timer_;
   base::Instant served_{};
   base::Family family_;
   Receiver receiver_;

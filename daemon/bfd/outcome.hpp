@@ -18,26 +18,26 @@ namespace sempervivum::bfd {
 class Outcome {
  public:
   /// The grace period: two exchanges at one packet a second, plus a margin.
-  static constexpr std::chrono::seconds time_to_return{3};
+  static constexpr std::chrono::seconds grace_period{3};
 
-  /// `told` is the last event that a previous process reported, if any.
-  Outcome(std::optional<base::BfdEvent> told, base::Instant now);
+  /// `reported` is the last event that a previous process reported, if any.
+  Outcome(std::optional<base::BfdEvent> reported, base::Instant now);
 
   /// Starts the grace period, during which a failure is not reported.
-  void excuse(base::Instant now) { excused_until_ = now + time_to_return; }
+  void start_grace_period(base::Instant now) { grace_until_ = now + grace_period; }
   /// Sets whether the session has a listening socket; initially it has. Without one the session counts as up.
   void watch(bool watched, base::Instant now);
   /// Returns the event to report, or nothing if there is no change.
-  std::optional<base::BfdEvent> look(const Session &session, base::Instant now);
-  /// Returns when to call look() again without any other input, or Instant::max() if no failure is pending.
-  base::Instant next() const { return waits_ ? excused_until_ : base::Instant::max(); }
-  const std::optional<base::BfdEvent> &told() const { return told_; }
+  std::optional<base::BfdEvent> next_event(const Session &session, base::Instant now);
+  /// Returns when to call next_event() again without any other input, or Instant::max() if no failure is pending.
+  base::Instant next() const { return waits_ ? grace_until_ : base::Instant::max(); }
+  const std::optional<base::BfdEvent> &reported() const { return reported_; }
 
  private:
-  base::BfdEvent judge(const Session &session, base::Instant now);
+  base::BfdEvent current_event(const Session &session, base::Instant now);
 
-  std::optional<base::BfdEvent> told_;
-  base::Instant excused_until_{};
+  std::optional<base::BfdEvent> reported_;
+  base::Instant grace_until_{};
   bool watched_ = true;
   /// A failure is waiting for the end of the grace period.
   bool waits_ = false;

@@ -63,9 +63,9 @@ enum class RejectReason : std::uint8_t {
   wrong_diagnostic,
   authenticated,
   no_session,
-  too_far,
+  ttl_too_low,
 };
-inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(RejectReason::too_far) + 1;
+inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(RejectReason::ttl_too_low) + 1;
 
 struct Reject {
   RejectReason reason = RejectReason::too_short;

@@ -11,7 +11,7 @@ constexpr int keepalived_hop_limit = 64;
 
 /// A neighbour on the same link should send TTL 255 (RFC 5881), as we do. keepalived's default for IPv6 is lower, so
 /// that value is accepted unless a TTL is configured.
-int least_ttl(const parser::BfdInstance &instance) {
+int min_accepted_ttl(const parser::BfdInstance &instance) {
   const bool ipv4 = instance.neighbor_ip->family() == base::Family::ipv4;
   const int expected = instance.ttl.value_or(static_cast<std::uint8_t>(ipv4 ? single_hop_ttl : keepalived_hop_limit));
   return instance.max_hops < 0 ? 0 : std::max(expected - instance.max_hops, 0);
@@ -32,7 +32,7 @@ SessionPlan plan_of(const parser::BfdInstance &instance) {
                      .multiplier = instance.multiplier,
                      .passive = instance.passive},
           .ttl = instance.ttl.value_or(single_hop_ttl),
-          .least_ttl = static_cast<std::uint8_t>(least_ttl(instance)),
+          .min_accepted_ttl = static_cast<std::uint8_t>(min_accepted_ttl(instance)),
           .port = instance.multihop ? multihop_port : single_hop_port,
           .for_vrrp = instance.vrrp || !instance.checker,
           .for_checkers = instance.checker || !instance.vrrp};

@@ -24,7 +24,7 @@ struct SessionPlan {
   Timing timing{};
   std::uint8_t ttl = 255;
   /// Packets with a lower TTL are discarded. 0 accepts any.
-  std::uint8_t least_ttl = 255;
+  std::uint8_t min_accepted_ttl = 255;
   std::uint16_t port = single_hop_port;
   /// The processes that receive the session's events.
   bool for_vrrp = true;

@@ -33,7 +33,7 @@ Session::Session(const Timing &timing, std::uint32_t discriminator)
       discriminator_{discriminator},
       own_rx_{timing.min_rx},
       own_tx_{timing.min_tx},
-      chance_{discriminator} {}
+      random_{discriminator} {}
 
 microseconds Session::detection_time() const { return neighbor_.multiplier * std::max(own_rx_, neighbor_tx_); }
 
@@ -53,7 +53,7 @@ void Session::resume(Instant now) {
   if (sends()) send_at_ = now + timing_.min_tx * (timing_.multiplier - 1) * 3 / 4;
 }
 
-void Session::hear(const Packet &packet, Instant now, Effects &effects) {
+void Session::on_packet(const Packet &packet, Instant now, Effects &effects) {
   if (std::exchange(resumes_, false) && packet.state == State::up) {
     discriminator_ = packet.your_discriminator;
     state_ = State::init;
@@ -61,15 +61,15 @@ void Session::hear(const Packet &packet, Instant now, Effects &effects) {
   const auto before = detection_time();
   const auto next_state = successor(state_, packet.state);
   const auto old_interval = interval();
-  learn(packet);
+  update_neighbor(packet);
   last_heard_ = now;
-  listened_again_ = false;
+  expiry_deferred_ = false;
   if (packet.final && polling_) end_poll();
   if (next_state != state_) move_to(next_state, Diagnostic::neighbor_signaled_down, now, effects);
   if (packet.poll) answer_poll(effects);
   const auto after = detection_time();
   if (before != after && state_ == State::up) effects.push_back(DetectionTimeChanged{before, after});
-  hurries_ = state_ == State::up && (after < before || (hurries_ && packet.final));
+  awaits_faster_rate_ = state_ == State::up && (after < before || (awaits_faster_rate_ && packet.final));
   expires_at_ = now + after;
   // Reschedule if sending resumes or the interval has changed.
   if (!sends())
@@ -79,7 +79,7 @@ void Session::hear(const Packet &packet, Instant now, Effects &effects) {
 }
 
 // While the session is up, a shorter interval applies only once a poll has confirmed it. A longer one applies at once.
-void Session::learn(const Packet &packet) {
+void Session::update_neighbor(const Packet &packet) {
   const bool agreed = packet.poll || packet.final;
   const bool becomes_up = state_ != State::up && successor(state_, packet.state) == State::up;
   neighbor_ = packet;
@@ -93,7 +93,7 @@ void Session::move_to(State state, Diagnostic why, Instant now, Effects &effects
   const auto from = std::exchange(state_, state);
   diagnostic_ = state == State::down ? why : Diagnostic::none;
   effects.push_back(StateChanged{from, state});
-  if (state == State::down) polling_ = hurries_ = false;
+  if (state == State::down) polling_ = awaits_faster_rate_ = false;
   if (state == State::up) {
     own_tx_ = timing_.min_tx;
     own_rx_ = timing_.min_rx;
@@ -104,7 +104,7 @@ void Session::move_to(State state, Diagnostic why, Instant now, Effects &effects
 }
 
 void Session::begin_poll(Effects &effects) {
-  if (!std::exchange(polling_, true)) effects.push_back(PollBegun{});
+  if (!std::exchange(polling_, true)) effects.push_back(PollStarted{});
 }
 
 void Session::end_poll() {
@@ -115,8 +115,8 @@ void Session::end_poll() {
 
 bool Session::sends() const {
   if (state_ == State::admin_down) return false;
-  if (timing_.passive && !hears_neighbor()) return false;
-  if (hears_neighbor() && neighbor_.required_min_rx.count() == 0) return false;
+  if (timing_.passive && !has_neighbor()) return false;
+  if (has_neighbor() && neighbor_.required_min_rx.count() == 0) return false;
   const bool demanded = neighbor_.demand && state_ == State::up && neighbor_.state == State::up;
   return !demanded || polling_;
 }
@@ -134,7 +134,7 @@ Packet Session::packet() const {
 void Session::send(Instant now, Effects &effects) {
   resumes_ = false;
   auto next = packet();
-  next.poll = polling_ || hurries_;
+  next.poll = polling_ || awaits_faster_rate_;
   effects.push_back(SendPacket{next});
   schedule(now);
 }
@@ -149,7 +149,7 @@ void Session::answer_poll(Effects &effects) {
 /// Reduces the interval by a jitter of 10 to 25 %, so that routers do not synchronise. Up to 5 % of that comes from
 /// rounding to a grid shared with other sessions, so that one wake-up serves several of them.
 void Session::schedule(Instant now) {
-  const auto thousandths = std::uniform_int_distribution{800, 900}(chance_);
+  const auto thousandths = std::uniform_int_distribution{800, 900}(random_);
   const auto latest = now + interval() * thousandths / 1000;
   send_at_ = latest - latest.time_since_epoch() % std::max(interval() / 20, microseconds{1});
 }
@@ -158,13 +158,13 @@ void Session::pass(Instant now, Effects &effects) {
   if (expires_at_ <= now) expire(now, effects);
   if (send_at_ > now) return;
   const bool late = now - send_at_ + interval() > interval() * timing_.multiplier;
-  if (late && state_ == State::up) effects.push_back(Overslept{});
+  if (late && state_ == State::up) effects.push_back(SendDelayed{});
   send(now, effects);
 }
 
 void Session::expire(Instant now, Effects &effects) {
   const auto overdue = now - expires_at_;
-  if (overdue > detection_time() / 2 && !std::exchange(listened_again_, true)) {
+  if (overdue > detection_time() / 2 && !std::exchange(expiry_deferred_, true)) {
     expires_at_ = now + detection_time();
     return;
   }
@@ -180,7 +180,7 @@ void Session::expire(Instant now, Effects &effects) {
 // There is no later packet, so this one is repeated in case one is lost.
 void Session::shut_down(Effects &effects) {
   constexpr std::size_t repeats = 3;
-  const bool is_known = hears_neighbor();
+  const bool is_known = has_neighbor();
   state_ = State::admin_down;
   diagnostic_ = Diagnostic::administratively_down;
   send_at_ = expires_at_ = never;

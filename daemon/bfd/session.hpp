@@ -55,11 +55,11 @@ struct DetectionTimeChanged {
   std::chrono::microseconds from;
   std::chrono::microseconds to;
 };
-struct PollBegun {};
+struct PollStarted {};
 /// We sent nothing for so long that the session may have expired at the neighbour.
-struct Overslept {};
+struct SendDelayed {};
 
-using Effect = std::variant<SendPacket, StateChanged, Expired, DetectionTimeChanged, PollBegun, Overslept>;
+using Effect = std::variant<SendPacket, StateChanged, Expired, DetectionTimeChanged, PollStarted, SendDelayed>;
 using Effects = std::vector<Effect>;
 
 class Session {
@@ -74,8 +74,8 @@ class Session {
   void resume(base::Instant now);
   bool resumes() const { return resumes_; }
   /// Handles a valid packet for this session.
-  void hear(const Packet &packet, base::Instant now, Effects &effects);
-  /// Handles the timers that are due. Pending packets must be passed to hear() first.
+  void on_packet(const Packet &packet, base::Instant now, Effects &effects);
+  /// Handles the timers that are due. Pending packets must be passed to on_packet() first.
   void pass(base::Instant now, Effects &effects);
   /// Returns when to call pass() next, or Instant::max() if the session neither sends nor expects packets.
   base::Instant next() const { return std::min(send_at_, expires_at_); }
@@ -92,7 +92,7 @@ class Session {
   bool polls() const { return polling_; }
   /// Returns the neighbour's last packet. It is reset when the detection time expires.
   const Packet &neighbor() const { return neighbor_; }
-  bool hears_neighbor() const { return neighbor_.my_discriminator != 0; }
+  bool has_neighbor() const { return neighbor_.my_discriminator != 0; }
   std::optional<base::Instant> last_heard() const { return last_heard_; }
   /// Returns how long the neighbour may be silent, or 0 before its first packet.
   std::chrono::microseconds detection_time() const;
@@ -103,9 +103,9 @@ class Session {
 
  private:
   static constexpr auto never = base::Instant::max();
-  static constexpr Packet nobody{.multiplier = 0};
+  static constexpr Packet no_packet{.multiplier = 0};
 
-  void learn(const Packet &packet);
+  void update_neighbor(const Packet &packet);
   void move_to(State state, Diagnostic why, base::Instant now, Effects &effects);
   void begin_poll(Effects &effects);
   void end_poll();
@@ -120,7 +120,7 @@ class Session {
   std::uint32_t discriminator_;
   State state_ = State::down;
   Diagnostic diagnostic_ = Diagnostic::none;
-  Packet neighbor_ = nobody;
+  Packet neighbor_ = no_packet;
   /// The neighbour's transmit interval and our receive interval. They keep their old values during a poll sequence.
   std::chrono::microseconds neighbor_tx_{};
   std::chrono::microseconds own_rx_;
@@ -128,13 +128,13 @@ class Session {
   std::chrono::microseconds own_tx_;
   bool resumes_ = false;
   bool polling_ = false;
-  bool listened_again_ = false;
+  bool expiry_deferred_ = false;
   /// The neighbour has announced shorter intervals and has sent only poll replies since.
-  bool hurries_ = false;
+  bool awaits_faster_rate_ = false;
   std::optional<base::Instant> last_heard_;
   base::Instant send_at_ = never;
   base::Instant expires_at_ = never;
-  std::minstd_rand chance_;
+  std::minstd_rand random_;
 };
 
 }  // namespace sempervivum::bfd

@@ -24,7 +24,7 @@ BfdProcess::BfdProcess(boost::asio::io_context &io, base::Log log, const Options
                                         .at = base::Clock::now()});
               }} {}
 
-int BfdProcess::start(const Configuration &configuration, ParentLine parent) {
+int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   parent_ = std::move(parent);
   configuration_ = &configuration;
   engine_.start(bfd::make_plan(configuration.config.bfd_instances), configuration.sessions,

@@ -17,7 +17,7 @@ class BfdProcess final : public Engine {
  public:
   BfdProcess(boost::asio::io_context &io, base::Log log, const Options &options);
 
-  int start(const Configuration &configuration, ParentLine parent) override;
+  int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
   /// The death of the daemon is a failure, so the neighbours get no AdminDown.
   void lose_parent() override { engine_.abandon(); }
@@ -30,7 +30,7 @@ class BfdProcess final : public Engine {
   boost::asio::io_context &io_;
   base::Log log_;
   const Options &options_;
-  ParentLine parent_;
+  ParentCallbacks parent_;
   bfd::Engine engine_;
   const Configuration *configuration_ = nullptr;
   DumpWriter dumps_{io_, log_};

@@ -26,7 +26,7 @@ SnmpSettings settings_of(const Configuration &configuration, const Options &opti
   return settings;
 }
 
-CheckerSite site_of(const Configuration &configuration, const Options &options) {
+CheckerSnmpData site_of(const Configuration &configuration, const Options &options) {
   const auto &snmp = configuration.config.global.snmp;
   return {process_site(configuration, options), snmp.vs_stats_update_interval.value_or(default_stats_interval),
           snmp.rs_stats_update_interval.value_or(base::Duration::zero())};
@@ -40,13 +40,13 @@ void CheckersObserver::configure(const Configuration &configuration) {
   if (!configuration.config.global.snmp.checker && !options_.snmp) return snmp_.reset();
   auto settings = settings_of(configuration, options_);
   if (!snmp_ || snmp_->settings() != settings) begin(std::move(settings));
-  if (snmp_) site_ = std::make_shared<const CheckerSite>(site_of(configuration, options_));
+  if (snmp_) site_ = std::make_shared<const CheckerSnmpData>(site_of(configuration, options_));
 }
 
-void CheckersObserver::learn_names() {
+void CheckersObserver::update_names() {
   if (!site_) return;
-  auto site = std::make_shared<CheckerSite>(*site_);
-  show_names(*site, *configuration_);
+  auto site = std::make_shared<CheckerSnmpData>(*site_);
+  update_site_names(*site, *configuration_);
   site_ = std::move(site);
 }
 
@@ -54,24 +54,24 @@ void CheckersObserver::begin(SnmpSettings settings) {
   // net-snmp cannot be initialised twice in one process.
   if (std::exchange(begun_, true)) return log_.warning(messages::snmp_needs_restart);
   auto reader = open_for_ipvs(configuration_->config, netlink::IpvsReader::open);
-  if (reader) figures_ = std::make_shared<IpvsFigures>(std::move(*reader));
+  if (reader) figures_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
   snmp_.emplace(io_, log_, std::move(settings),
                 SnmpAgent::Handlers{[this] { return take_page(); },
                                     [this](const Oid &name, std::int32_t value) { set(name, value); }});
 }
 
-SnmpPage CheckersObserver::take_page() const {
+SnmpSnapshot CheckersObserver::take_page() const {
   if (!site_) return {};
   auto view = std::make_shared<const CheckerView>(CheckerView{site_, handlers_.status(), figures_});
   return [view](std::size_t table, SnmpRows &rows) { tables()[table].fill(*view, tables()[table].root, rows); };
 }
 
 void CheckersObserver::set(const Oid &name, std::int32_t value) {
-  const auto place = weight_place(name, handlers_.status());
+  const auto place = server_of_weight_oid(name, handlers_.status());
   if (place) handlers_.set_weight(place->service, place->server, value);
 }
 
-void CheckersObserver::note(const checkers::TellManagers &change) {
+void CheckersObserver::note(const checkers::ReportStateChange &change) {
   if (!snmp_ || !configuration_->config.global.snmp.traps) return;
   snmp_->send([change, id = router_id(*configuration_)] { return traps_of(change, id); });
 }

@@ -36,12 +36,12 @@ class CheckersObserver {
   /// the next call.
   void configure(const Configuration &configuration);
   /// Picks up host names that have been resolved since configure().
-  void learn_names();
-  void note(const checkers::TellManagers &change);
+  void update_names();
+  void note(const checkers::ReportStateChange &change);
 
  private:
   void begin(SnmpSettings settings);
-  SnmpPage take_page() const;
+  SnmpSnapshot take_page() const;
   void set(const Oid &name, std::int32_t value);
 
   boost::asio::io_context &io_;
@@ -50,9 +50,9 @@ class CheckersObserver {
   Handlers handlers_;
   const Configuration *configuration_ = nullptr;
   /// The data that changes only at a reload. It is null unless SNMP is enabled.
-  std::shared_ptr<const CheckerSite> site_;
+  std::shared_ptr<const CheckerSnmpData> site_;
   /// Only the SNMP thread uses this. It is null until SNMP is enabled, and if IPVS cannot be read.
-  std::shared_ptr<IpvsFigures> figures_;
+  std::shared_ptr<IpvsStatisticsCache> figures_;
   /// SNMP has been started at some time in this process.
   bool begun_ = false;
   std::optional<SnmpAgent> snmp_;

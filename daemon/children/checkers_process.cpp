@@ -44,14 +44,14 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
       runner_{runner},
       messenger_{messenger},
       options_{options},
-      calm_{io},
+      trim_timer_{io},
       observer_{io, log, options,
                 CheckersObserver::Handlers{[this] { return engine_->status(); },
                                            [this](std::size_t service, std::size_t server, std::int32_t weight) {
                                              engine_->set_weight(service, server, weight);
                                            }}} {}
 
-int CheckersProcess::start(const Configuration &configuration, ParentLine parent) {
+int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
   const auto inherited = take_over(configuration);
   if (inherited) sync_.inherit();
@@ -62,12 +62,12 @@ int CheckersProcess::start(const Configuration &configuration, ParentLine parent
     return engine.error().code == EPERM ? exit_permission : exit_fatal;
   }
   engine_ = std::move(*engine);
-  meet(configuration);
-  orders_file_ = ServerOrdersFile{server_orders_path(options_, configuration.config.process)};
+  apply_configuration(configuration);
+  orders_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
   engine_->recall(orders_file_.read());
   engine_->start(checkers_plan(configuration), inherited);
   log_configuration();
-  keep_orders();
+  save_overrides();
   trim_heap_later();
   return exit_ok;
 }
@@ -77,7 +77,7 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(const Configur
   auto client = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
   if (!client) return std::nullopt;
   std::optional<checkers::HandoverState> state;
-  if (client->agree(configuration.snapshot))
+  if (client->send_configuration(configuration.snapshot))
     state = record::from_json<checkers::HandoverState>(client->claim(table_claim_timeout));
   if (state && state->version != checkers::HandoverState::current_version) state.reset();
   if (state)
@@ -85,7 +85,7 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(const Configur
               state->services.size());
   else
     log_.warning(messages::not_taken_over, client->predecessor());
-  client->outlast();
+  client->wait_for_exit();
   return state;
 }
 
@@ -102,13 +102,13 @@ base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(cons
       log_,
       runner_,
       messenger_,
-      [this](const checkers::TellManagers &change) { note(change); },
-      [this](const checkers::CheckPlace &place, const checkers::ProbeReport &report) { note(place, report); }};
+      [this](const checkers::ReportStateChange &change) { note(change); },
+      [this](const checkers::CheckLocation &place, const checkers::ProbeReport &report) { note(place, report); }};
   const checkers::Engine::Options options{.keep_table_at_stop = !options_.release_ipvs};
   return open_for_ipvs(config, [&] { return checkers::Engine::open(world, options); });
 }
 
-void CheckersProcess::note(const checkers::TellManagers &change) {
+void CheckersProcess::note(const checkers::ReportStateChange &change) {
   observer_.note(change);
   if (change.stopping) return;
   const auto &service = *change.service;
@@ -118,7 +118,7 @@ void CheckersProcess::note(const checkers::TellManagers &change) {
   events_.note({.at = base::Clock::now(), .kind = EventKind::server, .name = name, .text = text});
 }
 
-void CheckersProcess::note(const checkers::CheckPlace &place, const checkers::ProbeReport &report) {
+void CheckersProcess::note(const checkers::CheckLocation &place, const checkers::ProbeReport &report) {
   const auto name = checkers::probe_name(place.check.probe).log;
   const auto text =
       report.up ? fmt::format("{} succeeds", name) : fmt::format("{} fails: {}", name, report.outcome.why);
@@ -126,10 +126,10 @@ void CheckersProcess::note(const checkers::CheckPlace &place, const checkers::Pr
 }
 
 base::Expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
-  meet(configuration);
+  apply_configuration(configuration);
   engine_->reload(checkers_plan(configuration));
   log_configuration();
-  keep_orders();
+  save_overrides();
   trim_heap_later();
   return {};
 }
@@ -137,8 +137,8 @@ base::Expected<void, std::string> CheckersProcess::reload(const Configuration &c
 /// Frees the memory used by the startup or reload and by the first round of checks, which logs a line per server.
 void CheckersProcess::trim_heap_later() {
   engine_->when_settled([this] {
-    calm_.expires_after(first_check_round);
-    calm_.async_wait([](const boost::system::error_code &error) {
+    trim_timer_.expires_after(first_check_round);
+    trim_timer_.async_wait([](const boost::system::error_code &error) {
       if (!error) trim_heap();
     });
   });
@@ -160,49 +160,49 @@ void CheckersProcess::log_configuration() const {
   if (options_.dump_conf) log_dump(log_, dump_text());
 }
 
-void CheckersProcess::report(const std::string &, const ReportTo &to) {
+void CheckersProcess::report(const std::string &, const ReportCallback &to) {
   reporter_.report(configuration_->config, engine_->status(), to);
 }
 
 /// Saves the overrides of real servers. If that fails they still apply, but only until this process exits.
-void CheckersProcess::keep_orders() {
+void CheckersProcess::save_overrides() {
   if (const auto kept = orders_file_.write(engine_->orders()); !kept)
     log_.warning("Overrides of real servers will be lost at a restart: cannot {}", kept.error().message());
 }
 
 /// Replies once the kernel has applied the change.
-void CheckersProcess::obey(const ControlOrder &order, const AnswerTo &answer) {
+void CheckersProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
   const auto request = server_request(order, base::seconds_since_1970());
   if (!request) return answer({400, request.error() + "\n"});
   const auto result = engine_->obey(request->order, request->forced);
   if (!result) return answer({result.error().unknown ? 404U : 409U, result.error().why + "\n"});
-  keep_orders();
-  engine_->when_settled([answer, reply = answer_to(engine_->status(), result->place, result->changed)] {
+  save_overrides();
+  engine_->when_settled([answer, reply = server_reply(engine_->status(), result->place, result->changed)] {
     answer({200, reply});
   });
 }
 
-void CheckersProcess::meet(const Configuration &configuration) {
+void CheckersProcess::apply_configuration(const Configuration &configuration) {
   configuration_ = &configuration;
   messenger_.configure(messenger_settings(configuration, configuration.config.global.lvs_notify_fifo, true));
   observer_.configure(configuration);
   sync_.configure(configuration.config, {});
   for (const auto &[session, event] : known_sessions(configuration, options_))
-    engine_->note_bfd(session, is_good(event));
+    engine_->on_bfd_state(session, is_good(event));
 }
 
-void CheckersProcess::learn_names(const Configuration &configuration) {
+void CheckersProcess::update_names(const Configuration &configuration) {
   messenger_.configure_mail(mail_settings(configuration));
-  observer_.learn_names();
+  observer_.update_names();
 }
 
-void CheckersProcess::hear(const SessionReport &report) {
+void CheckersProcess::on_bfd_report(const SessionReport &report) {
   log_session(report, log_);
-  if (engine_) engine_->note_bfd(report.session, is_good(report.event));
+  if (engine_) engine_->on_bfd_state(report.session, is_good(report.event));
 }
 
 void CheckersProcess::stop(std::function<void()> done) {
-  calm_.cancel();
+  trim_timer_.cancel();
   sync_.stop();
   if (engine_) return engine_->stop(std::move(done));
   boost::asio::post(io_, std::move(done));

@@ -32,40 +32,40 @@ class CheckersProcess final : public Engine {
   CheckersProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
                   const Options &options);
 
-  int start(const Configuration &configuration, ParentLine parent) override;
+  int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  void learn_names(const Configuration &configuration) override;
-  void hear(const SessionReport &report) override;
+  void update_names(const Configuration &configuration) override;
+  void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void prepare_hand_over(std::function<void()> done) override;
   std::string hand_over() override;
   void dump(DumpKind kind) override;
-  void report(const std::string &what, const ReportTo &to) override;
-  void obey(const ControlOrder &order, const AnswerTo &answer) override;
+  void report(const std::string &what, const ReportCallback &to) override;
+  void obey(const ControlCommand &order, const ReplyCallback &answer) override;
 
  private:
   base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);
   std::optional<checkers::HandoverState> take_over(const Configuration &configuration);
-  void meet(const Configuration &configuration);
-  void note(const checkers::TellManagers &change);
-  void note(const checkers::CheckPlace &place, const checkers::ProbeReport &report);
+  void apply_configuration(const Configuration &configuration);
+  void note(const checkers::ReportStateChange &change);
+  void note(const checkers::CheckLocation &place, const checkers::ProbeReport &report);
   std::string dump_text() const;
   void log_configuration() const;
   void trim_heap_later();
-  void keep_orders();
+  void save_overrides();
 
   boost::asio::io_context &io_;
   base::Log log_;
   base::ScriptRunner &runner_;
   Messenger &messenger_;
   const Options &options_;
-  boost::asio::steady_timer calm_;
+  boost::asio::steady_timer trim_timer_;
   EventSender events_{io_};
   CheckersObserver observer_;
   CheckersReporter reporter_;
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
   DumpWriter dumps_{io_, log_};
-  ServerOrdersFile orders_file_;
+  ServerOverridesFile orders_file_;
   /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::unique_ptr<checkers::Engine> engine_;

@@ -21,7 +21,7 @@ ServerState server_state(const checkers::ServerStatus &server) {
   return server.order || server.weight == 0 ? ServerState::drain : ServerState::up;
 }
 
-void add_override(ServerReport &report, const checkers::ServerOrder &order) {
+void add_override(ServerReport &report, const checkers::RealServerOverride &order) {
   const auto state = order.state == checkers::AdminState::off ? ServerState::off : ServerState::drain;
   report.order = ServerOverride{state, order.by, base::rounded(order.at)};
   report.weight = 0;
@@ -30,12 +30,12 @@ void add_override(ServerReport &report, const checkers::ServerOrder &order) {
 }
 
 ServerReport server_report(const checkers::ServicePlan &service, const checkers::ServerPlan &plan,
-                           const checkers::ServerStatus &status, const IpvsFigures *figures) {
+                           const checkers::ServerStatus &status, const IpvsStatisticsCache *figures) {
   ServerReport report{.server = plan.name(),
                       .state = server_state(status),
                       .weight = status.weight,
                       .failed_checks = status.failed,
-                      .title = checkers::written(plan.destination.key.address, plan.destination.key.port),
+                      .title = checkers::endpoint_text(plan.destination.key.address, plan.destination.key.port),
                       .why = status.why};
   if (status.since) report.since = base::rounded(base::wall_time(*status.since));
   if (status.order) add_override(report, *status.order);
@@ -57,21 +57,21 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
 std::string title(const checkers::ServicePlan &plan) {
   if (plan.is_group || plan.entries.empty() || plan.entries.front().key.fwmark != 0) return plan.name;
   const auto &key = plan.entries.front().key;
-  return checkers::written(key.address, key.port);
+  return checkers::endpoint_text(key.address, key.port);
 }
 
 ServiceReport service_report(const checkers::ServicePlan &plan, const checkers::ServiceStatus &status,
-                             const IpvsFigures *figures) {
+                             const IpvsStatisticsCache *figures) {
   ServiceReport report{.service = plan.name, .quorum = status.quorum, .title = title(plan), .needs = plan.quorum};
   for (std::size_t at = 0; at < status.servers.size() && at < plan.servers.size(); ++at)
     report.servers.push_back(server_report(plan, plan.servers[at], status.servers[at], figures));
   if (plan.entries.empty()) return report;
   report.scheduler.emplace(plan.entries.front().scheduler);
-  if (!plan.servers.empty()) report.protocol.emplace(checkers::protocol_word(plan.servers.front().protocol));
+  if (!plan.servers.empty()) report.protocol.emplace(checkers::protocol_name(plan.servers.front().protocol));
   return report;
 }
 
-std::string services_json(const checkers::Status &status, IpvsFigures *figures) {
+std::string services_json(const checkers::Status &status, IpvsStatisticsCache *figures) {
   if (figures != nullptr) figures->refresh(base::Clock::now(), base::Duration::zero(), base::Duration::zero());
   std::vector<ServiceReport> all;
   for (std::size_t at = 0; at < status.services.size(); ++at)
@@ -81,10 +81,10 @@ std::string services_json(const checkers::Status &status, IpvsFigures *figures) 
 
 }  // namespace
 
-void CheckersReporter::report(const parser::Config &config, checkers::Status status, const ReportTo &to) {
+void CheckersReporter::report(const parser::Config &config, checkers::Status status, const ReportCallback &to) {
   if (!figures_) {
     auto reader = open_for_ipvs(config, netlink::IpvsReader::open);
-    if (reader) figures_ = std::make_shared<IpvsFigures>(std::move(*reader));
+    if (reader) figures_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
   }
   writer_ = std::make_unique<event::SideThread>();
   const auto begun = writer_->begin([status = std::make_shared<const checkers::Status>(std::move(status)),

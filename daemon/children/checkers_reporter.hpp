@@ -10,7 +10,7 @@
 
 #include "checkers/status.hpp"
 #include "daemon/children/child_process.hpp"
-#include "daemon/snmp/ipvs_figures.hpp"
+#include "daemon/snmp/ipvs_statistics_cache.hpp"
 #include "event/side_thread.hpp"
 #include "parser/model/model.hpp"
 
@@ -18,11 +18,11 @@ namespace sempervivum::daemon {
 
 class CheckersReporter {
  public:
-  void report(const parser::Config &config, checkers::Status status, const ReportTo &to);
+  void report(const parser::Config &config, checkers::Status status, const ReportCallback &to);
 
  private:
   /// Null if IPVS cannot be read.
-  std::shared_ptr<IpvsFigures> figures_;
+  std::shared_ptr<IpvsStatisticsCache> figures_;
   std::unique_ptr<event::SideThread> writer_;
 };
 

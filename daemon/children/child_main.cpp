@@ -83,7 +83,7 @@ int run_child(const Options &options, ChildRole role) {
     status = run_logged(options, std::move(role), logging);
     if (!logging.drain(log_drain_timeout)) _exit(status);
   }
-  if (event::threads_left_behind()) _exit(status);
+  if (event::other_threads_running()) _exit(status);
   return status;
 }
 

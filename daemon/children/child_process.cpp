@@ -72,9 +72,9 @@ void ChildProcess::on_signal(const signalfd_siginfo &info) {
 
 void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
-  if (message.kind == ControlMessage::Kind::names) return learn_names(message.text);
+  if (message.kind == ControlMessage::Kind::names) return update_names(message.text);
   if (message.kind == ControlMessage::Kind::session)
-    if (const auto report = from_bytes<SessionReport>(message.text)) return engine_.hear(*report);
+    if (const auto report = from_bytes<SessionReport>(message.text)) return engine_.on_bfd_report(*report);
   if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
   if (message.kind == ControlMessage::Kind::order) return obey(message);
   if (message.kind == ControlMessage::Kind::ask) channel_.send({ControlMessage::Kind::alive});
@@ -86,15 +86,15 @@ void ChildProcess::on_message(ControlMessage message) {
 base::Expected<void, std::string> ChildProcess::reload(const ControlMessage &message) {
   auto snapshot = read_memory_file(message.file.borrow());
   if (!snapshot) return base::unexpected(snapshot.error().message());
-  return reload(std::move(*snapshot), FoundNames::deserialise(message.text).value_or(FoundNames{}));
+  return reload(std::move(*snapshot), DnsResults::deserialise(message.text).value_or(DnsResults{}));
 }
 
-base::Expected<void, std::string> ChildProcess::reload(std::string snapshot, const FoundNames &names) {
+base::Expected<void, std::string> ChildProcess::reload(std::string snapshot, const DnsResults &names) {
   log_.info(messages::child_reloading);
   if (handover_server_ && snapshot == configuration_->snapshot) return {};
   auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return base::unexpected(std::move(configuration.error()));
-  (*configuration)->names.learn(names);
+  (*configuration)->names.merge(names);
   if (auto applied = engine_.reload(**configuration); !applied) return applied;
   configuration_ = std::move(*configuration);
   tune();
@@ -103,11 +103,11 @@ base::Expected<void, std::string> ChildProcess::reload(std::string snapshot, con
 
 void ChildProcess::tune() { tuner_.apply(configuration_->config.global.*traits(kind_).tuning); }
 
-void ChildProcess::learn_names(const std::string &text) {
-  const auto found = FoundNames::deserialise(text);
+void ChildProcess::update_names(const std::string &text) {
+  const auto found = DnsResults::deserialise(text);
   if (!found || stopping_) return;
-  configuration_->names.learn(*found);
-  engine_.learn_names(*configuration_);
+  configuration_->names.merge(*found);
+  engine_.update_names(*configuration_);
 }
 
 void ChildProcess::report(const std::string &what) {
@@ -121,15 +121,15 @@ void ChildProcess::report(const std::string &what) {
 
 /// A damaged message gets no reply. Only the parent writes to this channel.
 void ChildProcess::obey(const ControlMessage &message) {
-  const auto numbered = order_of(message);
+  const auto numbered = decode_command(message);
   if (!numbered) return;
-  const AnswerTo answer = lifeline_.guard([this, number = numbered->number](const OrderAnswer &reply) {
-    channel_.send(to_message(NumberedAnswer{number, reply}));
+  const ReplyCallback answer = lifeline_.guard([this, number = numbered->number](const CommandReply &reply) {
+    channel_.send(to_message(NumberedReply{number, reply}));
   });
   if (stopping_) return answer({503, "this process is shutting down\n"});
   if (is_abandoned(*numbered, base::Clock::now()))
     return answer({503, "this process did not answer in time, so the command is cancelled\n"});
-  channel_.send(to_message(NumberedAnswer{numbered->number, {order_begun, {}}}));
+  channel_.send(to_message(NumberedReply{numbered->number, {command_begun, {}}}));
   engine_.obey(numbered->order, answer);
 }
 

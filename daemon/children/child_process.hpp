@@ -30,10 +30,10 @@
 namespace sempervivum::daemon {
 
 /// Receives a status report as JSON, or an empty string if there is none. It is called once, from any thread.
-using ReportTo = std::function<void(std::string_view json)>;
+using ReportCallback = std::function<void(std::string_view json)>;
 
 /// The callbacks through which an engine sends messages to the parent.
-struct ParentLine {
+struct ParentCallbacks {
   /// Sends a one-line status summary whenever it changes.
   std::function<void(const std::string &line)> show_status;
   /// Sends a state change of a BFD session.
@@ -52,13 +52,13 @@ class Engine {
   virtual ~Engine() = default;
 
   /// Starts the engine. The process exits with any returned status other than exit_ok.
-  virtual int start(const Configuration &configuration, ParentLine parent) = 0;
+  virtual int start(const Configuration &configuration, ParentCallbacks parent) = 0;
   /// Changes to a new configuration that the parent has accepted.
   virtual base::Expected<void, std::string> reload(const Configuration &configuration) = 0;
   /// Is called when DNS lookups have updated `configuration.names`.
-  virtual void learn_names(const Configuration &configuration) { std::ignore = configuration; }
+  virtual void update_names(const Configuration &configuration) { std::ignore = configuration; }
   /// Handles a state change of a BFD session.
-  virtual void hear(const SessionReport &report) { std::ignore = report; }
+  virtual void on_bfd_report(const SessionReport &report) { std::ignore = report; }
   /// Stops the engine. `done` is called from the event loop once all pending output has been sent.
   virtual void stop(std::function<void()> done) = 0;
   /// Calls `done`, at once or from the loop, when hand_over() would leave nothing half done.
@@ -68,12 +68,12 @@ class Engine {
   virtual std::string hand_over() { return {}; }
   /// Reports the status if `what` is empty, and otherwise the dump of that name. The event loop only copies data;
   /// another thread does the rest.
-  virtual void report(const std::string &what, const ReportTo &to) {
+  virtual void report(const std::string &what, const ReportCallback &to) {
     std::ignore = what;
     to({});
   }
   /// Executes a command from the control socket (ipc/order.hpp).
-  virtual void obey(const ControlOrder &order, const AnswerTo &answer) {
+  virtual void obey(const ControlCommand &order, const ReplyCallback &answer) {
     answer({404, "this process cannot do " + order.path + "\n"});
   }
   /// Is called when the parent process has gone, before the stop that follows.
@@ -94,8 +94,8 @@ class ChildProcess {
   void on_signal(const signalfd_siginfo &info);
   void on_message(ControlMessage message);
   base::Expected<void, std::string> reload(const ControlMessage &message);
-  base::Expected<void, std::string> reload(std::string snapshot, const FoundNames &names);
-  void learn_names(const std::string &text);
+  base::Expected<void, std::string> reload(std::string snapshot, const DnsResults &names);
+  void update_names(const std::string &text);
   void report(const std::string &what);
   void obey(const ControlMessage &message);
   void hand_over(ControlMessage message);

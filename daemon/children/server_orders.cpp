@@ -14,22 +14,22 @@
 
 namespace sempervivum::daemon {
 
-base::Expected<ServerRequest, std::string> server_request(const ControlOrder &order, double now) {
+base::Expected<ServerRequest, std::string> server_request(const ControlCommand &order, double now) {
   const auto value = read_json(order.body);
   const auto &body = as_object(value);
-  const auto word = text_of(body, "state");
+  const auto word = get_string(body, "state");
   const auto state = checkers::admin_state(word);
   if (!state) return base::unexpected(fmt::format("a server can be ready, drain or off, not '{}'", word));
-  const auto service = text_of(body, "service");
-  const auto server = text_of(body, "server");
+  const auto service = get_string(body, "service");
+  const auto server = get_string(body, "server");
   if (service.empty() || server.empty()) return base::unexpected(std::string{"'service' and 'server' are required"});
-  if (number_of(body, "until").value_or(now) < now)
+  if (get_number(body, "until").value_or(now) < now)
     return base::unexpected(std::string{"the command expired before it was received"});
   return ServerRequest{{std::string{service}, std::string{server}, *state, order.by, now},
-                       truth_of(body, "force").value_or(false)};
+                       get_bool(body, "force").value_or(false)};
 }
 
-std::string answer_to(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
+std::string server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
   const auto &plan = status.plan->services[place.service];
   const auto &server = status.services[place.service].servers[place.server];
   const auto state = server.order ? server.order->state : checkers::AdminState::ready;
@@ -41,14 +41,14 @@ std::string answer_to(const checkers::Status &status, const checkers::ServerPlac
   return json.take() + "\n";
 }
 
-checkers::ServerOrders ServerOrdersFile::read() {
+checkers::RealServerOverrides ServerOverridesFile::read() {
   std::ifstream file{path_};
   text_.assign(std::istreambuf_iterator<char>{file}, {});
-  return checkers::ServerOrders{text_};
+  return checkers::RealServerOverrides{text_};
 }
 
 // The file is replaced atomically, so a process that starts meanwhile reads either the old or the new one.
-base::SystemResult<void> ServerOrdersFile::write(const checkers::ServerOrders &orders) {
+base::SystemResult<void> ServerOverridesFile::write(const checkers::RealServerOverrides &orders) {
   auto text = orders.text();
   if (text == text_) return {};
   if (text.empty() && unlink(path_.c_str()) != 0 && errno != ENOENT)

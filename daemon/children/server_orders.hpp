@@ -9,35 +9,35 @@
 
 #include "base/expected.hpp"
 #include "checkers/plan/server_choice.hpp"
-#include "checkers/server_orders.hpp"
+#include "checkers/server_overrides.hpp"
 #include "checkers/status.hpp"
 #include "daemon/ipc/order.hpp"
 
 namespace sempervivum::daemon {
 
 struct ServerRequest {
-  checkers::ServerOrder order;
+  checkers::RealServerOverride order;
   bool forced = false;
 };
 
 /// Parses the request, or returns an error message.
-base::Expected<ServerRequest, std::string> server_request(const ControlOrder &order, double now);
+base::Expected<ServerRequest, std::string> server_request(const ControlCommand &order, double now);
 
 /// Returns the reply, such as {"service":"[10.0.0.100]:tcp:443","server":"[10.0.1.13]:tcp:443","state":"drain",
 /// "changed":true,"by":"root (login anna)","at":1797042840}
-std::string answer_to(const checkers::Status &status, const checkers::ServerPlace &place, bool changed);
+std::string server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed);
 
 /// Stores the overrides of real servers for the next checker process. The file is in /run, so a reboot clears it.
 ///
 /// Thread: that of the io_context. The file is small and on a memory file system, so access does not block.
-class ServerOrdersFile {
+class ServerOverridesFile {
  public:
-  ServerOrdersFile() = default;
-  explicit ServerOrdersFile(std::string path) : path_{std::move(path)} {}
+  ServerOverridesFile() = default;
+  explicit ServerOverridesFile(std::string path) : path_{std::move(path)} {}
 
-  checkers::ServerOrders read();
+  checkers::RealServerOverrides read();
   /// Writes the file only if the overrides have changed, and removes it if there are none.
-  base::SystemResult<void> write(const checkers::ServerOrders &orders);
+  base::SystemResult<void> write(const checkers::RealServerOverrides &orders);
 
  private:
   std::string path_;

@@ -29,21 +29,21 @@ std::string router_id(const Configuration &configuration) {
   return configuration.config.global.router_id.value_or(host_name(configuration.names));
 }
 
-void show_names(ProcessSite &site, const Configuration &configuration) {
+void update_site_names(ProcessSnmpData &site, const Configuration &configuration) {
   site.router_id = router_id(configuration);
   site.mail_from = mail_from(configuration.config.global, configuration.names);
   site.mail_server = configuration.names.mail_server;
 }
 
-ProcessSite process_site(const Configuration &configuration, const Options &options) {
+ProcessSnmpData process_site(const Configuration &configuration, const Options &options) {
   const auto &config = configuration.config;
-  ProcessSite site{.config = config,
-                   .product = product_line(),
-                   .net_namespace = network_namespace(options, config.process),
-                   .router_id = {},
-                   .mail_from = {},
-                   .mail_server = {}};
-  show_names(site, configuration);
+  ProcessSnmpData site{.config = config,
+                       .product = product_line(),
+                       .net_namespace = network_namespace(options, config.process),
+                       .router_id = {},
+                       .mail_from = {},
+                       .mail_server = {}};
+  update_site_names(site, configuration);
   return site;
 }
 

@@ -5,14 +5,14 @@
 
 #include "daemon/config/configuration.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/snmp/process_site.hpp"
+#include "daemon/snmp/process_snmp_data.hpp"
 
 namespace sempervivum::daemon {
 
 /// Updates the members of `site` that depend on DNS lookups.
-void show_names(ProcessSite &site, const Configuration &configuration);
+void update_site_names(ProcessSnmpData &site, const Configuration &configuration);
 
-ProcessSite process_site(const Configuration &configuration, const Options &options);
+ProcessSnmpData process_site(const Configuration &configuration, const Options &options);
 
 /// Returns router_id, or else the host name.
 std::string router_id(const Configuration &configuration);

@@ -44,7 +44,7 @@ std::optional<SyncPlan> sync_plan(const parser::Config &config) {
   const auto *instance = find(config, setting->instance);
   const auto vrid = instance != nullptr ? instance->virtual_router_id : std::nullopt;
   plan.daemon.id = setting->id.value_or(vrid ? vrid->value() : 0);
-  plan.daemon.longest = setting->maxlen;
+  plan.daemon.max_length = setting->maxlen;
   plan.daemon.group = setting->group;
   plan.daemon.port = setting->port;
   plan.daemon.ttl = setting->ttl;

@@ -23,7 +23,7 @@ BusSettings bus_settings(const parser::Config &config, const Options &options) {
   return settings;
 }
 
-std::vector<BusInstance> bus_instances(const vrrp::Plan &plan, const BusPlace &place) {
+std::vector<BusInstance> bus_instances(const vrrp::Plan &plan, const BusPathSettings &place) {
   std::vector<BusInstance> all;
   for (const auto &one : plan.instances)
     all.push_back({one.name, instance_path(place, one.interface.text(), one.router.vrid, one.family)});
@@ -130,7 +130,8 @@ void VrrpObserver::configure_snmp() {
   for (const auto &instance : configuration_->config.instances)
     if (instance.state == parser::InitialState::master) initial_masters_.insert(instance.name);
   const auto mibs = mibs_of(configuration_->config.global.snmp, options_);
-  next_site_ = mibs.any() ? std::make_unique<VrrpSite>(VrrpSite{process_site(*configuration_, options_), {}}) : nullptr;
+  next_site_ =
+      mibs.any() ? std::make_unique<VrrpSnmpData>(VrrpSnmpData{process_site(*configuration_, options_), {}}) : nullptr;
   if (!mibs.any()) return snmp_.reset();
   const auto tables = tables_of(mibs);
   const auto settings = snmp_settings(*configuration_, options_, mibs, tables);
@@ -142,10 +143,10 @@ void VrrpObserver::configure_snmp() {
   snmp_.emplace(io_, log_, settings, SnmpAgent::Handlers{[this] { return take_page(); }, {}});
 }
 
-void VrrpObserver::learn_names() {
+void VrrpObserver::update_names() {
   if (!site_) return;
-  auto site = std::make_shared<VrrpSite>(*site_);
-  show_names(*site, *configuration_);
+  auto site = std::make_shared<VrrpSnmpData>(*site_);
+  update_site_names(*site, *configuration_);
   site_ = std::move(site);
 }
 
@@ -177,7 +178,7 @@ void VrrpObserver::note(vrrp::Remark remark) {
                         .text = std::move(remark.text)});
 }
 
-SnmpPage VrrpObserver::take_page() const {
+SnmpSnapshot VrrpObserver::take_page() const {
   if (!site_) return {};
   auto view = std::make_shared<const VrrpView>(VrrpView{site_, handlers_.status(), base::Clock::now(), since_});
   return [view, tables = tables_](std::size_t table, SnmpRows &rows) {

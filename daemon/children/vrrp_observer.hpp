@@ -47,7 +47,7 @@ class VrrpObserver final : public vrrp::Observer {
   /// the next call.
   void configure(const Configuration &configuration);
   /// Picks up host names that have been resolved since configure().
-  void learn_names();
+  void update_names();
   void meet(const vrrp::Plan &plan) override;
   void note(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
   void note(const std::string &instance, const vrrp::Explain &decision, base::Instant at) override;
@@ -56,7 +56,7 @@ class VrrpObserver final : public vrrp::Observer {
  private:
   void configure_bus();
   void configure_snmp();
-  SnmpPage take_page() const;
+  SnmpSnapshot take_page() const;
   void send_traps(const vrrp::Notice &notice, const vrrp::Instance *instance);
 
   boost::asio::io_context &io_;
@@ -66,9 +66,9 @@ class VrrpObserver final : public vrrp::Observer {
   const Configuration *configuration_ = nullptr;
   VrrpMibs mibs_;
   /// The data that changes only at a reload. It is null unless SNMP is enabled.
-  std::shared_ptr<const VrrpSite> site_;
+  std::shared_ptr<const VrrpSnmpData> site_;
   /// The next value of `site_`, between configure() and meet().
-  std::unique_ptr<VrrpSite> next_site_;
+  std::unique_ptr<VrrpSnmpData> next_site_;
   /// The instances that are configured with `state MASTER`.
   std::set<std::string, std::less<>> initial_masters_;
   /// In the order of the tree's tables.

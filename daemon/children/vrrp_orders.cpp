@@ -14,7 +14,7 @@ namespace sempervivum::daemon {
 namespace {
 
 namespace json = boost::json;
-using vrrp::Order;
+using vrrp::OperatorCommand;
 
 constexpr std::string_view maintenance_path = "/v1/maintenance";
 
@@ -53,26 +53,26 @@ std::string validate_body(const json::object &body, std::string_view path) {
 
 }  // namespace
 
-base::Expected<Order, std::string> read_order(const ControlOrder &order) {
+base::Expected<OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &order) {
   const auto value = order.body.empty() ? json::value(json::object{}) : read_json(order.body);
   if (!value.is_object()) return base::unexpected(std::string{"the request body must be a JSON object"});
   const auto &body = value.get_object();
   if (auto error = validate_body(body, order.path); !error.empty()) return base::unexpected(std::move(error));
-  using Kind = Order::Kind;
-  const bool on = truth_of(body, "on").value_or(false);
-  const auto move = truth_of(body, "back").value_or(false) ? Kind::back : Kind::failover;
-  Order read{.kind = order.path != maintenance_path ? move
-                     : on                           ? Kind::maintenance
-                                                    : Kind::end_maintenance,
-             .names = {},
-             .forced = truth_of(body, "force").value_or(false),
-             .by = order.by,
-             .until = number_of(body, "until").value_or(0)};
-  for (const auto &name : array_of(body, "names")) read.names.emplace_back(name.get_string().c_str());
+  using Kind = OperatorCommand::Kind;
+  const bool on = get_bool(body, "on").value_or(false);
+  const auto move = get_bool(body, "back").value_or(false) ? Kind::back : Kind::failover;
+  OperatorCommand read{.kind = order.path != maintenance_path ? move
+                               : on                           ? Kind::maintenance
+                                                              : Kind::end_maintenance,
+                       .names = {},
+                       .forced = get_bool(body, "force").value_or(false),
+                       .by = order.by,
+                       .until = get_number(body, "until").value_or(0)};
+  for (const auto &name : get_array(body, "names")) read.names.emplace_back(name.get_string().c_str());
   return read;
 }
 
-OrderAnswer to_answer(const std::vector<vrrp::Outcome> &outcomes) {
+CommandReply to_reply(const std::vector<vrrp::Outcome> &outcomes) {
   const bool all = std::ranges::all_of(outcomes, &vrrp::Outcome::done);
   parser::JsonWriter json;
   json.begin_object().key("ok").boolean(all).key("outcomes").begin_array();

@@ -1,4 +1,4 @@
-/// Converts the control socket's VRRP commands from JSON to vrrp::Order, and their results to JSON.
+/// Converts the control socket's VRRP commands from JSON to vrrp::OperatorCommand, and their results to JSON.
 ///
 ///     POST /v1/failover     {"names":["VI_1"],"force":true} or {"back":true}
 ///     POST /v1/maintenance  {"on":true,"names":["VI_1"],"force":true,"until":1797565331}
@@ -14,9 +14,9 @@
 namespace sempervivum::daemon {
 
 /// Parses the command, or returns an error message.
-base::Expected<vrrp::Order, std::string> read_order(const ControlOrder &order);
+base::Expected<vrrp::OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &order);
 
 /// {"ok":true,"outcomes":[{"instance":"VI_1","done":true,"text":"..."}]}
-OrderAnswer to_answer(const std::vector<vrrp::Outcome> &outcomes);
+CommandReply to_reply(const std::vector<vrrp::Outcome> &outcomes);
 
 }  // namespace sempervivum::daemon

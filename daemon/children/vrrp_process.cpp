@@ -68,13 +68,13 @@ VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, base::Scrip
                          const Options &options, base::Fd process_events)
     : io_{io}, log_{log}, runner_{runner}, messenger_{messenger}, options_{options}, process_events_{process_events} {}
 
-int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
+int VrrpProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
-  if (configuration.proven) know_interfaces(configuration.config);
-  const auto obstacle = unrunnable(configuration.config);
+  if (configuration.has_run) remember_interfaces(configuration.config);
+  const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
     log_.error(messages::cannot_run, obstacle);
-    vrrp::clean_up(log_, settings_memory_path(options_, configuration.config.process));
+    vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process));
     return exit_config;
   }
   auto_priority_.emplace(configuration.config.global, log_);
@@ -86,7 +86,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
        .late = [this](base::Duration lag) { auto_priority_->note(lag); },
        .command_buffer = buffers.cmd.value_or(0),
        .monitor_buffer = buffers.monitor.value_or(0),
-       .settings_memory = settings_memory_path(options_, configuration.config.process),
+       .settings_memory = saved_settings_path(options_, configuration.config.process),
        .process_events = process_events_,
        .messenger = messenger_,
        .observer = observer_,
@@ -96,7 +96,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
        .follower = [this](std::string_view instance, vrrp::State state) { sync_.note(instance, state); },
        .orders = known_orders(configuration),
        .keep_orders =
-           [keep = std::move(parent.keep_orders)](const vrrp::StandingOrders &orders) { keep(to_json(orders)); }});
+           [keep = std::move(parent.keep_orders)](const vrrp::InstanceOverrides &orders) { keep(to_json(orders)); }});
   if (!engine) {
     log_.error(messages::cannot_run, engine.error().message());
     return engine.error().code == EPERM ? exit_permission : exit_fatal;
@@ -104,19 +104,19 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
   engine_ = std::move(*engine);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);
-  hold_ = hold_under(configuration.config);
-  know_interfaces(configuration.config);
+  hold_ = hold_policy(configuration.config);
+  remember_interfaces(configuration.config);
   handover_client_ = HandoverClient::find(child_pid_path(ChildKind::vrrp, options_, configuration.config.process));
-  if (handover_client_ && !handover_client_->agree(configuration.snapshot)) {
+  if (handover_client_ && !handover_client_->send_configuration(configuration.snapshot)) {
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
-    handover_client_->outlast();
+    handover_client_->wait_for_exit();
     handover_client_.reset();
   }
   if (handover_client_) sync_.inherit();
   set_up_messenger(configuration);
   observer_.configure(configuration);
   set_up_sync(configuration);
-  know_sessions(configuration);
+  apply_known_sessions(configuration);
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;
@@ -124,8 +124,8 @@ int VrrpProcess::start(const Configuration &configuration, ParentLine parent) {
 
 /// The delay lets the start or the reload finish first.
 void VrrpProcess::trim_heap_later() {
-  rest_.expires_after(std::chrono::seconds{2});
-  rest_.async_wait([](boost::system::error_code cancelled) {
+  trim_timer_.expires_after(std::chrono::seconds{2});
+  trim_timer_.async_wait([](boost::system::error_code cancelled) {
     if (!cancelled) trim_heap();
   });
 }
@@ -138,7 +138,7 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
               handover_state->instances.size());
   else
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
-  if (!handover_state) handover_client_->outlast();
+  if (!handover_state) handover_client_->wait_for_exit();
   handover_client_.reset();
   return handover_state;
 }
@@ -149,51 +149,51 @@ std::string VrrpProcess::hand_over() {
 }
 
 base::Expected<void, std::string> VrrpProcess::reload(const Configuration &configuration) {
-  auto obstacle = unrunnable(configuration.config);
+  auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) return base::unexpected(std::move(obstacle));
-  know_interfaces(configuration.config);
+  remember_interfaces(configuration.config);
   auto_priority_->configure(configuration.config.global);
   set_up_messenger(configuration);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);
-  hold_ = hold_under(configuration.config);
+  hold_ = hold_policy(configuration.config);
   observer_.configure(configuration);
-  know_sessions(configuration);
+  apply_known_sessions(configuration);
   engine_->reload(with_options(plan(configuration), options_));
   set_up_sync(configuration);
   trim_heap_later();
   return {};
 }
 
-void VrrpProcess::learn_names(const Configuration &configuration) {
+void VrrpProcess::update_names(const Configuration &configuration) {
   messenger_.configure_mail(mail_settings(configuration));
-  observer_.learn_names();
+  observer_.update_names();
 }
 
-void VrrpProcess::know_sessions(const Configuration &configuration) {
+void VrrpProcess::apply_known_sessions(const Configuration &configuration) {
   const auto count = configuration.config.bfd_instances.size();
   if (!options_.run_bfd && count > 0)
     log_.warning("BFD is switched off (option -B): {} bfd_instance{} count as up", count, count == 1 ? "" : "s");
   for (const auto &[session, event] : known_sessions(configuration, options_)) engine_->report_bfd(session, event);
 }
 
-void VrrpProcess::hear(const SessionReport &report) {
+void VrrpProcess::on_bfd_report(const SessionReport &report) {
   log_session(report, log_);
   if (engine_) engine_->report_bfd(report.session, report.event);
 }
 
-vrrp::StandingOrders VrrpProcess::known_orders(const Configuration &configuration) {
-  vrrp::StandingOrders orders;
+vrrp::InstanceOverrides VrrpProcess::known_orders(const Configuration &configuration) {
+  vrrp::InstanceOverrides orders;
   if (!configuration.orders.empty()) read_orders(configuration.orders, orders);
   return orders;
 }
 
-void VrrpProcess::obey(const ControlOrder &order, const AnswerTo &answer) {
-  const auto read = read_order(order);
+void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
+  const auto read = parse_vrrp_command(order);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);
   if (unknown) return answer({404, fmt::format("no such instance or sync group: {}\n", *unknown)});
-  engine_->obey(*read, [answer](const std::vector<vrrp::Outcome> &outcomes) { answer(to_answer(outcomes)); });
+  engine_->obey(*read, [answer](const std::vector<vrrp::Outcome> &outcomes) { answer(to_reply(outcomes)); });
 }
 
 void VrrpProcess::stop(std::function<void()> done) {
@@ -220,13 +220,13 @@ void VrrpProcess::log_configuration() const {
   log_dump(log_, vrrp::data_dump(engine_->view(*indexed_config_), vrrp::DumpTarget::log));
 }
 
-void VrrpProcess::report(const std::string &what, const ReportTo &to) {
+void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
   if (what != record_name) return reporter_.report(what, to);
   const auto epoch = base::Clock::now() -
                      std::chrono::duration_cast<base::Duration>(std::chrono::system_clock::now().time_since_epoch());
-  const auto picture = std::make_shared<const netlink::Picture>(engine_->view(*indexed_config_).picture);
-  reporter_.tell(
-      [picture, epoch, lives = engine_->recorded_lives()] { return to_lines(*picture) + to_lines(lives, epoch); }, to);
+  const auto picture = std::make_shared<const netlink::LinkCache>(engine_->view(*indexed_config_).picture);
+  reporter_.report_in_thread(
+      [picture, epoch, lives = engine_->recorded_runs()] { return to_lines(*picture) + to_lines(lives, epoch); }, to);
 }
 
 VrrpObserver::Handlers VrrpProcess::observer_handlers() {
@@ -281,18 +281,18 @@ vrrp::Plan VrrpProcess::plan(const Configuration &configuration) {
                          vrrp::this_host());
 }
 
-vrrp::Hold VrrpProcess::hold_under(const parser::Config &config) const {
+vrrp::Hold VrrpProcess::hold_policy(const parser::Config &config) const {
   if (!vrrp::has_time_to_hold(config)) return vrrp::Hold::never;
-  return options_.always_hold_addresses ? vrrp::Hold::always : vrrp::Hold::unless_told;
+  return options_.always_hold_addresses ? vrrp::Hold::always : vrrp::Hold::unless_notified;
 }
 
-void VrrpProcess::know_interfaces(const parser::Config &config) {
+void VrrpProcess::remember_interfaces(const parser::Config &config) {
   interfaces_.clear();
   for (const auto &instance : config.instances)
     if (instance.interface) interfaces_.insert(*instance.interface);
 }
 
-std::string VrrpProcess::unrunnable(const parser::Config &config) const {
+std::string VrrpProcess::why_unrunnable(const parser::Config &config) const {
   if (config.global.dynamic_interfaces != parser::DynamicInterfaces::no) return {};
   for (const auto &instance : config.instances)
     if (instance.interface && !interfaces_.contains(*instance.interface) && is_missing(*instance.interface))

@@ -33,14 +33,14 @@ class VrrpProcess final : public Engine {
   VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
               const Options &options, base::Fd process_events = {});
 
-  int start(const Configuration &configuration, ParentLine parent) override;
+  int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  void learn_names(const Configuration &configuration) override;
-  void hear(const SessionReport &report) override;
+  void update_names(const Configuration &configuration) override;
+  void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
-  void obey(const ControlOrder &order, const AnswerTo &answer) override;
+  void obey(const ControlCommand &order, const ReplyCallback &answer) override;
   std::string hand_over() override;
-  void report(const std::string &what, const ReportTo &to) override;
+  void report(const std::string &what, const ReportCallback &to) override;
   void dump(DumpKind kind) override;
 
   /// Builds the plan that the VRRP process runs for this configuration.
@@ -50,17 +50,17 @@ class VrrpProcess final : public Engine {
   VrrpObserver::Handlers observer_handlers();
   void answer(BusRequest request);
   void trim_heap_later();
-  void know_sessions(const Configuration &configuration);
+  void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
-  static vrrp::StandingOrders known_orders(const Configuration &configuration);
+  static vrrp::InstanceOverrides known_orders(const Configuration &configuration);
   std::string dump_text(DumpKind kind) const;
   void log_configuration() const;
   void set_up_messenger(const Configuration &configuration);
   void set_up_sync(const Configuration &configuration);
   /// Returns why the configuration cannot run, such as "interface eth7 of VI_1 does not exist", or an empty string.
-  std::string unrunnable(const parser::Config &config) const;
-  vrrp::Hold hold_under(const parser::Config &config) const;
-  void know_interfaces(const parser::Config &config);
+  std::string why_unrunnable(const parser::Config &config) const;
+  vrrp::Hold hold_policy(const parser::Config &config) const;
+  void remember_interfaces(const parser::Config &config);
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -83,7 +83,7 @@ class VrrpProcess final : public Engine {
   std::optional<vrrp::IndexedConfig> indexed_config_;
   DumpWriter dumps_{io_, log_};
   VrrpReporter reporter_{io_, [this] { return engine_->view(*indexed_config_); }};
-  boost::asio::steady_timer rest_{io_};
+  boost::asio::steady_timer trim_timer_{io_};
 };
 
 }  // namespace sempervivum::daemon

@@ -18,7 +18,7 @@ constexpr std::size_t dumped_at_once = 4;
 
 }  // namespace
 
-void VrrpReporter::report(const std::string &what, const ReportTo &to) {
+void VrrpReporter::report(const std::string &what, const ReportCallback &to) {
   take_turns(std::make_shared<const Step>(what == json_dump_name ? dumping(to) : copying(to)));
 }
 
@@ -27,7 +27,7 @@ void VrrpReporter::take_turns(const std::shared_ptr<const Step> &step) {
   boost::asio::post(io_, lifeline_.guard([this, step] { take_turns(step); }));
 }
 
-VrrpReporter::Step VrrpReporter::copying(const ReportTo &to) {
+VrrpReporter::Step VrrpReporter::copying(const ReportCallback &to) {
   return [this, to, all = std::make_shared<std::deque<vrrp::InstanceStatus>>()] {
     auto part = vrrp::take_instances(view_(), all->size(), copied_at_once);
     const bool last = part.size() < copied_at_once;
@@ -37,7 +37,7 @@ VrrpReporter::Step VrrpReporter::copying(const ReportTo &to) {
   };
 }
 
-VrrpReporter::Step VrrpReporter::dumping(const ReportTo &to) {
+VrrpReporter::Step VrrpReporter::dumping(const ReportCallback &to) {
   return [this, to, dump = std::make_shared<vrrp::JsonDump>(vrrp::JsonDump::Commands::names)] {
     const bool last = dump->add(view_(), dumped_at_once);
     if (last) write([to, dump] { to(dump->take()); });

@@ -26,9 +26,9 @@ class VrrpReporter {
 
   VrrpReporter(boost::asio::io_context &io, View view) : io_{io}, view_{std::move(view)} {}
 
-  void report(const std::string &what, const ReportTo &to);
+  void report(const std::string &what, const ReportCallback &to);
   /// Calls `make` in the writer thread and passes its result to `to`.
-  void tell(const std::function<std::string()> &make, const ReportTo &to) {
+  void report_in_thread(const std::function<std::string()> &make, const ReportCallback &to) {
     write([make, to] { to(make()); });
   }
 
@@ -37,8 +37,8 @@ class VrrpReporter {
   using Step = std::function<bool()>;
 
   void take_turns(const std::shared_ptr<const Step> &step);
-  Step copying(const ReportTo &to);
-  Step dumping(const ReportTo &to);
+  Step copying(const ReportCallback &to);
+  Step dumping(const ReportCallback &to);
   void write(const std::function<void()> &work);
 
   boost::asio::io_context &io_;

@@ -140,8 +140,8 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   if (running != nullptr) loaded.loss = loss_by_errors(*running, parsed);
   const ThisSystem system;
   ScriptSecurity security{system, parsed.config.global};
-  auto survey = survey_commands(parsed.config, security);
-  auto names = survey_names(parsed.config, security, earlier, survey.lines);
+  auto survey = resolve_commands(parsed.config, security);
+  auto names = resolve_local_names(parsed.config, security, earlier, survey.lines);
   for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
   if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
   auto snapshot = snapshot_of(parsed.source, survey.resolved, names);
@@ -190,7 +190,7 @@ base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::s
       std::move(loaded.config), std::move(*resolved), std::move(*resolved_names), {}, {}, std::move(snapshot), {}});
 }
 
-std::size_t new_mistakes(std::vector<std::string> before, std::vector<std::string> after) {
+std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after) {
   std::ranges::sort(before);
   std::ranges::sort(after);
   std::vector<std::string> fresh;
@@ -204,7 +204,7 @@ std::string reason_to_refuse(const Configuration &running, const LoadedConfigura
                        count == 1 ? "" : "s");
   };
   if (loaded.exit_status != 0 || !loaded.configuration) return refusal(1);
-  const auto count = new_mistakes(running.mistakes, loaded.configuration->mistakes);
+  const auto count = count_new_errors(running.errors, loaded.configuration->errors);
   if (count > 0 && !loaded.loss.empty()) return fmt::format("{}, because {}", refusal(count), loaded.loss);
   if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
     return fmt::format("Reload refused: {} can only be changed by a restart", fixed);

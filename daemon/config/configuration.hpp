@@ -32,9 +32,9 @@ struct Configuration {
   /// The preprocessed source, commands and names as bytes: the input of from_snapshot().
   std::string snapshot;
   /// One message per erroneous statement, independent of its position in the file. Only the parent has these.
-  std::vector<std::string> mistakes;
+  std::vector<std::string> errors;
   /// The configuration has already run on this node, so an interface that is missing now existed once and may return.
-  bool proven = false;
+  bool has_run = false;
   /// A hash of the statements, and the seed of ${_RANDOM}. Only the parent has these.
   std::uint32_t digest = 0;
   std::uint32_t random_seed = 0;
@@ -61,8 +61,8 @@ struct LoadedConfiguration {
 /// Returns the parser's options for the files that the command line names.
 parser::SourceOptions source_options(const Options &options);
 
-/// Reads the configuration files and checks their scripts. For `earlier`, see survey_names(). In a reload, `running` is
-/// the configuration to be replaced.
+/// Reads the configuration files and checks their scripts. For `earlier`, see resolve_local_names(). In a reload,
+/// `running` is the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
                                        const Configuration *running = nullptr);
 
@@ -76,7 +76,7 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
 base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot);
 
 /// Returns the number of errors that are in `after` but not in `before`.
-std::size_t new_mistakes(std::vector<std::string> before, std::vector<std::string> after);
+std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after);
 
 /// Which new errors make a reload fail.
 enum class ReloadRule : std::uint8_t {

@@ -38,9 +38,9 @@ Verdict verdict_of(ScriptProblem problem) {
   return Verdict::not_executable;
 }
 
-netlink::IprouteNames::Kind names_kind(parser::RoutingWord kind) {
+netlink::IprouteNames::Kind names_kind(parser::RoutingNameKind kind) {
   using Kind = netlink::IprouteNames::Kind;
-  using enum parser::RoutingWord;
+  using enum parser::RoutingNameKind;
   switch (kind) {
     case protocol: return Kind::protocol;
     case scope: return Kind::scope;
@@ -77,9 +77,9 @@ ThisHost::ThisHost() : socket_{socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)} {}
 
 bool ThisHost::group_exists(const std::string &name) const { return getgrnam(name.c_str()) != nullptr; }
 
-bool ThisHost::routing_name_exists(const parser::FileSettings &files, parser::RoutingWord kind,
+bool ThisHost::routing_name_exists(const parser::FileSettings &files, parser::RoutingNameKind kind,
                                    std::string_view text) const {
-  if (kind == parser::RoutingWord::ip_protocol) return getprotobyname(std::string{text}.c_str()) != nullptr;
+  if (kind == parser::RoutingNameKind::ip_protocol) return getprotobyname(std::string{text}.c_str()) != nullptr;
   if (!names_) names_ = netlink::IprouteNames::read(iproute_directories(files));
   return names_->find(names_kind(kind), text).has_value();
 }
@@ -91,7 +91,7 @@ bool ThisHost::namespace_exists(const std::string &name) const {
 }
 
 const parser::HostFacts *ThisHost::within(const std::string &net_namespace) const {
-  const auto visit = VisitedNamespace::enter(net_namespace);
+  const auto visit = ScopedNamespace::enter(net_namespace);
   if (!visit) return nullptr;
   within_ = std::make_unique<ThisHost>();
   within_->addresses_ = own_addresses();
@@ -109,7 +109,7 @@ std::string ThisHost::name_in_kernel(const std::string &name) const {
 
 bool ThisHost::interface_exists(const std::string &name) const { return !name.empty() && name_in_kernel(name) == name; }
 
-std::string ThisHost::interface_behind(const std::string &name) const {
+std::string ThisHost::primary_interface_name(const std::string &name) const {
   auto own = name_in_kernel(name);
   return own == name ? std::string{} : own;
 }
@@ -139,7 +139,7 @@ std::optional<parser::LinkFacts> ThisHost::link(const std::string &name) const {
                            .is_vrf = driver_of(name) == "vrf"};
 }
 
-unsigned ThisHost::processors() const {
+unsigned ThisHost::cpu_count() const {
   const auto count = sysconf(_SC_NPROCESSORS_CONF);
   return count > 0 ? static_cast<unsigned>(count) : 0;
 }
@@ -156,7 +156,7 @@ parser::PathKind ThisHost::path_kind(const std::string &path) const {
   }
 }
 
-bool ThisHost::may_use_foreign_addresses(base::Family family) const {
+bool ThisHost::allows_nonlocal_bind(base::Family family) const {
   std::ifstream setting{family == base::Family::ipv4 ? "/proc/sys/net/ipv4/ip_nonlocal_bind"
                                                      : "/proc/sys/net/ipv6/ip_nonlocal_bind"};
   return setting.get() == '1';

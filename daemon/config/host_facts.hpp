@@ -19,17 +19,17 @@ class ThisHost final : public parser::HostFacts {
 
   bool user_exists(const std::string &name) const override;
   bool group_exists(const std::string &name) const override;
-  bool routing_name_exists(const parser::FileSettings &files, parser::RoutingWord kind,
+  bool routing_name_exists(const parser::FileSettings &files, parser::RoutingNameKind kind,
                            std::string_view text) const override;
   bool namespace_exists(const std::string &name) const override;
   const parser::HostFacts *within(const std::string &net_namespace) const override;
   bool interface_exists(const std::string &name) const override;
-  std::string interface_behind(const std::string &name) const override;
+  std::string primary_interface_name(const std::string &name) const override;
   bool is_virtual_link(const std::string &name) const override;
   std::optional<parser::LinkFacts> link(const std::string &name) const override;
   parser::PathKind path_kind(const std::string &path) const override;
-  unsigned processors() const override;
-  bool may_use_foreign_addresses(base::Family family) const override;
+  unsigned cpu_count() const override;
+  bool allows_nonlocal_bind(base::Family family) const override;
   bool has_address(const base::IpAddress &address) const override;
   parser::ScriptFacts script(const parser::Command &command, const parser::Identity *run_as,
                              const parser::GlobalDefs &global) const override;

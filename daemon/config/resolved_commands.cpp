@@ -38,7 +38,7 @@ class CommandResolver {
  public:
   CommandResolver(const parser::Config &config, ScriptSecurity &security) : config_{config}, security_{security} {}
 
-  CommandSurvey run() {
+  CommandResolution run() {
     for (const auto &script : config_.scripts) resolve_script(script);
     for (const auto &instance : config_.instances) {
       resolve_notify(instance.notify);
@@ -118,7 +118,7 @@ class CommandResolver {
 
   const parser::Config &config_;
   ScriptSecurity &security_;
-  CommandSurvey result_;
+  CommandResolution result_;
   bool runs_ = false;
   bool insecure_ = false;
 };
@@ -157,7 +157,7 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
   return resolved;
 }
 
-CommandSurvey survey_commands(const parser::Config &config, ScriptSecurity &security) {
+CommandResolution resolve_commands(const parser::Config &config, ScriptSecurity &security) {
   return CommandResolver{config, security}.run();
 }
 

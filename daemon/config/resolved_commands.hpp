@@ -37,12 +37,12 @@ class ResolvedCommands {
 };
 
 /// The result of checking which scripts of a configuration may run.
-struct CommandSurvey {
+struct CommandResolution {
   ResolvedCommands resolved;
   /// The messages to log, in keepalived's wording.
   std::vector<std::string> lines;
 };
 
-CommandSurvey survey_commands(const parser::Config &config, ScriptSecurity &security);
+CommandResolution resolve_commands(const parser::Config &config, ScriptSecurity &security);
 
 }  // namespace sempervivum::daemon

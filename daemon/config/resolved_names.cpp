@@ -66,38 +66,38 @@ bool needs_own_name(const parser::GlobalDefs &global) {
 
 }  // namespace
 
-NameQuestion name_question(const parser::GlobalDefs &global) {
-  NameQuestion question;
+DnsLookups needed_dns_lookups(const parser::GlobalDefs &global) {
+  DnsLookups question;
   if (!global.smtp_server) return question;
   if (!base::IpAddress::parse(*global.smtp_server)) question.mail_server = *global.smtp_server;
   question.own_name = needs_own_name(global);
   return question;
 }
 
-FoundNames find_names(const NameQuestion &question) {
-  FoundNames found;
+DnsResults resolve_host_names(const DnsLookups &question) {
+  DnsResults found;
   if (!question.mail_server.empty()) found.mail_server = look_up(question.mail_server);
   if (question.own_name) found.host = full_name(base::host_name());
   return found;
 }
 
-std::string FoundNames::serialise() const { return ByteWriter{}.put(address_or_empty(mail_server), host).take(); }
+std::string DnsResults::serialise() const { return ByteWriter{}.put(address_or_empty(mail_server), host).take(); }
 
-std::optional<FoundNames> FoundNames::deserialise(std::string_view bytes) {
-  FoundNames found;
+std::optional<DnsResults> DnsResults::deserialise(std::string_view bytes) {
+  DnsResults found;
   std::string_view server;
   if (!ByteReader{bytes}.read(server, found.host)) return std::nullopt;
   found.mail_server = base::IpAddress::parse(server);
   return found;
 }
 
-void ResolvedNames::learn(const FoundNames &found) {
+void ResolvedNames::merge(const DnsResults &found) {
   if (found.mail_server) mail_server = found.mail_server;
   if (!found.host.empty()) host = found.host;
 }
 
-ResolvedNames survey_names(const parser::Config &config, ScriptSecurity &security,
-                           const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines) {
+ResolvedNames resolve_local_names(const parser::Config &config, ScriptSecurity &security,
+                                  const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines) {
   const auto &global = config.global;
   ResolvedNames resolved;
   for (const auto *fifo : {&global.notify_fifo, &global.vrrp_notify_fifo, &global.lvs_notify_fifo}) {

@@ -1,7 +1,7 @@
 /// The names that the parent resolves: the owners of the notify FIFOs, the mail server's address and this host's name.
 ///
-/// Lookups may block (users in LDAP, hosts in DNS), so the children only read the results. `NameFinder` supplies the
-/// DNS results later.
+/// Lookups may block (users in LDAP, hosts in DNS), so the children only read the results. `HostNameResolver` supplies
+/// the DNS results later.
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@
 namespace sempervivum::daemon {
 
 /// The DNS lookups that a configuration needs.
-struct NameQuestion {
+struct DnsLookups {
   /// The host name in smtp_server. It is empty if smtp_server is not set or is an address.
   std::string mail_server;
   /// Whether email needs this host's fully qualified name.
@@ -26,20 +26,20 @@ struct NameQuestion {
 
   bool empty() const { return mail_server.empty() && !own_name; }
 };
-NameQuestion name_question(const parser::GlobalDefs &global);
+DnsLookups needed_dns_lookups(const parser::GlobalDefs &global);
 
 /// The results of the DNS lookups. A member is empty if its lookup failed or was not needed.
-struct FoundNames {
+struct DnsResults {
   std::optional<base::IpAddress> mail_server;
   std::string host;
 
   std::string serialise() const;
   /// Returns nothing if the bytes are damaged.
-  static std::optional<FoundNames> deserialise(std::string_view bytes);
+  static std::optional<DnsResults> deserialise(std::string_view bytes);
 };
 
 /// Performs the lookups, which may block for minutes.
-FoundNames find_names(const NameQuestion &question);
+DnsResults resolve_host_names(const DnsLookups &question);
 
 struct ResolvedNames {
   /// The key is the path of the FIFO.
@@ -53,7 +53,7 @@ struct ResolvedNames {
   /// The user of scripts that do not name their own.
   UserFacts script_user;
 
-  void learn(const FoundNames &found);
+  void merge(const DnsResults &found);
 
   std::string serialise() const;
   /// Returns nothing if the bytes are damaged.
@@ -62,7 +62,7 @@ struct ResolvedNames {
 
 /// Looks up users and groups, but no host names, and appends the messages to log to `lines`. Values that only a dump
 /// would show are copied from `earlier`.
-ResolvedNames survey_names(const parser::Config &config, ScriptSecurity &security,
-                           const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines);
+ResolvedNames resolve_local_names(const parser::Config &config, ScriptSecurity &security,
+                                  const std::optional<ResolvedNames> &earlier, std::vector<std::string> &lines);
 
 }  // namespace sempervivum::daemon

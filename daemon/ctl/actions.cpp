@@ -36,13 +36,13 @@ namespace {
 /// Returns the body of the daemon's reply to `target`. On failure it prints the reason and returns nothing.
 std::optional<std::string> fetch(const Invocation &invocation, const std::string &target) {
   const auto socket = status_socket(invocation.socket);
-  const auto reply = ask({.socket = socket, .target = target});
+  const auto reply = send_request({.socket = socket, .target = target});
   if (reply.kind == Reply::Kind::answered && reply.status == 200) return reply.body;
-  const auto why = reply.kind == Reply::Kind::answered ? reply.body : absence(reply, socket) + "\n";
+  const auto why = reply.kind == Reply::Kind::answered ? reply.body : why_no_reply(reply, socket) + "\n";
   const auto line = fmt::format("UNKNOWN, {}", why);
   // Monitoring reads the first line of standard output.
   print(target == "/v1/status" ? line : "");
-  if (target != "/v1/status") complain(line);
+  if (target != "/v1/status") print_error(line);
   return std::nullopt;
 }
 
@@ -59,7 +59,7 @@ std::string title(const daemon::StatusPage &page) {
 }  // namespace
 
 int unknown_name(int status, std::string_view name) {
-  return give_up(status, fmt::format("no such instance, sync group or address: {}", name));
+  return fail_with(status, fmt::format("no such instance, sync group or address: {}", name));
 }
 
 int show(const Invocation &invocation) {
@@ -84,7 +84,7 @@ int health(const Invocation &invocation) {
   if (!invocation.hosts.empty()) return health_of_hosts(invocation);
   const std::string which = invocation.arguments.empty() ? "" : invocation.arguments.front();
   if (!which.empty() && which != "live" && which != "ready")
-    return give_up(exit_no_answer, fmt::format("health takes live or ready, not '{}'", which));
+    return fail_with(exit_no_answer, fmt::format("health takes live or ready, not '{}'", which));
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
   if (invocation.format != Format::text) {

@@ -34,8 +34,8 @@ std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_p
   socket.open();
   socket.native_non_blocking(true);
   if (connect(socket.native_handle(), address.data(), static_cast<socklen_t>(address.size())) == 0) return std::nullopt;
-  if (errno == EAGAIN) return Reply{Reply::Kind::silent};
-  return Reply{errno == EACCES || errno == EPERM ? Reply::Kind::forbidden : Reply::Kind::nobody};
+  if (errno == EAGAIN) return Reply{Reply::Kind::timed_out};
+  return Reply{errno == EACCES || errno == EPERM ? Reply::Kind::forbidden : Reply::Kind::no_listener};
 }
 
 /// Returns the pid of the process that called listen(2).
@@ -60,20 +60,20 @@ void write_lines(std::FILE *stream, std::string_view text) {
 /// Reports a rejected command. A daemon that does not know the command also replies with 404.
 int report_rejection(const Reply &reply) {
   if (reply.status == 404 && reply.body == "there is no such order\n")
-    return give_up(exit_no_answer, "the running keepalived is an older one without this command: restart it");
-  if (reply.status == 400 || reply.status == 404) return give_up(exit_usage, reply.body);
-  return give_up(reply.status == 503 ? exit_no_answer : exit_no, reply.body);
+    return fail_with(exit_no_answer, "the running keepalived is an older one without this command: restart it");
+  if (reply.status == 400 || reply.status == 404) return fail_with(exit_usage, reply.body);
+  return fail_with(reply.status == 503 ? exit_no_answer : exit_no, reply.body);
 }
 
 /// Returns the reply as an error if the request can be retried: the daemon had no free connection and has not read it.
-base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant end) {
+base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Instant end) {
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
   if (auto failed = connect_now(socket, stream_protocol::endpoint{question.socket})) {
-    if (failed->kind == Reply::Kind::silent) return base::unexpected(std::move(*failed));
+    if (failed->kind == Reply::Kind::timed_out) return base::unexpected(std::move(*failed));
     return std::move(*failed);
   }
-  if (question.daemon != 0 && listener_pid(socket) != question.daemon) return Reply{Reply::Kind::stranger};
+  if (question.daemon != 0 && listener_pid(socket) != question.daemon) return Reply{Reply::Kind::other_daemon};
 
   http::request<http::string_body> request{http::string_to_verb(question.method), question.target, 11, question.body};
   request.set(http::field::host, "keepalived");
@@ -81,7 +81,7 @@ base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant en
   boost::beast::flat_buffer buffer;
   http::response_parser<http::string_body> parser;
   parser.body_limit(std::numeric_limits<std::uint32_t>::max());
-  Reply reply{Reply::Kind::silent};
+  Reply reply{Reply::Kind::timed_out};
   http::async_write(socket, request, [&](const boost::system::error_code &, std::size_t) {
     // Read even if the write failed: a daemon that rejects the connection replies without reading the request.
     http::async_read(socket, buffer, parser, [&](const boost::system::error_code &failed, std::size_t) {
@@ -95,7 +95,7 @@ base::Expected<Reply, Reply> ask_once(const Question &question, base::Instant en
 
 }  // namespace
 
-Reply ask(const Question &question) {
+Reply send_request(const DaemonRequest &question) {
   // The path and its terminating zero must fit.
   if (question.socket.size() >= sizeof(sockaddr_un{}.sun_path)) return {};
   // The pause depends on the pid, so that concurrent clients do not retry at the same time.
@@ -109,27 +109,28 @@ Reply ask(const Question &question) {
   return reply ? std::move(*reply) : std::move(reply.error());
 }
 
-Reply ask_patiently(const Question &question, base::Duration sign_of_life) {
+Reply send_after_probe(const DaemonRequest &question, base::Duration probe_timeout) {
   // Every release answers a path that it does not know at once, and logs nothing.
-  auto probe = ask({.socket = question.socket, .target = "/", .limit = sign_of_life, .daemon = question.daemon});
-  if (probe.kind == Reply::Kind::silent) return {Reply::Kind::hung};
-  return probe.kind == Reply::Kind::answered && probe.body != too_busy().body ? ask(question) : probe;
+  auto probe =
+      send_request({.socket = question.socket, .target = "/", .limit = probe_timeout, .daemon = question.daemon});
+  if (probe.kind == Reply::Kind::timed_out) return {Reply::Kind::hung};
+  return probe.kind == Reply::Kind::answered && probe.body != too_busy().body ? send_request(question) : probe;
 }
 
 void print(std::string_view text) { write_lines(stdout, text); }
 void print_json(const boost::json::value &value) { print(record::to_json(value)); }
-void complain(std::string_view text) { write_lines(stderr, text); }
+void print_error(std::string_view text) { write_lines(stderr, text); }
 
-int give_up(int status, std::string_view why) {
-  complain(fmt::format("keepalivedctl: {}{}", why, why.ends_with('\n') ? "" : "\n"));
+int fail_with(int status, std::string_view why) {
+  print_error(fmt::format("keepalivedctl: {}{}", why, why.ends_with('\n') ? "" : "\n"));
   return status;
 }
 
-std::string absence(const Reply &reply, const std::string &socket) {
+std::string why_no_reply(const Reply &reply, const std::string &socket) {
   if (reply.kind == Reply::Kind::forbidden)
     return fmt::format("permission denied: this user may not connect to {}", socket);
-  const auto process = daemon_behind(socket);
-  if (reply.kind == Reply::Kind::silent || reply.kind == Reply::Kind::hung)
+  const auto process = daemon_pid_for(socket);
+  if (reply.kind == Reply::Kind::timed_out || reply.kind == Reply::Kind::hung)
     return fmt::format("keepalived{} does not answer", process == 0 ? "" : fmt::format(" ({})", process));
   if (process == 0) {
     const auto others = running_daemons();
@@ -147,19 +148,19 @@ std::optional<pid_t> service_pid() {
   return given == nullptr ? std::nullopt : std::optional{base::leading_number<pid_t>(given)};
 }
 
-int unheard(const Reply &reply, const std::string &socket) {
-  if (reply.kind == Reply::Kind::forbidden) return give_up(exit_no, "permission denied: this command requires root");
-  return give_up(exit_no_answer, absence(reply, socket));
+int report_undelivered(const Reply &reply, const std::string &socket) {
+  if (reply.kind == Reply::Kind::forbidden) return fail_with(exit_no, "permission denied: this command requires root");
+  return fail_with(exit_no_answer, why_no_reply(reply, socket));
 }
 
-base::Expected<boost::json::object, int> give(const Order &order, const Invocation &invocation) {
+base::Expected<boost::json::object, int> send_command(const ControlRequest &order, const Invocation &invocation) {
   const auto socket = control_socket(invocation.socket);
-  const auto reply = ask_patiently({.socket = socket,
-                                    .target = order.path,
-                                    .method = "POST",
-                                    .limit = order.limit,
-                                    .body = boost::json::serialize(order.body)});
-  if (reply.kind != Reply::Kind::answered) return base::unexpected(unheard(reply, socket));
+  const auto reply = send_after_probe({.socket = socket,
+                                       .target = order.path,
+                                       .method = "POST",
+                                       .limit = order.limit,
+                                       .body = boost::json::serialize(order.body)});
+  if (reply.kind != Reply::Kind::answered) return base::unexpected(report_undelivered(reply, socket));
   if (reply.status != 200) return base::unexpected(report_rejection(reply));
   return as_object(read_json(reply.body));
 }

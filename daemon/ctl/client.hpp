@@ -15,7 +15,7 @@
 
 namespace sempervivum::ctl {
 
-struct Question {
+struct DaemonRequest {
   std::string socket;
   std::string target;
   std::string method = "GET";
@@ -31,45 +31,45 @@ struct Reply {
   enum class Kind : unsigned char {
     answered,
     /// The socket does not exist, or no process listens on it.
-    nobody,
+    no_listener,
     forbidden,
     /// The socket belongs to another daemon than the requested one.
-    stranger,
+    other_daemon,
     /// The request timed out, or the reply was truncated.
-    silent,
+    timed_out,
     /// The daemon did not reply to the liveness probe, so the command was not sent.
     hung,
   };
-  Kind kind = Kind::nobody;
+  Kind kind = Kind::no_listener;
   /// The HTTP status and body.
   unsigned status = 0;
   std::string body = {};
 };
 
 /// Sends a request. While the daemon has too many connections, it retries until the timeout.
-Reply ask(const Question &question);
+Reply send_request(const DaemonRequest &question);
 
 /// Sends a command whose reply may take minutes, after probing that the daemon replies at all. The result is `hung` if
-/// the probe times out, and `silent` if the command was sent but no result arrived.
-Reply ask_patiently(const Question &question, base::Duration sign_of_life = std::chrono::seconds{3});
+/// the probe times out, and `timed_out` if the command was sent but no result arrived.
+Reply send_after_probe(const DaemonRequest &question, base::Duration probe_timeout = std::chrono::seconds{3});
 
 /// All output passes through these functions, which escape control characters. JSON is printed on one line.
 void print(std::string_view text);
 void print_json(const boost::json::value &value);
 /// Prints to standard error.
-void complain(std::string_view text);
+void print_error(std::string_view text);
 /// Prints the reason to standard error and returns `status`.
-int give_up(int status, std::string_view why);
+int fail_with(int status, std::string_view why);
 
 inline constexpr std::string_view not_running = "keepalived is not running";
 /// Explains why no daemon replied on a socket.
-std::string absence(const Reply &reply, const std::string &socket);
+std::string why_no_reply(const Reply &reply, const std::string &socket);
 
 /// MAINPID, which systemd and the init script set for a reload; 0 if it is empty, nothing if it is not set.
 std::optional<pid_t> service_pid();
 
 /// A command for control.sock.
-struct Order {
+struct ControlRequest {
   /// "/v1/server"
   std::string path;
   boost::json::object body;
@@ -77,9 +77,9 @@ struct Order {
 };
 
 /// Prints why a command did not reach the daemon, and returns the exit status.
-int unheard(const Reply &reply, const std::string &socket);
+int report_undelivered(const Reply &reply, const std::string &socket);
 
 /// Sends a command and returns the reply. On failure it prints the reason and returns the exit status.
-base::Expected<boost::json::object, int> give(const Order &order, const Invocation &invocation);
+base::Expected<boost::json::object, int> send_command(const ControlRequest &order, const Invocation &invocation);
 
 }  // namespace sempervivum::ctl

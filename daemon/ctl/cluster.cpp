@@ -133,7 +133,7 @@ double split_brain_seconds(const Views &masters) {
 
 std::string describe_split_brain(const Views &views, const Views &masters) {
   const auto count = masters.size() == 2 ? std::string{"two"} : std::to_string(masters.size());
-  auto text = fmt::format("{} masters for {}", count, duration_in_words(split_brain_seconds(masters)));
+  auto text = fmt::format("{} masters for {}", count, duration_text(split_brain_seconds(masters)));
   if (vrids_of(views).size() > 1) return text + ", " + different_vrids(views);
   for (const auto &one : masters)
     for (const auto &other : masters)
@@ -171,7 +171,7 @@ std::vector<std::string> redundancy_problems(const Views &views) {
   for (const auto &view : views) {
     // A page that was made from keepalived's dump has only the state.
     const bool is_complete = view.node->page->daemon.pid || view.instance->state == vrrp::State::fault;
-    const auto health = daemon::judge_instance(*view.node->page, *view.instance);
+    const auto health = daemon::instance_health(*view.node->page, *view.instance);
     if (is_complete && !health.problems.empty())
       found.push_back(fmt::format("{}: {}", view.node->host, health.problems.front().text));
   }
@@ -269,7 +269,7 @@ std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
 
 std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses,
                           const TableStyle &style) {
-  const bool brief = addresses.size() > most_rows && !style.all && !style.csv && style.only.empty();
+  const bool brief = addresses.size() > max_rows && !style.all && !style.csv && style.only.empty();
   std::vector<Row> rows;
   std::size_t left_out = 0;
   if (!style.csv) rows.push_back(heading(nodes));

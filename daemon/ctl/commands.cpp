@@ -96,13 +96,13 @@ std::string choose_count(Invocation &invocation, std::string_view value) {
 }
 
 std::string choose_wait(Invocation &invocation, std::string_view value) {
-  invocation.wait = value.empty() ? base::Duration::max() : time_span(value).value_or(base::Duration{-1});
+  invocation.wait = value.empty() ? base::Duration::max() : parse_time_span(value).value_or(base::Duration{-1});
   return *invocation.wait < base::Duration::zero() ? fmt::format("--wait takes a time such as 5m, not '{}'", value)
                                                    : "";
 }
 
 std::string choose_duration(Invocation &invocation, std::string_view value) {
-  const auto span = time_span(value).value_or(base::Duration::zero());
+  const auto span = parse_time_span(value).value_or(base::Duration::zero());
   if (span <= base::Duration::zero()) return fmt::format("--for takes a time such as 2h or 1d12h, not '{}'", value);
   invocation.duration = base::in_seconds(span);
   return {};
@@ -126,7 +126,7 @@ constexpr std::array option_table{
            store_value<&Invocation::replay>, "the file of a report"},
     Option{'e', "event", required, "EVENT", "simulate: show the timeline of one event, such as 'lb1 dies'",
            store_value<&Invocation::event>, "an event, such as 'lb1 dies'"},
-    Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", store_value<&Invocation::picture>,
+    Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", store_value<&Invocation::svg_file>,
            "the name of a file"},
     Option{'L', "await-link", optional_if_long, "nopreempt|always", "simulate: the daemons run with this option",
            choose_await_link},
@@ -155,9 +155,10 @@ Parsed select_command(Invocation invocation, std::vector<std::string> words, std
   const auto *command = std::ranges::find(command_table, words.front(), &Command::name);
   if (command == command_table.end()) return usage_error(fmt::format("there is no command '{}'", words.front()));
   words.erase(words.begin());
-  if (words.size() < command->fewest) return usage_error(fmt::format("{} needs {}", command->name, command->arguments));
-  if (words.size() > command->most)
-    return usage_error(fmt::format("{} does not take '{}'", command->name, words[command->most]));
+  if (words.size() < command->min_arguments)
+    return usage_error(fmt::format("{} needs {}", command->name, command->arguments));
+  if (words.size() > command->max_arguments)
+    return usage_error(fmt::format("{} does not take '{}'", command->name, words[command->max_arguments]));
   const bool supports_hosts = command->run == show || (command->run == health && words.empty());
   if (!invocation.hosts.empty() && !supports_hosts)
     return usage_error(fmt::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command->name,
@@ -194,8 +195,8 @@ Parsed parse_words(std::span<char *const> argv) {
     const auto &option = option_table[*given.row];
     if (option.letter == 'h') return {.text = usage_text()};
     if (option.letter == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
-    if (given.value.empty() && !option.need.empty())
-      return usage_error(fmt::format("--{} needs {}", option.name, option.need));
+    if (given.value.empty() && !option.expected_value.empty())
+      return usage_error(fmt::format("--{} needs {}", option.name, option.expected_value));
     if (const auto mistake = option.apply(invocation, given.value); !mistake.empty()) return usage_error(mistake);
     given_options.push_back(&option);
   }
@@ -224,7 +225,7 @@ std::string usage_text() {
   return text + "\n" + base::option_help(base::specs_of(option_table));
 }
 
-std::optional<base::Duration> time_span(std::string_view text) {
+std::optional<base::Duration> parse_time_span(std::string_view text) {
   if (text.empty()) return std::nullopt;
   unsigned long sum = 0;
   while (!text.empty()) {

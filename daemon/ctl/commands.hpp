@@ -43,7 +43,7 @@ struct Invocation {
   /// --event; if empty, all events are shown.
   std::string event;
   /// --svg
-  std::string picture;
+  std::string svg_file;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// --wait
   std::optional<base::Duration> wait = {};
@@ -61,8 +61,8 @@ struct Command {
   std::string_view name;
   /// The arguments as the help shows them.
   std::string_view arguments;
-  std::size_t fewest = 0;
-  std::size_t most = 0;
+  std::size_t min_arguments = 0;
+  std::size_t max_arguments = 0;
   std::string_view help;
   /// Returns the exit status.
   int (*run)(const Invocation &invocation);
@@ -79,7 +79,7 @@ struct Option {
   /// Returns an error message, or an empty string if the value is valid.
   std::string (*apply)(Invocation &invocation, std::string_view value);
   /// Describes the expected value in the error for an empty one. If it is empty, apply() receives empty values too.
-  std::string_view need = {};
+  std::string_view expected_value = {};
 };
 
 /// The first command is the default.
@@ -101,6 +101,6 @@ std::string usage_text();
 
 /// Parses "5m", "1h30m" or "90": numbers with the unit s, m, h or d. A number without a unit is seconds. Returns
 /// nothing for any other text, or for more than 366 days.
-std::optional<base::Duration> time_span(std::string_view text);
+std::optional<base::Duration> parse_time_span(std::string_view text);
 
 }  // namespace sempervivum::ctl

@@ -10,7 +10,7 @@
 namespace sempervivum::ctl {
 
 parser::Loaded load_config_file(const std::string &argument) {
-  auto [file, config_id] = parser::read_as(argument);
+  auto [file, config_id] = parser::parse_node_argument(argument);
   std::error_code none;
   parser::LoadOptions options;
   options.source.file = std::move(file);

@@ -76,7 +76,7 @@ std::string pid_dir_path() { return daemon::pid_path_in_directory("keepalived", 
 
 /// Returns the pid files that `instance`, `net_namespace` and `use_pid_dir` can produce, and those given with -p.
 std::set<std::string> possible_pid_files() {
-  std::set<std::string> files{daemon::usual_pid_path()};
+  std::set<std::string> files{daemon::system_pid_path()};
   const auto add_parent = [&](const fs::path &file) {
     if (file.filename().string().starts_with("keepalived") && file.extension() == ".pid") files.insert(file.string());
   };
@@ -92,22 +92,22 @@ std::set<std::string> possible_pid_files() {
 
 SocketPaths sockets_of(const std::string &pid_file, pid_t pid) {
   auto beside = daemon::sockets_beside(pid_file);
-  if (pid_file == daemon::usual_pid_path()) {
+  if (pid_file == daemon::system_pid_path()) {
     // With `-p /run/keepalived.pid`, earlier releases had their sockets only next to that file.
-    return path_exists(beside.control) && !path_exists(daemon::usual_sockets().control) ? beside
-                                                                                        : daemon::usual_sockets();
+    return path_exists(beside.control) && !path_exists(daemon::system_sockets().control) ? beside
+                                                                                         : daemon::system_sockets();
   }
   const bool by_use_pid_dir = pid_file == pid_dir_path() && pid_file_option(command_line_of(pid)).empty();
-  return by_use_pid_dir ? daemon::usual_sockets() : beside;
+  return by_use_pid_dir ? daemon::system_sockets() : beside;
 }
 
 /// The sockets to use without -s.
 SocketPaths auto_detected_sockets() {
   // The usual case needs no search.
-  if (keepalived_in(daemon::usual_pid_path()) != 0 && path_exists(daemon::usual_sockets().control))
-    return daemon::usual_sockets();
+  if (keepalived_in(daemon::system_pid_path()) != 0 && path_exists(daemon::system_sockets().control))
+    return daemon::system_sockets();
   const auto daemons = running_daemons();
-  return daemons.size() == 1 ? daemons.front().sockets : daemon::usual_sockets();
+  return daemons.size() == 1 ? daemons.front().sockets : daemon::system_sockets();
 }
 
 std::string replace_suffix(const std::string &path, std::string_view end, std::string_view replacement) {
@@ -155,7 +155,7 @@ std::vector<RunningDaemon> all_daemons() {
   return daemons;
 }
 
-pid_t daemon_behind(const std::string &socket) {
+pid_t daemon_pid_for(const std::string &socket) {
   const auto control = control_socket(socket);
   for (const auto &one : running_daemons())
     if (one.sockets.control == control) return one.pid;

@@ -27,7 +27,7 @@ std::vector<RunningDaemon> running_daemons();
 std::vector<RunningDaemon> all_daemons();
 
 /// Returns the parent pid of the daemon that this socket belongs to, or 0 if it is not running.
-pid_t daemon_behind(const std::string &socket);
+pid_t daemon_pid_for(const std::string &socket);
 
 /// Return the status or control socket of the daemon that `-s` selects; `given` may be either of its sockets. Without
 /// `-s` that is the system's daemon, or the only running one.

@@ -62,16 +62,16 @@ int doctor(const Invocation &invocation) {
   const std::string file = invocation.arguments.empty() ? daemon::default_config_file : invocation.arguments.front();
   const auto loaded = load_config_file(file);
   if (!loaded.runnable()) {
-    complain(parser::render(loaded.diagnostics, loaded.source));
-    return give_up(exit_no_answer, fmt::format("nothing was examined, because {} cannot be used", file));
+    print_error(parser::render(loaded.diagnostics, loaded.source));
+    return fail_with(exit_no_answer, fmt::format("nothing was examined, because {} cannot be used", file));
   }
   if (loaded.config.instances.empty())
-    return give_up(exit_no_answer, fmt::format("nothing was examined, because {} has no vrrp_instance", file));
+    return fail_with(exit_no_answer, fmt::format("nothing was examined, because {} has no vrrp_instance", file));
   if (const auto &space = loaded.config.process.net_namespace)
     if (const auto entered = daemon::enter_network_namespace(*space); !entered)
-      return give_up(exit_no_answer, entered.error().message());
+      return fail_with(exit_no_answer, entered.error().message());
   const auto report = examine_host(loaded.config);
-  if (!report) return give_up(exit_no_answer, report.error());
+  if (!report) return fail_with(exit_no_answer, report.error());
   print(invocation.format == Format::text ? to_text(*report) : record::to_json(*report));
   return report->has_error() ? exit_no : exit_yes;
 }

@@ -18,7 +18,7 @@ struct Drain {
     /// A reload has removed the server.
     gone,
     /// An operator has set the server to ready again.
-    taken_back,
+    ready_again,
     /// The connection counters cannot be read from the kernel.
     uncounted,
     /// The daemon or its checker process does not reply.

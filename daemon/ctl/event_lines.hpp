@@ -17,7 +17,7 @@ class EventLines {
   explicit EventLines(double now);
 
   /// Widens the name column for this event, so that the lines are aligned.
-  void make_room(const daemon::EventRecord &event);
+  void widen_for(const daemon::EventRecord &event);
   std::string line(const daemon::EventRecord &event);
   /// Returns the line in the requested format: text, CSV or JSON.
   std::string text(const daemon::EventRecord &event, const Invocation &invocation);

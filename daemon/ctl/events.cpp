@@ -46,7 +46,7 @@ class Printer {
     });
     if (!all.empty()) last_ = all.back().id.value_or(last_);
     if (all.size() > count) all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(count));
-    for (const auto &event : all) lines_.make_room(event);
+    for (const auto &event : all) lines_.widen_for(event);
     for (const auto &event : all) put(event);
   }
 
@@ -82,7 +82,7 @@ base::Expected<bool, std::string> follow_once(const std::string &path, Printer &
   bool answered = false;
   http::async_read_header(socket, buffer, parser,
                           [&](const boost::system::error_code &failed, std::size_t) { answered = !failed; });
-  io.run_for(Question{}.limit);
+  io.run_for(DaemonRequest{}.limit);
   if (!answered) return false;
   if (parser.get().result() != http::status::ok)
     return base::unexpected(std::string{"too many clients are following events"});
@@ -100,9 +100,9 @@ int follow(const std::string &path, Printer &printer) {
   bool reported_waiting = false;
   while (!std::ferror(stdout)) {
     const auto connected = follow_once(path, printer);
-    if (!connected) return give_up(exit_no, connected.error());
+    if (!connected) return fail_with(exit_no, connected.error());
     if (*connected) reported_waiting = false;
-    if (!std::exchange(reported_waiting, true)) complain("keepalivedctl: waiting for keepalived\n");
+    if (!std::exchange(reported_waiting, true)) print_error("keepalivedctl: waiting for keepalived\n");
     std::this_thread::sleep_for(std::chrono::milliseconds{200});
   }
   return exit_no;
@@ -112,9 +112,9 @@ int follow(const std::string &path, Printer &printer) {
 
 int events(const Invocation &invocation) {
   const auto socket = status_socket(invocation.socket);
-  const auto reply = ask({.socket = socket, .target = "/v1/events"});
-  if (reply.kind != Reply::Kind::answered) return give_up(exit_no_answer, absence(reply, socket));
-  if (reply.status != 200) return give_up(exit_no_answer, "this keepalived keeps no events: it is an older one");
+  const auto reply = send_request({.socket = socket, .target = "/v1/events"});
+  if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));
+  if (reply.status != 200) return fail_with(exit_no_answer, "this keepalived keeps no events: it is an older one");
   Printer printer{invocation};
   printer.print_last(reply.body,
                      invocation.count.value_or(invocation.follow ? default_follow_count : reply.body.size()));

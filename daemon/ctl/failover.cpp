@@ -23,31 +23,32 @@ constexpr unsigned http_insufficient_storage = 507;
 
 /// Matches the text that vrrp/driver/order_executor.cpp writes.
 bool no_peer_took_over(const json::value &outcome) {
-  return text_of(as_object(outcome), "text").starts_with("nobody took over");
+  return get_string(as_object(outcome), "text").starts_with("nobody took over");
 }
 
 int print_outcomes(const Invocation &invocation, const Reply &reply, std::string_view if_none) {
   const auto value = read_json(reply.body);
   const auto &result = as_object(value);
-  const bool ok = truth_of(result, "ok").value_or(false);
+  const bool ok = get_bool(result, "ok").value_or(false);
   if (invocation.format != Format::text) {
     print(reply.body);
     return ok ? exit_yes : exit_no;
   }
-  const auto &outcomes = array_of(result, "outcomes");
+  const auto &outcomes = get_array(result, "outcomes");
   if (outcomes.empty()) print(fmt::format("{}\n", if_none));
   for (const auto &each : outcomes) {
     const auto &outcome = as_object(each);
-    const auto line = fmt::format("{}: {}\n", text_of(outcome, "instance"), text_of(outcome, "text"));
-    if (truth_of(outcome, "done").value_or(false))
+    const auto line = fmt::format("{}: {}\n", get_string(outcome, "instance"), get_string(outcome, "text"));
+    if (get_bool(outcome, "done").value_or(false))
       print(line);
     else
-      complain(line);
+      print_error(line);
   }
   if (!invocation.force && std::ranges::any_of(outcomes, no_peer_took_over))
-    complain("--force gives the addresses up even if no peer takes over; 'keepalivedctl doctor' looks for the cause\n");
+    print_error(
+        "--force gives the addresses up even if no peer takes over; 'keepalivedctl doctor' looks for the cause\n");
   if (reply.status == http_insufficient_storage)
-    complain("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
+    print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
   return ok ? exit_yes : exit_no;
 }
 
@@ -55,25 +56,26 @@ int print_outcomes(const Invocation &invocation, const Reply &reply, std::string
 int report_outcome(const Invocation &invocation, const std::string &socket, const Reply &reply,
                    std::string_view if_none) {
   switch (reply.kind) {
-    case Reply::Kind::silent:
-      return give_up(exit_no_answer, "keepalived did not report the result: check the state with 'keepalivedctl show'");
+    case Reply::Kind::timed_out:
+      return fail_with(exit_no_answer,
+                       "keepalived did not report the result: check the state with 'keepalivedctl show'");
     case Reply::Kind::answered: break;
-    default: return unheard(reply, socket);
+    default: return report_undelivered(reply, socket);
   }
   if (reply.body.starts_with('{')) return print_outcomes(invocation, reply, if_none);
   const auto line = reply.body.substr(0, reply.body.find('\n'));
-  return give_up(reply.status >= 500 ? exit_no_answer : exit_usage, line);
+  return fail_with(reply.status >= 500 ? exit_no_answer : exit_usage, line);
 }
 
 Reply post_command(const std::string &socket, const char *target, const json::object &body) {
-  return ask_patiently(
+  return send_after_probe(
       {.socket = socket, .target = target, .method = "POST", .limit = failover_timeout, .body = json::serialize(body)});
 }
 
 /// Returns the name of the instance that has this VIP. Any other word is returned unchanged.
 std::string instance_name(const Invocation &invocation, const std::string &word) {
   if (!vrrp::Cidr::parse(word)) return word;
-  const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
   if (std::ranges::count(page.instances, word, &vrrp::InstanceStatus::name) > 0) return word;
   for (const auto &instance : page.instances)
@@ -99,16 +101,16 @@ int fail_if_others_run(int status, pid_t reached) {
   auto others = all_daemons();
   std::erase_if(others, [reached](const RunningDaemon &one) { return one.pid == reached; });
   if (others.empty()) return status;
-  return give_up(exit_no, "these daemons are running and were not put in maintenance:" + daemon_list(others));
+  return fail_with(exit_no, "these daemons are running and were not put in maintenance:" + daemon_list(others));
 }
 
 /// Handles `maintenance` when no daemon listens on the socket.
 int maintain_stopped(const Invocation &invocation, const std::string &socket, const MaintenanceChange &change) {
-  if (daemon_behind(socket) != 0) return unheard({}, socket);
+  if (daemon_pid_for(socket) != 0) return report_undelivered({}, socket);
   // Without -s the user means a running daemon, if there is one.
   if (const auto others = all_daemons(); invocation.socket.empty() && !others.empty())
-    return give_up(exit_no_answer, fmt::format("no keepalived listens at {}, but these daemons are running:{}", socket,
-                                               daemon_list(others)));
+    return fail_with(exit_no_answer, fmt::format("no keepalived listens at {}, but these daemons are running:{}",
+                                                 socket, daemon_list(others)));
   const int status = store_maintenance(invocation, change);
   return change.on ? fail_if_others_run(status, 0) : status;
 }
@@ -116,7 +118,7 @@ int maintain_stopped(const Invocation &invocation, const std::string &socket, co
 }  // namespace
 
 int failover(const Invocation &invocation) {
-  if (has_empty_name(invocation)) return give_up(exit_usage, "a NAME is empty");
+  if (has_empty_name(invocation)) return fail_with(exit_usage, "a NAME is empty");
   auto body = body_of(invocation, invocation.arguments);
   body["back"] = invocation.back;
   const auto socket = control_socket(invocation.socket);
@@ -125,11 +127,11 @@ int failover(const Invocation &invocation) {
 }
 
 int maintenance(const Invocation &invocation) {
-  if (has_empty_name(invocation)) return give_up(exit_usage, "a NAME is empty");
+  if (has_empty_name(invocation)) return fail_with(exit_usage, "a NAME is empty");
   const auto &word = invocation.arguments.front();
   const bool on = word == "on";
-  if (!on && word != "off") return give_up(exit_usage, fmt::format("maintenance takes on or off, not '{}'", word));
-  if (!on && invocation.duration > 0) return give_up(exit_usage, "--for applies only to 'maintenance on'");
+  if (!on && word != "off") return fail_with(exit_usage, fmt::format("maintenance takes on or off, not '{}'", word));
+  if (!on && invocation.duration > 0) return fail_with(exit_usage, "--for applies only to 'maintenance on'");
   const std::vector<std::string> names{invocation.arguments.begin() + 1, invocation.arguments.end()};
   const auto until = invocation.duration > 0 ? base::seconds_since_1970() + invocation.duration : 0;
   auto body = body_of(invocation, names);
@@ -137,12 +139,12 @@ int maintenance(const Invocation &invocation) {
   if (on) body["until"] = until;
   const auto socket = control_socket(invocation.socket);
   const auto reply = post_command(socket, "/v1/maintenance", body);
-  if (reply.kind == Reply::Kind::nobody) return maintain_stopped(invocation, socket, {names, on, until});
+  if (reply.kind == Reply::Kind::no_listener) return maintain_stopped(invocation, socket, {names, on, until});
   const int status = report_outcome(
       invocation, socket, reply,
       on ? "there are no instances; any that a reload adds will be in maintenance" : "nothing is in maintenance");
   const bool whole_node = on && names.empty() && invocation.socket.empty();
-  const auto reached = whole_node ? daemon_behind(socket) : 0;
+  const auto reached = whole_node ? daemon_pid_for(socket) : 0;
   // From another pid namespace we cannot tell which process has answered.
   return reached != 0 ? fail_if_others_run(status, reached) : status;
 }

@@ -22,15 +22,15 @@ constexpr const char *metrics_path = "/metrics";
 
 /// The reply to Prometheus or a load balancer when the daemon does not answer.
 daemon::HttpAnswer answer_without_daemon(const std::string &target) {
-  if (target == metrics_path) return {200, daemon::metrics_of_nobody(), daemon::metrics_type};
+  if (target == metrics_path) return {200, daemon::metrics_when_down(), daemon::metrics_type};
   return {503, "keepalived does not answer\n"};
 }
 
 daemon::HttpAnswer forward_to_daemon(const std::string &socket, const daemon::HttpRequest &request) {
   if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
   const auto *route = daemon::find_route(request.target);
-  if (route == nullptr || !route->abroad) return {404, "there is no such page\n"};
-  auto reply = ask({.socket = socket, .target = request.target});
+  if (route == nullptr || !route->over_tcp) return {404, "there is no such page\n"};
+  auto reply = send_request({.socket = socket, .target = request.target});
   if (reply.kind != Reply::Kind::answered) return answer_without_daemon(request.target);
   return {reply.status, std::move(reply.body), request.target == metrics_path ? daemon::metrics_type : "text/plain"};
 }
@@ -61,14 +61,14 @@ boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint
 
 int serve(const Invocation &invocation) {
   const auto wanted = endpoint(invocation.listen);
-  if (!wanted) return give_up(exit_usage, fmt::format("--listen takes [ADDRESS:]PORT, not '{}'", invocation.listen));
+  if (!wanted) return fail_with(exit_usage, fmt::format("--listen takes [ADDRESS:]PORT, not '{}'", invocation.listen));
   boost::asio::io_context io{1};
   tcp::acceptor acceptor{io};
   auto error = listen_at(acceptor, *wanted);
   // Fall back to IPv4 on a host without IPv6.
   if (error == boost::asio::error::address_family_not_supported && wanted->address().is_unspecified())
     error = listen_at(acceptor, {tcp::v4(), wanted->port()});
-  if (error) return give_up(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
+  if (error) return fail_with(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
   const daemon::HttpServer server{io,
                                   base::UniqueFd{acceptor.release()},
                                   {.connections = 128, .time = std::chrono::seconds{5}},
@@ -85,9 +85,9 @@ int serve(const Invocation &invocation) {
 int metrics(const Invocation &invocation) {
   if (!invocation.listen.empty()) return serve(invocation);
   const auto socket = status_socket(invocation.socket);
-  const auto reply = ask({.socket = socket, .target = metrics_path});
+  const auto reply = send_request({.socket = socket, .target = metrics_path});
   const bool answered = reply.kind == Reply::Kind::answered && reply.status == 200;
-  print(answered ? reply.body : daemon::metrics_of_nobody());
+  print(answered ? reply.body : daemon::metrics_when_down());
   return answered ? exit_yes : exit_no_answer;
 }
 

@@ -26,9 +26,9 @@ constexpr std::chrono::seconds service_probe_timeout{30};
 
 /// Sends SIGHUP to an older daemon or one without a socket. The result of the reload is then not known.
 int signal_instead(pid_t process) {
-  if (!base::is_keepalived(process)) return give_up(exit_no_answer, not_running);
+  if (!base::is_keepalived(process)) return fail_with(exit_no_answer, not_running);
   if (kill(process, SIGHUP) != 0)
-    return give_up(exit_no, fmt::format("cannot signal process {}: {}", process, base::errno_text(errno)));
+    return fail_with(exit_no, fmt::format("cannot signal process {}: {}", process, base::errno_text(errno)));
   print(fmt::format("sent SIGHUP to keepalived ({}); its log has the result of the reload\n", process));
   return exit_yes;
 }
@@ -36,18 +36,18 @@ int signal_instead(pid_t process) {
 int print_result(const Invocation &invocation, const Reply &reply) {
   const auto value = read_json(reply.body);
   const auto &result = as_object(value);
-  const bool accepted = truth_of(result, "ok").value_or(false);
-  if (result.empty()) return give_up(exit_no, reply.body);
+  const bool accepted = get_bool(result, "ok").value_or(false);
+  if (result.empty()) return fail_with(exit_no, reply.body);
   if (invocation.format != Format::text) {
     print(reply.body);
     return accepted ? exit_yes : exit_no;
   }
-  for (const auto &problem : array_of(result, "problems"))
-    if (const auto *line = problem.if_string()) complain(fmt::format("{}\n", line->c_str()));
+  for (const auto &problem : get_array(result, "problems"))
+    if (const auto *line = problem.if_string()) print_error(fmt::format("{}\n", line->c_str()));
   if (accepted)
     print("reloaded\n");
   else
-    complain("refused: the configuration that ran before still runs\n");
+    print_error("refused: the configuration that ran before still runs\n");
   return accepted ? exit_yes : exit_no;
 }
 
@@ -62,17 +62,17 @@ std::string absolute_file_argument(const Invocation &invocation) {
 }
 
 daemon::StatusPage current_page(const Invocation &invocation) {
-  const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
   return record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
 }
 
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
-  const auto reply = give({.path = "/v1/reload/dry-run",
-                           .body = {{"file", absolute_file_argument(invocation)}, {"force", invocation.force}},
-                           .limit = dry_run_timeout},
-                          invocation);
+  const auto reply = send_command({.path = "/v1/reload/dry-run",
+                                   .body = {{"file", absolute_file_argument(invocation)}, {"force", invocation.force}},
+                                   .limit = dry_run_timeout},
+                                  invocation);
   if (!reply) return reply.error();
   daemon::ReloadPreview preview;
   record::read(*reply, preview);
@@ -81,8 +81,8 @@ int dry_run(const Invocation &invocation) {
     print_json(*reply);
     return status;
   }
-  complain(preview.findings);
-  if (!preview.ok) return give_up(status, preview.why);
+  print_error(preview.findings);
+  if (!preview.ok) return fail_with(status, preview.why);
   print(preview_text(preview, current_page(invocation)));
   return status;
 }
@@ -91,13 +91,13 @@ int dry_run(const Invocation &invocation) {
 std::string socket_of_service(pid_t service) {
   for (const auto &one : running_daemons())
     if (one.pid == service) return one.sockets.control;
-  return daemon::usual_sockets().control;
+  return daemon::system_sockets().control;
 }
 
 /// Returns the health message if a child process hangs, because a reload would wait for that child. Returns nothing if
 /// all processes reply, or if the daemon has no status socket.
 std::optional<std::string> hanging_child(const std::string &socket) {
-  auto reply = ask({.socket = status_socket(socket), .target = "/livez"});
+  auto reply = send_request({.socket = status_socket(socket), .target = "/livez"});
   const bool hangs = reply.status == 503 && reply.body.starts_with("CRITICAL");
   return hangs ? std::optional{std::move(reply.body)} : std::nullopt;
 }
@@ -107,30 +107,30 @@ std::optional<std::string> hanging_child(const std::string &socket) {
 int reload(const Invocation &invocation) {
   if (invocation.dry_run) return dry_run(invocation);
   if (!invocation.arguments.empty())
-    return give_up(exit_usage, "reload takes a FILE only with --dry-run; otherwise the daemon reads its own file");
+    return fail_with(exit_usage, "reload takes a FILE only with --dry-run; otherwise the daemon reads its own file");
   const auto service = service_pid();
   const auto socket =
       service && invocation.socket.empty() ? socket_of_service(*service) : control_socket(invocation.socket);
   if (const auto why = service ? std::nullopt : hanging_child(socket))
-    return give_up(exit_no_answer, "nothing was reloaded: " + *why);
-  const Question question{.socket = socket,
-                          .target = "/v1/reload",
-                          .method = "POST",
-                          .limit = reload_timeout,
-                          .daemon = service.value_or(0),
-                          .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})};
-  const auto reply = service ? ask_patiently(question, service_probe_timeout) : ask_patiently(question);
+    return fail_with(exit_no_answer, "nothing was reloaded: " + *why);
+  const DaemonRequest question{.socket = socket,
+                               .target = "/v1/reload",
+                               .method = "POST",
+                               .limit = reload_timeout,
+                               .daemon = service.value_or(0),
+                               .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})};
+  const auto reply = service ? send_after_probe(question, service_probe_timeout) : send_after_probe(question);
   switch (reply.kind) {
     case Reply::Kind::answered: return print_result(invocation, reply);
     case Reply::Kind::hung:
-    case Reply::Kind::forbidden: return unheard(reply, socket);
-    case Reply::Kind::silent:
-      return give_up(exit_no_answer, "keepalived did not report the result of the reload: see its log");
-    case Reply::Kind::nobody:
-    case Reply::Kind::stranger: break;
+    case Reply::Kind::forbidden: return report_undelivered(reply, socket);
+    case Reply::Kind::timed_out:
+      return fail_with(exit_no_answer, "keepalived did not report the result of the reload: see its log");
+    case Reply::Kind::no_listener:
+    case Reply::Kind::other_daemon: break;
   }
-  const auto process = question.daemon != 0 ? question.daemon : daemon_behind(socket);
-  return process == 0 ? unheard(reply, socket) : signal_instead(process);
+  const auto process = question.daemon != 0 ? question.daemon : daemon_pid_for(socket);
+  return process == 0 ? report_undelivered(reply, socket) : signal_instead(process);
 }
 
 }  // namespace sempervivum::ctl

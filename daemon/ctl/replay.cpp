@@ -45,7 +45,7 @@ constexpr double time_tolerance = 1e-3;
 bool is_covered(const Report &report, const EventRecord &decision) {
   using What = vrrp::RouterInput::What;
   const auto recording =
-      std::ranges::find(report.lives.rbegin(), report.lives.rend(), decision.name, &vrrp::RecordedLife::name);
+      std::ranges::find(report.lives.rbegin(), report.lives.rend(), decision.name, &vrrp::RecordedRun::name);
   if (recording == report.lives.rend()) return false;
   // A router that resumes after a handover leaves INIT without an input, and a new recording begins after that.
   const auto is_start = [](const vrrp::RecordedInput &one) { return one.input.what == What::start; };
@@ -72,7 +72,7 @@ std::vector<EventRecord> unreproduced(const Report &report, const std::vector<Ev
 
 void print_all(const Invocation &invocation, const std::vector<EventRecord> &all) {
   EventLines lines{base::seconds_since_1970()};
-  for (const auto &one : all) lines.make_room(one);
+  for (const auto &one : all) lines.widen_for(one);
   for (const auto &one : all) print(lines.text(one, invocation));
 }
 
@@ -99,7 +99,7 @@ base::Expected<Report, std::string> read_report(std::istream &input, std::size_t
                     header->report, daemon::report_version));
   Report report;
   report.node = header->node;
-  daemon::LifeReader lives;
+  daemon::RecordingReader lives;
   auto budget = max_size;
   while (const auto line = read_line(input, budget)) {
     const auto value = read_json(*line);
@@ -118,16 +118,16 @@ int replay(const Invocation &invocation, const std::string &file) {
   std::ifstream stream{file, std::ios::binary};
   const auto report = read_report(stream);
   if (!stream.is_open() || stream.bad())
-    return give_up(exit_usage, fmt::format("cannot read {}: {}", file, base::errno_text(errno)));
-  if (!report) return give_up(exit_usage, fmt::format("{}: {}", file, report.error()));
-  if (report->damaged > 0) give_up(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
-  if (report->lives.empty()) return give_up(exit_usage, fmt::format("{}: the report has no recorded instance", file));
+    return fail_with(exit_usage, fmt::format("cannot read {}: {}", file, base::errno_text(errno)));
+  if (!report) return fail_with(exit_usage, fmt::format("{}: {}", file, report.error()));
+  if (report->damaged > 0) fail_with(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
+  if (report->lives.empty()) return fail_with(exit_usage, fmt::format("{}: the report has no recorded instance", file));
   const auto all = replay_all(*report);
   print_all(invocation, all);
   const auto lost = unreproduced(*report, all);
   for (const auto &one : lost)
-    give_up(0, fmt::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
-                           to_words(*one.from), to_words(*one.to), one.text));
+    fail_with(0, fmt::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
+                             to_words(*one.from), to_words(*one.to), one.text));
   return lost.empty() ? exit_yes : exit_no;
 }
 

@@ -31,31 +31,31 @@ using Answer = base::Expected<json::object, int>;
 Answer send_server_state(const Invocation &invocation, std::string_view state) {
   // The daemon must not execute the command after this client has timed out.
   const auto until = base::seconds_since_1970() + base::in_seconds(server_command_timeout);
-  return give({.path = "/v1/server",
-               .body = {{"state", state},
-                        {"service", invocation.arguments[1]},
-                        {"server", invocation.arguments[2]},
-                        {"force", invocation.force},
-                        {"until", until}},
-               .limit = server_command_timeout + std::chrono::seconds{1}},
-              invocation);
+  return send_command({.path = "/v1/server",
+                       .body = {{"state", state},
+                                {"service", invocation.arguments[1]},
+                                {"server", invocation.arguments[2]},
+                                {"force", invocation.force},
+                                {"until", until}},
+                       .limit = server_command_timeout + std::chrono::seconds{1}},
+                      invocation);
 }
 
 void print_server_state(const Invocation &invocation, const json::object &answer) {
   if (invocation.format != Format::text) return print_json(answer);
-  const auto by = text_of(answer, "by");
-  const bool changed = truth_of(answer, "changed").value_or(true);
-  print(fmt::format("{} of {}: {}{}{}\n", text_of(answer, "server"), text_of(answer, "service"),
-                    text_of(answer, "state"), changed ? "" : " already",
+  const auto by = get_string(answer, "by");
+  const bool changed = get_bool(answer, "changed").value_or(true);
+  print(fmt::format("{} of {}: {}{}{}\n", get_string(answer, "server"), get_string(answer, "service"),
+                    get_string(answer, "state"), changed ? "" : " already",
                     changed || by.empty() ? "" : fmt::format(", by {}", by)));
   std::fflush(stdout);
 }
 
 Drain poll_drain(const Invocation &invocation, const json::object &answer) {
-  const auto reply = ask({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
   const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
-  return drain_of(page, text_of(answer, "service"), text_of(answer, "server"));
+  return drain_of(page, get_string(answer, "service"), get_string(answer, "server"));
 }
 
 /// Polls until the drain has a result or a timeout expires.
@@ -85,19 +85,19 @@ std::string remaining_connections(const Drain &drain) {
 int report_drain_result(const Drain &drain) {
   switch (drain.kind) {
     case Drain::Kind::empty: print("no connection is active\n"); return exit_yes;
-    case Drain::Kind::busy: return give_up(exit_no, remaining_connections(drain));
+    case Drain::Kind::busy: return fail_with(exit_no, remaining_connections(drain));
     case Drain::Kind::failed:
-      return give_up(exit_no, "the server's check has failed, and it was removed from IPVS with its connections");
-    case Drain::Kind::gone: return give_up(exit_no, "a reload has removed the server meanwhile");
-    case Drain::Kind::taken_back: return give_up(exit_no, "another command has set the server to ready meanwhile");
-    case Drain::Kind::uncounted: return give_up(exit_no_answer, "cannot read the connection count from the kernel");
+      return fail_with(exit_no, "the server's check has failed, and it was removed from IPVS with its connections");
+    case Drain::Kind::gone: return fail_with(exit_no, "a reload has removed the server meanwhile");
+    case Drain::Kind::ready_again: return fail_with(exit_no, "another command has set the server to ready meanwhile");
+    case Drain::Kind::uncounted: return fail_with(exit_no_answer, "cannot read the connection count from the kernel");
     case Drain::Kind::unknown: break;
   }
-  return give_up(exit_no_answer, "keepalived does not report the connection count; the override stays in effect");
+  return fail_with(exit_no_answer, "keepalived does not report the connection count; the override stays in effect");
 }
 
 Drain drain_of_server(const daemon::ServiceReport &service, const daemon::ServerReport &server) {
-  if (!server.order) return {Drain::Kind::taken_back};
+  if (!server.order) return {Drain::Kind::ready_again};
   if (!server.active) return {Drain::Kind::uncounted};
   if (server.state == daemon::ServerState::down && !server.in_table.value_or(true)) return {Drain::Kind::failed};
   // IPVS counts every UDP flow as inactive.
@@ -121,7 +121,7 @@ Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::st
 int server(const Invocation &invocation) {
   const std::string_view state = invocation.arguments.front();
   if (std::ranges::find(states, state) == states.end())
-    return give_up(exit_usage, fmt::format("a server can be drain, off or ready, not '{}'", state));
+    return fail_with(exit_usage, fmt::format("a server can be drain, off or ready, not '{}'", state));
   const bool waits = invocation.wait && state != "ready";
   // With --wait, `off` first drains the server, so that its connections can finish.
   auto answer = send_server_state(invocation, waits ? "drain" : state);

@@ -19,17 +19,18 @@
 namespace sempervivum::ctl {
 namespace {
 
-using simulation::Outlook;
+using simulation::ClusterForecast;
 
 /// Prints the errors of a file, because the forecast covers only what the daemon would run despite them.
 void print_errors(const parser::Loaded &node) {
-  if (!node.runnable()) return complain(parser::render(node.diagnostics, node.source));
+  if (!node.runnable()) return print_error(parser::render(node.diagnostics, node.source));
   for (const auto &finding : node.diagnostics.findings())
     if (finding.kind().severity == parser::Severity::error && !finding.implied)
-      complain(fmt::format("{}\n", parser::render_line(finding, node.source)));
+      print_error(fmt::format("{}\n", parser::render_line(finding, node.source)));
 }
 
-std::vector<Outlook> forecast_clusters(const Invocation &invocation, const std::vector<parser::Loaded> &loaded) {
+std::vector<ClusterForecast> forecast_clusters(const Invocation &invocation,
+                                               const std::vector<parser::Loaded> &loaded) {
   const auto &files = invocation.arguments;
   const auto names = parser::node_names(files);
   std::vector<parser::NodeFile> nodes;
@@ -42,7 +43,7 @@ std::vector<Outlook> forecast_clusters(const Invocation &invocation, const std::
 }
 
 /// Removes all other events. If none has this name, it lists the known ones and returns false.
-bool select_event(std::vector<Outlook> &outlooks, const std::string &event) {
+bool select_event(std::vector<ClusterForecast> &outlooks, const std::string &event) {
   std::string known;
   for (auto &outlook : outlooks) {
     for (const auto &forecast : outlook.forecasts)
@@ -51,41 +52,41 @@ bool select_event(std::vector<Outlook> &outlooks, const std::string &event) {
       return forecast.scenario.name != event && title_of(outlook.plan, forecast.scenario) != event;
     });
   }
-  std::erase_if(outlooks, [](const Outlook &outlook) { return outlook.forecasts.empty(); });
-  if (outlooks.empty()) complain(fmt::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
+  std::erase_if(outlooks, [](const ClusterForecast &outlook) { return outlook.forecasts.empty(); });
+  if (outlooks.empty()) print_error(fmt::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
   return !outlooks.empty();
 }
 
-bool write_svg(const std::vector<Outlook> &outlooks, const std::string &path) {
+bool write_svg(const std::vector<ClusterForecast> &outlooks, const std::string &path) {
   std::ofstream file{path};
-  file << simulated_picture(outlooks);
+  file << simulated_svg(outlooks);
   file.close();
   if (file.good()) return true;
-  complain(fmt::format("keepalivedctl: {} cannot be written\n", path));
+  print_error(fmt::format("keepalivedctl: {} cannot be written\n", path));
   return false;
 }
 
-void print_timelines(const std::vector<Outlook> &outlooks) {
+void print_timelines(const std::vector<ClusterForecast> &outlooks) {
   for (const auto &outlook : outlooks)
-    for (const auto &forecast : outlook.forecasts) print(simulated_course(outlook, forecast));
+    for (const auto &forecast : outlook.forecasts) print(simulated_timeline(outlook, forecast));
 }
 
 }  // namespace
 
 int simulate(const Invocation &invocation) {
   if (!invocation.replay.empty()) return replay(invocation, invocation.replay);
-  if (invocation.arguments.empty()) return give_up(exit_usage, "simulate needs FILE... or --replay=FILE");
-  if (!may_overwrite(invocation.picture, "<svg"))
-    return give_up(exit_usage,
-                   fmt::format("{} exists and is not an SVG file, so it is not overwritten", invocation.picture));
+  if (invocation.arguments.empty()) return fail_with(exit_usage, "simulate needs FILE... or --replay=FILE");
+  if (!may_overwrite(invocation.svg_file, "<svg"))
+    return fail_with(exit_usage,
+                     fmt::format("{} exists and is not an SVG file, so it is not overwritten", invocation.svg_file));
   std::vector<parser::Loaded> loaded;
   for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
   std::ranges::for_each(loaded, print_errors);
   if (!std::ranges::all_of(loaded, &parser::Loaded::runnable)) return exit_no;
   auto outlooks = forecast_clusters(invocation, loaded);
-  if (outlooks.empty()) return give_up(exit_no, "these files share no virtual router");
+  if (outlooks.empty()) return fail_with(exit_no, "these files share no virtual router");
   if (!invocation.event.empty() && !select_event(outlooks, invocation.event)) return exit_usage;
-  if (!invocation.picture.empty()) return write_svg(outlooks, invocation.picture) ? exit_yes : exit_no;
+  if (!invocation.svg_file.empty()) return write_svg(outlooks, invocation.svg_file) ? exit_yes : exit_no;
   if (invocation.format != Format::text)
     print_json(simulated_json(outlooks));
   else if (invocation.event.empty())

@@ -10,16 +10,16 @@ namespace {
 
 using base::Instant;
 using simulation::ClusterPlan;
-using simulation::Course;
-using simulation::Moment;
+using simulation::StateSample;
+using simulation::Timeline;
 
-std::string_view state_of(const Moment &moment) {
+std::string_view state_of(const StateSample &moment) {
   // A master that is stopping gracefully still answers for its VIPs.
   return moment.is_there ? moment.answers ? "MASTER" : to_words(moment.state) : "gone";
 }
 
 /// Returns the seconds from the event to the last change that it caused.
-double last_change(const ClusterPlan &plan, const Course &course) {
+double last_change(const ClusterPlan &plan, const Timeline &course) {
   auto last = course.over_at.value_or(course.event_at);
   for (const auto &moment : course.moments)
     if (std::ranges::find(plan.routers.front(), moment.place) != plan.routers.front().end())
@@ -83,7 +83,7 @@ std::string with_names(std::string text, const ClusterPlan &plan) {
   return text;
 }
 
-std::vector<Line> lines_of(const ClusterPlan &plan, const Course &course) {
+std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &course) {
   std::vector<Line> lines;
   for (const auto &place : plan.routers.front())
     for (const auto &decision : course.decisions[place.node])
@@ -96,7 +96,7 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Course &course) {
 
 }  // namespace
 
-std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Course &course) {
+std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline &course) {
   const double end = last_change(plan, course) + 2;
   std::vector<std::vector<Span>> all(plan.nodes.size());
   for (const auto &place : plan.routers.front()) {
@@ -116,7 +116,7 @@ std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Course &c
   return all;
 }
 
-std::string simulated_course(const simulation::Outlook &outlook, const simulation::Forecast &forecast) {
+std::string simulated_timeline(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast) {
   const auto &plan = outlook.plan;
   const auto spans = spans_of(plan, forecast.worst);
   std::size_t widest = 0;

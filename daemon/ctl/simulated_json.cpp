@@ -42,9 +42,9 @@ json::array course(const ClusterPlan &plan, const Forecast &forecast) {
   return nodes;
 }
 
-json::array words(const ClusterPlan &plan, const std::vector<simulation::Mishap> &mishaps) {
+json::array words(const ClusterPlan &plan, const std::vector<simulation::NodeEvent> &mishaps) {
   json::array all;
-  for (const auto &mishap : mishaps) all.emplace_back(simulation::words_of(plan, mishap));
+  for (const auto &node_event : mishaps) all.emplace_back(simulation::words_of(plan, node_event));
   return all;
 }
 
@@ -68,7 +68,7 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
           {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(base::in_seconds(scenario.length))}};
 }
 
-json::array routers(const simulation::Outlook &outlook) {
+json::array routers(const simulation::ClusterForecast &outlook) {
   json::array routers;
   for (const auto &router : outlook.routers) {
     json::array addresses;

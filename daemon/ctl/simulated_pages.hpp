@@ -12,16 +12,16 @@
 
 namespace sempervivum::ctl {
 
-using Outlooks = std::span<const simulation::Outlook>;
+using Outlooks = std::span<const simulation::ClusterForecast>;
 
 /// Returns a row for each event, grouped by virtual routers.
 std::string simulated_table(Outlooks outlooks);
 /// Returns the timeline of the worst run of one event: the state of each node, and the reason for each change.
-std::string simulated_course(const simulation::Outlook &outlook, const simulation::Forecast &forecast);
+std::string simulated_timeline(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast);
 /// Durations are seconds, and timelines are lists of spans. Keys may be added but never changed.
 boost::json::value simulated_json(Outlooks outlooks);
 /// Returns an SVG document that follows the viewer's light or dark theme.
-std::string simulated_picture(Outlooks outlooks);
+std::string simulated_svg(Outlooks outlooks);
 
 // Helpers for all formats.
 
@@ -29,11 +29,11 @@ inline constexpr std::string_view not_simulated =
     "Not simulated: switches, ARP caches, lost packets, how long scripts really take.";
 
 /// Returns "10.0.0.100 (VI_1)" for the first few virtual routers that behave alike, and the number of the others.
-std::string title_of(const simulation::Outlook &outlook);
+std::string title_of(const simulation::ClusterForecast &outlook);
 /// Returns the order of failover, "lb1, then lb2", or why there is none.
-std::string order_of(const simulation::Outlook &outlook);
+std::string failover_order(const simulation::ClusterForecast &outlook);
 
-struct ForecastWords {
+struct ForecastText {
   /// "lb2", "lb2, lb1", "both", "nobody", "lb1 stays"
   std::string masters;
   /// "2.6-3.7 s", or "-"
@@ -43,7 +43,7 @@ struct ForecastWords {
   /// The reason why a failure causes no failover; otherwise empty.
   std::string remark;
 };
-ForecastWords words_of(const simulation::Outlook &outlook, const simulation::Forecast &forecast);
+ForecastText words_of(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast);
 
 /// The state of a node during part of a timeline.
 struct Span {
@@ -55,6 +55,6 @@ struct Span {
 };
 inline constexpr double lead = 1;
 /// Returns each node's spans for the first virtual router, until two seconds after the last relevant change.
-std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Course &course);
+std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &course);
 
 }  // namespace sempervivum::ctl

@@ -11,8 +11,8 @@
 namespace sempervivum::ctl {
 namespace {
 
+using simulation::ClusterForecast;
 using simulation::Forecast;
-using simulation::Outlook;
 
 // All sizes are pixels at the image's natural size.
 constexpr double margin = 24;
@@ -180,7 +180,7 @@ struct Caption {
   std::string words;
 };
 
-std::vector<Caption> captions(const Outlook &outlook, const Forecast &forecast) {
+std::vector<Caption> captions(const ClusterForecast &outlook, const Forecast &forecast) {
   const auto words = words_of(outlook, forecast);
   std::vector<Caption> all;
   if (!forecast.moves())
@@ -215,14 +215,14 @@ class Drawing {
  public:
   explicit Drawing(double left) : left_{left}, right_{left + lanes_width} {}
 
-  void add(const Outlook &outlook) {
+  void add(const ClusterForecast &outlook) {
     const auto &plan = outlook.plan;
     y_ += 26;
     body_ += text(margin, y_, "title", title_of(outlook));
     y_ += 20;
-    body_ += text(margin, y_, "soft", order_of(outlook));
+    body_ += text(margin, y_, "soft", failover_order(outlook));
     right_ = std::max({right_, margin + width_of(title_of(outlook), title_character),
-                       margin + width_of(order_of(outlook), text_character)});
+                       margin + width_of(failover_order(outlook), text_character)});
     y_ += 18;
     std::vector<Spans> courses;
     Scale shared{left_};
@@ -246,7 +246,7 @@ class Drawing {
   }
 
  private:
-  void add(const Outlook &outlook, const Forecast &forecast, const Spans &course, const Scale &shared) {
+  void add(const ClusterForecast &outlook, const Forecast &forecast, const Spans &course, const Scale &shared) {
     const auto &plan = outlook.plan;
     const bool is_long = end_of(course) > max_shared_seconds;
     const Scale scale = is_long ? Scale{left_, end_of(course)} : shared;
@@ -296,7 +296,7 @@ class Drawing {
 
 }  // namespace
 
-std::string simulated_picture(Outlooks outlooks) {
+std::string simulated_svg(Outlooks outlooks) {
   Drawing drawing{lanes_left(outlooks)};
   for (const auto &outlook : outlooks) drawing.add(outlook);
   return drawing.finish();

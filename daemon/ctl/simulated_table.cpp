@@ -10,10 +10,10 @@
 namespace sempervivum::ctl {
 namespace {
 
+using simulation::ClusterForecast;
 using simulation::ClusterPlan;
 using simulation::Forecast;
 using simulation::Holders;
-using simulation::Outlook;
 using simulation::Range;
 
 constexpr std::string_view until_fixed = "until fixed";
@@ -54,9 +54,9 @@ std::string masters_of(const ClusterPlan &plan, const Forecast &forecast) {
   return names;
 }
 
-bool ends_in_fault(const simulation::Course &course, const simulation::Place &place) {
+bool ends_in_fault(const simulation::Timeline &course, const simulation::InstanceRef &place) {
   const auto last =
-      std::ranges::find(course.moments.rbegin(), course.moments.rend(), place, &simulation::Moment::place);
+      std::ranges::find(course.moments.rbegin(), course.moments.rend(), place, &simulation::StateSample::place);
   return last != course.moments.rend() && last->state == vrrp::State::fault;
 }
 
@@ -73,7 +73,7 @@ std::string why_no_failover(const ClusterPlan &plan, const Forecast &forecast) {
       others += fmt::format(", {} {}{}", name, priorities[place.instance].value(),
                             plan.instance(place).router.nopreempt ? " with nopreempt" : "");
   }
-  const auto master = std::ranges::find(plan.routers.front(), forecast.before.front(), &simulation::Place::node);
+  const auto master = std::ranges::find(plan.routers.front(), forecast.before.front(), &simulation::InstanceRef::node);
   const auto &own = forecast.worst.priorities[master->node];
   if (own.empty() || others.empty()) return {};
   return fmt::format("no failover: {} has priority {}{}", plan.nodes[master->node].name, own[master->instance].value(),
@@ -85,7 +85,7 @@ std::string router_name(const simulation::RouterName &router) {
   return fmt::format("{} ({})", router.addresses.front().to_string(), router.name);
 }
 
-Row row_of(const Outlook &outlook, const Forecast &forecast) {
+Row row_of(const ClusterForecast &outlook, const Forecast &forecast) {
   auto words = words_of(outlook, forecast);
   Row row{{title_of(outlook.plan, forecast.scenario), std::move(words.masters), std::move(words.after),
            std::move(words.nobody), std::move(words.two)}};
@@ -95,7 +95,7 @@ Row row_of(const Outlook &outlook, const Forecast &forecast) {
 
 }  // namespace
 
-std::string title_of(const Outlook &outlook) {
+std::string title_of(const ClusterForecast &outlook) {
   constexpr std::size_t max_names = 3;
   std::vector<std::string> names;
   for (const auto &router : outlook.routers) names.push_back(router_name(router));
@@ -105,7 +105,7 @@ std::string title_of(const Outlook &outlook) {
   return names.size() == shown ? title : fmt::format("{} and {} more", title, names.size() - shown);
 }
 
-std::string order_of(const Outlook &outlook) {
+std::string failover_order(const ClusterForecast &outlook) {
   const auto &plan = outlook.plan;
   if (outlook.at_rest.empty()) return "no node becomes master, although all are healthy";
   if (outlook.at_rest.size() > 1)
@@ -121,13 +121,13 @@ std::string order_of(const Outlook &outlook) {
   return fmt::format("{} (a tie: timing or the higher address decides)", fmt::join(orders, "; or "));
 }
 
-ForecastWords words_of(const Outlook &outlook, const Forecast &forecast) {
+ForecastText words_of(const ClusterForecast &outlook, const Forecast &forecast) {
   const auto &plan = outlook.plan;
-  ForecastWords words{.masters = masters_of(plan, forecast),
-                      .after = forecast.after && forecast.moves() ? range_text(*forecast.after) : "-",
-                      .nobody = brief(forecast.nobody),
-                      .two = brief(forecast.two),
-                      .remark = {}};
+  ForecastText words{.masters = masters_of(plan, forecast),
+                     .after = forecast.after && forecast.moves() ? range_text(*forecast.after) : "-",
+                     .nobody = brief(forecast.nobody),
+                     .two = brief(forecast.two),
+                     .remark = {}};
   if (forecast.may_end_with(0)) words.nobody = until_fixed;
   if (forecast.may_end_with(2))
     words.two = forecast.worst.over_at ? fmt::format("until < {:.1f} s after it ends",
@@ -140,7 +140,7 @@ ForecastWords words_of(const Outlook &outlook, const Forecast &forecast) {
 std::string simulated_table(Outlooks outlooks) {
   std::string text;
   for (const auto &outlook : outlooks) {
-    text += fmt::format("{}: {}\n", title_of(outlook), order_of(outlook));
+    text += fmt::format("{}: {}\n", title_of(outlook), failover_order(outlook));
     std::vector<Row> rows{{{"EVENT", "NEW MASTER", "AFTER", "OUTAGE", "SPLIT BRAIN"}}};
     for (const auto &forecast : outlook.forecasts) rows.push_back(row_of(outlook, forecast));
     if (rows.size() > 1) text += layout(rows);

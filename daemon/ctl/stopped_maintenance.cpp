@@ -33,14 +33,14 @@ StoppedConfig stopped_config(const Invocation &invocation) {
 }
 
 daemon::OrderFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {
-  auto socket = daemon::usual_sockets().control;
+  auto socket = daemon::system_sockets().control;
   if (!invocation.socket.empty()) {
     socket = control_socket(invocation.socket);
   } else if (stopped.config) {
     const auto &process = stopped.config->process;
     socket = daemon::default_sockets(process.net_namespace.value_or(""), process.instance).control;
   }
-  return daemon::adopted_order_files(socket);
+  return daemon::migrated_order_files(socket);
 }
 
 /// One empty name stands for the whole node. The error is the message for the user.
@@ -63,7 +63,8 @@ base::Expected<Names, std::string> instances_named(const parser::Config &config,
     bool known = std::ranges::find(config.instances, name, &parser::VrrpInstance::name) != config.instances.end();
     if (known) instances.insert(name);
     for (const auto &group : config.sync_groups) {
-      const bool is_member = known && std::ranges::find(group.group, name, &parser::Named::name) != group.group.end();
+      const bool is_member =
+          known && std::ranges::find(group.group, name, &parser::NameReference::name) != group.group.end();
       if (group.name != name && !is_member) continue;
       known = true;
       for (const auto &member : group.group) instances.insert(member.name);
@@ -76,14 +77,14 @@ base::Expected<Names, std::string> instances_named(const parser::Config &config,
 int store_maintenance(const Invocation &invocation, const MaintenanceChange &change) {
   const auto stopped = stopped_config(invocation);
   if (!invocation.config.empty() && !stopped.config)
-    return give_up(exit_usage, fmt::format("{0} cannot be used: see keepalived --check -f {0}", stopped.file));
+    return fail_with(exit_usage, fmt::format("{0} cannot be used: see keepalived --check -f {0}", stopped.file));
   const auto instances = instances_to_store(stopped, change.names);
-  if (!instances) return give_up(exit_usage, instances.error());
+  if (!instances) return fail_with(exit_usage, instances.error());
   const auto files = files_of_stopped(invocation, stopped);
   auto orders = daemon::load_orders(files).orders;
   orders.expire(base::seconds_since_1970());
   if (!change.on && !change.names.empty() && orders.maintains_node())
-    return give_up(exit_no, "the whole node is in maintenance: use 'maintenance off' without a name");
+    return fail_with(exit_no, "the whole node is in maintenance: use 'maintenance off' without a name");
   for (const auto &name : *instances) {
     if (change.on)
       orders.maintain({.instance = name, .by = "root", .since = base::seconds_since_1970(), .until = change.until});
@@ -91,7 +92,7 @@ int store_maintenance(const Invocation &invocation, const MaintenanceChange &cha
       orders.end_maintenance(name);
   }
   const auto saved = daemon::save_orders(files, orders);
-  if (!saved) return give_up(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
+  if (!saved) return fail_with(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
   const auto who = change.names.empty() ? std::string{"it"} : fmt::format("{}", fmt::join(*instances, ", "));
   print(fmt::format("{}: {} will be in {} when it starts\n", not_running, who, change.on ? "maintenance" : "service"));
   return exit_yes;

@@ -75,7 +75,7 @@ std::string addresses(const InstanceStatus &instance, bool all) {
   return or_none(text);
 }
 
-std::string age(std::optional<double> at, double now) { return duration_in_words(now - at.value_or(now)); }
+std::string age(std::optional<double> at, double now) { return duration_text(now - at.value_or(now)); }
 
 /// Lists when each other router was last heard, and the configured peers that never were.
 std::string heard(const InstanceStatus &instance, double now) {
@@ -106,7 +106,7 @@ std::vector<std::string> notes(const InstanceStatus &instance, double now) {
     lines.push_back(fmt::format("held as backup for {} by {}: preemption is disabled until it has been master",
                                 age(held->since, now), held->by));
   if (instance.maintenance && instance.maintenance->until)
-    lines.push_back("maintenance ends in " + duration_in_words(*instance.maintenance->until - now));
+    lines.push_back("maintenance ends in " + duration_text(*instance.maintenance->until - now));
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) lines.push_back(failing(tracker, now));
   for (const auto &name : instance.dropped_trackers)
@@ -202,7 +202,7 @@ std::string csv(const std::vector<Row> &rows) {
   return text;
 }
 
-std::string duration_in_words(double seconds) {
+std::string duration_text(double seconds) {
   if (seconds < 10) return fmt::format("{:.1f}s", std::max(seconds, 0.0));
   const auto *largest = std::ranges::find_if(units, [seconds](const Unit &unit) { return seconds >= unit.seconds; });
   const auto count = static_cast<long>(seconds / largest->seconds);
@@ -215,7 +215,7 @@ std::string duration_in_words(double seconds) {
 
 std::string since(std::optional<double> at, double now, bool raw) {
   if (!at) return "-";
-  return raw ? fmt::format("{:.3f}", *at) : duration_in_words(now - *at);
+  return raw ? fmt::format("{:.3f}", *at) : duration_text(now - *at);
 }
 
 bool is_wanted(const InstanceStatus &instance, const std::vector<std::string> &only) {
@@ -231,7 +231,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   for (const auto &instance : page.instances)
     if (is_wanted(instance, style.only)) instances.push_back(&instance);
   if (instances.empty()) return {};
-  const bool brief = instances.size() > most_rows && !style.all && !style.csv && style.only.empty();
+  const bool brief = instances.size() > max_rows && !style.all && !style.csv && style.only.empty();
   const auto common = most_common_state(instances);
   std::vector<Row> rows;
   if (!style.csv) rows.push_back(headings);
@@ -250,7 +250,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   if (style.csv) return csv(rows);
   if (left_out == 0) return layout(rows);
   return layout(rows) + fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(common),
-                                    duration_in_words(shortest));
+                                    duration_text(shortest));
 }
 
 std::string server_table(const daemon::StatusPage &page, const TableStyle &style) {

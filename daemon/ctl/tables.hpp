@@ -13,7 +13,7 @@
 namespace sempervivum::ctl {
 
 /// Above this number of rows, healthy VIPs and healthy instances in the most common state are only counted.
-inline constexpr std::size_t most_rows = 20;
+inline constexpr std::size_t max_rows = 20;
 
 struct TableStyle {
   /// Comma-separated, without a heading, with times as seconds since 1970.
@@ -45,7 +45,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
 std::string server_table(const daemon::StatusPage &page, const TableStyle &style);
 
 /// "12d4h", "3m12s", "0.4s"
-std::string duration_in_words(double seconds);
+std::string duration_text(double seconds);
 /// Returns how long ago `at` was or, with `raw`, the timestamp itself.
 std::string since(std::optional<double> at, double now, bool raw);
 

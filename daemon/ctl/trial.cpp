@@ -31,15 +31,15 @@ std::string daemon_program() {
 int trial(const Invocation &invocation) {
   const auto program = daemon_program();
   if (program.empty())
-    return give_up(exit_no_answer,
-                   "try needs the keepalived program, but it is not in keepalivedctl's directory or in ../sbin");
+    return fail_with(exit_no_answer,
+                     "try needs the keepalived program, but it is not in keepalivedctl's directory or in ../sbin");
   std::string name{trial_name};
   std::string form{invocation.format == Format::text ? "text" : "json"};
   auto words = invocation.arguments;
   const std::array<char *, 6> argv{name.data(),     form.data(),     words[0].data(),
                                    words[1].data(), words[2].data(), nullptr};
   execv(program.c_str(), argv.data());
-  return give_up(exit_no_answer, fmt::format("cannot start {}: {}", program, base::errno_text(errno)));
+  return fail_with(exit_no_answer, fmt::format("cannot start {}: {}", program, base::errno_text(errno)));
 }
 
 }  // namespace sempervivum::ctl

@@ -23,16 +23,16 @@ Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const
     : channel_{std::make_shared<BusChannel>(std::move(settings))} {
   channel_->request = posted_to_loop<BusRequest>(io, lifeline_, handlers.request);
   channel_->announce = posted_to_loop<std::string>(io, lifeline_, handlers.announce);
-  channel_->complain =
+  channel_->log_error =
       posted_to_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
   const auto begun = thread_.begin([channel = channel_] { serve_bus(*channel); }, "dbus");
-  channel_->served = begun.has_value();
+  channel_->thread_started = begun.has_value();
   if (!begun) log.error("DBus is not available: cannot {}", begun.error().message());
 }
 
 Bus::~Bus() {
-  channel_->tell(bus_news::Close{});
-  thread_.ended_within(bus_close_timeout);
+  channel_->post_message(bus_message::Close{});
+  thread_.join_within(bus_close_timeout);
 }
 
 }  // namespace sempervivum::daemon

@@ -26,7 +26,7 @@ namespace sempervivum::daemon {
 
 struct BusSettings {
   std::string service = bus_names::service;
-  BusPlace place{};
+  BusPathSettings place{};
 
   bool operator==(const BusSettings &) const = default;
 };
@@ -41,7 +41,7 @@ struct BusInstance {
 enum class BusRequest : std::uint8_t { print_data, print_statistics, print_statistics_and_clear, reload };
 
 // Messages from the event loop to the D-Bus thread.
-namespace bus_news {
+namespace bus_message {
 /// Replaces the list of published instances.
 struct Instances {
   std::vector<BusInstance> all;
@@ -52,27 +52,28 @@ struct StatusChange {
 };
 struct Reloaded {};
 struct Close {};
-}  // namespace bus_news
+}  // namespace bus_message
 
-using BusNews = std::variant<bus_news::Instances, bus_news::StatusChange, bus_news::Reloaded, bus_news::Close>;
+using BusMessage =
+    std::variant<bus_message::Instances, bus_message::StatusChange, bus_message::Reloaded, bus_message::Close>;
 
 /// State shared by the event loop and the D-Bus thread.
 struct BusChannel {
   explicit BusChannel(BusSettings what) : settings{std::move(what)} {}
 
   /// Called by the event loop. Drops the message if the thread did not start.
-  void tell(BusNews news) {
-    if (served) message_queue.put(std::move(news));
+  void post_message(BusMessage message) {
+    if (thread_started) message_queue.put(std::move(message));
   }
 
   const BusSettings settings;
-  event::MessageQueue<BusNews> message_queue;
+  event::MessageQueue<BusMessage> message_queue;
   /// Whether the thread has started. Only the event loop uses this member.
-  bool served = false;
+  bool thread_started = false;
   // The thread calls these functions, which post their work to the event loop.
   std::function<void(BusRequest)> request;
   std::function<void(std::string instance)> announce;
-  std::function<void(std::string line)> complain;
+  std::function<void(std::string line)> log_error;
 };
 
 /// The thread's main function. Returns when it receives Close.
@@ -92,12 +93,14 @@ class Bus {
 
   const BusSettings &settings() const { return channel_->settings; }
   /// Replaces the published instances. An object whose path is unchanged keeps its state.
-  void show(std::vector<BusInstance> instances) { channel_->tell(bus_news::Instances{std::move(instances)}); }
-  /// Publishes the state of an instance. bus_words() lists the values of `status`.
-  void note(std::string_view instance, std::uint32_t status) {
-    channel_->tell(bus_news::StatusChange{std::string{instance}, status});
+  void show(std::vector<BusInstance> instances) {
+    channel_->post_message(bus_message::Instances{std::move(instances)});
   }
-  void announce_reload() { channel_->tell(bus_news::Reloaded{}); }
+  /// Publishes the state of an instance. bus_status_name() lists the values of `status`.
+  void note(std::string_view instance, std::uint32_t status) {
+    channel_->post_message(bus_message::StatusChange{std::string{instance}, status});
+  }
+  void announce_reload() { channel_->post_message(bus_message::Reloaded{}); }
 
  private:
   base::Lifeline lifeline_;

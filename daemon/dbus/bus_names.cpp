@@ -31,21 +31,22 @@ std::string element(std::string_view name) {
   return text;
 }
 
-std::string base_path(const BusPlace &place) {
+std::string base_path(const BusPathSettings &place) {
   return fmt::format("{}{}{}", root, element(place.net_namespace), element(place.instance));
 }
 
 }  // namespace
 
-std::string general_path(const BusPlace &place) { return base_path(place) + "/Vrrp"; }
+std::string general_path(const BusPathSettings &place) { return base_path(place) + "/Vrrp"; }
 
-std::string instance_path(const BusPlace &place, std::string_view interface, base::Vrid vrid, base::Family family) {
+std::string instance_path(const BusPathSettings &place, std::string_view interface, base::Vrid vrid,
+                          base::Family family) {
   return fmt::format("{}/Instance{}/{}/{}", base_path(place),
                      element(interface.empty() ? place.no_interface : interface), vrid.value(),
                      family == base::Family::ipv4 ? "IPv4" : "IPv6");
 }
 
-const char *bus_words(std::uint32_t status) {
+const char *bus_status_name(std::uint32_t status) {
   const auto *row = std::ranges::find(statuses, status, &Status::number);
   return row == statuses.end() ? "Unknown" : row->text;
 }

@@ -29,7 +29,7 @@ inline constexpr const char *state = "State";
 }  // namespace bus_names
 
 /// The settings that determine the object paths of this process.
-struct BusPlace {
+struct BusPathSettings {
   /// Empty for the default network namespace.
   std::string net_namespace;
   /// The value of the keyword `instance`; empty if it is not set.
@@ -37,14 +37,15 @@ struct BusPlace {
   /// dbus_no_interface_name
   std::string no_interface = bus_names::no_interface;
 
-  bool operator==(const BusPlace &) const = default;
+  bool operator==(const BusPathSettings &) const = default;
 };
 
-std::string general_path(const BusPlace &place);
+std::string general_path(const BusPathSettings &place);
 /// `interface` may be empty.
-std::string instance_path(const BusPlace &place, std::string_view interface, base::Vrid vrid, base::Family family);
+std::string instance_path(const BusPathSettings &place, std::string_view interface, base::Vrid vrid,
+                          base::Family family);
 
 /// Returns the name of an instance's status: 0 Init, 1 Backup, 2 Master, 3 Fault, 97 Deleted, 98 Stop.
-const char *bus_words(std::uint32_t status);
+const char *bus_status_name(std::uint32_t status);
 
 }  // namespace sempervivum::daemon

@@ -33,7 +33,7 @@ std::string reason(int result) { return base::errno_text(-result); }
 
 void serve_bus(BusChannel &channel) {
   const BusLibrary library;
-  if (!library.file.complete()) return channel.complain(fmt::format("DBus: cannot load {}", BusLibrary::file_name));
+  if (!library.file.complete()) return channel.log_error(fmt::format("DBus: cannot load {}", BusLibrary::file_name));
   BusWorker{library, channel}.run();
 }
 
@@ -41,8 +41,9 @@ void BusWorker::run() {
   while (!closing_) {
     if (!bus_) connect();
     wait();
-    if (bus_) talk();
-    for (auto &news : channel_.message_queue.take()) std::visit([this](auto &one) { take(std::move(one)); }, news);
+    if (bus_) process_messages();
+    for (auto &message : channel_.message_queue.take())
+      std::visit([this](auto &one) { take(std::move(one)); }, message);
   }
   emit(bus_names::stopped);
   disconnect();
@@ -58,8 +59,8 @@ void BusWorker::connect() {
   if (result >= 0) result = publish_all();
   if (result >= 0) return emit(bus_names::started);
   disconnect();
-  if (!std::exchange(complained_, true))
-    channel_.complain(fmt::format("DBus: cannot offer {}: {}", channel_.settings.service, reason(result)));
+  if (!std::exchange(connect_error_logged_, true))
+    channel_.log_error(fmt::format("DBus: cannot offer {}: {}", channel_.settings.service, reason(result)));
 }
 
 void BusWorker::disconnect() {
@@ -94,11 +95,11 @@ int BusWorker::publish(const std::string &path, Object &object) {
 void BusWorker::wait() {
   std::array<pollfd, 2> sources{pollfd{channel_.message_queue.descriptor().number(), POLLIN, 0}, pollfd{-1, 0, 0}};
   if (bus_) sources[1] = {library_.descriptor(bus_.get()), static_cast<short>(library_.events(bus_.get())), 0};
-  poll(sources.data(), sources.size(), time_left());
+  poll(sources.data(), sources.size(), poll_timeout());
 }
 
 /// Returns the timeout for poll(2) in milliseconds.
-int BusWorker::time_left() const {
+int BusWorker::poll_timeout() const {
   std::uint64_t deadline = std::numeric_limits<std::uint64_t>::max();
   if (!bus_) return retry_after_ms;
   if (library_.timeout(bus_.get(), &deadline) < 0 || deadline == std::numeric_limits<std::uint64_t>::max()) return -1;
@@ -107,13 +108,13 @@ int BusWorker::time_left() const {
   return static_cast<int>(std::clamp<std::int64_t>((left + 999) / 1000, 0, retry_after_ms));
 }
 
-void BusWorker::talk() {
+void BusWorker::process_messages() {
   int result = 0;
   do {
     result = library_.process(bus_.get(), nullptr);
   } while (result > 0);
   if (result >= 0) return;
-  channel_.complain(fmt::format("DBus: the connection is lost: {}", reason(result)));
+  channel_.log_error(fmt::format("DBus: the connection is lost: {}", reason(result)));
   disconnect();
 }
 
@@ -124,9 +125,9 @@ void BusWorker::emit(const char *signal) {
 
 // Messages from the event loop.
 
-void BusWorker::take(bus_news::Instances news) {
+void BusWorker::take(bus_message::Instances message) {
   auto before = std::exchange(instances_, {});
-  for (auto &one : news.all) {
+  for (auto &one : message.all) {
     if (auto kept = before.extract(one.path)) {
       const bool renamed = kept.mapped().instance != one.name;
       kept.mapped().instance = std::move(one.name);
@@ -141,13 +142,14 @@ void BusWorker::take(bus_news::Instances news) {
   for (auto &entry : instances_) by_name_[entry.second.instance] = &entry;
 }
 
-void BusWorker::take(const bus_news::StatusChange &news) {
-  const auto at = by_name_.find(news.instance);
+void BusWorker::take(const bus_message::StatusChange &message) {
+  const auto at = by_name_.find(message.instance);
   if (at == by_name_.end()) return;
   auto &[path, object] = *at->second;
-  const bool changed = std::exchange(object.status, news.status) != news.status;
+  const bool changed = std::exchange(object.status, message.status) != message.status;
   if (!bus_) return;
-  library_.emit(bus_.get(), path.c_str(), bus_names::instance_interface, bus_names::status_changed, "u", news.status);
+  library_.emit(bus_.get(), path.c_str(), bus_names::instance_interface, bus_names::status_changed, "u",
+                message.status);
   if (changed) emit_changed(path, bus_names::state);
 }
 
@@ -181,7 +183,7 @@ int BusWorker::get_name(sd_bus *, const char *, const char *, const char *, sd_b
 int BusWorker::get_state(sd_bus *, const char *, const char *, const char *, sd_bus_message *reply, void *object,
                          sd_bus_error *) {
   const auto &subject = *static_cast<Object *>(object);
-  return subject.worker->library_.append(reply, "(us)", subject.status, bus_words(subject.status));
+  return subject.worker->library_.append(reply, "(us)", subject.status, bus_status_name(subject.status));
 }
 
 }  // namespace sempervivum::daemon

@@ -50,16 +50,16 @@ class BusWorker {
   int publish_general();
   int publish(const std::string &path, Object &object);
   void wait();
-  int time_left() const;
-  void talk();
+  int poll_timeout() const;
+  void process_messages();
   void emit(const char *signal);
   /// Emits PropertiesChanged, for clients that cache the properties of an instance.
   void emit_changed(const std::string &path, const char *property);
 
-  void take(bus_news::Instances news);
-  void take(const bus_news::StatusChange &news);
-  void take(bus_news::Reloaded) { emit(bus_names::reloaded); }
-  void take(bus_news::Close) { closing_ = true; }
+  void take(bus_message::Instances message);
+  void take(const bus_message::StatusChange &message);
+  void take(bus_message::Reloaded) { emit(bus_names::reloaded); }
+  void take(bus_message::Close) { closing_ = true; }
 
   static int on_request(sd_bus_message *message, void *object, sd_bus_error *error);
   static int on_announce(sd_bus_message *message, void *object, sd_bus_error *error);
@@ -79,7 +79,7 @@ class BusWorker {
   Instances instances_;
   std::map<std::string, Instances::value_type *> by_name_;
   bool closing_ = false;
-  bool complained_ = false;
+  bool connect_error_logged_ = false;
 };
 
 }  // namespace sempervivum::daemon

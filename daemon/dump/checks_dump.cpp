@@ -246,7 +246,7 @@ class ChecksPage {
     if (regex.options.empty())
       page_.line("     Regex options:");
     else
-      page_.line("     Regex options: {}", fmt::join(checkers::regex_option_words(), " "));
+      page_.line("     Regex options: {}", fmt::join(checkers::regex_option_names(), " "));
     page_.line("     Regex ref count = {}", regex_uses_.at({regex.text, regex.options}));
     if (given.regex_stack_start && given.regex_stack_max)
       page_.line("     Regex stack start {}, max {}", *given.regex_stack_start, *given.regex_stack_max);

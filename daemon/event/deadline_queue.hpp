@@ -24,7 +24,7 @@ class DeadlineQueue {
   /// Does nothing if the key is not armed.
   void cancel(Key key);
 
-  bool is_armed(Key key) const { return key < slots_.size() && slots_[key].place != nowhere; }
+  bool is_armed(Key key) const { return key < slots_.size() && slots_[key].index != not_queued; }
   /// Returns the deadline for which `key` was last armed.
   base::Instant deadline(Key key) const { return key < slots_.size() ? slots_[key].deadline : base::Instant{}; }
   std::size_t size() const { return heap_.size(); }
@@ -42,20 +42,20 @@ class DeadlineQueue {
 
     auto operator<=>(const Entry &) const = default;
   };
-  static constexpr std::uint32_t nowhere = UINT32_MAX;
+  static constexpr std::uint32_t not_queued = UINT32_MAX;
   struct Slot {
     base::Instant deadline{};
     /// The index in `heap_`.
-    std::uint32_t place = nowhere;
+    std::uint32_t index = not_queued;
   };
 
   /// Applies recorded postponements until the top entry has its key's current deadline.
-  void settle_first();
-  void put(std::size_t place, const Entry &entry);
-  void rise(std::size_t place);
-  void sink(std::size_t place);
-  void settle(std::size_t place);
-  std::size_t lesser_child(std::size_t place) const;
+  void update_top();
+  void put(std::size_t index, const Entry &entry);
+  void sift_up(std::size_t index);
+  void sift_down(std::size_t index);
+  void restore_heap(std::size_t index);
+  std::size_t lesser_child(std::size_t index) const;
 
   std::vector<Entry> heap_;
   /// Indexed by key.

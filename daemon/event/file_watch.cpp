@@ -32,9 +32,9 @@ constexpr std::array<std::uint32_t, 13> file_systems_without_inotify{
     TRACEFS_MAGIC,    BPF_FS_MAGIC,     NFS_SUPER_MAGIC,    SMB_SUPER_MAGIC,     SMB2_SUPER_MAGIC,
     CIFS_SUPER_MAGIC, FUSE_SUPER_MAGIC, DEVPTS_SUPER_MAGIC};
 
-bool lacks_inotify(const std::string &folder) {
+bool lacks_inotify(const std::string &directory) {
   struct statfs facts {};
-  if (statfs(folder.c_str(), &facts) != 0) return false;
+  if (statfs(directory.c_str(), &facts) != 0) return false;
   return std::ranges::find(file_systems_without_inotify, static_cast<std::uint32_t>(facts.f_type)) !=
          file_systems_without_inotify.end();
 }
@@ -54,7 +54,7 @@ bool is_link(const std::string &path) {
 
 }  // namespace
 
-std::string beginning_of(const std::string &path) {
+std::string read_file_start(const std::string &path) {
   const base::UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
   std::string text(64, '\0');
   const auto size = read(file.number(), text.data(), text.size());
@@ -73,15 +73,15 @@ base::SystemResult<void> FileWatch::open() {
   return {};
 }
 
-base::Expected<void, FileWatch::Refusal> FileWatch::follow(const std::string &path) {
+base::Expected<void, FileWatch::WatchError> FileWatch::follow(const std::string &path) {
   if (files_.contains(path)) return {};
   if (const auto opened = open(); !opened)
-    return base::unexpected(Refusal{false, base::errno_text(opened.error().code)});
-  auto [folder, leaf] = split(path);
-  if (lacks_inotify(folder)) return base::unexpected(Refusal{false, "its file system does not support inotify"});
-  const int number = watch_folder(folder);
-  if (number < 0) return base::unexpected(Refusal{errno == ENOENT, base::errno_text(errno)});
-  files_.emplace(path, Place{.folder = number, .leaf = std::move(leaf)});
+    return base::unexpected(WatchError{false, base::errno_text(opened.error().code)});
+  auto [directory, leaf] = split(path);
+  if (lacks_inotify(directory)) return base::unexpected(WatchError{false, "its file system does not support inotify"});
+  const int number = watch_directory(directory);
+  if (number < 0) return base::unexpected(WatchError{errno == ENOENT, base::errno_text(errno)});
+  files_.emplace(path, Watch{.directory = number, .leaf = std::move(leaf)});
   return {};
 }
 
@@ -89,43 +89,44 @@ void FileWatch::keep_only(const std::set<std::string> &paths) {
   for (auto at = files_.begin(); at != files_.end();) {
     const auto file = at++;
     if (paths.contains(file->first)) continue;
-    const int folder = file->second.folder;
+    const int directory = file->second.directory;
     files_.erase(file);
-    release(folder);
+    release(directory);
   }
 }
 
-int FileWatch::watch_folder(const std::string &folder) {
-  return inotify_add_watch(inotify_.native_handle(), folder.c_str(), watched_events);
+int FileWatch::watch_directory(const std::string &directory) {
+  return inotify_add_watch(inotify_.native_handle(), directory.c_str(), watched_events);
 }
 
 /// Removes the watch unless another file needs it.
-void FileWatch::release(int folder) {
-  const auto uses = [folder](const auto &file) { return file.second.folder == folder; };
-  if (folder >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.native_handle(), folder);
+void FileWatch::release(int directory) {
+  const auto uses = [directory](const auto &file) { return file.second.directory == directory; };
+  if (directory >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.native_handle(), directory);
 }
 
 /// Watches the file's directory or, while that is missing, its nearest existing ancestor.
-void FileWatch::seek(const std::string &path, Place &place) {
-  const int before = place.folder;
-  auto sought = climb(path, place);
+void FileWatch::rewatch(const std::string &path, Watch &watch) {
+  const int before = watch.directory;
+  auto sought = watch_nearest_directory(path, watch);
   // The awaited directory may have been created before the watch was added.
-  for (int round = 0; round < max_seek_rounds && place.awaited && exists(sought); ++round) sought = climb(path, place);
+  for (int round = 0; round < max_seek_rounds && watch.awaited && exists(sought); ++round)
+    sought = watch_nearest_directory(path, watch);
   release(before);
 }
 
 /// Returns the path to wait for: the file, or a directory on the way to it.
-std::string FileWatch::climb(const std::string &path, Place &place) {
+std::string FileWatch::watch_nearest_directory(const std::string &path, Watch &watch) {
   auto sought = path;
   for (;;) {
-    auto [folder, leaf] = split(sought);
-    place.folder = watch_folder(folder);
-    place.awaited = sought != path;
-    if (place.folder < 0 && folder != sought) {
-      sought = std::move(folder);
+    auto [directory, leaf] = split(sought);
+    watch.directory = watch_directory(directory);
+    watch.awaited = sought != path;
+    if (watch.directory < 0 && directory != sought) {
+      sought = std::move(directory);
       continue;
     }
-    place.leaf = std::move(leaf);
+    watch.leaf = std::move(leaf);
     return sought;
   }
 }
@@ -147,8 +148,8 @@ void FileWatch::read_events() {
     std::memcpy(&event, buffer.data() + at, sizeof event);
     if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.native_handle(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
-    for (auto &[path, place] : files_)
-      if (concerns(event, leaf, path, place)) changes[path] = place.folder < 0 ? base::errno_text(errno) : "";
+    for (auto &[path, watch] : files_)
+      if (concerns(event, leaf, path, watch)) changes[path] = watch.directory < 0 ? base::errno_text(errno) : "";
     at += sizeof event + event.len;
   }
   for (const auto &[path, lost] : changes) changed_(path, lost);
@@ -156,15 +157,15 @@ void FileWatch::read_events() {
 
 /// Whether the file may have changed. A newly created entry is still empty and is ignored, unless it is a link or a
 /// directory on the way to the file.
-bool FileWatch::concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Place &place) {
+bool FileWatch::concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Watch &watch) {
   const bool overflowed = (event.mask & IN_Q_OVERFLOW) != 0;
   // The directory was removed or renamed, which ended its watch.
-  const bool directory_gone = (event.mask & IN_IGNORED) != 0 && event.wd == place.folder;
-  if (directory_gone) place.folder = -1;
-  const bool is_named = event.len > 0 && event.wd == place.folder && leaf == place.leaf;
+  const bool directory_gone = (event.mask & IN_IGNORED) != 0 && event.wd == watch.directory;
+  if (directory_gone) watch.directory = -1;
+  const bool is_named = event.len > 0 && event.wd == watch.directory && leaf == watch.leaf;
   if (!overflowed && !directory_gone && !is_named) return false;
-  if (directory_gone || place.awaited) {
-    seek(path, place);
+  if (directory_gone || watch.awaited) {
+    rewatch(path, watch);
     return true;
   }
   return overflowed || (event.mask & IN_CREATE) == 0 || is_link(path);

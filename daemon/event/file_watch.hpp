@@ -24,7 +24,7 @@
 namespace sempervivum::event {
 
 /// Returns the first 64 bytes of a file, or an empty string if it cannot be read.
-std::string beginning_of(const std::string &path);
+std::string read_file_start(const std::string &path);
 
 class FileWatch {
  public:
@@ -32,8 +32,8 @@ class FileWatch {
   using Changed = std::function<void(const std::string &path, const std::string &lost)>;
 
   /// The reason why a file cannot be watched.
-  struct Refusal {
-    bool has_no_folder = false;
+  struct WatchError {
+    bool directory_missing = false;
     std::string why;
   };
 
@@ -44,32 +44,32 @@ class FileWatch {
   /// Opens the inotify descriptor, without which no file can be watched. follow() calls it too.
   base::SystemResult<void> open();
   /// Starts to watch a file. A file that is already watched stays so, even while its directory is missing.
-  base::Expected<void, Refusal> follow(const std::string &path);
+  base::Expected<void, WatchError> follow(const std::string &path);
   /// Stops watching all files except `paths`.
   void keep_only(const std::set<std::string> &paths);
 
  private:
   /// The inotify watch that serves one file.
-  struct Place {
+  struct Watch {
     /// The watch descriptor of the directory, or -1.
-    int folder = -1;
+    int directory = -1;
     /// The name to wait for in that directory: the file, or the next directory on the way to it.
     std::string leaf{};
     /// Whether `leaf` is a missing directory and not the file.
     bool awaited = false;
   };
 
-  int watch_folder(const std::string &folder);
-  void release(int folder);
-  void seek(const std::string &path, Place &place);
-  std::string climb(const std::string &path, Place &place);
+  int watch_directory(const std::string &directory);
+  void release(int directory);
+  void rewatch(const std::string &path, Watch &watch);
+  std::string watch_nearest_directory(const std::string &path, Watch &watch);
   void wait();
   void read_events();
-  bool concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Place &place);
+  bool concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Watch &watch);
 
   boost::asio::posix::stream_descriptor inotify_;
   Changed changed_;
-  std::map<std::string, Place> files_;
+  std::map<std::string, Watch> files_;
   base::Lifeline lifeline_;
 };
 

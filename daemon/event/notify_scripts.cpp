@@ -11,9 +11,9 @@ class NotifyScripts::Queue {
   Queue(std::string name, Timers &timers, Alarm::Callback on_timeout)
       : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
 
-  void add(Commands commands, std::size_t most_waiting) {
+  void add(Commands commands, std::size_t max_waiting) {
     waiting.push_back(std::move(commands));
-    if (waiting.size() <= most_waiting) return;
+    if (waiting.size() <= max_waiting) return;
     waiting.pop_front();
     ++skipped;
   }
@@ -38,13 +38,13 @@ void NotifyScripts::submit(const std::string &subject, Commands commands) {
   auto &queue = queues_[subject];
   const bool fresh = !queue;
   if (fresh) {
-    auto on_timeout = [this, &queue](base::Instant) { give_up(*queue); };
+    auto on_timeout = [this, &queue](base::Instant) { stop_waiting(*queue); };
     queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
   const bool first_to_wait = queue->waiting.empty();
-  queue->add(std::move(commands), limits_.most_waiting);
+  queue->add(std::move(commands), limits_.max_waiting);
   if (fresh) return run_next(*queue);
-  if (first_to_wait) limit_wait(*queue);
+  if (first_to_wait) arm_wait_timer(*queue);
 }
 
 void NotifyScripts::release() {
@@ -55,9 +55,9 @@ void NotifyScripts::release() {
   }
 }
 
-void NotifyScripts::limit_wait(Queue &queue) const {
-  if (queue.waiting.empty() || !limits_.patience) return queue.wait_timer.cancel();
-  queue.wait_timer.arm(base::Clock::now() + *limits_.patience);
+void NotifyScripts::arm_wait_timer(Queue &queue) const {
+  if (queue.waiting.empty() || !limits_.max_wait) return queue.wait_timer.cancel();
+  queue.wait_timer.arm(base::Clock::now() + *limits_.max_wait);
 }
 
 void NotifyScripts::run_next(Queue &queue) {
@@ -67,7 +67,7 @@ void NotifyScripts::run_next(Queue &queue) {
   auto &next = queue.waiting.front();
   queue.current.assign(std::make_move_iterator(next.begin()), std::make_move_iterator(next.end()));
   queue.waiting.pop_front();
-  limit_wait(queue);
+  arm_wait_timer(queue);
   run_front(queue);
 }
 
@@ -94,10 +94,10 @@ void NotifyScripts::finished(const std::string &subject, std::size_t run, const 
 }
 
 /// The running script is not killed, because it may be meant to keep running.
-void NotifyScripts::give_up(Queue &queue) {
+void NotifyScripts::stop_waiting(Queue &queue) {
   log_.warning(
       "({}) notify script {} is still running while a later event has waited {} s: not waiting for it any longer",
-      queue.subject, queue.current.front().path, limits_.patience->count());
+      queue.subject, queue.current.front().path, limits_.max_wait->count());
   queue.current.clear();
   run_next(queue);
 }

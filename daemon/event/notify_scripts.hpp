@@ -4,8 +4,8 @@
 /// of a later state never overtakes or overlaps an earlier one. Subjects do not wait for each other. keepalived starts
 /// all scripts at once.
 ///
-/// Two limits apply to slow scripts. If more than `most_waiting` events are waiting, the oldest are skipped; the latest
-/// never is. Once a later event has waited for `patience`, its scripts start although an earlier one is still running.
+/// Two limits apply to slow scripts. If more than `max_waiting` events are waiting, the oldest are skipped; the latest
+/// never is. Once a later event has waited for `max_wait`, its scripts start although an earlier one is still running.
 ///
 /// Runs on the thread of the timers, and never blocks it.
 #pragma once
@@ -26,9 +26,9 @@
 namespace sempervivum::event {
 
 struct NotifyLimits {
-  std::size_t most_waiting = 64;
+  std::size_t max_waiting = 64;
   /// How long an event waits for an earlier script. Empty means no limit.
-  std::optional<std::chrono::seconds> patience{60};
+  std::optional<std::chrono::seconds> max_wait{60};
 };
 
 class NotifyScripts {
@@ -56,8 +56,8 @@ class NotifyScripts {
   void run_next(Queue &queue);
   void run_front(Queue &queue);
   void finished(const std::string &subject, std::size_t run, const base::RunResult &result);
-  void limit_wait(Queue &queue) const;
-  void give_up(Queue &queue);
+  void arm_wait_timer(Queue &queue) const;
+  void stop_waiting(Queue &queue);
 
   base::ScriptRunner &runner_;
   Timers &timers_;

@@ -17,9 +17,9 @@ namespace sempervivum::event {
 
 /// The stack size in bytes, including what libraries need. The system's default of 8 MiB is too large, because
 /// `vrrp_no_swap` may lock the whole stack in memory.
-constexpr std::size_t side_stack = std::size_t{512} * 1024;
+constexpr std::size_t side_stack_size = std::size_t{512} * 1024;
 
-/// Makes `side_stack` the stack size of all later threads of this process and its children, including those of
+/// Makes `side_stack_size` the stack size of all later threads of this process and its children, including those of
 /// libraries.
 void use_side_stacks();
 
@@ -34,8 +34,8 @@ class SideThread {
   base::SystemResult<void> begin(std::function<void()> work, const char *name = "helper");
   bool begun() const { return thread_.joinable(); }
 
-  /// Waits up to `patience` for the thread to end, and returns whether it has. Returns true if it was never started.
-  bool ended_within(std::chrono::milliseconds patience);
+  /// Waits up to `timeout` for the thread to end, and returns whether it has. Returns true if it was never started.
+  bool join_within(std::chrono::milliseconds timeout);
   /// Waits for the thread to end, without a timeout.
   void join() {
     if (begun()) thread_.join();
@@ -49,6 +49,6 @@ class SideThread {
 };
 
 /// Whether the process has any thread other than the calling one.
-bool threads_left_behind();
+bool other_threads_running();
 
 }  // namespace sempervivum::event

@@ -27,13 +27,13 @@ sigset_t handled_signals() {
   return set;
 }
 
-void hold_signals() {
+void block_signals() {
   signal(SIGPIPE, SIG_IGN);
   const auto set = handled_signals();
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
 }
 
-void release_signals() {
+void unblock_signals() {
   const auto set = handled_signals();
   pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
 }

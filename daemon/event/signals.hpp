@@ -19,16 +19,16 @@ sigset_t handled_signals();
 
 /// Blocks handled_signals() in this thread and the threads that it starts, and ignores SIGPIPE. A blocked signal stays
 /// pending until a SignalWatcher reads it.
-void hold_signals();
+void block_signals();
 
 /// Unblocks handled_signals(), for processes that need their default actions.
-void release_signals();
+void unblock_signals();
 
 class SignalWatcher {
  public:
   using Callback = std::function<void(const signalfd_siginfo &)>;
 
-  /// Reports each of `numbers`, which hold_signals() must have blocked.
+  /// Reports each of `numbers`, which block_signals() must have blocked.
   SignalWatcher(boost::asio::io_context &io, std::span<const int> numbers, Callback callback);
   SignalWatcher(const SignalWatcher &) = delete;
   SignalWatcher &operator=(const SignalWatcher &) = delete;

@@ -19,7 +19,7 @@ bool Deadline::is_armed() const { return timers_.queue_.is_armed(slot_); }
 
 base::Instant Deadline::when() const { return timers_.queue_.deadline(slot_); }
 
-Timers::Timers(boost::asio::io_context &io, std::size_t most_in_a_turn) : timer_{io}, most_in_a_turn_{most_in_a_turn} {}
+Timers::Timers(boost::asio::io_context &io, std::size_t max_per_turn) : timer_{io}, max_per_turn_{max_per_turn} {}
 
 DeadlineQueue::Key Timers::add(Deadline &deadline) {
   if (free_slots_.empty()) {
@@ -53,14 +53,14 @@ void Timers::schedule() {
 void Timers::fire() {
   armed_for_ = base::Instant::min();
   const auto now = base::Clock::now();
-  for (std::size_t served = 0; served < most_in_a_turn_; ++served) {
+  for (std::size_t served = 0; served < max_per_turn_; ++served) {
     const auto slot = queue_.pop_due(now);
     if (!slot) break;
     deadlines_[*slot]->pass(now);
   }
   armed_for_.reset();
   schedule();
-  if (served_) served_();
+  if (after_wakeup_) after_wakeup_();
 }
 
 }  // namespace sempervivum::event

@@ -65,13 +65,13 @@ class Alarm final : public Deadline {
 
 class Timers {
  public:
-  /// One wake-up runs at most `most_in_a_turn` timers. The rest wait until the loop's other work has had a turn.
-  explicit Timers(boost::asio::io_context &io, std::size_t most_in_a_turn = SIZE_MAX);
+  /// One wake-up runs at most `max_per_turn` timers. The rest wait until the loop's other work has had a turn.
+  explicit Timers(boost::asio::io_context &io, std::size_t max_per_turn = SIZE_MAX);
   Timers(const Timers &) = delete;
   Timers &operator=(const Timers &) = delete;
 
   /// Sets a callback that runs at the end of each wake-up, after the due timers.
-  void when_served(std::function<void()> callback) { served_ = std::move(callback); }
+  void after_wakeup(std::function<void()> callback) { after_wakeup_ = std::move(callback); }
 
  private:
   friend class Deadline;
@@ -86,14 +86,14 @@ class Timers {
                                                       boost::asio::io_context::executor_type>;
 
   LoopTimer timer_;
-  std::size_t most_in_a_turn_;
+  std::size_t max_per_turn_;
   DeadlineQueue queue_;
   /// Indexed by slot.
   std::vector<Deadline *> deadlines_;
   std::vector<DeadlineQueue::Key> free_slots_;
   /// The time for which `timer_` is armed. Later deadlines need no system call.
   std::optional<base::Instant> armed_for_;
-  std::function<void()> served_;
+  std::function<void()> after_wakeup_;
 };
 
 }  // namespace sempervivum::event

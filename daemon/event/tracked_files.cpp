@@ -23,7 +23,7 @@ base::SystemResult<void> initialise(const TrackedFile &file) {
   if (is_there && !(file.overwrite && is_regular)) return {};
   const base::UniqueFd opened{
       open(file.path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666)};
-  const auto text = fmt::format("{}\n", *file.first_number);
+  const auto text = fmt::format("{}\n", *file.initial_value);
   if (!opened || write(opened.number(), text.data(), text.size()) < 0)
     return base::unexpected(base::SystemError{errno, "initialise " + file.path});
   return {};
@@ -41,7 +41,7 @@ std::optional<int> file_number(const std::string &contents) {
 TrackedFiles::TrackedFiles(boost::asio::io_context &io, base::Log log, Changed changed)
     : log_{log},
       changed_{std::move(changed)},
-      watch_{io, [this](const std::string &path, const std::string &lost) { note(path, lost); }} {}
+      watch_{io, [this](const std::string &path, const std::string &lost) { on_change(path, lost); }} {}
 
 void TrackedFiles::watch(const std::vector<TrackedFile> &files, bool at_start) {
   std::set<std::string> paths;
@@ -52,20 +52,20 @@ void TrackedFiles::watch(const std::vector<TrackedFile> &files, bool at_start) {
   if (const auto opened = watch_.open(); !opened)
     return log_.error("No track files are tracked: {}", opened.error().message());
   for (const auto &file : files) {
-    if (at_start && file.first_number)
+    if (at_start && file.initial_value)
       if (const auto done = initialise(file); !done) log_.warning("{}", done.error().message());
     if (!follow(file)) continue;
     const auto old = before.find(file.name);
     const bool known = old != before.end() && old->second.path == file.path;
     files_.emplace(file.name, Tracked{file.path, known ? old->second.number : 0});
   }
-  for (auto &[name, file] : files_) look_at(name, file);
+  for (auto &[name, file] : files_) read_number(name, file);
 }
 
 bool TrackedFiles::follow(const TrackedFile &file) {
   const auto followed = watch_.follow(file.path);
   if (followed) return true;
-  if (followed.error().has_no_folder)
+  if (followed.error().directory_missing)
     log_.warning(messages::file_no_directory, file.name);
   else
     log_.warning(messages::file_unwatched, file.name, followed.error().why);
@@ -77,16 +77,16 @@ std::optional<int> TrackedFiles::number(const std::string &name) const {
   return at == files_.end() ? std::nullopt : std::optional{at->second.number};
 }
 
-void TrackedFiles::note(const std::string &path, const std::string &lost) {
+void TrackedFiles::on_change(const std::string &path, const std::string &lost) {
   for (auto &[name, file] : files_) {
     if (file.path != path) continue;
     if (!lost.empty()) log_.warning(messages::file_unwatched, name, lost);
-    look_at(name, file);
+    read_number(name, file);
   }
 }
 
-void TrackedFiles::look_at(const std::string &name, Tracked &file) {
-  const auto contents = beginning_of(file.path);
+void TrackedFiles::read_number(const std::string &name, Tracked &file) {
+  const auto contents = read_file_start(file.path);
   const auto number = file_number(contents);
   if (!number) return log_.warning(messages::file_bad_number, printable(contents), file.path);
   if (std::exchange(file.number, *number) != *number) changed_(name);

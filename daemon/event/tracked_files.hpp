@@ -26,7 +26,7 @@ struct TrackedFile {
   /// An absolute path.
   std::string path;
   /// The value of init_file. It is written at startup if the file does not exist or `overwrite` is set.
-  std::optional<int> first_number{};
+  std::optional<int> initial_value{};
   bool overwrite = false;
 
   bool operator==(const TrackedFile &) const = default;
@@ -52,8 +52,8 @@ class TrackedFiles {
   };
 
   bool follow(const TrackedFile &file);
-  void note(const std::string &path, const std::string &lost);
-  void look_at(const std::string &name, Tracked &file);
+  void on_change(const std::string &path, const std::string &lost);
+  void read_number(const std::string &name, Tracked &file);
 
   base::Log log_;
   Changed changed_;

@@ -34,8 +34,8 @@ struct Worker::Queue {
   }
 };
 
-Worker::Worker(std::optional<std::chrono::milliseconds> patience, std::size_t capacity)
-    : patience_{patience}, capacity_{capacity}, queue_{std::make_shared<Queue>()} {}
+Worker::Worker(std::optional<std::chrono::milliseconds> timeout, std::size_t capacity)
+    : timeout_{timeout}, capacity_{capacity}, queue_{std::make_shared<Queue>()} {}
 
 Worker::~Worker() {
   {
@@ -43,8 +43,8 @@ Worker::~Worker() {
     queue_->closed = true;
   }
   queue_->changed.notify_all();
-  if (patience_)
-    thread_.ended_within(*patience_);
+  if (timeout_)
+    thread_.join_within(*timeout_);
   else
     thread_.join();
 }

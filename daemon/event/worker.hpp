@@ -20,7 +20,7 @@ namespace sempervivum::event {
 
 class Worker {
  public:
-  static constexpr std::size_t most_waiting = 512;
+  static constexpr std::size_t default_capacity = 512;
 
   struct Job {
     /// Returns an error text, or an empty string on success.
@@ -32,10 +32,10 @@ class Worker {
     std::string subject = {};
   };
 
-  /// The destructor waits until all jobs are done, but at most for `patience` if that is given. In that case `work`
+  /// The destructor waits until all jobs are done, but at most for `timeout` if that is given. In that case `work`
   /// must own its data.
-  explicit Worker(std::optional<std::chrono::milliseconds> patience = std::nullopt,
-                  std::size_t capacity = most_waiting);
+  explicit Worker(std::optional<std::chrono::milliseconds> timeout = std::nullopt,
+                  std::size_t capacity = default_capacity);
   ~Worker();
 
   /// Starts the thread unless it is running. Jobs stay queued until then.
@@ -47,7 +47,7 @@ class Worker {
  private:
   struct Queue;
 
-  std::optional<std::chrono::milliseconds> patience_;
+  std::optional<std::chrono::milliseconds> timeout_;
   std::size_t capacity_;
   std::shared_ptr<Queue> queue_;
   SideThread thread_;

@@ -26,7 +26,7 @@ auto open_for_ipvs(const parser::Config &config, Open open) -> decltype(open()) 
   };
   const auto &space = config.process.net_namespace_ipvs;
   if (!space) return try_twice();
-  const auto visit = VisitedNamespace::enter(*space);
+  const auto visit = ScopedNamespace::enter(*space);
   if (!visit) return base::unexpected(visit.error());
   return try_twice();
 }

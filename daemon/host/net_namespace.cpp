@@ -21,16 +21,16 @@ base::SystemResult<void> enter_network_namespace(const std::string &name) {
   return {};
 }
 
-base::SystemResult<VisitedNamespace> VisitedNamespace::enter(const std::string &name) {
+base::SystemResult<ScopedNamespace> ScopedNamespace::enter(const std::string &name) {
   const auto path = name.empty() ? std::string{init_namespace_path} : "/run/netns/" + name;
   base::UniqueFd home{open(own_namespace_path, O_RDONLY | O_CLOEXEC)};
   const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!home || !space || setns(space.number(), CLONE_NEWNET) != 0)
     return base::unexpected(base::SystemError{errno, "enter network namespace " + path});
-  return VisitedNamespace{std::move(home)};
+  return ScopedNamespace{std::move(home)};
 }
 
-VisitedNamespace::~VisitedNamespace() {
+ScopedNamespace::~ScopedNamespace() {
   if (home_) setns(home_.number(), CLONE_NEWNET);
 }
 

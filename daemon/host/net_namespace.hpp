@@ -12,19 +12,19 @@ namespace sempervivum::daemon {
 base::SystemResult<void> enter_network_namespace(const std::string &name);
 
 /// Switches to a network namespace for the lifetime of this object, so that sockets can be opened there.
-class VisitedNamespace {
+class ScopedNamespace {
  public:
   /// `name` is a namespace of `ip netns`. An empty name means the namespace of process 1.
-  static base::SystemResult<VisitedNamespace> enter(const std::string &name);
-  VisitedNamespace(VisitedNamespace &&) noexcept = default;
-  VisitedNamespace &operator=(VisitedNamespace &&) = delete;
-  VisitedNamespace(const VisitedNamespace &) = delete;
-  VisitedNamespace &operator=(const VisitedNamespace &) = delete;
+  static base::SystemResult<ScopedNamespace> enter(const std::string &name);
+  ScopedNamespace(ScopedNamespace &&) noexcept = default;
+  ScopedNamespace &operator=(ScopedNamespace &&) = delete;
+  ScopedNamespace(const ScopedNamespace &) = delete;
+  ScopedNamespace &operator=(const ScopedNamespace &) = delete;
   /// Returns to the original namespace.
-  ~VisitedNamespace();
+  ~ScopedNamespace();
 
  private:
-  explicit VisitedNamespace(base::UniqueFd home) : home_{std::move(home)} {}
+  explicit ScopedNamespace(base::UniqueFd home) : home_{std::move(home)} {}
 
   base::UniqueFd home_;
 };

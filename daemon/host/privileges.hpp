@@ -20,7 +20,7 @@ namespace sempervivum::daemon {
 struct Privilege {
   unsigned capability;
   std::string_view name;
-  std::string_view what_for;
+  std::string_view purpose;
 };
 
 /// Returns the capabilities that a child needs in any configuration. The parent needs those of all children.

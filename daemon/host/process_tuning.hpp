@@ -27,7 +27,7 @@ class ProcessTuner {
 
  private:
   base::Log log_;
-  base::Grants original_ = base::present_grants();
+  base::InheritedLimits original_ = base::current_limits();
   parser::ProcessTuning applied_;
 };
 
@@ -59,10 +59,10 @@ class AutoPriority {
   void note(base::Duration lag);
 
  private:
-  int most_ = 0;
-  base::Duration bearable_{};
+  int max_priority_ = 0;
+  base::Duration min_delay_{};
   int configured_ = 0;
-  int present_ = 0;
+  int current_ = 0;
   base::Log log_;
 };
 

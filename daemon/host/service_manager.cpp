@@ -69,7 +69,7 @@ void ServiceManager::status(std::string_view text) const { notify(fmt::format("S
 void ServiceManager::alive() const { notify("WATCHDOG=1"); }
 void ServiceManager::failed(int error) const { notify(fmt::format("ERRNO={}", error)); }
 
-base::UniqueFd ServiceManager::line() const {
+base::UniqueFd ServiceManager::store_socket() const {
   std::array<int, 2> ends{};
   if (!socket_ || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) return {};
   const base::UniqueFd theirs{ends[0]};

@@ -33,7 +33,7 @@ class ServiceManager {
   void alive() const;
   /// Puts one end of a socket pair into systemd's fd store (FileDescriptorStoreMax=) and returns the other. That end
   /// reaches end of file when the service is stopped, but not when it is restarted.
-  base::UniqueFd line() const;
+  base::UniqueFd store_socket() const;
 
  private:
   explicit ServiceManager(std::string path);

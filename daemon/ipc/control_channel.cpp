@@ -63,12 +63,12 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   header.msg_iov = parts.data();
   header.msg_iovlen = parts.size();
   base::PassedFd passed;
-  passed.make_room(header);
+  passed.set_buffer(header);
   const auto size = recvmsg(socket.number(), &header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
   if (size < 0) return base::unexpected(channel_error("receive"));
   if (size == 0) return base::unexpected(base::SystemError{ECONNRESET, "receive"});
   message.text.resize(static_cast<std::size_t>(size) - sizeof message.kind);
-  message.file = base::PassedFd::taken(header);
+  message.file = base::PassedFd::received_fd(header);
   return message;
 }
 

@@ -2,12 +2,12 @@
 /// End of file means that the other process has gone.
 ///
 /// From the parent to a child:
-/// - `reload`: a memory file holds the snapshot of the new configuration, and the text holds `FoundNames`.
-/// - `names`: `FoundNames` alone.
+/// - `reload`: a memory file holds the snapshot of the new configuration, and the text holds `DnsResults`.
+/// - `names`: `DnsResults` alone.
 /// - `ask`: a heartbeat request. The child replies with `alive`.
 /// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
 ///   `handed_over`.
-/// - `order`: a command from the control socket. The child replies with `order_answer` (ipc/order.hpp).
+/// - `order`: a command from the control socket. The child replies with `command_reply` (ipc/order.hpp).
 ///
 /// From a child to the parent:
 /// - `started`, and `status` with a line for the service manager.
@@ -55,7 +55,7 @@ struct ControlMessage {
     report_wanted,
     report,
     order,
-    order_answer,
+    command_reply,
     standing_orders,
     events
   };

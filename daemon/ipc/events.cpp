@@ -44,7 +44,7 @@ std::vector<ChildEvent> read_events(std::string_view bytes) {
 
 void EventSender::note(ChildEvent event) {
   if (!send_) return;
-  if (waiting_.size() >= most_waiting) {
+  if (waiting_.size() >= max_queued) {
     ++lost_;
     return;
   }
@@ -76,7 +76,7 @@ void EventSender::send() {
 void EventHistory::add(ChildEvent event) {
   const auto now = static_cast<Id>(base::seconds_since_1970() * 1e6);
   entries_.push_back({std::max(now, last() + 1), base::wall_time(event.at), std::move(event)});
-  if (entries_.size() > most) entries_.pop_front();
+  if (entries_.size() > max_events) entries_.pop_front();
 }
 
 std::vector<EventRecord> EventHistory::after(Id known) const {

@@ -51,7 +51,7 @@ class EventSender {
   void note(ChildEvent event);
 
  private:
-  static constexpr std::size_t most_waiting = 1000;
+  static constexpr std::size_t max_queued = 1000;
 
   void send_later(base::Duration pause);
   void send();
@@ -71,7 +71,7 @@ class EventHistory {
  public:
   /// Microseconds since 1970, made strictly increasing. Ids therefore keep rising across a restart of the daemon.
   using Id = std::uint64_t;
-  static constexpr std::size_t most = 1000;
+  static constexpr std::size_t max_events = 1000;
 
   void add(ChildEvent event);
   /// Returns 0 if there are no events.

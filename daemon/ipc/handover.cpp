@@ -56,7 +56,8 @@ pid_t peer(base::Fd socket) {
 base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::asio::io_context &io,
                                                                          const std::string &pid_file,
                                                                          std::chrono::seconds limit,
-                                                                         base::UniqueFd line, Handlers handlers) {
+                                                                         base::UniqueFd service_socket,
+                                                                         Handlers handlers) {
   const auto address = address_of(pid_file);
   if (!address) return base::unexpected(address.error());
   auto socket = make_socket();
@@ -64,19 +65,19 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
   if (bind(socket.number(), name, address->size) != 0 || ::listen(socket.number(), 1) != 0)
     return base::unexpected(base::SystemError{errno, "listen for a successor"});
   std::unique_ptr<HandoverServer> handover_server{
-      new HandoverServer{io, std::move(socket), std::move(line), std::move(handlers)}};
+      new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(handlers)}};
   handover_server->lifeline_.call_after(handover_server->limit_, limit,
                                         [self = handover_server.get()] { self->give_up(); });
   handover_server->watch_pid_file(pid_file, false);
   return handover_server;
 }
 
-HandoverServer::HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd line,
+HandoverServer::HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd service_socket,
                                Handlers handlers)
     : io_{io}, listener_{io, socket.release()}, limit_{io}, pid_file_timer_{io}, handlers_{std::move(handlers)} {
-  if (line) line_.emplace(io, line.release());
+  if (service_socket) service_socket_.emplace(io, service_socket.release());
   listen();
-  watch_line();
+  watch_service_socket();
 }
 
 void HandoverServer::listen() {
@@ -107,14 +108,14 @@ void HandoverServer::hand_over() {
   auto file = memory_file("estate", handlers_.handover_state());
   if (!file || !channel_->send({Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
-  line_.reset();
-  handlers_.over(successor_);
+  service_socket_.reset();
+  handlers_.handed_over(successor_);
 }
 
 /// No data is ever sent on this socket, so it becomes readable only when the service manager closes its end.
-void HandoverServer::watch_line() {
-  if (!line_) return;
-  lifeline_.when_readable(*line_, [this] { give_up(); });
+void HandoverServer::watch_service_socket() {
+  if (!service_socket_) return;
+  lifeline_.when_readable(*service_socket_, [this] { give_up(); });
 }
 
 // A successor connects just after it has written the pid file, so the file must be found taken twice in a row.
@@ -129,7 +130,7 @@ void HandoverServer::watch_pid_file(std::string path, bool was_taken) {
 void HandoverServer::give_up() {
   limit_.cancel();
   pid_file_timer_.cancel();
-  line_.reset();
+  service_socket_.reset();
   listener_.close();
   handlers_.unclaimed();
 }
@@ -153,7 +154,7 @@ std::optional<ControlMessage> HandoverClient::await(Kind kind, std::chrono::mill
   return std::move(*message);
 }
 
-bool HandoverClient::agree(const std::string &snapshot) {
+bool HandoverClient::send_configuration(const std::string &snapshot) {
   auto file = memory_file("keepalived.conf", encode_handover_snapshot(snapshot));
   if (!file || !send_message(socket_.borrow(), {Kind::reload, {}, std::move(*file)})) return false;
   const auto answer = await(Kind::reloaded, handover_reload_timeout);
@@ -167,7 +168,7 @@ std::string HandoverClient::claim(std::chrono::seconds timeout) {
   return read_memory_file(answer->file.borrow()).value_or(std::string{});
 }
 
-void HandoverClient::outlast() {
+void HandoverClient::wait_for_exit() {
   pollfd gone{socket_.number(), POLLIN, 0};
   const auto end = std::chrono::steady_clock::now() + predecessor_exit_timeout;
   while (std::chrono::steady_clock::now() < end && poll(&gone, 1, 100) >= 0) {

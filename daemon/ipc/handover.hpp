@@ -40,31 +40,31 @@ class HandoverServer {
     std::function<void(std::function<void()> ready)> prepare;
     /// Returns the serialised state. The process exits once that has been sent.
     std::function<std::string()> handover_state;
-    std::function<void(pid_t successor)> over;
+    std::function<void(pid_t successor)> handed_over;
     /// Is called if no successor takes over.
     std::function<void()> unclaimed;
   };
 
-  /// `line` is the socket to the service manager, and may be closed. Fails with EADDRINUSE if another process is
-  /// already waiting. The wait also ends when a process without handover support has taken the pid file.
+  /// `service_socket` is the socket to the service manager, and may be closed. Fails with EADDRINUSE if another process
+  /// is already waiting. The wait also ends when a process without handover support has taken the pid file.
   static base::SystemResult<std::unique_ptr<HandoverServer>> open(boost::asio::io_context &io,
                                                                   const std::string &pid_file,
-                                                                  std::chrono::seconds limit, base::UniqueFd line,
-                                                                  Handlers handlers);
+                                                                  std::chrono::seconds limit,
+                                                                  base::UniqueFd service_socket, Handlers handlers);
 
  private:
-  HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd line, Handlers handlers);
+  HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd service_socket, Handlers handlers);
   void listen();
   void accept();
   void answer(const ControlMessage &message);
   void hand_over();
-  void watch_line();
+  void watch_service_socket();
   void watch_pid_file(std::string path, bool was_taken);
   void give_up();
 
   boost::asio::io_context &io_;
   boost::asio::posix::stream_descriptor listener_;
-  std::optional<boost::asio::posix::stream_descriptor> line_;
+  std::optional<boost::asio::posix::stream_descriptor> service_socket_;
   boost::asio::steady_timer limit_;
   boost::asio::steady_timer pid_file_timer_;
   Handlers handlers_;
@@ -80,11 +80,11 @@ class HandoverClient {
   static std::optional<HandoverClient> find(const std::string &pid_file);
 
   /// Sends the configuration and returns whether the old process has applied it. If it has not, it stops.
-  bool agree(const std::string &snapshot);
+  bool send_configuration(const std::string &snapshot);
   /// Returns the handover state, or an empty string if the old process sent none. That process exits afterwards.
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
   /// Waits until the old process has exited, for at most 6 s.
-  void outlast();
+  void wait_for_exit();
   pid_t predecessor() const { return predecessor_; }
 
  private:

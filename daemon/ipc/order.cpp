@@ -28,29 +28,31 @@ constexpr std::chrono::seconds begin_timeout{2};
 /// Allows for the acknowledgement of a child that began at the last moment.
 constexpr std::chrono::milliseconds begin_grace_period{500};
 
-OrderAnswer unavailable_reply(ChildKind kind, std::string_view how) {
+CommandReply unavailable_reply(ChildKind kind, std::string_view how) {
   return {unavailable, fmt::format("the {} process {}\n", traits(kind).name, how)};
 }
 
 }  // namespace
 
-ControlMessage to_message(const NumberedOrder &order) {
+ControlMessage to_message(const NumberedCommand &order) {
   return file_message(ControlMessage::Kind::order, to_bytes(order));
 }
 
-std::optional<NumberedOrder> order_of(const ControlMessage &message) { return record_in<NumberedOrder>(message); }
-
-ControlMessage to_message(const NumberedAnswer &answer) {
-  return file_message(ControlMessage::Kind::order_answer, to_bytes(answer));
+std::optional<NumberedCommand> decode_command(const ControlMessage &message) {
+  return record_in<NumberedCommand>(message);
 }
 
-bool is_abandoned(const NumberedOrder &order, base::Instant now) {
+ControlMessage to_message(const NumberedReply &answer) {
+  return file_message(ControlMessage::Kind::command_reply, to_bytes(answer));
+}
+
+bool is_abandoned(const NumberedCommand &order, base::Instant now) {
   const auto client = order.order.client;
   return now > order.begin_by || (client > 0 && kill(client, 0) != 0 && errno == ESRCH);
 }
 
-void PendingOrders::give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer) {
-  const NumberedOrder numbered{++last_, std::move(order), base::Clock::now() + begin_timeout};
+void PendingCommands::submit(ChildKind kind, ControlChannel *channel, ControlCommand order, ReplyCallback answer) {
+  const NumberedCommand numbered{++last_, std::move(order), base::Clock::now() + begin_timeout};
   if (channel == nullptr || !channel->send(to_message(numbered)))
     return answer(unavailable_reply(kind, "is not running"));
   const auto number = numbered.number;
@@ -63,21 +65,21 @@ void PendingOrders::give(ChildKind kind, ControlChannel *channel, ControlOrder o
   });
 }
 
-void PendingOrders::take(const ControlMessage &message) {
-  const auto reply = record_in<NumberedAnswer>(message);
+void PendingCommands::on_reply(const ControlMessage &message) {
+  const auto reply = record_in<NumberedReply>(message);
   const auto found = reply ? pending_.find(reply->number) : pending_.end();
   if (found == pending_.end()) return;
-  if (reply->answer.status != order_begun) return finish(reply->number, reply->answer);
+  if (reply->answer.status != command_begun) return finish(reply->number, reply->answer);
   found->second.begun = true;
   found->second.limit.cancel();
 }
 
-void PendingOrders::finish(std::uint32_t number, const OrderAnswer &answer) {
+void PendingCommands::finish(std::uint32_t number, const CommandReply &answer) {
   pending_.extract(number).mapped().answer(answer);
 }
 
-void PendingOrders::end(ChildKind kind) {
-  std::vector<AnswerTo> waiting;
+void PendingCommands::end(ChildKind kind) {
+  std::vector<ReplyCallback> waiting;
   for (const auto &[number, one] : pending_)
     if (one.kind == kind) waiting.push_back(one.answer);
   std::erase_if(pending_, [kind](const auto &one) { return one.second.kind == kind; });

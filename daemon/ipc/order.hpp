@@ -19,7 +19,7 @@
 
 namespace sempervivum::daemon {
 
-struct ControlOrder {
+struct ControlCommand {
   /// The request path, such as "/v1/failover".
   std::string path;
   /// The JSON body of the request, which may be empty.
@@ -29,68 +29,68 @@ struct ControlOrder {
   /// The client's pid, or 0 if it is unknown.
   pid_t client = 0;
 };
-BOOST_DESCRIBE_STRUCT(ControlOrder, (), (path, body, by, client))
+BOOST_DESCRIBE_STRUCT(ControlCommand, (), (path, body, by, client))
 
-struct OrderAnswer {
+struct CommandReply {
   /// An HTTP status: 200 done, 400 malformed, 404 unknown name, 409 refused.
   unsigned status = 200;
   /// JSON, or an error message in plain text.
   std::string body;
 };
-BOOST_DESCRIBE_STRUCT(OrderAnswer, (), (status, body))
+BOOST_DESCRIBE_STRUCT(CommandReply, (), (status, body))
 /// HTTP's Insufficient Storage: the command was executed but not saved, so a restart undoes it.
-inline constexpr unsigned not_written = 507;
+inline constexpr unsigned status_not_saved = 507;
 /// HTTP's Processing: the child has begun to execute the command, and its reply follows.
-inline constexpr unsigned order_begun = 102;
+inline constexpr unsigned command_begun = 102;
 /// Must be called once, at once or later.
-using AnswerTo = std::function<void(const OrderAnswer &answer)>;
+using ReplyCallback = std::function<void(const CommandReply &answer)>;
 
 /// A command and its reply carry the same number, by which the parent matches them.
-struct NumberedOrder {
+struct NumberedCommand {
   std::uint32_t number = 0;
-  ControlOrder order;
+  ControlCommand order;
   /// After this the parent no longer expects the child to begin.
   base::Instant begin_by{};
 };
-BOOST_DESCRIBE_STRUCT(NumberedOrder, (), (number, order, begin_by))
-struct NumberedAnswer {
+BOOST_DESCRIBE_STRUCT(NumberedCommand, (), (number, order, begin_by))
+struct NumberedReply {
   std::uint32_t number = 0;
-  OrderAnswer answer;
+  CommandReply answer;
 };
-BOOST_DESCRIBE_STRUCT(NumberedAnswer, (), (number, answer))
+BOOST_DESCRIBE_STRUCT(NumberedReply, (), (number, answer))
 
-ControlMessage to_message(const NumberedOrder &order);
+ControlMessage to_message(const NumberedCommand &order);
 /// Returns nothing if the message is damaged.
-std::optional<NumberedOrder> order_of(const ControlMessage &message);
-ControlMessage to_message(const NumberedAnswer &answer);
+std::optional<NumberedCommand> decode_command(const ControlMessage &message);
+ControlMessage to_message(const NumberedReply &answer);
 
 /// Returns whether the command has expired or its client has exited. A child drops such a command.
-bool is_abandoned(const NumberedOrder &order, base::Instant now);
+bool is_abandoned(const NumberedCommand &order, base::Instant now);
 
 /// The commands for which the parent awaits a reply. A command that the child does not begin within two seconds is
 /// cancelled, and the client gets an error.
 ///
 /// Thread: that of the io_context.
-class PendingOrders {
+class PendingCommands {
  public:
-  explicit PendingOrders(boost::asio::io_context &io) : io_{io} {}
+  explicit PendingCommands(boost::asio::io_context &io) : io_{io} {}
 
   /// Sends a command. `channel` is null if the child is not running, in which case the client gets an error.
-  void give(ChildKind kind, ControlChannel *channel, ControlOrder order, AnswerTo answer);
-  void take(const ControlMessage &message);
+  void submit(ChildKind kind, ControlChannel *channel, ControlCommand order, ReplyCallback answer);
+  void on_reply(const ControlMessage &message);
   /// Fails all pending commands of a child that has exited.
   void end(ChildKind kind);
 
  private:
   struct Pending {
     ChildKind kind;
-    AnswerTo answer;
+    ReplyCallback answer;
     /// Runs until the child has begun.
     boost::asio::steady_timer limit;
     bool begun = false;
   };
 
-  void finish(std::uint32_t number, const OrderAnswer &answer);
+  void finish(std::uint32_t number, const CommandReply &answer);
 
   boost::asio::io_context &io_;
   std::uint32_t last_ = 0;

@@ -20,7 +20,7 @@ namespace {
 /// chooses by size, as usual.
 void volunteer_for_oom_kill() {
   const base::UniqueFd score{open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)};
-  if (score) base::write_whole(score.borrow(), "1000");
+  if (score) base::write_all(score.borrow(), "1000");
 }
 
 /// The main function of the side process. It runs no destructors of the parent's objects.
@@ -60,7 +60,7 @@ base::SystemResult<std::unique_ptr<SideProcess>> SideProcess::begin(boost::asio:
 SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, base::UniqueFd result, pid_t process,
                          Done done)
     : owner_{getpid()},
-      word_{io, done_pipe.release()},
+      done_pipe_{io, done_pipe.release()},
       limit_{io},
       result_{std::move(result)},
       process_{process},
@@ -69,12 +69,12 @@ SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, 
 // Only the side process has the other end of the pipe. While that is open the process has not
 // been reaped, so its pid cannot belong to another one.
 SideProcess::~SideProcess() {
-  pollfd pipe{word_.native_handle(), 0, 0};
+  pollfd pipe{done_pipe_.native_handle(), 0, 0};
   if (owner_ == getpid() && poll(&pipe, 1, 0) == 0) kill(process_, SIGKILL);
 }
 
 void SideProcess::wait(base::Duration limit) {
-  lifeline_.when_readable(word_, [this] { finish(true); });
+  lifeline_.when_readable(done_pipe_, [this] { finish(true); });
   lifeline_.call_after(limit_, limit, [this] { finish(false); });
 }
 
@@ -82,7 +82,7 @@ void SideProcess::finish(bool in_time) {
   limit_.cancel();
   char flag = 'n';
   std::optional<std::string> found;
-  if (in_time && read(word_.native_handle(), &flag, 1) == 1 && flag == 'y') {
+  if (in_time && read(done_pipe_.native_handle(), &flag, 1) == 1 && flag == 'y') {
     auto read = read_memory_file(result_.borrow());
     if (read) found = std::move(*read);
   }

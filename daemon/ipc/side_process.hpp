@@ -34,13 +34,13 @@ class SideProcess {
   ~SideProcess();
 
  private:
-  SideProcess(boost::asio::io_context &io, base::UniqueFd word, base::UniqueFd result, pid_t process, Done done);
+  SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, base::UniqueFd result, pid_t process, Done done);
   void wait(base::Duration limit);
   void finish(bool in_time);
 
   /// The process that created this object. A forked copy of it must not kill the side process.
   pid_t owner_;
-  boost::asio::posix::stream_descriptor word_;
+  boost::asio::posix::stream_descriptor done_pipe_;
   boost::asio::steady_timer limit_;
   base::UniqueFd result_;
   pid_t process_;

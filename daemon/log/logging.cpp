@@ -26,11 +26,11 @@ Logging::Logging(const Options &options, std::string ident, Delivery delivery) :
 void Logging::write(base::Severity severity, std::string_view line) noexcept {
   const auto escaped = base::for_log(line);
   for (const auto &target : targets_) target->write(severity, escaped);
-  if (file_ != nullptr) tell_failure();
+  if (file_ != nullptr) report_file_failure();
 }
 
 /// Reports a write error of the log file to the other targets. The file is always the last target.
-void Logging::tell_failure() {
+void Logging::report_file_failure() {
   const int error = file_->take_failure();
   if (error == 0) return;
   const auto line = fmt::format("Lines to log file {} are being lost: {}", file_path_, base::errno_text(error));

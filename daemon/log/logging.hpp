@@ -42,7 +42,7 @@ class Logging final : public base::LogSink {
  private:
   void add_stream(std::unique_ptr<StreamSink> stream, Delivery delivery);
   void add_file(const std::string &path, Delivery delivery);
-  void tell_failure();
+  void report_file_failure();
 
   std::vector<std::unique_ptr<base::LogSink>> targets_;
   std::vector<AsyncSink *> queues_;

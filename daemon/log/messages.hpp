@@ -45,10 +45,10 @@ inline constexpr Text reload_unscheduled = "Cancelling reload scheduled for {}";
 inline constexpr Text reload_time_bad = "Invalid reload time '{}' specified - ignoring";  // [k]
 inline constexpr Text reload_time_past = "Reload date/time is in the past - ignoring";    // [k]
 inline constexpr Text reload_time_unwatched = "Cannot watch reload_time_file {}: {}";
-inline constexpr Text reload_time_stays = "Cannot remove reload_time_file {}: {}";
+inline constexpr Text reload_time_not_removed = "Cannot remove reload_time_file {}: {}";
 
 // Operators' commands.
-inline constexpr Text ordered = "{} asked for by user {} (login {}, process {})";
+inline constexpr Text command_received = "{} asked for by user {} (login {}, process {})";
 
 // SNMP.
 inline constexpr Text snmp_needs_restart = "SNMP: the enabled MIBs and the socket can only be changed by a restart";

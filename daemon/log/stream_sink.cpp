@@ -23,13 +23,13 @@ void StreamSink::write_raw(std::string_view bytes) noexcept {
   while (!bytes.empty()) {
     const auto written = ::write(target_.number(), bytes.data(), bytes.size());
     if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return note(errno);
+    if (written <= 0) return record_failure(errno);
     bytes.remove_prefix(static_cast<std::size_t>(written));
   }
   failing_ = false;
 }
 
-void StreamSink::note(int error) noexcept {
+void StreamSink::record_failure(int error) noexcept {
   if (!std::exchange(failing_, true)) failure_ = error;
 }
 

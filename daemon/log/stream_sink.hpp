@@ -28,7 +28,7 @@ class StreamSink final : public base::LogSink {
   int take_failure() noexcept { return failure_.exchange(0); }
 
  private:
-  void note(int error) noexcept;
+  void record_failure(int error) noexcept;
 
   base::UniqueFd owned_;
   base::Fd target_;

@@ -46,7 +46,7 @@ void SyslogSink::deliver(base::Severity severity, std::string_view line) {
 
 void SyslogSink::queue(std::string datagram) {
   queue_.push_back(std::move(datagram));
-  if (queue_.size() > most_waiting) {
+  if (queue_.size() > max_queued) {
     queue_.pop_front();
     ++lost_;
   }

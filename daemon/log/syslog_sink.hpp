@@ -2,7 +2,7 @@
 /// socket, each line followed by a zero byte.
 ///
 /// Unlike syslog(3), it never blocks when the daemon does not read. Lines that cannot be sent wait in a queue, which is
-/// flushed with the next line or when a SyslogPump finds the socket writable. Beyond `most_waiting` lines the oldest
+/// flushed with the next line or when a SyslogPump finds the socket writable. Beyond `max_queued` lines the oldest
 /// are dropped, and their number is logged. After a restart of the syslog daemon, the next line reconnects.
 #pragma once
 
@@ -27,7 +27,7 @@ namespace sempervivum::daemon {
 
 class SyslogSink final : public base::LogSink {
  public:
-  static constexpr std::size_t most_waiting = 100000;
+  static constexpr std::size_t max_queued = 100000;
 
   /// `ident` precedes the pid ("Keepalived_vrrp"), and `facility` is a value such as LOG_DAEMON.
   SyslogSink(std::string ident, int facility, std::string path = "/dev/log");

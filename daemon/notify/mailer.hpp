@@ -1,6 +1,6 @@
 /// Delivers mails to smtp_server, one at a time and without blocking.
 ///
-/// The queue holds `most_waiting` mails and drops the oldest on overflow. Each mail uses its own connection, which is
+/// The queue holds `max_queued` mails and drops the oldest on overflow. Each mail uses its own connection, which is
 /// closed if a step exceeds smtp_connect_timeout. An undeliverable mail is logged and dropped, as in keepalived. Mails
 /// stay queued until the server's name is resolved.
 ///
@@ -39,7 +39,7 @@ struct MailSettings {
 
 class Mailer {
  public:
-  static constexpr std::size_t most_waiting = 100;
+  static constexpr std::size_t max_queued = 100;
 
   Mailer(boost::asio::io_context &io, base::Log log);
   Mailer(const Mailer &) = delete;

@@ -102,15 +102,15 @@ NotifyFifo::NotifyFifo(boost::asio::io_context &io, base::Log log, ScriptStarter
 
 NotifyFifo::~NotifyFifo() {
   flush();
-  if (!waiting_.empty()) lost_ += waiting_.size();
+  if (!queued_.empty()) lost_ += queued_.size();
   report_lost();
-  if (made_) unlink(settings_.path.c_str());
+  if (created_) unlink(settings_.path.c_str());
 }
 
 base::SystemResult<base::UniqueFd> NotifyFifo::open() {
   const auto *path = settings_.path.c_str();
-  made_ = mkfifo(path, 0666) == 0;
-  if (!made_ && errno != EEXIST) return base::unexpected(fifo_error("create it"));
+  created_ = mkfifo(path, 0666) == 0;
+  if (!created_ && errno != EEXIST) return base::unexpected(fifo_error("create it"));
   base::UniqueFd fifo{::open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW)};
   if (!fifo) return base::unexpected(fifo_error("open it"));
   struct stat facts {};
@@ -127,13 +127,13 @@ void NotifyFifo::write(std::string_view line) {
   if (!fifo_.is_open()) return;
   std::string text{line};
   text += '\n';
-  if (is_paused() || !waiting_.empty() || !put(text)) queue(std::move(text));
+  if (is_paused() || !queued_.empty() || !put(text)) queue(std::move(text));
 }
 
 void NotifyFifo::restart_reader() {
   if (!reader_) return;
   reader_->restart([this] {
-    if (!waiting_.empty()) wait();
+    if (!queued_.empty()) wait();
   });
 }
 
@@ -147,10 +147,10 @@ bool NotifyFifo::put(std::string_view bytes) {
 }
 
 void NotifyFifo::queue(std::string line) {
-  waiting_.push_back(std::move(line));
-  if (waiting_.size() == 1) wait();
-  if (waiting_.size() <= most_waiting) return;
-  waiting_.pop_front();
+  queued_.push_back(std::move(line));
+  if (queued_.size() == 1) wait();
+  if (queued_.size() <= max_queued) return;
+  queued_.pop_front();
   if (lost_++ == 0)
     log_.warning("Notify FIFO {} is full because it is not being read: dropping the oldest lines", settings_.path);
 }
@@ -160,13 +160,13 @@ void NotifyFifo::wait() {
                    lifeline_.guard([this](const boost::system::error_code &error) {
                      if (error || is_paused()) return;
                      flush();
-                     if (!waiting_.empty()) wait();
+                     if (!queued_.empty()) wait();
                    }));
 }
 
 void NotifyFifo::flush() {
-  while (!waiting_.empty() && put(waiting_.front())) waiting_.pop_front();
-  if (waiting_.empty()) report_lost();
+  while (!queued_.empty() && put(queued_.front())) queued_.pop_front();
+  if (queued_.empty()) report_lost();
 }
 
 void NotifyFifo::report_lost() {

@@ -4,7 +4,7 @@
 /// belongs to the daemon's user or to the configured owner. It is opened for reading too, so that writing does not
 /// depend on a reader.
 ///
-/// Writing never blocks. While the FIFO is full, up to `most_waiting` lines are queued. Beyond that the oldest are
+/// Writing never blocks. While the FIFO is full, up to `max_queued` lines are queued. Beyond that the oldest are
 /// dropped, and their number is logged.
 ///
 /// Thread: one.
@@ -76,7 +76,7 @@ struct FifoSettings {
 
 class NotifyFifo {
  public:
-  static constexpr std::size_t most_waiting = 4096;
+  static constexpr std::size_t max_queued = 4096;
 
   /// If the FIFO cannot be opened, logs the error and discards all lines.
   NotifyFifo(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, FifoSettings settings);
@@ -89,7 +89,7 @@ class NotifyFifo {
   /// the old script has exited, because it would consume them without acting on them.
   void restart_reader();
   /// Leaves the FIFO in the file system at exit, because the successor and the readers continue to use it.
-  void keep() { made_ = false; }
+  void keep() { created_ = false; }
 
  private:
   base::SystemResult<base::UniqueFd> open();
@@ -102,9 +102,9 @@ class NotifyFifo {
 
   base::Log log_;
   FifoSettings settings_;
-  bool made_ = false;
+  bool created_ = false;
   boost::asio::posix::stream_descriptor fifo_;
-  std::deque<std::string> waiting_;
+  std::deque<std::string> queued_;
   std::uint64_t lost_ = 0;
   std::optional<FifoReader> reader_;
   base::Lifeline lifeline_;

@@ -56,14 +56,15 @@ std::string_view bare_address(std::string_view address) {
   return address.substr(open + 1, close == std::string_view::npos ? close : close - open - 1);
 }
 
-std::string compose(const Letter &letter, std::string_view date, std::string_view subject, std::string_view body) {
+std::string compose(const OutgoingMail &letter, std::string_view date, std::string_view subject,
+                    std::string_view body) {
   return fmt::format("Date: {}\r\nFrom: {}\r\nSubject: {}\r\nX-Mailer: Keepalived\r\nTo: {}\r\n\r\n{}\r\n\r\n", date,
                      letter.from, subject, recipients(letter.to), with_line_ends(body));
 }
 
-SmtpDialog::SmtpDialog(Letter letter) : letter_{std::move(letter)} {}
+SmtpDialog::SmtpDialog(OutgoingMail letter) : letter_{std::move(letter)} {}
 
-std::string SmtpDialog::hear(std::string_view line) {
+std::string SmtpDialog::handle_reply_line(std::string_view line) {
   if (line.ends_with('\r')) line.remove_suffix(1);
   const bool is_continuation = line.size() > 3 && line[3] == '-';
   if (outcome_ != Outcome::open || is_continuation) return {};
@@ -84,7 +85,7 @@ std::string SmtpDialog::advance(int code, std::string_view line) {
       if (code != 250) return fail(line);
       outcome_ = Outcome::sent;
       return fmt::format("QUIT{}", line_end);
-    case Step::farewell: break;
+    case Step::quit: break;
   }
   return {};
 }

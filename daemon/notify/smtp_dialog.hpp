@@ -11,7 +11,7 @@
 
 namespace sempervivum::daemon {
 
-struct Letter {
+struct OutgoingMail {
   /// The name in HELO.
   std::string host;
   /// As configured: `a@b`, or `Some Name <a@b>`, of which the envelope uses a@b.
@@ -25,30 +25,30 @@ struct Letter {
 std::string_view bare_address(std::string_view address);
 
 /// Returns the headers and the body. `date` has the format of RFC 5322 section 3.3.
-std::string compose(const Letter &letter, std::string_view date, std::string_view subject, std::string_view body);
+std::string compose(const OutgoingMail &letter, std::string_view date, std::string_view subject, std::string_view body);
 
 class SmtpDialog {
  public:
   enum class Outcome : unsigned char { open, sent, failed };
 
-  explicit SmtpDialog(Letter letter);
+  explicit SmtpDialog(OutgoingMail letter);
 
   /// Handles one line from the server, without its newline. Returns the text to send, which is empty within a multiline
   /// reply and after the session has ended.
-  std::string hear(std::string_view line);
+  std::string handle_reply_line(std::string_view line);
 
   Outcome outcome() const { return outcome_; }
   /// The server's reply that caused the failure.
   const std::string &reason() const { return reason_; }
 
  private:
-  enum class Step : unsigned char { greeting, hello, sender, recipients, data, message, farewell };
+  enum class Step : unsigned char { greeting, hello, sender, recipients, data, message, quit };
 
   std::string advance(int code, std::string_view line);
   std::string next_recipient(int code, std::string_view line);
   std::string fail(std::string_view line);
 
-  Letter letter_;
+  OutgoingMail letter_;
   Step step_ = Step::greeting;
   std::size_t recipient_ = 0;
   std::size_t accepted_ = 0;

@@ -41,7 +41,7 @@ struct Options {
   Action action = Action::run;
 
   std::string config_file = default_config_file;
-  /// Whether the command line names the file. If it does not, main() takes one of usual_config_files().
+  /// Whether the command line names the file. If it does not, main() takes one of default_config_files().
   bool config_file_given = false;
   std::string config_id;  // empty: the node name up to its first dot
   bool all_config = false;

@@ -17,13 +17,13 @@ std::string default_path(std::string_view name, const Options &options, const pa
 
 SocketPaths socket_paths(const Options &options, const parser::ProcessSettings &settings) {
   const auto usual = default_sockets(network_namespace(options, settings), settings.instance);
-  const bool is_system = usual == usual_sockets() && options.parent_pid_file == usual_pid_path();
+  const bool is_system = usual == system_sockets() && options.parent_pid_file == system_pid_path();
   return !options.parent_pid_file || is_system ? usual : sockets_beside(*options.parent_pid_file);
 }
 
 }  // namespace
 
-std::array<std::string, 2> usual_config_files(std::string_view program) {
+std::array<std::string, 2> default_config_files(std::string_view program) {
   const auto below = [](std::string_view prefix) { return fmt::format("{}/etc/keepalived/keepalived.conf", prefix); };
   const auto directory = program.substr(0, program.rfind('/'));
   const auto prefix = directory.substr(0, directory.rfind('/'));
@@ -50,11 +50,11 @@ std::string control_socket_path(const Options &options, const parser::ProcessSet
   return socket_paths(options, settings).control;
 }
 
-std::string settings_memory_path(const Options &options, const parser::ProcessSettings &settings) {
+std::string saved_settings_path(const Options &options, const parser::ProcessSettings &settings) {
   return child_pid_path(ChildKind::vrrp, options, settings) + ".kept";
 }
 
-std::string server_orders_path(const Options &options, const parser::ProcessSettings &settings) {
+std::string server_overrides_path(const Options &options, const parser::ProcessSettings &settings) {
   return child_pid_path(ChildKind::checkers, options, settings) + ".orders";
 }
 

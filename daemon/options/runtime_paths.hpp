@@ -16,7 +16,7 @@ namespace sempervivum::daemon {
 /// The two configuration files that are tried without -f, in their order, for the program at the absolute path
 /// `program`. Installed under a prefix other than /usr, it tries PREFIX/etc and then /etc, as keepalived does.
 /// Anywhere else it tries /etc and then /usr/local/etc, where a keepalived built from source has its file.
-std::array<std::string, 2> usual_config_files(std::string_view program);
+std::array<std::string, 2> default_config_files(std::string_view program);
 
 /// Returns the value of -p, or else /run/keepalived.pid. With use_pid_dir, instance or net_namespace the default is
 /// /run/keepalived[/NETNS]/keepalived[_INSTANCE].pid.
@@ -32,10 +32,10 @@ std::string status_socket_path(const Options &options, const parser::ProcessSett
 std::string control_socket_path(const Options &options, const parser::ProcessSettings &settings);
 
 /// The file with the settings that the VRRP process has to restore, next to its pid file.
-std::string settings_memory_path(const Options &options, const parser::ProcessSettings &settings);
+std::string saved_settings_path(const Options &options, const parser::ProcessSettings &settings);
 
 /// The file with the overrides of real servers, next to the pid file of the checker process.
-std::string server_orders_path(const Options &options, const parser::ProcessSettings &settings);
+std::string server_overrides_path(const Options &options, const parser::ProcessSettings &settings);
 
 /// Returns the path of reload_file, by default keepalived.reload next to the pid file, or nothing if it is not set.
 std::optional<std::string> reload_file_path(const Options &options, const parser::Config &config);

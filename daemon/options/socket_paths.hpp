@@ -19,10 +19,10 @@ struct SocketPaths {
 };
 
 /// The pid file of the system's daemon: /run/keepalived.pid.
-inline std::string usual_pid_path() { return fmt::format("{}/keepalived.pid", run_directory); }
+inline std::string system_pid_path() { return fmt::format("{}/keepalived.pid", run_directory); }
 
 /// The sockets of the system's daemon: /run/keepalived/status.sock and control.sock.
-inline SocketPaths usual_sockets() {
+inline SocketPaths system_sockets() {
   return {fmt::format("{}/keepalived/status.sock", run_directory),
           fmt::format("{}/keepalived/control.sock", run_directory)};
 }
@@ -42,7 +42,7 @@ inline std::string pid_path_in_directory(std::string_view process, const std::st
 
 /// The sockets of a daemon that has no -p.
 inline SocketPaths default_sockets(const std::string &net_namespace, const std::optional<std::string> &instance) {
-  if (net_namespace.empty() && !instance) return usual_sockets();
+  if (net_namespace.empty() && !instance) return system_sockets();
   return sockets_beside(pid_path_in_directory("keepalived", net_namespace, instance));
 }
 

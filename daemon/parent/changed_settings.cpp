@@ -63,12 +63,12 @@ void compare_blocks(std::string_view keyword, const json::object &before, const 
 
 /// Calls visit(keyword, block, the block of the same name in `other`).
 template <class Visit>
-void for_each_block(const json::object &config, const json::object &other, const std::vector<std::string_view> &but,
+void for_each_block(const json::object &config, const json::object &other, const std::vector<std::string_view> &except,
                     Visit visit) {
   for (const auto &[key, value] : config) {
     const auto *blocks = blocks_of(value);
     const auto keyword = word(key);
-    if (blocks == nullptr || std::ranges::find(but, keyword) != but.end()) continue;
+    if (blocks == nullptr || std::ranges::find(except, keyword) != except.end()) continue;
     const NamedBlocks others{other, keyword};
     for (const auto &block : *blocks) visit(keyword, block.as_object(), others[header(block.as_object())]);
   }
@@ -92,9 +92,9 @@ std::vector<std::string> changed_settings(const json::object &before, const json
   return changes;
 }
 
-const json::object &block_at(const json::object &config, std::string_view keyword, std::size_t place) {
+const json::object &block_at(const json::object &config, std::string_view keyword, std::size_t index) {
   const auto *blocks = blocks_of(member(config, keyword));
-  return blocks != nullptr && place < blocks->size() ? blocks->at(place).as_object() : empty_block;
+  return blocks != nullptr && index < blocks->size() ? blocks->at(index).as_object() : empty_block;
 }
 
 NamedBlocks::NamedBlocks(const json::object &config, std::string_view keyword) {
@@ -108,14 +108,16 @@ const json::object &NamedBlocks::operator[](const std::string &name) const {
 }
 
 std::vector<std::string> changed_blocks(const json::object &before, const json::object &after,
-                                        const std::vector<std::string_view> &but) {
+                                        const std::vector<std::string_view> &except) {
   std::vector<std::string> changes;
-  for_each_block(before, after, but, [&](std::string_view keyword, const json::object &old, const json::object &fresh) {
-    compare_blocks(keyword, old, fresh, changes);
-  });
-  for_each_block(after, before, but, [&](std::string_view keyword, const json::object &fresh, const json::object &old) {
-    if (old.empty()) compare_blocks(keyword, old, fresh, changes);
-  });
+  for_each_block(before, after, except,
+                 [&](std::string_view keyword, const json::object &old, const json::object &fresh) {
+                   compare_blocks(keyword, old, fresh, changes);
+                 });
+  for_each_block(after, before, except,
+                 [&](std::string_view keyword, const json::object &fresh, const json::object &old) {
+                   if (old.empty()) compare_blocks(keyword, old, fresh, changes);
+                 });
   for (const auto &text : changed_settings(without_blocks(before), without_blocks(after)))
     changes.push_back("global_defs: " + text);
   return changes;

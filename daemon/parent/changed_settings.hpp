@@ -16,13 +16,13 @@ namespace sempervivum::daemon {
 /// block or list that has changed is only named, such as "track_script".
 std::vector<std::string> changed_settings(const boost::json::object &before, const boost::json::object &after);
 
-/// Lists the differences of all top-level blocks except those of the keywords in `but`, such as "vrrp_script chk:
+/// Lists the differences of all top-level blocks except those of the keywords in `except`, such as "vrrp_script chk:
 /// interval 2 -> 3" or "vrrp_script chk is new". Other settings are listed as "global_defs: ...".
 std::vector<std::string> changed_blocks(const boost::json::object &before, const boost::json::object &after,
-                                        const std::vector<std::string_view> &but);
+                                        const std::vector<std::string_view> &except);
 
 /// Returns the block of `keyword` with this index in file order, or an empty block.
-const boost::json::object &block_at(const boost::json::object &config, std::string_view keyword, std::size_t place);
+const boost::json::object &block_at(const boost::json::object &config, std::string_view keyword, std::size_t index);
 
 /// The blocks of one keyword by their names. The configuration must outlive it.
 class NamedBlocks {

@@ -32,7 +32,7 @@ std::chrono::seconds RespawnDelay::next() {
   return delay;
 }
 
-ChildDeath judge_death(int pid, int wait_status) {
+ChildDeath classify_exit(int pid, int wait_status) {
   if (WIFSIGNALED(wait_status)) {
     const int number = WTERMSIG(wait_status);
     return {fmt::format(messages::child_killed, pid, number, strsignal(number)), 0};
@@ -44,10 +44,10 @@ ChildDeath judge_death(int pid, int wait_status) {
   return {fmt::format(messages::child_ended, pid, status), 0};
 }
 
-Heartbeat::Need Heartbeat::beat(base::Instant now, base::Duration patience) {
-  if (asked_) return now - *asked_ < patience ? Need::nothing : Need::end;
+Heartbeat::Action Heartbeat::beat(base::Instant now, base::Duration timeout) {
+  if (asked_) return now - *asked_ < timeout ? Action::nothing : Action::end;
   asked_ = now;
-  return Need::question;
+  return Action::send_request;
 }
 
 }  // namespace sempervivum::daemon

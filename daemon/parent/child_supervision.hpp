@@ -27,7 +27,7 @@ struct ChildDeath {
 };
 
 /// Interprets a status from waitpid().
-ChildDeath judge_death(int pid, int wait_status);
+ChildDeath classify_exit(int pid, int wait_status);
 
 /// Detects a child that hangs. Pure.
 ///
@@ -35,10 +35,10 @@ ChildDeath judge_death(int pid, int wait_status);
 /// watchdog period is killed, and then restarted like any child that dies.
 class Heartbeat {
  public:
-  enum class Need : unsigned char { nothing, question, end };
+  enum class Action : unsigned char { nothing, send_request, end };
 
   /// Returns what the parent has to do with the child at this tick.
-  Need beat(base::Instant now, base::Duration patience);
+  Action beat(base::Instant now, base::Duration timeout);
   /// Is called when the child has replied or has just been started.
   void answered() { asked_.reset(); }
 

@@ -105,9 +105,9 @@ void Children::retire(Child &child) {
 void Children::check_heartbeat(Child &child, base::Duration limit) {
   if (!child.running() || !child.started || stopping_) return;
   switch (child.heartbeat.beat(base::Clock::now(), limit)) {
-    case Heartbeat::Need::nothing: return;
-    case Heartbeat::Need::question: child.channel->send({ControlMessage::Kind::ask}); return;
-    case Heartbeat::Need::end: break;
+    case Heartbeat::Action::nothing: return;
+    case Heartbeat::Action::send_request: child.channel->send({ControlMessage::Kind::ask}); return;
+    case Heartbeat::Action::end: break;
   }
   log_.error(messages::child_hangs, child.facts().name, child.pid, base::in_seconds(limit));
   kill(child.pid, SIGKILL);

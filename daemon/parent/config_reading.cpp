@@ -16,20 +16,20 @@ std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
   out.put(loaded.exit_status, loaded.loss, loaded.lines);
   if (const auto &fresh = loaded.configuration)
-    out.put(fresh->snapshot, fresh->mistakes, fresh->digest, fresh->random_seed);
+    out.put(fresh->snapshot, fresh->errors, fresh->digest, fresh->random_seed);
   return out.take();
 }
 
 ConfigReading::Result deserialise_reading(std::string_view bytes) {
   LoadedConfiguration loaded;
   std::string snapshot;
-  std::vector<std::string> mistakes;
+  std::vector<std::string> errors;
   ByteReader in{bytes};
-  if (!in.read(loaded.exit_status, loaded.loss, loaded.lines, snapshot, mistakes)) return loaded;
+  if (!in.read(loaded.exit_status, loaded.loss, loaded.lines, snapshot, errors)) return loaded;
   auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return base::unexpected(std::move(configuration.error()));
   loaded.configuration = std::move(*configuration);
-  loaded.configuration->mistakes = std::move(mistakes);
+  loaded.configuration->errors = std::move(errors);
   in.read(loaded.configuration->digest, loaded.configuration->random_seed);
   return loaded;
 }

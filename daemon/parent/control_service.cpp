@@ -62,7 +62,7 @@ std::string describe_client(const HttpRequest &request) {
 
 ReloadRule reload_rule(const HttpRequest &request) {
   const auto body = read_json(request.body);
-  return truth_of(as_object(body), "force").value_or(false) ? ReloadRule::tolerant : ReloadRule::strict;
+  return get_bool(as_object(body), "force").value_or(false) ? ReloadRule::tolerant : ReloadRule::strict;
 }
 
 std::string to_json(const ReloadResult &result) {
@@ -73,10 +73,10 @@ std::string to_json(const ReloadResult &result) {
   return json.take() + "\n";
 }
 
-ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Obey obey)
-    : io_{io}, log_{log}, reload_{std::move(reload)}, obey_{std::move(obey)} {}
+ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Execute execute)
+    : io_{io}, log_{log}, reload_{std::move(reload)}, execute_{std::move(execute)} {}
 
-void ControlService::open(const SocketPlace &place) {
+void ControlService::open(const SocketSpec &place) {
   if (place.path.empty()) return;
   auto socket = listen_at(place);
   if (!socket)
@@ -92,21 +92,22 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   const auto other = others_.find(request.target);
   if (request.method == "POST" && other != others_.end()) {
     if (!other->second.name.empty())
-      log_.info(messages::ordered, other->second.name, request.user, login_of(request.process), request.process);
+      log_.info(messages::command_received, other->second.name, request.user, login_of(request.process),
+                request.process);
     return other->second.handler(request, std::move(respond));
   }
   const auto *route = std::ranges::find(command_routes, request.target, &CommandRoute::path);
   const bool reloads = request.target == reload_path;
   if (!reloads && route == command_routes.end()) return respond({404, "there is no such order\n"});
   if (request.method != "POST") return respond(method_not_allowed("POST"));
-  log_.info(messages::ordered, reloads ? "Reload" : route->name, request.user, login_of(request.process),
+  log_.info(messages::command_received, reloads ? "Reload" : route->name, request.user, login_of(request.process),
             request.process);
   if (!reloads)
-    return obey_(route->kind, {request.target, request.body, describe_client(request), request.process},
-                 [respond = std::move(respond)](const OrderAnswer &answer) {
-                   const bool is_json = answer.body.starts_with('{');
-                   respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});
-                 });
+    return execute_(route->kind, {request.target, request.body, describe_client(request), request.process},
+                    [respond = std::move(respond)](const CommandReply &answer) {
+                      const bool is_json = answer.body.starts_with('{');
+                      respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});
+                    });
   reload_(reload_rule(request), [respond = std::move(respond)](const ReloadResult &result) {
     respond({result.taken ? 200U : 409U, to_json(result), "application/json"});
   });

@@ -35,9 +35,9 @@ class ControlService {
   using Reload = std::function<void(ReloadRule, Reloaded)>;
 
   /// Forwards a command to the child that executes it.
-  using Obey = std::function<void(ChildKind kind, ControlOrder order, AnswerTo answer)>;
+  using Execute = std::function<void(ChildKind kind, ControlCommand order, ReplyCallback answer)>;
 
-  ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Obey obey);
+  ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Execute execute);
 
   /// Registers a handler for another path. Requests are logged under `name`; leave it empty for those that change
   /// nothing.
@@ -45,7 +45,7 @@ class ControlService {
     others_[std::move(path)] = {std::move(name), std::move(handler)};
   }
   /// If the socket cannot be opened, that is logged and the daemon runs without it.
-  void open(const SocketPlace &place);
+  void open(const SocketSpec &place);
 
  private:
   void take(const HttpRequest &request, HttpServer::Respond respond);
@@ -53,7 +53,7 @@ class ControlService {
   boost::asio::io_context &io_;
   base::Log log_;
   Reload reload_;
-  Obey obey_;
+  Execute execute_;
   struct Other {
     std::string name;
     HttpServer::Handler handler;

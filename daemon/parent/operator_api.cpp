@@ -39,7 +39,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
                          waiting_for_next_.push_back(std::move(done));
                          reload(rule);
                        },
-                       [this](ChildKind kind, ControlOrder order, AnswerTo answer) {
+                       [this](ChildKind kind, ControlCommand order, ReplyCallback answer) {
                          execute(kind, std::move(order), std::move(answer));
                        }} {
   control_service_.serve("/v1/reload/dry-run", "", [this](const HttpRequest &request, HttpServer::Respond respond) {
@@ -61,7 +61,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
       for (auto &event : read_events(message.text)) events_.add(std::move(event));
       return send_new_events();
     case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.file));
-    case ControlMessage::Kind::order_answer: return orders_.take(message);
+    case ControlMessage::Kind::command_reply: return orders_.on_reply(message);
     case ControlMessage::Kind::standing_orders:
       // They arrive before the answer to the command that has changed them.
       if (auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{})
@@ -73,7 +73,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
 
 void OperatorApi::preview(const HttpRequest &request, HttpServer::Respond respond) {
   const auto body = read_json(request.body);
-  const std::string file{text_of(as_object(body), "file")};
+  const std::string file{get_string(as_object(body), "file")};
   auto answer = [respond = std::move(respond)](std::optional<std::string> result) {
     if (!result) return respond({503, "the file could not be read in time\n"});
     respond({200, std::move(*result), "application/json"});
@@ -132,18 +132,18 @@ void OperatorApi::send_own_status() {
   if (auto file = memory_file("report", record::to_json(report))) status_service_.pass_on("parent", std::move(*file));
 }
 
-void OperatorApi::execute(ChildKind kind, ControlOrder order, AnswerTo answer) {
+void OperatorApi::execute(ChildKind kind, ControlCommand order, ReplyCallback answer) {
   const auto &child = children_[kind];
   const bool runs = child.running() && child.started && !child.retired && !children_.is_stopping();
-  orders_.give(kind, runs ? child.channel.get() : nullptr, std::move(order),
-               [this, answer = std::move(answer)](const OrderAnswer &reply) {
-                 status_service_.pass_on(outdated_name, {});
-                 order_store_.when_written([answer, reply](bool written) {
-                   auto result = reply;
-                   if (!written && result.status == 200) result.status = not_written;
-                   answer(result);
+  orders_.submit(kind, runs ? child.channel.get() : nullptr, std::move(order),
+                 [this, answer = std::move(answer)](const CommandReply &reply) {
+                   status_service_.pass_on(outdated_name, {});
+                   order_store_.when_written([answer, reply](bool written) {
+                     auto result = reply;
+                     if (!written && result.status == 200) result.status = status_not_saved;
+                     answer(result);
+                   });
                  });
-               });
 }
 
 void OperatorApi::on_reload_begin() {

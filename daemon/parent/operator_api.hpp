@@ -24,8 +24,8 @@
 namespace sempervivum::daemon {
 
 struct OperatorSockets {
-  SocketPlace status;
-  SocketPlace control;
+  SocketSpec status;
+  SocketSpec control;
 };
 
 class OperatorApi {
@@ -66,7 +66,7 @@ class OperatorApi {
   void request_status(const std::string &what);
   void on_status(Child &child, const std::string &what, base::UniqueFd report);
   void send_own_status();
-  void execute(ChildKind kind, ControlOrder order, AnswerTo answer);
+  void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
   void preview(const HttpRequest &request, HttpServer::Respond respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
   void request_events(std::string_view after);
@@ -84,7 +84,7 @@ class OperatorApi {
   std::vector<ControlService::Reloaded> waiting_;
   std::vector<ControlService::Reloaded> waiting_for_next_;
   base::Instant status_requested_at_{};
-  PendingOrders orders_;
+  PendingCommands orders_;
   OrderStore order_store_;
   EventHistory events_;
   /// The status process waits for the events after this one.

@@ -12,7 +12,7 @@ constexpr std::chrono::seconds store_write_timeout{5};
 OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
     : io_{io}, log_{log} {
   if (control_socket.empty()) return;
-  files_ = adopted_order_files(control_socket);
+  files_ = migrated_order_files(control_socket);
   const auto record = load_orders(files_);
   if (!record.damaged.empty()) log_.warning("Saved holds or maintenance are lost: {} is damaged", record.damaged);
   text_ = written_ = to_json(record.orders);
@@ -34,7 +34,7 @@ void OrderStore::write() {
   auto begun = SideProcess::begin(
       io_,
       [this]() -> std::string {
-        vrrp::StandingOrders orders;
+        vrrp::InstanceOverrides orders;
         read_orders(being_written_, orders);
         const auto saved = save_orders(files_, orders);
         return saved ? "" : saved.error().message();

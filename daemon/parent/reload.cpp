@@ -31,7 +31,7 @@ Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript,
       names_{io, log, [this] { distribute_names(); }},
       reading_{io, [this, read = std::move(load)] { return read(configurations_.running()); },
                [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); }},
-      first_mistakes_{configurations.running().mistakes} {}
+      startup_errors_{configurations.running().errors} {}
 
 void Reload::start() {
   const auto &global = configurations_.running().config.global;
@@ -82,7 +82,7 @@ void Reload::on_loaded(ConfigReading::Result loaded) {
 void Reload::distribute() {
   course_.begin();
   auto &configuration = *configurations_.candidate;
-  configuration.names.learn(names_.known(configuration.config.global));
+  configuration.names.merge(names_.known(configuration.config.global));
   children_.warn_if_idle();
   for (auto &child : children_) {
     update(child);
@@ -157,8 +157,8 @@ bool Reload::on_death(Child &child, pid_t died, bool permanent) {
 }
 
 void Reload::conclude() {
-  if (children_.is_stopping() || course_.verdict() == ReloadCourse::Verdict::open) return;
-  if (course_.verdict() == ReloadCourse::Verdict::taken || rolling_back_) return accept_candidate();
+  if (children_.is_stopping() || course_.verdict() == ReloadProgress::Verdict::open) return;
+  if (course_.verdict() == ReloadProgress::Verdict::taken || rolling_back_) return accept_candidate();
   rolling_back_ = true;
   configurations_.candidate = configurations_.accepted;
   distribute();
@@ -166,7 +166,7 @@ void Reload::conclude() {
 
 void Reload::accept_candidate() {
   configurations_.accepted = std::exchange(configurations_.candidate, nullptr);
-  configurations_.accepted->proven = true;
+  configurations_.accepted->has_run = true;
   callbacks_.settled();
   const bool succeeded = !std::exchange(rolling_back_, false);
   if (succeeded) log_.info(messages::reload_complete);
@@ -179,7 +179,7 @@ void Reload::accept_candidate() {
 void Reload::distribute_names() {
   auto &configuration = *configurations_.upcoming();
   const auto known = names_.known(configuration.config.global);
-  configuration.names.learn(known);
+  configuration.names.merge(known);
   for (const auto &child : children_)
     if (child.running()) child.channel->send({ControlMessage::Kind::names, known.serialise()});
 }

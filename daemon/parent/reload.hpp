@@ -1,8 +1,8 @@
 /// Carries out a reload in the parent, from the request to the last child's answer.
 ///
 /// A side process reads and checks the new configuration, so that the parent never waits for disks and name services.
-/// Unless the ReloadRule refuses it, each running child receives a snapshot and answers (`ReloadCourse`). If one child
-/// refuses, the others return to the old configuration. A reload that is requested meanwhile is queued.
+/// Unless the ReloadRule refuses it, each running child receives a snapshot and answers (`ReloadProgress`). If one
+/// child refuses, the others return to the old configuration. A reload that is requested meanwhile is queued.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -15,9 +15,9 @@
 #include "daemon/host/service_manager.hpp"
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/config_reading.hpp"
-#include "daemon/parent/name_finder.hpp"
-#include "daemon/parent/reload_clock.hpp"
-#include "daemon/parent/reload_course.hpp"
+#include "daemon/parent/host_name_resolver.hpp"
+#include "daemon/parent/reload_progress.hpp"
+#include "daemon/parent/reload_scheduler.hpp"
 
 namespace sempervivum::daemon {
 
@@ -48,7 +48,7 @@ class Reload {
   bool on_death(Child &child, pid_t died, bool permanent);
 
   /// Returns how many errors of the running configuration came with a reload.
-  std::size_t skipped_errors() const { return new_mistakes(first_mistakes_, configurations_.running().mistakes); }
+  std::size_t skipped_errors() const { return count_new_errors(startup_errors_, configurations_.running().errors); }
 
  private:
   void begin(ReloadRule rule);
@@ -67,16 +67,16 @@ class Reload {
   Configurations &configurations_;
   Children &children_;
   Callbacks callbacks_;
-  ReloadClock clock_;
-  NameFinder names_;
+  ReloadScheduler clock_;
+  HostNameResolver names_;
   ConfigReading reading_;
-  ReloadCourse course_;
+  ReloadProgress course_;
   bool rolling_back_ = false;
   ReloadRule rule_ = ReloadRule::tolerant;
   /// The rule of the queued reload, if there is one.
   std::optional<ReloadRule> queued_rule_;
   /// The errors of the configuration at startup.
-  std::vector<std::string> first_mistakes_;
+  std::vector<std::string> startup_errors_;
   base::Lifeline lifeline_;
 };
 

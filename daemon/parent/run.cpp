@@ -50,7 +50,7 @@ std::string command_line(std::span<char *const> argv) {
 /// paths working for as long as the result lives.
 std::vector<SocketFile> link_former_sockets(const Options &options, const parser::ProcessSettings &settings) {
   std::vector<SocketFile> links;
-  const auto usual = usual_sockets();
+  const auto usual = system_sockets();
   if (!options.parent_pid_file || control_socket_path(options, settings) != usual.control) return links;
   const auto former = sockets_beside(*options.parent_pid_file);
   for (const auto socket : {&SocketPaths::status, &SocketPaths::control}) {
@@ -61,8 +61,8 @@ std::vector<SocketFile> link_former_sockets(const Options &options, const parser
 }
 
 /// The mode and group of the socket control who may query the status.
-SocketPlace status_socket_settings(const Options &options, const parser::ProcessSettings &settings, base::Log log) {
-  SocketPlace place{.path = status_socket_path(options, settings)};
+SocketSpec status_socket_settings(const Options &options, const parser::ProcessSettings &settings, base::Log log) {
+  SocketSpec place{.path = status_socket_path(options, settings)};
   const auto &who = options.status_for;
   if (who == "off") return {};
   if (who == "all") place.mode = 0666;
@@ -82,7 +82,7 @@ std::uint64_t union_of_privileges(const parser::ProcessSettings &settings) {
   std::uint64_t set = 0;
   for (const auto &child : child_table) set |= privilege_set(child.kind, settings);
   // Each VRRP process enters the network namespace of the process events once, before it drops its capabilities.
-  if (vrrp::ProcessEvents::are_elsewhere()) set |= std::uint64_t{1} << CAP_SYS_ADMIN;
+  if (vrrp::ProcessEvents::needs_setns()) set |= std::uint64_t{1} << CAP_SYS_ADMIN;
   return set;
 }
 
@@ -163,7 +163,7 @@ class Parent {
     if (!options_.foreground && !go_to_background()) return exit_fatal;
     auto loaded = load_configuration(options_);
     // This is created after the fork into the background, because its file names contain the pid.
-    saved_config_.emplace(options_).note(loaded);
+    saved_config_.emplace(options_).on_loaded(loaded);
     for (const auto &line : loaded.lines) log_.write(line.severity, "{}", line.text);
     if (loaded.exit_status != 0) {
       clean_up();
@@ -175,7 +175,7 @@ class Parent {
   /// Runs in a side process.
   LoadedConfiguration load_again(const ResolvedNames &first, const Configuration &running) {
     auto loaded = load_configuration(options_, first, &running);
-    saved_config_->note(loaded);
+    saved_config_->on_loaded(loaded);
     return loaded;
   }
 
@@ -183,7 +183,7 @@ class Parent {
   void clean_up() {
     const auto space = network_namespace(options_, {});
     if (is_running(parent_pid_path(options_, {})) || (!space.empty() && !enter_network_namespace(space))) return;
-    vrrp::clean_up(log_, settings_memory_path(options_, {}));
+    vrrp::clean_up(log_, saved_settings_path(options_, {}));
   }
 
   bool go_to_background() {
@@ -277,11 +277,11 @@ class Parent {
 
 int run_daemon(const Options &options, std::span<char *const> argv) {
   drop_inherited_state();
-  event::hold_signals();
+  event::block_signals();
   umask(options.umask.value_or(default_umask));
   auto outcome = Parent{options}.run(argv);
   if (const auto *status = std::get_if<int>(&outcome)) {
-    if (event::threads_left_behind()) _exit(*status);
+    if (event::other_threads_running()) _exit(*status);
     return *status;
   }
   return run_child(options, std::get<ChildRole>(std::move(outcome)));

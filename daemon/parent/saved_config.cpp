@@ -9,7 +9,7 @@
 
 namespace sempervivum::daemon {
 
-void SavedConfig::note(LoadedConfiguration &loaded) {
+void SavedConfig::on_loaded(LoadedConfiguration &loaded) {
   if (loaded.configuration) {
     const auto &config = loaded.configuration->config;
     const auto &files = config.global.files;

@@ -18,7 +18,7 @@ class SavedConfig {
 
   /// Writes DIRECTORY/keepalived.conf.PID.NUMBER with the first free number, and creates the directory if necessary. If
   /// the configuration could not be loaded, the reload_file of the previous one is removed.
-  void note(LoadedConfiguration &loaded);
+  void on_loaded(LoadedConfiguration &loaded);
 
  private:
   void save(const std::string &directory, LoadedConfiguration &loaded) const;

@@ -55,7 +55,7 @@ void drop_all_privileges() {
 StatusService::StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted)
     : io_{io}, log_{log}, wanted_{std::move(wanted)}, pause_{io} {}
 
-void StatusService::open(const SocketPlace &place) {
+void StatusService::open(const SocketSpec &place) {
   if (place.path.empty()) return;
   auto socket = listen_at(place);
   if (!socket)

@@ -32,7 +32,7 @@ class StatusService {
   StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted);
 
   /// If the socket cannot be opened, that is logged and the daemon runs without it.
-  void open(const SocketPlace &place);
+  void open(const SocketSpec &place);
   /// Sends the status of a process, or a dump, to the status process.
   void pass_on(std::string_view name, base::UniqueFd report);
 

@@ -68,7 +68,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
 
 Outcome Supervisor::run() {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
-  if (options_.handover) service_socket_ = manager_.line();
+  if (options_.handover) service_socket_ = manager_.store_socket();
   start_children();
   auto &role = children_.role();
   if (!role) {
@@ -94,7 +94,7 @@ void Supervisor::start_children() {
 void Supervisor::on_configuration_settled() {
   // An override ends when its real server is removed. Without virtual servers no checker process runs to do that.
   if (options_.run_checkers && !children_.is_needed(ChildKind::checkers))
-    unlink(server_orders_path(options_, configurations_.running().config.process).c_str());
+    unlink(server_overrides_path(options_, configurations_.running().config.process).c_str());
   // The delay leaves the CPU to the children while they start.
   lifeline_.call_after(trim_timer_, std::chrono::seconds{1}, trim_heap);
 }
@@ -141,7 +141,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   if (!children_.is_needed(child.kind)) return;
   // One reload removed the need for this child, and a later one needs it again.
   if (child.retired) return children_.spawn(child);
-  const auto death = judge_death(pid, wait_status);
+  const auto death = classify_exit(pid, wait_status);
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},
                        death.text.empty() ? "has ended" : death.text);
@@ -158,7 +158,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::started:
       child.started = true;
-      child.configuration->proven = true;
+      child.configuration->has_run = true;
       announce_start();
       // A child that was started with an older configuration has yet to answer the reload.
       if (child.configuration == configurations_.upcoming()) reload_.on_answer(child, {});

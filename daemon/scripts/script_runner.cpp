@@ -40,7 +40,8 @@ struct ScriptRunner::Run {
   base::Lifeline lifeline;
 };
 
-ScriptRunner::ScriptRunner(boost::asio::io_context &io, Notice notice) : io_{io}, notice_{notice}, starter_{io} {}
+ScriptRunner::ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection)
+    : io_{io}, exit_detection_{exit_detection}, starter_{io} {}
 
 ScriptRunner::~ScriptRunner() = default;
 
@@ -53,7 +54,8 @@ void ScriptRunner::run(const base::Command &command, base::Duration timeout, Don
     else
       done({base::RunResult::Kind::not_started, spawned.error().code});
   };
-  starter_.start(command, max_script_lifetime(timeout), notice_ == Notice::pidfd, lifeline_.guard(std::move(started)));
+  starter_.start(command, max_script_lifetime(timeout), exit_detection_ == ExitDetection::pidfd,
+                 lifeline_.guard(std::move(started)));
 }
 
 void ScriptRunner::begin(base::Spawned spawned, base::Duration timeout, Done done) {

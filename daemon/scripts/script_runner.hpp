@@ -1,7 +1,7 @@
 /// Runs scripts on the event loop: base::ScriptRunner on Asio and pidfds.
 ///
 /// A run costs one vfork-style spawn in the thread of ScriptStarter, and one pidfd to wait on. On kernels without
-/// pidfds it waits for SIGCHLD, which hold_signals() has blocked.
+/// pidfds it waits for SIGCHLD, which block_signals() has blocked.
 ///
 /// On a timeout the script's whole process group is signalled. Scripts survive the daemon's exit, because one of them
 /// may be restarting it. A script with a timeout also has its own kernel timer, which ends it at most `grace` after the
@@ -34,9 +34,9 @@ class ScriptRunner final : public base::ScriptRunner {
   static constexpr std::chrono::seconds grace{60};
 
   /// How the exit of a script is detected.
-  enum class Notice : unsigned char { pidfd, sigchld };
+  enum class ExitDetection : unsigned char { pidfd, sigchld };
 
-  explicit ScriptRunner(boost::asio::io_context &io, Notice notice = Notice::pidfd);
+  explicit ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection = ExitDetection::pidfd);
   ~ScriptRunner() override;
 
   void run(const base::Command &command, base::Duration timeout, Done done) override;
@@ -59,7 +59,7 @@ class ScriptRunner final : public base::ScriptRunner {
   void collect_all();
 
   boost::asio::io_context &io_;
-  Notice notice_;
+  ExitDetection exit_detection_;
   ScriptStarter starter_;
   std::size_t starting_ = 0;
   std::list<Run> runs_;

@@ -106,7 +106,7 @@ CheckedScript ScriptSecurity::check(const parser::Command &command, const std::o
   }
   const auto path = find(name, *run_as, result);
   if (!path) return result;
-  const auto file = facts_behind(*path);
+  const auto file = resolved_facts(*path);
   if (!file) {
     result.problem = ScriptProblem::not_found;
     return result;
@@ -217,13 +217,13 @@ base::Expected<std::string, int> ScriptSecurity::reachable(const std::string &pa
   return resolved;
 }
 
-std::optional<FileFacts> ScriptSecurity::facts_behind(const std::string &path) const {
+std::optional<FileFacts> ScriptSecurity::resolved_facts(const std::string &path) const {
   const auto resolved = system_.real_path(path);
   return resolved ? system_.facts(*resolved) : std::nullopt;
 }
 
 bool ScriptSecurity::is_program(const std::string &path, const UserFacts &user) const {
-  const auto facts = facts_behind(path);
+  const auto facts = resolved_facts(path);
   return facts && S_ISREG(facts->mode) && may_execute(*facts, user);
 }
 

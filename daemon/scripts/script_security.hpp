@@ -64,7 +64,7 @@ class ScriptSecurity {
   base::Expected<std::string, int> reachable(const std::string &path, const UserFacts &user) const;
   bool may_run(const base::Command &command, const FileFacts &file, const UserFacts &user, CheckedScript &result) const;
   /// Returns the owner and mode of the file after all symbolic links are resolved.
-  std::optional<FileFacts> facts_behind(const std::string &path) const;
+  std::optional<FileFacts> resolved_facts(const std::string &path) const;
   bool is_program(const std::string &path, const UserFacts &user) const;
 
   const SystemView &system_;

@@ -20,7 +20,7 @@ constexpr std::chrono::seconds starter_close_timeout{1};
 
 struct SpawnJob {
   base::Command command;
-  std::chrono::seconds life;
+  std::chrono::seconds time_limit;
   bool want_pidfd;
 };
 
@@ -38,7 +38,7 @@ struct ScriptStarter::Channel {
   /// Returns false for the empty job.
   bool execute(const std::optional<SpawnJob> &job) {
     if (!job) return false;
-    results.put(spawner.spawn({&job->command, environment.get(), null.borrow(), job->life, job->want_pidfd}));
+    results.put(spawner.spawn({&job->command, environment.get(), null.borrow(), job->time_limit, job->want_pidfd}));
     return true;
   }
 
@@ -56,37 +56,38 @@ ScriptStarter::ScriptStarter(boost::asio::io_context &io)
 
 ScriptStarter::~ScriptStarter() {
   channel_->jobs.put(std::nullopt);
-  thread_.ended_within(starter_close_timeout);
-  tell();
+  thread_.join_within(starter_close_timeout);
+  dispatch_results();
 }
 
-void ScriptStarter::start(const base::Command &command, std::chrono::seconds life, bool want_pidfd, Started started) {
-  if (asked_.empty()) listen();
-  asked_.push_back(std::move(started));
-  const SpawnJob job{command, life, want_pidfd};
+void ScriptStarter::start(const base::Command &command, std::chrono::seconds time_limit, bool want_pidfd,
+                          Started started) {
+  if (pending_.empty()) listen();
+  pending_.push_back(std::move(started));
+  const SpawnJob job{command, time_limit, want_pidfd};
   // If no thread can be started, the event loop waits for the exec. That is better than a check that always fails.
-  if (begin_work())
+  if (start_thread())
     channel_->jobs.put(job);
   else
     channel_->execute(job);
 }
 
-base::SystemResult<void> ScriptStarter::begin_work() {
+base::SystemResult<void> ScriptStarter::start_thread() {
   if (thread_.begun()) return {};
   return thread_.begin([channel = channel_] { channel->work(); }, "scripts");
 }
 
 void ScriptStarter::listen() {
-  lifeline_.when_readable(results_, [this] { tell(); });
+  lifeline_.when_readable(results_, [this] { dispatch_results(); });
 }
 
 // The wait is renewed only while a start is pending, so an idle event loop can return. A callback may call start().
-void ScriptStarter::tell() {
+void ScriptStarter::dispatch_results() {
   auto results = channel_->results.take();
-  const auto end = asked_.begin() + static_cast<std::ptrdiff_t>(results.size());
-  const std::vector<Started> callbacks{std::make_move_iterator(asked_.begin()), std::make_move_iterator(end)};
-  asked_.erase(asked_.begin(), end);
-  if (!asked_.empty()) listen();
+  const auto end = pending_.begin() + static_cast<std::ptrdiff_t>(results.size());
+  const std::vector<Started> callbacks{std::make_move_iterator(pending_.begin()), std::make_move_iterator(end)};
+  pending_.erase(pending_.begin(), end);
+  if (!pending_.empty()) listen();
   for (std::size_t at = 0; at < callbacks.size(); ++at) callbacks[at](std::move(results[at]));
 }
 

@@ -30,19 +30,19 @@ class ScriptStarter {
   ~ScriptStarter();
 
   /// `started` is called once, from the event loop or the destructor. base::SpawnRequest describes the other arguments.
-  void start(const base::Command &command, std::chrono::seconds life, bool want_pidfd, Started started);
+  void start(const base::Command &command, std::chrono::seconds time_limit, bool want_pidfd, Started started);
 
  private:
   struct Channel;
 
-  base::SystemResult<void> begin_work();
+  base::SystemResult<void> start_thread();
   void listen();
-  void tell();
+  void dispatch_results();
 
   std::shared_ptr<Channel> channel_;
   boost::asio::posix::stream_descriptor results_;
   /// The callbacks of the pending jobs, in order.
-  std::deque<Started> asked_;
+  std::deque<Started> pending_;
   event::SideThread thread_;
   base::Lifeline lifeline_;
 };

@@ -1,7 +1,7 @@
 // The `check` subtree of KEEPALIVED-MIB: real servers and sorry servers.
 
 #include "daemon/snmp/checker_view.hpp"
-#include "daemon/snmp/ipvs_figures.hpp"
+#include "daemon/snmp/ipvs_statistics_cache.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -94,14 +94,14 @@ constexpr auto real_columns = std::to_array<Column<RealRow>>({
     {55, octets, [](const auto &row) { return row.given.snmp_name; }},
 });
 
-constexpr auto connection_columns = std::to_array<Column<DestinationFigures>>({
+constexpr auto connection_columns = std::to_array<Column<DestinationStatistics>>({
     {15, gauge, [](const auto &row) { return row.active; }},
     {16, gauge, [](const auto &row) { return row.inactive; }},
     {17, gauge, [](const auto &row) { return row.persistent; }},
 });
 
-constexpr FigureColumns server_statistics_columns{
-    .connections = 14, .packets = 18, .rates = 22, .wide_counts = 27, .halved_rates = 30};
+constexpr StatisticsColumns server_statistics_columns{
+    .connections = 14, .packets = 18, .rates = 22, .wide_counts = 27, .split_rates = 30};
 
 /// Writes the rows of all servers of one virtual server.
 class ServerRowWriter {
@@ -139,9 +139,9 @@ class ServerRowWriter {
   }
 
   void put_counts(const Oid &index, const netlink::IpvsDestination &destination) {
-    const auto figures = view_.figures ? view_.figures->of(service_.plan, destination) : DestinationFigures{};
-    put_row(rows_, root_, connection_columns, index, figures);
-    put_figures(rows_, root_, server_statistics_columns, index, figures.statistics);
+    const auto stats = view_.stats ? view_.stats->of(service_.plan, destination) : DestinationStatistics{};
+    put_row(rows_, root_, connection_columns, index, stats);
+    put_statistics(rows_, root_, server_statistics_columns, index, stats.statistics);
   }
 
   const CheckerView &view_;
@@ -155,7 +155,7 @@ class ServerRowWriter {
 }  // namespace
 
 void fill_servers(const CheckerView &view, const Oid &root, SnmpRows &rows) {
-  refresh_figures(view);
+  refresh_statistics(view);
   for_each_service(view, [&](const ServiceRow &row, std::uint32_t service_index) {
     ServerRowWriter{view, row, service_index, root, rows}.run();
   });

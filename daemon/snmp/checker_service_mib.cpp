@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "daemon/snmp/checker_view.hpp"
-#include "daemon/snmp/ipvs_figures.hpp"
+#include "daemon/snmp/ipvs_statistics_cache.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -150,17 +150,17 @@ constexpr auto columns = std::to_array<Column<Row>>({
     {71, octets, [](const auto &row) { return row.given.snmp_name; }},
 });
 
-constexpr FigureColumns service_statistics_columns{
-    .connections = 27, .packets = 28, .rates = 32, .wide_counts = 38, .halved_rates = 41};
+constexpr StatisticsColumns service_statistics_columns{
+    .connections = 27, .packets = 28, .rates = 32, .wide_counts = 38, .split_rates = 41};
 
 }  // namespace
 
 void fill_services(const CheckerView &view, const Oid &root, SnmpRows &rows) {
-  refresh_figures(view);
+  refresh_statistics(view);
   for_each_service(view, [&](const ServiceRow &row, std::uint32_t index) {
-    const auto figures = view.figures ? view.figures->of(row.plan) : netlink::IpvsStatistics{};
+    const auto stats = view.stats ? view.stats->of(row.plan) : netlink::IpvsStatistics{};
     put_row(rows, root, columns, {index}, row);
-    put_figures(rows, root, service_statistics_columns, {index}, figures);
+    put_statistics(rows, root, service_statistics_columns, {index}, stats);
   });
 }
 

@@ -38,22 +38,22 @@ void add_identity(const checkers::ServicePlan &service, SnmpTrap &trap) {
   values.emplace_back(service_column(8), snmp_integer(protocol_number(key)));
 }
 
-void add_server(const checkers::TellManagers &change, SnmpTrap &trap) {
+void add_server(const checkers::ReportStateChange &change, SnmpTrap &trap) {
   const auto &server = change.service->servers[*change.server].destination.key;
   trap.values = {{server_column(3), snmp_integer(address_type(server.address.family()))},
                  {server_column(4), octets_value(address_bytes(server.address))},
                  {server_column(5), gauge_value(server.port)},
-                 {server_column(6), snmp_integer(truth(change.up))}};
+                 {server_column(6), snmp_integer(truth_value(change.up))}};
 }
 
 }  // namespace
 
-std::vector<SnmpTrap> traps_of(const checkers::TellManagers &change, const std::string &router_id) {
+std::vector<SnmpTrap> traps_of(const checkers::ReportStateChange &change, const std::string &router_id) {
   SnmpTrap trap{oid(snmp_roots::check) + Oid{5, 0, change.server ? 1U : 2U}, {}};
   if (change.server) add_server(change, trap);
   add_identity(*change.service, trap);
   if (!change.server) {
-    trap.values.emplace_back(service_column(23), snmp_integer(change.stopping ? 3 : truth(change.up)));
+    trap.values.emplace_back(service_column(23), snmp_integer(change.stopping ? 3 : truth_value(change.up)));
     trap.values.emplace_back(service_column(22), gauge_value(change.service->quorum));
   }
   trap.values.emplace_back(service_column(21), gauge_value(change.servers_up));

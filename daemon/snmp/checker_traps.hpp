@@ -9,6 +9,6 @@
 
 namespace sempervivum::daemon {
 
-std::vector<SnmpTrap> traps_of(const checkers::TellManagers &change, const std::string &router_id);
+std::vector<SnmpTrap> traps_of(const checkers::ReportStateChange &change, const std::string &router_id);
 
 }  // namespace sempervivum::daemon

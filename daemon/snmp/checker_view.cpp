@@ -9,12 +9,12 @@ bool is_tunnel(const netlink::IpvsDestination &destination) {
 
 }  // namespace
 
-void refresh_figures(const CheckerView &view) {
-  if (!view.figures) return;
-  view.figures->refresh(base::Clock::now(), view.site->service_figures_age, view.site->server_figures_age);
+void refresh_statistics(const CheckerView &view) {
+  if (!view.stats) return;
+  view.stats->refresh(base::Clock::now(), view.site->max_service_stats_age, view.site->max_server_stats_age);
 }
 
-Cell script(const base::Rare<base::Command> &command) { return command_words(command ? &*command : nullptr); }
+Cell script(const base::Rare<base::Command> &command) { return command_cell(command ? &*command : nullptr); }
 
 std::int64_t forwarding_number(netlink::IpvsForwarding forwarding) {
   switch (forwarding) {
@@ -43,7 +43,7 @@ Cell tunnel_checksum(const netlink::IpvsDestination &destination) {
 }
 
 // A sorry server has the first index, before the real servers.
-std::optional<ServerPlace> weight_place(const Oid &name, const checkers::Status &status) {
+std::optional<RealServerIndex> server_of_weight_oid(const Oid &name, const checkers::Status &status) {
   const auto column = oid(snmp_roots::check) + server_weight;
   if (!status.plan || name.size() != column.size() + 2) return std::nullopt;
   const std::size_t service = name[column.size()];
@@ -52,7 +52,7 @@ std::optional<ServerPlace> weight_place(const Oid &name, const checkers::Status 
   const std::size_t before = plan.sorry ? 1 : 0;
   const std::size_t number = name.back();
   if (number <= before || number > before + plan.servers.size()) return std::nullopt;
-  return ServerPlace{service - 1, number - before - 1};
+  return RealServerIndex{service - 1, number - before - 1};
 }
 
 }  // namespace sempervivum::daemon

@@ -12,24 +12,24 @@
 
 #include "base/clock.hpp"
 #include "checkers/status.hpp"
-#include "daemon/snmp/ipvs_figures.hpp"
-#include "daemon/snmp/process_site.hpp"
+#include "daemon/snmp/ipvs_statistics_cache.hpp"
+#include "daemon/snmp/process_snmp_data.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 
 namespace sempervivum::daemon {
 
 /// The data that is constant until the next reload.
-struct CheckerSite : ProcessSite {
+struct CheckerSnmpData : ProcessSnmpData {
   /// The maximum age of the cached statistics. With 0 for the servers, they are refreshed together with the services.
-  base::Duration service_figures_age{0};
-  base::Duration server_figures_age{0};
+  base::Duration max_service_stats_age{0};
+  base::Duration max_server_stats_age{0};
 };
 
 struct CheckerView {
-  std::shared_ptr<const CheckerSite> site;
+  std::shared_ptr<const CheckerSnmpData> site;
   checkers::Status status;
   /// Null if the IPVS statistics are unavailable.
-  std::shared_ptr<IpvsFigures> figures;
+  std::shared_ptr<IpvsStatisticsCache> stats;
 };
 
 using CheckerTable = SnmpTable<CheckerView>;
@@ -49,12 +49,12 @@ inline constexpr std::string_view check = "1.3.6.1.4.1.9586.100.5.3";
 inline const Oid server_weight{4, 1, 7};
 
 /// The indices of a real server in the plan.
-struct ServerPlace {
+struct RealServerIndex {
   std::size_t service = 0;
   std::size_t server = 0;
 };
 /// Returns the real server whose weight has the OID `name`, or nothing for a sorry server or an unknown row.
-std::optional<ServerPlace> weight_place(const Oid &name, const checkers::Status &status);
+std::optional<RealServerIndex> server_of_weight_oid(const Oid &name, const checkers::Status &status);
 
 /// The plan, configuration and status of a virtual server.
 struct ServiceRow {
@@ -78,7 +78,7 @@ void for_each_service(const CheckerView &view, Visit visit) {
 // Helpers for both tables.
 
 /// Reads the IPVS statistics again if they are older than the configured age.
-void refresh_figures(const CheckerView &view);
+void refresh_statistics(const CheckerView &view);
 Cell script(const base::Rare<base::Command> &command);
 
 /// nat(1), dr(2), tun(3)

@@ -1,5 +1,5 @@
 // The `global` subtree of KEEPALIVED-MIB: the scalars of the process, and the mail recipients.
-#include "daemon/snmp/process_site.hpp"
+#include "daemon/snmp/process_snmp_data.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 
 namespace sempervivum::daemon {
@@ -7,22 +7,22 @@ namespace {
 
 using enum SnmpType;
 
-Cell server_address(const ProcessSite &site) {
+Cell server_address(const ProcessSnmpData &site) {
   return address_bytes(site.mail_server.value_or(base::IpAddress::any(base::Family::ipv4)));
 }
 
 /// keepalived 2.2.7 returns ipv6(2) if no mail server is configured.
-Cell server_type(const ProcessSite &site) {
+Cell server_type(const ProcessSnmpData &site) {
   const auto &server = site.mail_server;
   return server ? address_type(server->family()) : 2;
 }
 
-const parser::GlobalDefs &global(const ProcessSite &site) { return site.config.global; }
+const parser::GlobalDefs &global(const ProcessSnmpData &site) { return site.config.global; }
 
 /// on(1), off(2), unset(3)
-Cell choice(const std::optional<bool> &value) { return value ? truth(*value) : 3; }
+Cell choice(const std::optional<bool> &value) { return value ? truth_value(*value) : 3; }
 
-Cell flush_on_stop(const ProcessSite &site) {
+Cell flush_on_stop(const ProcessSnmpData &site) {
   switch (global(site).lvs_flush_on_stop) {
     case parser::FlushOnStop::everything: return 1;
     case parser::FlushOnStop::no: return 2;
@@ -31,7 +31,7 @@ Cell flush_on_stop(const ProcessSite &site) {
   return 3;
 }
 
-constexpr auto daemon_columns = std::to_array<Column<ProcessSite>>({
+constexpr auto daemon_columns = std::to_array<Column<ProcessSnmpData>>({
     {1, octets, [](const auto &site) { return site.product; }},
     {2, octets, [](const auto &site) { return site.router_id; }},
     {4, integer, [](const auto &site) { return global(site).snmp.traps; }},
@@ -44,7 +44,7 @@ constexpr auto daemon_columns = std::to_array<Column<ProcessSite>>({
     {11, integer, flush_on_stop},
 });
 
-constexpr auto mail_columns = std::to_array<Column<ProcessSite>>({
+constexpr auto mail_columns = std::to_array<Column<ProcessSnmpData>>({
     {1, integer, server_type},
     {2, octets, server_address},
     {3, gauge,
@@ -70,7 +70,7 @@ constexpr auto mail_address_columns = std::to_array<Column<std::string>>({
 
 }  // namespace
 
-void fill_process(const ProcessSite &site, const Oid &root, SnmpRows &rows) {
+void fill_process(const ProcessSnmpData &site, const Oid &root, SnmpRows &rows) {
   put_row(rows, root, daemon_columns, {0}, site);
   put_row(rows, root + Oid{3}, mail_columns, {0}, site);
   std::uint32_t index = 0;

@@ -12,25 +12,25 @@ constexpr std::chrono::milliseconds snmp_close_timeout{200};
 
 SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Handlers handlers)
     : channel_{std::make_shared<SnmpChannel>(std::move(settings))} {
-  channel_->ask_page = [&io, answer = lifeline_.guard([this, take = std::move(handlers.take)] {
-    channel_->tell(take());
+  channel_->request_snapshot = [&io, answer = lifeline_.guard([this, take = std::move(handlers.take)] {
+    channel_->post_message(take());
   })] { boost::asio::post(io, [answer]() mutable { answer(); }); };
   channel_->set = [&io, set = lifeline_.guard(std::move(handlers.set))](const Oid &name, std::int32_t value) {
     boost::asio::post(io, [set, name, value]() mutable { set(name, value); });
   };
-  channel_->say = [&io, say = lifeline_.guard([log](base::Severity severity, const std::string &line) {
+  channel_->log_line = [&io, log_line = lifeline_.guard([log](base::Severity severity, const std::string &line) {
     log.write(severity, "{}", line);
   })](base::Severity severity, const std::string &line) {
-    boost::asio::post(io, [say, severity, line]() mutable { say(severity, line); });
+    boost::asio::post(io, [log_line, severity, line]() mutable { log_line(severity, line); });
   };
   const auto begun = thread_.begin([channel = channel_] { serve_snmp(*channel); }, "snmp");
-  channel_->served = begun.has_value();
+  channel_->thread_started = begun.has_value();
   if (!begun) log.error("SNMP is not available: cannot {}", begun.error().message());
 }
 
 SnmpAgent::~SnmpAgent() {
-  channel_->tell(SnmpClose{});
-  thread_.ended_within(snmp_close_timeout);
+  channel_->post_message(SnmpClose{});
+  thread_.join_within(snmp_close_timeout);
 }
 
 }  // namespace sempervivum::daemon

@@ -2,8 +2,8 @@
 /// enable_traps; option -A).
 ///
 /// A separate thread does all communication with the master agent. To answer requests it asks the event loop for a
-/// snapshot of the status (`SnmpPage`), from which it fills the tables. It asks at most once a second, and again after
-/// a trap or a SET. If the master agent is unavailable, it retries every 5 seconds.
+/// snapshot of the status (`SnmpSnapshot`), from which it fills the tables. It asks at most once a second, and again
+/// after a trap or a SET. If the master agent is unavailable, it retries every 5 seconds.
 ///
 /// net-snmp has global state, so a process can run only one agent at a time.
 ///
@@ -48,7 +48,7 @@ struct SnmpSettings {
 };
 
 /// A snapshot of the status: fills the table with this index. The SNMP thread may call it any number of times.
-using SnmpPage = std::function<void(std::size_t table, SnmpRows &rows)>;
+using SnmpSnapshot = std::function<void(std::size_t table, SnmpRows &rows)>;
 
 /// A notification: its OID and its variable bindings.
 struct SnmpTrap {
@@ -64,25 +64,25 @@ using SnmpTraps = std::function<std::vector<SnmpTrap>()>;
 
 /// Stops the SNMP thread.
 struct SnmpClose {};
-using SnmpNews = std::variant<SnmpPage, SnmpTraps, SnmpClose>;
+using SnmpMessage = std::variant<SnmpSnapshot, SnmpTraps, SnmpClose>;
 
 /// State shared by the event loop and the SNMP thread.
 struct SnmpChannel {
   explicit SnmpChannel(SnmpSettings what) : settings{std::move(what)} {}
 
   /// Called by the event loop. Drops the message if the thread did not start.
-  void tell(SnmpNews news) {
-    if (served) message_queue.put(std::move(news));
+  void post_message(SnmpMessage message) {
+    if (thread_started) message_queue.put(std::move(message));
   }
 
   const SnmpSettings settings;
-  event::MessageQueue<SnmpNews> message_queue;
+  event::MessageQueue<SnmpMessage> message_queue;
   /// Whether the thread has started. Only the event loop uses this member.
-  bool served = false;
+  bool thread_started = false;
   // The thread calls these functions, which post their work to the event loop.
   /// Requests a snapshot, which arrives through the message queue.
-  std::function<void()> ask_page;
-  std::function<void(base::Severity severity, const std::string &line)> say;
+  std::function<void()> request_snapshot;
+  std::function<void(base::Severity severity, const std::string &line)> log_line;
   SnmpSet set;
 };
 
@@ -94,7 +94,7 @@ class SnmpAgent {
   /// Callbacks that run on the event loop.
   struct Handlers {
     /// Takes a snapshot of the status.
-    std::function<SnmpPage()> take;
+    std::function<SnmpSnapshot()> take;
     /// May be empty if nothing is writable.
     SnmpSet set;
   };
@@ -103,7 +103,7 @@ class SnmpAgent {
   ~SnmpAgent();
 
   const SnmpSettings &settings() const { return channel_->settings; }
-  void send(SnmpTraps traps) { channel_->tell(std::move(traps)); }
+  void send(SnmpTraps traps) { channel_->post_message(std::move(traps)); }
 
  private:
   base::Lifeline lifeline_;

@@ -25,7 +25,7 @@ std::string address_bytes(const base::IpAddress &address) {
   return {reinterpret_cast<const char *>(bytes.data()), bytes.size()};
 }
 
-Cell command_words(const base::Command *command) {
+Cell command_cell(const base::Command *command) {
   if (command == nullptr) return std::nullopt;
   return vrrp::dump_words(*command);
 }

@@ -45,20 +45,20 @@ using SnmpRows = std::map<Oid, SnmpValue>;
 // Conversions to MIB values.
 
 /// TruthValue: true(1), false(2). KEEPALIVED-MIB uses the same numbers for enabled and disabled.
-constexpr std::int64_t truth(bool value) { return value ? 1 : 2; }
+constexpr std::int64_t truth_value(bool value) { return value ? 1 : 2; }
 /// InetAddressType: ipv4(1), ipv6(2).
 std::int64_t address_type(base::Family family);
 /// InetAddress: 4 or 16 bytes.
 std::string address_bytes(const base::IpAddress &address);
 /// Returns the command line as the dumps print it, or an empty cell for a null pointer.
-Cell command_words(const base::Command *command);
+Cell command_cell(const base::Command *command);
 /// Converts a number, string, bool, address family or address to a cell. An empty optional gives an empty cell.
 template <class Value>
 Cell cell(Value value) {
   if constexpr (std::is_same_v<Value, Cell>)
     return value;
   else if constexpr (std::is_same_v<Value, bool>)
-    return truth(value);
+    return truth_value(value);
   else if constexpr (std::is_same_v<Value, base::Family>)
     return address_type(value);
   else if constexpr (std::is_same_v<Value, base::IpAddress>)

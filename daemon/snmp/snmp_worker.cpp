@@ -82,12 +82,12 @@ void serve_snmp(SnmpChannel &channel) {
   const std::lock_guard lock{one_at_a_time};
   const SnmpLibrary library;
   if (!library.file.complete())
-    return channel.say(base::Severity::error, fmt::format("SNMP: cannot load {}", SnmpLibrary::file_name));
+    return channel.log_line(base::Severity::error, fmt::format("SNMP: cannot load {}", SnmpLibrary::file_name));
   SnmpWorker{library, channel}.run();
 }
 
 SnmpWorker::SnmpWorker(const SnmpLibrary &library, SnmpChannel &channel)
-    : library_{library}, channel_{channel}, pages_{channel.settings.tree.tables} {
+    : library_{library}, channel_{channel}, table_cache_{channel.settings.tree.tables} {
   library_.large_fd_set_init(&descriptors_, FD_SETSIZE);
 }
 
@@ -102,23 +102,23 @@ void SnmpWorker::run() {
 }
 
 void SnmpWorker::begin() {
-  take_log();
+  redirect_log();
   library_.ds_set_boolean(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_ROLE, 1);
   library_.ds_set_string(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_X_SOCKET, channel_.settings.socket.c_str());
   library_.ds_set_int(NETSNMP_DS_APPLICATION_ID, NETSNMP_DS_AGENT_AGENTX_PING_INTERVAL, ping_seconds);
   library_.ds_set_boolean(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_ALARM_DONT_USE_SIG, 1);
   library_.ds_set_boolean(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_DONT_PERSIST_STATE, 1);
   library_.ds_set_string(NETSNMP_DS_LIBRARY_ID, NETSNMP_DS_LIB_MIBDIRS, "");
-  deaf_ = true;
+  suppress_log_ = true;
   library_.init_mib();
-  deaf_ = false;
+  suppress_log_ = false;
   library_.init_agent(application);
   register_trees();
   library_.init_snmp(application);
 }
 
 // Without a log handler, net-snmp writes to standard error.
-void SnmpWorker::take_log() {
+void SnmpWorker::redirect_log() {
   library_.disable_log();
   library_.register_callback(SNMP_CALLBACK_LIBRARY, SNMP_CALLBACK_LOGGING, on_log, this);
   library_.enable_calllog();
@@ -126,18 +126,18 @@ void SnmpWorker::take_log() {
 
 int SnmpWorker::on_log(int, int, void *message, void *worker) {
   const auto &entry = *static_cast<const snmp_log_message *>(message);
-  static_cast<SnmpWorker *>(worker)->say(entry.priority, entry.msg);
+  static_cast<SnmpWorker *>(worker)->log_line(entry.priority, entry.msg);
   return SNMP_ERR_NOERROR;
 }
 
-void SnmpWorker::say(int priority, std::string line) {
+void SnmpWorker::log_line(int priority, std::string line) {
   boost::algorithm::trim_right(line);
-  if (deaf_ || line == said_) return;
+  if (suppress_log_ || line == last_log_line_) return;
   const auto severity = priority <= LOG_ERR       ? base::Severity::error
                         : priority == LOG_WARNING ? base::Severity::warning
                                                   : base::Severity::info;
-  channel_.say(severity, line);
-  said_ = std::move(line);
+  channel_.log_line(severity, line);
+  last_log_line_ = std::move(line);
 }
 
 void SnmpWorker::register_trees() {
@@ -168,22 +168,22 @@ void SnmpWorker::serve() {
     library_.snmp_timeout();
   library_.run_alarms();
   library_.check_outstanding_agent_requests();
-  take_news();
+  handle_messages();
 }
 
 // Messages from the event loop.
 
-void SnmpWorker::take_news() {
-  for (auto &news : channel_.message_queue.take()) std::visit([this](auto &one) { take(std::move(one)); }, news);
+void SnmpWorker::handle_messages() {
+  for (auto &message : channel_.message_queue.take()) std::visit([this](auto &one) { take(std::move(one)); }, message);
 }
 
-void SnmpWorker::take(SnmpPage page) {
-  pages_.turn(std::move(page));
-  turned_ = base::Clock::now();
+void SnmpWorker::take(SnmpSnapshot snapshot) {
+  table_cache_.set_snapshot(std::move(snapshot));
+  snapshot_time_ = base::Clock::now();
 }
 
 void SnmpWorker::take(const SnmpTraps &traps) {
-  turned_ = {};
+  snapshot_time_ = {};
   for (const auto &trap : traps()) send(trap);
 }
 
@@ -204,43 +204,43 @@ void SnmpWorker::send(const SnmpTrap &trap) {
 // Requests.
 
 void SnmpWorker::refresh() {
-  if (base::Clock::now() - turned_ < max_snapshot_age) return;
-  const auto before = turned_;
-  channel_.ask_page();
+  if (base::Clock::now() - snapshot_time_ < max_snapshot_age) return;
+  const auto before = snapshot_time_;
+  channel_.request_snapshot();
   const auto end = base::Clock::now() + snapshot_timeout;
-  while (turned_ == before && !closing_ && base::Clock::now() < end) wait_for_page();
+  while (snapshot_time_ == before && !closing_ && base::Clock::now() < end) wait_for_snapshot();
 }
 
-void SnmpWorker::wait_for_page() {
+void SnmpWorker::wait_for_snapshot() {
   pollfd source{channel_.message_queue.descriptor().number(), POLLIN, 0};
   poll(&source, 1, static_cast<int>(snapshot_timeout.count()));
-  take_news();
+  handle_messages();
 }
 
 int SnmpWorker::on_request(netsnmp_mib_handler *, netsnmp_handler_registration *registration,
-                           netsnmp_agent_request_info *about, netsnmp_request_info *requests) {
+                           netsnmp_agent_request_info *request_info, netsnmp_request_info *requests) {
   auto &worker = *static_cast<SnmpWorker *>(registration->my_reg_void);
-  const bool sets = MODE_IS_SET(about->mode);
-  if (!sets || about->mode == MODE_SET_RESERVE1) worker.refresh();
+  const bool sets = MODE_IS_SET(request_info->mode);
+  if (!sets || request_info->mode == MODE_SET_RESERVE1) worker.refresh();
   const auto root = own_oid(registration->rootoid, registration->rootoid_len);
   for (auto *request = requests; request != nullptr; request = request->next) {
     if (request->processed != 0) continue;
     if (!sets) {
-      worker.answer(about, request, root);
-    } else if (const int error = worker.step(about->mode, request); error != SNMP_ERR_NOERROR) {
-      worker.library_.set_request_error(about, request, error);
+      worker.answer(request_info, request, root);
+    } else if (const int error = worker.handle_set_phase(request_info->mode, request); error != SNMP_ERR_NOERROR) {
+      worker.library_.set_request_error(request_info, request, error);
     }
   }
   return SNMP_ERR_NOERROR;
 }
 
 // RESERVE1 validates all variables of a SET request. COMMIT then applies them and cannot fail.
-int SnmpWorker::step(int mode, netsnmp_request_info *request) {
+int SnmpWorker::handle_set_phase(int mode, netsnmp_request_info *request) {
   const auto &variable = *request->requestvb;
   if (mode == MODE_SET_RESERVE1) return check(variable);
   if (mode != MODE_SET_COMMIT) return SNMP_ERR_NOERROR;
   channel_.set(own_oid(variable.name, variable.name_length), static_cast<std::int32_t>(*variable.val.integer));
-  turned_ = {};
+  snapshot_time_ = {};
   return SNMP_ERR_NOERROR;
 }
 
@@ -248,23 +248,23 @@ int SnmpWorker::check(const netsnmp_variable_list &variable) {
   const auto name = own_oid(variable.name, variable.name_length);
   const bool writable =
       std::ranges::any_of(channel_.settings.tree.writable, [&](const Oid &column) { return is_below(name, column); });
-  if (!writable || pages_.find(name) == nullptr) return SNMP_ERR_NOTWRITABLE;
+  if (!writable || table_cache_.find(name) == nullptr) return SNMP_ERR_NOTWRITABLE;
   if (variable.type != ASN_INTEGER) return SNMP_ERR_WRONGTYPE;
   return *variable.val.integer < 0 ? SNMP_ERR_WRONGVALUE : SNMP_ERR_NOERROR;
 }
 
-void SnmpWorker::answer(netsnmp_agent_request_info *about, netsnmp_request_info *request, const Oid &root) {
+void SnmpWorker::answer(netsnmp_agent_request_info *request_info, netsnmp_request_info *request, const Oid &root) {
   auto *variable = request->requestvb;
   const auto name = own_oid(variable->name, variable->name_length);
-  const bool exact = about->mode == MODE_GET;
-  auto found = exact || request->inclusive != 0 ? pages_.find(name) : nullptr;
-  if (!exact && found == nullptr) found = pages_.next(name, root);
+  const bool exact = request_info->mode == MODE_GET;
+  auto found = exact || request->inclusive != 0 ? table_cache_.find(name) : nullptr;
+  if (!exact && found == nullptr) found = table_cache_.next(name, root);
   if (found != nullptr) {
     const auto at = library_oid(found->first);
     library_.snmp_set_var_objid(variable, at.data(), at.size());
     return set_value(variable, found->second);
   }
-  if (exact) library_.set_request_error(about, request, SNMP_NOSUCHINSTANCE);
+  if (exact) library_.set_request_error(request_info, request, SNMP_NOSUCHINSTANCE);
 }
 
 void SnmpWorker::set_value(netsnmp_variable_list *variable, const SnmpValue &value) const {

@@ -8,7 +8,7 @@
 #include "base/clock.hpp"
 #include "daemon/snmp/snmp_agent.hpp"
 #include "daemon/snmp/snmp_library.hpp"
-#include "daemon/snmp/snmp_pages.hpp"
+#include "daemon/snmp/snmp_table_cache.hpp"
 
 namespace sempervivum::daemon {
 
@@ -24,42 +24,42 @@ class SnmpWorker {
 
  private:
   void begin();
-  void take_log();
+  void redirect_log();
   void register_trees();
   /// Waits for a request from the master agent or a message from the event loop, and handles it.
   void serve();
-  void take_news();
-  void take(SnmpPage page);
+  void handle_messages();
+  void take(SnmpSnapshot snapshot);
   void take(const SnmpTraps &traps);
   void take(SnmpClose) { closing_ = true; }
   void send(const SnmpTrap &trap);
 
   /// Fetches a new snapshot if the current one is stale. Keeps the old one if the event loop does not answer in time.
   void refresh();
-  void wait_for_page();
+  void wait_for_snapshot();
   /// Executes one phase of a SET request. Returns an SNMP_ERR_ code.
-  int step(int mode, netsnmp_request_info *request);
+  int handle_set_phase(int mode, netsnmp_request_info *request);
   int check(const netsnmp_variable_list &variable);
-  void answer(netsnmp_agent_request_info *about, netsnmp_request_info *request, const Oid &root);
+  void answer(netsnmp_agent_request_info *request_info, netsnmp_request_info *request, const Oid &root);
   void set_value(netsnmp_variable_list *variable, const SnmpValue &value) const;
 
   static int on_request(netsnmp_mib_handler *handler, netsnmp_handler_registration *registration,
-                        netsnmp_agent_request_info *about, netsnmp_request_info *requests);
+                        netsnmp_agent_request_info *request_info, netsnmp_request_info *requests);
 
   static int on_log(int major, int minor, void *message, void *worker);
-  void say(int priority, std::string line);
+  void log_line(int priority, std::string line);
 
   const SnmpLibrary &library_;
   SnmpChannel &channel_;
-  SnmpPages pages_;
+  SnmpTableCache table_cache_;
   /// When the snapshot arrived. The epoch marks it as stale.
-  base::Instant turned_{};
+  base::Instant snapshot_time_{};
   netsnmp_large_fd_set descriptors_{};
   bool closing_ = false;
   /// Suppresses log lines while net-snmp searches for MIB files, which an agent does not need.
-  bool deaf_ = false;
+  bool suppress_log_ = false;
   /// The last log line of net-snmp, kept to suppress repetitions.
-  std::string said_;
+  std::string last_log_line_;
 };
 
 }  // namespace sempervivum::daemon

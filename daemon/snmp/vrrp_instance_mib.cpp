@@ -26,12 +26,12 @@ constexpr auto sync_group_columns = std::to_array<Column<GroupRow>>({
     {3, integer, [](const auto &row) { return state_number(row.state); }},
     {4, integer, [](const auto &row) { return row.plan.notify.mails; }},
     {5, integer, [](const auto &row) { return has_scripts(row.plan.notify); }},
-    {6, octets, [](const auto &row) { return command_words(row.plan.notify.of(Event::master)); }},
-    {7, octets, [](const auto &row) { return command_words(row.plan.notify.of(Event::backup)); }},
-    {8, octets, [](const auto &row) { return command_words(row.plan.notify.of(Event::fault)); }},
-    {9, octets, [](const auto &row) { return command_words(row.plan.notify.any()); }},
+    {6, octets, [](const auto &row) { return command_cell(row.plan.notify.of(Event::master)); }},
+    {7, octets, [](const auto &row) { return command_cell(row.plan.notify.of(Event::backup)); }},
+    {8, octets, [](const auto &row) { return command_cell(row.plan.notify.of(Event::fault)); }},
+    {9, octets, [](const auto &row) { return command_cell(row.plan.notify.any()); }},
     {10, integer, [](const auto &row) { return row.tracking_weight; }},
-    {11, octets, [](const auto &row) { return command_words(row.plan.notify.of(Event::stop)); }},
+    {11, octets, [](const auto &row) { return command_cell(row.plan.notify.of(Event::stop)); }},
 });
 
 void fill_sync_groups(const VrrpView &view, const Oid &root, SnmpRows &rows) {
@@ -78,12 +78,12 @@ Cell auth_type(const InstanceRow &row) {
 
 /// The value is 0 for VRRPv2, which has no accept mode.
 Cell accept(const InstanceRow &row) {
-  return row.plan.router.version == vrrp::Version::v2 ? 0 : truth(!row.given.no_accept);
+  return row.plan.router.version == vrrp::Version::v2 ? 0 : truth_value(!row.given.no_accept);
 }
 
 template <Event Which>
 Cell script(const InstanceRow &row) {
-  return command_words(row.plan.notify.of(Which));
+  return command_cell(row.plan.notify.of(Which));
 }
 
 constexpr auto instance_columns = std::to_array<Column<InstanceRow>>({
@@ -111,7 +111,7 @@ constexpr auto instance_columns = std::to_array<Column<InstanceRow>>({
     {23, octets, script<Event::backup>},
     {24, octets, script<Event::fault>},
     {25, octets, script<Event::stop>},
-    {26, octets, [](const auto &row) { return command_words(row.plan.notify.any()); }},
+    {26, octets, [](const auto &row) { return command_cell(row.plan.notify.any()); }},
     {27, integer, accept},
     {28, integer, [](const auto &row) { return row.plan.promote_secondaries; }},
     {29, integer, [](const auto &) { return false; }},

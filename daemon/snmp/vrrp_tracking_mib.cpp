@@ -112,7 +112,7 @@ Cell result(const ScriptRow &row) {
 
 constexpr auto script_columns = std::to_array<Column<ScriptRow>>({
     {2, octets, [](const auto &row) { return row.plan.name; }},
-    {3, octets, [](const auto &row) { return command_words(&row.plan.command); }},
+    {3, octets, [](const auto &row) { return command_cell(&row.plan.command); }},
     {4, integer, [](const auto &row) { return seconds(row.plan.interval); }},
     {5, integer, [](const auto &row) { return row.weight.value; }},
     {6, integer, result},

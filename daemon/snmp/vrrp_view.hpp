@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/snmp/process_site.hpp"
+#include "daemon/snmp/process_snmp_data.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 #include "vrrp/dump/status.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -17,12 +17,12 @@
 namespace sempervivum::daemon {
 
 /// The data that is constant until the next reload.
-struct VrrpSite : ProcessSite {
+struct VrrpSnmpData : ProcessSnmpData {
   vrrp::Plan plan;
 };
 
 struct VrrpView {
-  std::shared_ptr<const VrrpSite> site;
+  std::shared_ptr<const VrrpSnmpData> site;
   vrrp::Status status;
   /// When the status was taken, and when the process began to run instances.
   base::Instant now{};

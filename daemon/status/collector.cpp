@@ -24,9 +24,9 @@ void read_part(std::string_view text, T &part) {
 Collector::Collector(boost::asio::io_context &io, base::UniqueFd parent, std::function<void()> abandoned)
     : limit_{io},
       dump_limit_{io},
-      parent_{
-          io, std::move(parent),
-          ControlChannel::Handlers{[this](const ControlMessage &message) { hear(message); }, std::move(abandoned)}} {}
+      parent_{io, std::move(parent),
+              ControlChannel::Handlers{[this](const ControlMessage &message) { on_message(message); },
+                                       std::move(abandoned)}} {}
 
 void Collector::collect(Done done) {
   if (outdated_) {
@@ -39,10 +39,10 @@ void Collector::collect(Done done) {
   if (!asking_) ask();
 }
 
-/// Waits for `shortest_pause`, because the parent ignores requests that come faster.
+/// Waits for `min_interval`, because the parent ignores requests that come faster.
 void Collector::ask_after_command() {
   if (asking_ || waiting_for_next_.empty()) return;
-  lifeline_.call_after(rest_, finished_.value_or(base::Instant{}) + shortest_pause - base::Clock::now(), [this] {
+  lifeline_.call_after(pause_timer_, finished_.value_or(base::Instant{}) + min_interval - base::Clock::now(), [this] {
     if (asking_ || waiting_for_next_.empty()) return;
     outdated_ = false;
     waiting_ = std::exchange(waiting_for_next_, {});
@@ -51,21 +51,20 @@ void Collector::ask_after_command() {
 }
 
 base::Duration Collector::pause() const {
-  const std::chrono::duration<double> work{static_cast<double>(std::clock() - spent_) / CLOCKS_PER_SEC};
-  return std::clamp(std::chrono::duration_cast<base::Duration>(work * pause_per_cpu_time), shortest_pause,
-                    longest_pause);
+  const std::chrono::duration<double> work{static_cast<double>(std::clock() - cpu_time_at_start_) / CLOCKS_PER_SEC};
+  return std::clamp(std::chrono::duration_cast<base::Duration>(work * pause_per_cpu_time), min_interval, max_interval);
 }
 
 void Collector::ask() {
   asking_ = true;
-  spent_ = std::clock();
+  cpu_time_at_start_ = std::clock();
   asked_ = base::Clock::now();
   reports_.processes[parent_report];
   parent_.send({ControlMessage::Kind::report_wanted});
-  limit(patience);
+  limit(reply_timeout);
 }
 
-void Collector::hear(const ControlMessage &message) {
+void Collector::on_message(const ControlMessage &message) {
   if (message.kind != ControlMessage::Kind::report) return;
   if (message.text == outdated_name) {
     outdated_ = true;
@@ -73,7 +72,7 @@ void Collector::hear(const ControlMessage &message) {
   }
   const auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{};
   if (message.text == events_name) {
-    if (hear_events_) hear_events_(text.value_or(""));
+    if (on_events_) on_events_(text.value_or(""));
     return;
   }
   if (message.text == json_dump_name) return finish_dump(text ? std::optional{*text} : std::nullopt);
@@ -91,7 +90,7 @@ void Collector::collect_dump(DumpDone done) {
   waiting_for_dump_.push_back(std::move(done));
   if (waiting_for_dump_.size() > 1) return;
   parent_.send({ControlMessage::Kind::report_wanted, json_dump_name});
-  lifeline_.call_after(dump_limit_, patience, [this] { finish_dump(std::nullopt); });
+  lifeline_.call_after(dump_limit_, reply_timeout, [this] { finish_dump(std::nullopt); });
 }
 
 void Collector::finish_dump(const std::optional<std::string> &text) {
@@ -120,7 +119,7 @@ void Collector::limit(base::Duration time) {
 
 void Collector::finish() {
   asking_ = false;
-  ++turn_;
+  ++generation_;
   finished_ = base::Clock::now();
   limit_.cancel();
   for (const auto &process : reports_.parent.processes) reports_.processes[process.name];

@@ -49,29 +49,29 @@ class Collector {
   /// May be called before collect() returns. The reports are valid only during the call.
   using Done = std::function<void(const Reports &)>;
 
-  static constexpr base::Duration shortest_pause = std::chrono::milliseconds{200};
-  static constexpr base::Duration longest_pause = std::chrono::seconds{1};
-  static constexpr base::Duration patience = std::chrono::seconds{1};
+  static constexpr base::Duration min_interval = std::chrono::milliseconds{200};
+  static constexpr base::Duration max_interval = std::chrono::seconds{1};
+  static constexpr base::Duration reply_timeout = std::chrono::seconds{1};
 
   /// `abandoned` is called when the parent has exited.
   Collector(boost::asio::io_context &io, base::UniqueFd parent, std::function<void()> abandoned);
 
   void collect(Done done);
   /// The number of the current collection. Anything derived from the reports is valid while it is unchanged.
-  unsigned long turn() const { return turn_; }
+  unsigned long generation() const { return generation_; }
   /// Receives the text of keepalived.json, at most a second old, or nothing if the VRRP process does not reply.
   using DumpDone = std::function<void(const std::optional<std::string> &)>;
   void collect_dump(DumpDone done);
 
-  /// Sends another request to the parent. Events in the reply go to the callback of hear_events().
+  /// Sends another request to the parent. Events in the reply go to the callback of on_events().
   void ask_parent(const std::string &what) { parent_.send({ControlMessage::Kind::report_wanted, what, {}}); }
-  void hear_events(std::function<void(std::string_view lines)> hear) { hear_events_ = std::move(hear); }
+  void on_events(std::function<void(std::string_view lines)> on_message) { on_events_ = std::move(on_message); }
 
  private:
   void ask();
   void ask_after_command();
   base::Duration pause() const;
-  void hear(const ControlMessage &message);
+  void on_message(const ControlMessage &message);
   bool answered(const Liveness &process) const { return process.answered && *process.answered >= asked_; }
   /// Whether all processes have replied. If `all` is false, those that are marked silent are ignored.
   bool is_complete(bool all) const;
@@ -81,10 +81,10 @@ class Collector {
 
   boost::asio::steady_timer limit_;
   boost::asio::steady_timer dump_limit_;
-  boost::asio::steady_timer rest_{limit_.get_executor()};
+  boost::asio::steady_timer pause_timer_{limit_.get_executor()};
   ControlChannel parent_;
   Reports reports_;
-  std::function<void(std::string_view lines)> hear_events_;
+  std::function<void(std::string_view lines)> on_events_;
   std::vector<Done> waiting_;
   /// A command has finished since the last collection began, so new clients wait for the next collection.
   bool outdated_ = false;
@@ -94,8 +94,8 @@ class Collector {
   base::Instant dumped_{};
   base::Instant asked_{};
   /// The CPU time of this process when the last collection began.
-  std::clock_t spent_ = 0;
-  unsigned long turn_ = 0;
+  std::clock_t cpu_time_at_start_ = 0;
+  unsigned long generation_ = 0;
   std::optional<base::Instant> finished_;
   bool asking_ = false;
   base::Lifeline lifeline_;

@@ -27,29 +27,29 @@ bool wants_follow(std::string_view target) {
 
 bool Followers::has_room_for(uid_t user) const {
   const auto own = std::ranges::count(all_, user, &Follower::user);
-  return all_.size() < most && static_cast<std::size_t>(own) < most_of_a_user;
+  return all_.size() < max_count && static_cast<std::size_t>(own) < max_per_user;
 }
 
 void Followers::add(base::UniqueFd connection, uid_t user, std::string_view first) {
   if (!has_room_for(user)) return;
   all_.push_back({boost::asio::posix::stream_descriptor{io_, connection.release()}, user});
   const auto follower = std::prev(all_.end());
-  if (give(*follower, first))
+  if (send_to(*follower, first))
     await_end(follower);
   else
     all_.erase(follower);
 }
 
 /// A follower sends nothing after its request, so it is disconnected on EOF and on any data.
-void Followers::await_end(Place follower) {
+void Followers::await_end(Position follower) {
   lifeline_.when_readable(follower->connection, [this, follower] { all_.erase(follower); });
 }
 
-void Followers::tell(std::string_view text) {
-  std::erase_if(all_, [text](Follower &follower) { return !give(follower, text); });
+void Followers::broadcast(std::string_view text) {
+  std::erase_if(all_, [text](Follower &follower) { return !send_to(follower, text); });
 }
 
-bool Followers::give(Follower &follower, std::string_view text) {
+bool Followers::send_to(Follower &follower, std::string_view text) {
   if (text.empty()) return true;
   const auto sent = send(follower.connection.native_handle(), text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   return sent == static_cast<ssize_t>(text.size());
@@ -57,7 +57,7 @@ bool Followers::give(Follower &follower, std::string_view text) {
 
 void EventFeed::answer(const HttpRequest &request, HttpServer::Respond respond) {
   if (known_) return respond_now(request, respond);
-  if (waiting_.size() >= most_waiting) return respond({503, "keepalived does not answer\n"});
+  if (waiting_.size() >= max_waiting) return respond({503, "keepalived does not answer\n"});
   waiting_.push_back([this, request, respond = std::move(respond)] { respond_now(request, respond); });
   if (!std::exchange(asked_, true)) ask_(std::string{events_name});
 }
@@ -80,14 +80,14 @@ std::string EventFeed::after(std::uint64_t known) const {
 }
 
 void EventFeed::take(std::string_view lines) {
-  followers_.tell(lines);
+  followers_.broadcast(lines);
   while (!lines.empty()) {
     const auto line = lines.substr(0, lines.find('\n') + 1);
     if (line.empty()) break;
     lines_.push_back({record::from_json<EventRecord>(line).value_or(EventRecord{}).id.value_or(0), std::string{line}});
     lines.remove_prefix(line.size());
   }
-  while (lines_.size() > most) lines_.pop_front();
+  while (lines_.size() > max_count) lines_.pop_front();
   known_ = true;
   ask_(std::string{events_name} + std::to_string(last()));
   for (const auto &respond : std::exchange(waiting_, {})) respond();

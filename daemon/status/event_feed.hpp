@@ -33,15 +33,15 @@ namespace sempervivum::daemon {
 /// Thread: that of the io_context.
 class Followers {
  public:
-  static constexpr std::size_t most = 64;
-  static constexpr std::size_t most_of_a_user = 16;
+  static constexpr std::size_t max_count = 64;
+  static constexpr std::size_t max_per_user = 16;
 
   explicit Followers(boost::asio::io_context &io) : io_{io} {}
 
   bool has_room_for(uid_t user) const;
   /// `connection` must be non-blocking. `first` is sent at once.
   void add(base::UniqueFd connection, uid_t user, std::string_view first);
-  void tell(std::string_view text);
+  void broadcast(std::string_view text);
   bool empty() const { return all_.empty(); }
 
  private:
@@ -49,11 +49,11 @@ class Followers {
     boost::asio::posix::stream_descriptor connection;
     uid_t user;
   };
-  using Place = std::list<Follower>::iterator;
+  using Position = std::list<Follower>::iterator;
 
-  void await_end(Place follower);
+  void await_end(Position follower);
   /// Returns whether the whole text was sent.
-  static bool give(Follower &follower, std::string_view text);
+  static bool send_to(Follower &follower, std::string_view text);
 
   boost::asio::io_context &io_;
   std::list<Follower> all_;
@@ -78,9 +78,9 @@ class EventFeed {
     std::uint64_t id;
     std::string text;
   };
-  static constexpr std::size_t most = 1000;
+  static constexpr std::size_t max_count = 1000;
   /// The limit of requests that wait for the parent's first reply.
-  static constexpr std::size_t most_waiting = 64;
+  static constexpr std::size_t max_waiting = 64;
 
   void respond_now(const HttpRequest &request, const HttpServer::Respond &respond);
   std::string after(std::uint64_t known) const;

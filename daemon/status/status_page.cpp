@@ -18,7 +18,7 @@ std::optional<double> age_of_reply(const Liveness &process, base::Instant now) {
 
 }  // namespace
 
-StatusPage status_page(const Reports &reports, const PageSite &site) {
+StatusPage status_page(const Reports &reports, const PageContext &site) {
   const auto &parent = reports.parent;
   const auto main_process = liveness_of(reports, reports.processes.contains("vrrp") ? "vrrp" : parent_report);
   StatusPage page{.node = site.node,
@@ -35,7 +35,7 @@ StatusPage status_page(const Reports &reports, const PageSite &site) {
   }
   if (liveness_of(reports, parent_report).silent)
     page.processes.push_back({.name = parent_report, .pid = parent.daemon.pid, .silent_for = 1});
-  auto health = judge_health(page, site.time);
+  auto health = evaluate_health(page, site.time);
   page.health = health.level();
   page.live = health.live;
   page.ready = health.ready;

@@ -8,7 +8,7 @@
 
 namespace sempervivum::daemon {
 
-struct PageSite {
+struct PageContext {
   /// The host's name.
   std::string node;
   base::Instant now{};
@@ -17,6 +17,6 @@ struct PageSite {
 };
 
 /// The page omits the instances or services of a process that does not reply, and marks it as silent.
-StatusPage status_page(const Reports &reports, const PageSite &site);
+StatusPage status_page(const Reports &reports, const PageContext &site);
 
 }  // namespace sempervivum::daemon

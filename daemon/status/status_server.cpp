@@ -42,7 +42,7 @@ class StatusServer {
                 [this](const HttpRequest &request, HttpServer::Respond respond) {
                   handle_request(request, std::move(respond));
                 }} {
-    collector_.hear_events([this](std::string_view lines) { events_.take(lines); });
+    collector_.on_events([this](std::string_view lines) { events_.take(lines); });
     restart_idle_timer();
   }
 
@@ -66,14 +66,14 @@ class StatusServer {
       return events_.answer(request, std::move(respond));
     if (find_route(request.target) == nullptr) return respond(answer({}, request.target));
     collector_.collect([this, target = request.target, respond = std::move(respond)](const Reports &reports) {
-      if (target != cached_.target || collector_.turn() != cached_.turn)
-        cached_ = {target, collector_.turn(), build_answer(reports, target)};
+      if (target != cached_.target || collector_.generation() != cached_.generation)
+        cached_ = {target, collector_.generation(), build_answer(reports, target)};
       respond(cached_.answer);
     });
   }
 
   static HttpAnswer build_answer(const Reports &reports, const std::string &target) {
-    const PageSite site{base::short_host_name(), base::Clock::now(), base::seconds_since_1970()};
+    const PageContext site{base::short_host_name(), base::Clock::now(), base::seconds_since_1970()};
     return answer(status_page(reports, site), target);
   }
 
@@ -87,7 +87,7 @@ class StatusServer {
   /// The last answer, cached for further clients of the same target.
   struct CachedAnswer {
     std::string target;
-    unsigned long turn = 0;
+    unsigned long generation = 0;
     HttpAnswer answer;
   };
 
@@ -107,7 +107,7 @@ bool is_status_server(std::span<char *const> argv) {
 
 int run_status_server(std::span<char *const> argv) {
   ignore_dump_signals();
-  event::release_signals();
+  event::unblock_signals();
   prctl(PR_SET_NAME, status_server_name);
   StatusServer{descriptor(argv[1]), descriptor(argv[2])}.run();
   return 0;

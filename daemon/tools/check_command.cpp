@@ -50,7 +50,7 @@ bool wants_colours() {
 /// Appends to a file without following a symbolic link.
 bool append_to(const std::string &path, std::string_view text) {
   const base::UniqueFd file{open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0644)};
-  return file && base::write_whole(file.borrow(), text);
+  return file && base::write_all(file.borrow(), text);
 }
 
 bool is_there(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
@@ -77,7 +77,7 @@ int report(std::span<const parser::Loaded> files, const parser::Comparison *comp
   std::vector<parser::SourceFindings> all;
   for (const auto &file : files) all.push_back({file.diagnostics, file.source});
   if (comparison != nullptr) all.push_back({comparison->diagnostics, comparison->source});
-  base::write_whole(base::Fd{STDOUT_FILENO}, findings_text(all, options));
+  base::write_all(base::Fd{STDOUT_FILENO}, findings_text(all, options));
   const auto fails = [&](const parser::SourceFindings &one) {
     return one.diagnostics.count(parser::Severity::error) > 0 ||
            (options.check_strict && one.diagnostics.count(parser::Severity::warning) > 0);
@@ -88,7 +88,7 @@ int report(std::span<const parser::Loaded> files, const parser::Comparison *comp
 /// Returns the options for reading FILE or FILE@ID.
 Options for_file(const Options &options, const std::string &argument) {
   auto one = options;
-  const auto [file, config_id] = parser::read_as(argument);
+  const auto [file, config_id] = parser::parse_node_argument(argument);
   one.config_file = file;
   if (!config_id.empty()) one.config_id = config_id;
   return one;
@@ -105,7 +105,7 @@ std::optional<int> check_cluster(const std::vector<std::string> &files, const Op
       nodes.push_back({names[at], &loaded[at]});
   const auto comparison = parser::compare_nodes(nodes);
   if (!comparison) return std::nullopt;
-  parser::tell_once(loaded);
+  parser::hide_shared_findings(loaded);
   return report(loaded, &*comparison, options);
 }
 
@@ -127,18 +127,18 @@ std::string findings_of(const Options &options) {
 
 int run_dump(const Options &options) {
   const auto loaded = load(options, false);
-  if (!loaded.valid()) base::write_whole(base::Fd{STDERR_FILENO}, parser::render(loaded.diagnostics, loaded.source));
+  if (!loaded.valid()) base::write_all(base::Fd{STDERR_FILENO}, parser::render(loaded.diagnostics, loaded.source));
   const auto &config = loaded.config;
-  base::write_whole(base::Fd{STDOUT_FILENO},
-                    options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
+  base::write_all(base::Fd{STDOUT_FILENO},
+                  options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
   return loaded.valid() ? exit_ok : exit_fatal;
 }
 
-int run_schema() { return base::write_whole(base::Fd{STDOUT_FILENO}, parser::schema_json()) ? exit_ok : exit_fatal; }
+int run_schema() { return base::write_all(base::Fd{STDOUT_FILENO}, parser::schema_json()) ? exit_ok : exit_fatal; }
 
 int run_config_test(const Options &options) {
   if (options.test_log && is_configuration(*options.test_log)) {
-    base::write_whole(
+    base::write_all(
         base::Fd{STDERR_FILENO},
         fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
     return exit_fatal;
@@ -146,9 +146,9 @@ int run_config_test(const Options &options) {
   const auto loaded = load(options, true);
   const auto verdict = parser::render_test(loaded.diagnostics, loaded.source, options.all_config);
   const bool delivered = options.test_log ? append_to(*options.test_log, verdict.text)
-                                          : base::write_whole(base::Fd{STDERR_FILENO}, verdict.text);
+                                          : base::write_all(base::Fd{STDERR_FILENO}, verdict.text);
   if (delivered) return verdict.exit_code;
-  base::write_whole(base::Fd{STDERR_FILENO}, fmt::format("Cannot write {}\n", options.test_log.value_or("to stderr")));
+  base::write_all(base::Fd{STDERR_FILENO}, fmt::format("Cannot write {}\n", options.test_log.value_or("to stderr")));
   return exit_fatal;
 }
 

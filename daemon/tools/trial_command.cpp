@@ -88,7 +88,7 @@ std::string target_description(const checkers::Target &target) {
   const auto from = target.source && target.source->address
                         ? fmt::format(" from {}", target.source->address->to_string())
                         : std::string{};
-  return fmt::format("{}{}, {:g} s for each step", checkers::written(target.address, target.port), from,
+  return fmt::format("{}{}, {:g} s for each step", checkers::endpoint_text(target.address, target.port), from,
                      base::in_seconds(target.timeout));
 }
 
@@ -187,7 +187,7 @@ bool Trials::up() const {
                               [](const auto &one) { return one.second.outcome.kind == checkers::Outcome::Kind::bad; });
 }
 
-bool Trials::said_something() const {
+bool Trials::has_result() const {
   const auto tried = [](const auto &one) { return one.second.outcome.kind != checkers::Outcome::Kind::untried; };
   return all.empty() || std::ranges::any_of(all, tried);
 }
@@ -204,14 +204,14 @@ std::string trial_text(const Trials &trials) {
   }
   const auto name = base::for_terminal(fmt::format("{} of {}", trials.server, trials.service));
   if (trials.all.empty()) return fmt::format("{} has no check: it is always up\n", name);
-  if (!trials.said_something()) return text + fmt::format("{}: nothing could be tried\n", name);
+  if (!trials.has_result()) return text + fmt::format("{}: nothing could be tried\n", name);
   return text + fmt::format("{}: {}\n", name, trials.up() ? "up" : "down");
 }
 
 std::string trial_json(const Trials &trials) {
   parser::JsonWriter json;
   json.begin_object().member("service", trials.service).member("server", trials.server).key("up");
-  if (trials.said_something())
+  if (trials.has_result())
     json.boolean(trials.up());
   else
     json.raw("null");
@@ -242,7 +242,7 @@ int run_trial(std::span<char *const> argv) {
   // A check may have been dropped from the configuration; the findings say why.
   if (trials.all.empty()) std::fputs(findings_of(options).c_str(), stderr);
   std::fputs((argv[1] == std::string_view{"json"} ? trial_json(trials) : trial_text(trials)).c_str(), stdout);
-  if (!trials.said_something()) return is_untried;
+  if (!trials.has_result()) return is_untried;
   return trials.up() ? is_up : is_down;
 }
 

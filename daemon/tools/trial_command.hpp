@@ -28,7 +28,7 @@ struct Trials {
   /// Whether no check has failed.
   bool up() const;
   /// Whether at least one check could be run, or the server has no checks.
-  bool said_something() const;
+  bool has_result() const;
 };
 
 std::string trial_text(const Trials &trials);

@@ -33,7 +33,7 @@ void check_family(const VrrpInstance &instance, Diagnostics &diagnostics) {
 void check_presence(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
   if (!instance.virtual_ipaddress.empty() || instance.no_virtual_ipaddress) return;
   const bool needed = deduced_version(config, instance) == VrrpVersion::v3 || is_strict(config, instance);
-  const bool implied = is_explained(config, instance, "virtual_ipaddress", diagnostics);
+  const bool implied = is_already_reported(config, instance, "virtual_ipaddress", diagnostics);
   diagnostics
       .add(needed ? FindingId::no_address_v3 : FindingId::no_virtual_address, instance.span,
            fmt::format("({}) there is no virtual address", instance.name),
@@ -177,7 +177,7 @@ void check_addresses(const Config &config, Diagnostics &diagnostics) {
   for (const auto &address : config.static_addresses) check_line(address, diagnostics);
 }
 
-void check_authentication(const Config &config, const Places &places, Diagnostics &diagnostics) {
+void check_authentication(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
     if (instance.auth_hmac) check_keys(instance, *instance.auth_hmac, diagnostics);
     const auto &authentication = instance.authentication;
@@ -203,10 +203,10 @@ void check_authentication(const Config &config, const Places &places, Diagnostic
       add(FindingId::ignored_setting, "auth_type AH is for IPv4 only; authentication is ignored");
     else if (authentication->type && authentication->password.empty())
       add(FindingId::authentication_incomplete, "there is no auth_pass; authentication is ignored").implied =
-          is_explained(config, instance, "auth_pass", diagnostics);
+          is_already_reported(config, instance, "auth_pass", diagnostics);
     else if (!authentication->type)
       add(FindingId::no_auth_type, "there is no auth_type; authentication is ignored").implied =
-          is_explained(config, instance, "auth_type", diagnostics);
+          is_already_reported(config, instance, "auth_type", diagnostics);
   }
 }
 

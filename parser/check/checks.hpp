@@ -9,7 +9,7 @@
 
 #include "parser/findings/diagnostics.hpp"
 #include "parser/model/model.hpp"
-#include "parser/schema/places.hpp"
+#include "parser/schema/setting_locator.hpp"
 
 namespace sempervivum::parser {
 
@@ -22,7 +22,7 @@ struct ScriptFacts {
 };
 
 /// The kinds of names that iproute2's files and protocols(5) map to numbers.
-enum class RoutingWord : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
+enum class RoutingNameKind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
 
 /// The properties of an interface that the checks need.
 struct LinkFacts {
@@ -45,23 +45,23 @@ class HostFacts {
   virtual bool user_exists(const std::string &) const { return true; }
   virtual bool group_exists(const std::string &) const { return true; }
   /// Whether iproute2's files in iproute_usr_dir and iproute_etc_dir define this name from a route or rule.
-  virtual bool routing_name_exists(const FileSettings &, RoutingWord, std::string_view) const { return true; }
+  virtual bool routing_name_exists(const FileSettings &, RoutingNameKind, std::string_view) const { return true; }
   virtual bool namespace_exists(const std::string &) const { return true; }
   /// Returns the same host with the interfaces and addresses of an existing network namespace, or null without
   /// permission to enter it. The result lives as long as this object.
   virtual const HostFacts *within(const std::string &) const { return this; }
   virtual bool interface_exists(const std::string &name) const = 0;
   /// Returns the primary name of the interface that has this alias or alternative name, or an empty string.
-  virtual std::string interface_behind(const std::string &) const { return {}; }
+  virtual std::string primary_interface_name(const std::string &) const { return {}; }
   /// Whether this interface is a macvlan or ipvlan, such as a running or earlier daemon creates.
   virtual bool is_virtual_link(const std::string &) const { return false; }
   /// Returns nothing if the interface does not exist or its kind is unknown.
   virtual std::optional<LinkFacts> link(const std::string &) const { return std::nullopt; }
   virtual PathKind path_kind(const std::string &) const { return PathKind::unknown; }
   /// Returns the number of CPUs, or 0 if it is unknown.
-  virtual unsigned processors() const { return 0; }
+  virtual unsigned cpu_count() const { return 0; }
   /// Whether sockets may bind to a non-local address (ip_nonlocal_bind).
-  virtual bool may_use_foreign_addresses(base::Family) const { return false; }
+  virtual bool allows_nonlocal_bind(base::Family) const { return false; }
   /// Whether the address is configured on an interface of this host.
   virtual bool has_address(const base::IpAddress &) const { return false; }
   /// `run_as` is null when neither the keyword nor script_user names one.
@@ -70,38 +70,41 @@ class HostFacts {
 
 /// Whether a finding in this instance already reports a problem with `keyword`, so that its missing value need not be
 /// reported too.
-bool is_explained(const Config &config, const VrrpInstance &instance, std::string_view keyword,
-                  const Diagnostics &diagnostics);
+bool is_already_reported(const Config &config, const VrrpInstance &instance, std::string_view keyword,
+                         const Diagnostics &diagnostics);
 
-void check_instances(const Config &config, const Places &places, const HostFacts *host, Diagnostics &diagnostics);
+void check_instances(const Config &config, const SettingLocator &places, const HostFacts *host,
+                     Diagnostics &diagnostics);
 /// Settings of global_defs that contradict each other or name something undefined.
-void check_globals(const Config &config, const Places &places, Diagnostics &diagnostics);
+void check_globals(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
 /// VMAC and ipvlan interfaces, and instances without an interface.
-void check_links(const Config &config, const Places &places, Diagnostics &diagnostics);
+void check_links(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
 /// Instances with the same VRID whose adverts cannot be told apart.
 void check_vrids(const Config &config, Diagnostics &diagnostics);
 void check_addresses(const Config &config, Diagnostics &diagnostics);
-void check_authentication(const Config &config, const Places &places, Diagnostics &diagnostics);
+void check_authentication(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
 void check_trackers(const Config &config, Diagnostics &diagnostics);
 void check_weights(const Config &config, Diagnostics &diagnostics);
 /// Weights of a master that may be too small for a failover. Only a comparison with the other nodes' files can confirm
 /// it.
-void check_small_weights(const Config &config, const Places &places, Diagnostics &diagnostics);
+void check_small_weights(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
 void check_groups(const Config &config, Diagnostics &diagnostics);
 void check_routes(const Config &config, Diagnostics &diagnostics);
 /// Shell syntax in commands, which are run without a shell.
 void check_commands(const Config &config, Diagnostics &diagnostics);
-void check_services(const Config &config, const Places &places, Diagnostics &diagnostics);
+void check_services(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
 /// The health checks of real servers.
 void check_probes(const Config &config, Diagnostics &diagnostics);
 void check_sessions(const Config &config, Diagnostics &diagnostics);
-void check_host_network(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
+void check_host_network(const Config &config, const SettingLocator &places, const HostFacts &host,
+                        Diagnostics &diagnostics);
 /// Interfaces that exist but are of the wrong kind.
-void check_link_kinds(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
+void check_link_kinds(const Config &config, const SettingLocator &places, const HostFacts &host,
+                      Diagnostics &diagnostics);
 /// Files and directories, and the owners of FIFOs.
-void check_paths(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
+void check_paths(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics);
 /// Users and scripts.
-void check_host(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics);
+void check_host(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics);
 
 /// Runs all of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
 void check_config(const Config &config, const Source &source, const HostFacts *host,

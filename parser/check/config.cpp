@@ -9,7 +9,7 @@ namespace sempervivum::parser {
 
 namespace {
 
-void check_on_host(const Config &config, const Places &places, const HostFacts &host, const HostFacts *network,
+void check_on_host(const Config &config, const SettingLocator &places, const HostFacts &host, const HostFacts *network,
                    Diagnostics &diagnostics) {
   if (network) {
     check_host_network(config, places, *network, diagnostics);
@@ -37,7 +37,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics) {
   const bool namespace_missing = host && net_namespace && !host->namespace_exists(*net_namespace);
   const auto *network = host && net_namespace && !namespace_missing ? host->within(*net_namespace) : host;
-  const Places places{source};
+  const SettingLocator places{source};
   check_commands(config, diagnostics);
   check_globals(config, places, diagnostics);
   check_links(config, places, diagnostics);

@@ -22,7 +22,7 @@ void check_global_limits(const GlobalDefs &global, Diagnostics &diagnostics) {
 
 }  // namespace
 
-void check_globals(const Config &config, const Places &places, Diagnostics &diagnostics) {
+void check_globals(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   const auto &global = config.global;
   check_global_limits(global, diagnostics);
   if (global.vrrp_mcast_group6 && !is_advert_group(*global.vrrp_mcast_group6))

@@ -44,7 +44,7 @@ std::string_view advice(Verdict verdict) {
 
 class HostCheck {
  public:
-  HostCheck(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics)
+  HostCheck(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics)
       : config_{config}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
 
   void run() {
@@ -79,7 +79,7 @@ class HostCheck {
   }
 
   void check_cpus(std::string_view keyword, const ProcessTuning &tuning) {
-    const auto count = host_.processors();
+    const auto count = host_.cpu_count();
     for (const auto one : tuning.cpu_affinity)
       if (count > 0 && one >= count)
         add(FindingId::limited_value, keyword, fmt::format("there is no CPU {} on this host", one),
@@ -128,7 +128,7 @@ class HostCheck {
   }
 
   const Config &config_;
-  const Places &places_;
+  const SettingLocator &places_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
   /// The number of scripts that would run. keepalived warns about script security only if there is one.
@@ -140,7 +140,7 @@ class HostCheck {
 
 class NetworkCheck {
  public:
-  NetworkCheck(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics)
+  NetworkCheck(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics)
       : config_{config}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
 
   void run() {
@@ -186,7 +186,7 @@ class NetworkCheck {
     const auto times = missing.uses > 1 ? fmt::format(" (named {} times)", missing.uses) : std::string{};
     const bool own = missing.use == Use::own;
     // A missing interface may exist on the host that the file is for, but an alias is always an error.
-    const auto primary = host_.interface_behind(name);
+    const auto primary = host_.primary_interface_name(name);
     diagnostics_.add(primary.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
                      fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
                                  own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
@@ -234,13 +234,13 @@ class NetworkCheck {
     for (const auto &hop : route.nexthop) {
       optional(owner, hop.dev, route.span);
       realms(hop.realms, route.span);
-      if (hop.encap) word(RoutingWord::dsfield, hop.encap->tos, route.span);
+      if (hop.encap) word(RoutingNameKind::dsfield, hop.encap->tos, route.span);
     }
-    if (route.encap) word(RoutingWord::dsfield, route.encap->tos, route.span);
-    word(RoutingWord::dsfield, route.tos, route.span);
-    word(RoutingWord::table, route.table, route.span);
-    word(RoutingWord::protocol, route.protocol, route.span);
-    word(RoutingWord::scope, route.scope, route.span);
+    if (route.encap) word(RoutingNameKind::dsfield, route.encap->tos, route.span);
+    word(RoutingNameKind::dsfield, route.tos, route.span);
+    word(RoutingNameKind::table, route.table, route.span);
+    word(RoutingNameKind::protocol, route.protocol, route.span);
+    word(RoutingNameKind::scope, route.scope, route.span);
     realms(route.realms, route.span);
     if (route.vrf && !known(*route.vrf)) unknown(*route.vrf, "VRF", route.span);
   }
@@ -248,43 +248,43 @@ class NetworkCheck {
   void rule(std::string_view owner, const Rule &rule) {
     optional(owner, rule.iif, rule.span);
     optional(owner, rule.oif, rule.span);
-    word(RoutingWord::dsfield, rule.tos, rule.span);
-    word(RoutingWord::table, rule.table, rule.span);
-    word(RoutingWord::group, rule.suppress_ifgroup, rule.span);
-    word(RoutingWord::ip_protocol, rule.ipproto, rule.span);
+    word(RoutingNameKind::dsfield, rule.tos, rule.span);
+    word(RoutingNameKind::table, rule.table, rule.span);
+    word(RoutingNameKind::group, rule.suppress_ifgroup, rule.span);
+    word(RoutingNameKind::ip_protocol, rule.ipproto, rule.span);
     realms(rule.realms, rule.span);
     if (rule.table == "0") unknown(*rule.table, "routing table of rules", rule.span);
   }
 
-  static std::string_view kind_name(RoutingWord kind) {
+  static std::string_view kind_name(RoutingNameKind kind) {
     switch (kind) {
-      case RoutingWord::table: return "routing table";
-      case RoutingWord::protocol: return "routing protocol";
-      case RoutingWord::scope: return "scope";
-      case RoutingWord::realm: return "realm";
-      case RoutingWord::dsfield: return "type of service";
-      case RoutingWord::group: return "group of interfaces";
-      case RoutingWord::ip_protocol: break;
+      case RoutingNameKind::table: return "routing table";
+      case RoutingNameKind::protocol: return "routing protocol";
+      case RoutingNameKind::scope: return "scope";
+      case RoutingNameKind::realm: return "realm";
+      case RoutingNameKind::dsfield: return "type of service";
+      case RoutingNameKind::group: return "group of interfaces";
+      case RoutingNameKind::ip_protocol: break;
     }
     return "IP protocol";
   }
 
   /// A number must be in range, and a name must be defined on the host. The DS field is always hexadecimal.
-  bool exists(RoutingWord kind, std::string_view text) const {
-    const bool bare = kind == RoutingWord::dsfield && !text.starts_with("0x");
+  bool exists(RoutingNameKind kind, std::string_view text) const {
+    const bool bare = kind == RoutingNameKind::dsfield && !text.starts_with("0x");
     const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});
     return number ? *number <= largest(kind) : host_.routing_name_exists(config_.global.files, kind, text);
   }
 
-  static std::uint64_t largest(RoutingWord kind) {
+  static std::uint64_t largest(RoutingNameKind kind) {
     switch (kind) {
-      case RoutingWord::table: return UINT32_MAX;
-      case RoutingWord::group: return INT32_MAX;
-      case RoutingWord::realm: return UINT16_MAX;
-      case RoutingWord::protocol:
-      case RoutingWord::scope:
-      case RoutingWord::dsfield:
-      case RoutingWord::ip_protocol: break;
+      case RoutingNameKind::table: return UINT32_MAX;
+      case RoutingNameKind::group: return INT32_MAX;
+      case RoutingNameKind::realm: return UINT16_MAX;
+      case RoutingNameKind::protocol:
+      case RoutingNameKind::scope:
+      case RoutingNameKind::dsfield:
+      case RoutingNameKind::ip_protocol: break;
     }
     return UINT8_MAX;
   }
@@ -293,7 +293,7 @@ class NetworkCheck {
     diagnostics_.add(FindingId::unknown_name, span, fmt::format("there is no {} `{}`", kind, text));
   }
 
-  void word(RoutingWord kind, const std::optional<std::string> &text, SourceSpan span) {
+  void word(RoutingNameKind kind, const std::optional<std::string> &text, SourceSpan span) {
     if (text && !exists(kind, *text)) unknown(*text, kind_name(kind), span);
   }
 
@@ -304,11 +304,11 @@ class NetworkCheck {
     const std::string_view all{*text};
     const auto second = slash == std::string::npos ? all : all.substr(slash + 1);
     for (const auto one : {all.substr(0, slash), second})
-      if (!exists(RoutingWord::realm, one)) unknown(one, kind_name(RoutingWord::realm), span);
+      if (!exists(RoutingNameKind::realm, one)) unknown(one, kind_name(RoutingNameKind::realm), span);
   }
 
   const Config &config_;
-  const Places &places_;
+  const SettingLocator &places_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
   std::map<std::string, Missing> missing_;
@@ -316,11 +316,12 @@ class NetworkCheck {
 
 }  // namespace
 
-void check_host(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+void check_host(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics) {
   HostCheck{config, places, host, diagnostics}.run();
 }
 
-void check_host_network(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+void check_host_network(const Config &config, const SettingLocator &places, const HostFacts &host,
+                        Diagnostics &diagnostics) {
   NetworkCheck{config, places, host, diagnostics}.run();
 }
 

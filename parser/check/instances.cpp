@@ -20,7 +20,7 @@ std::string in_seconds(base::Duration duration) {
 
 class InstanceCheck {
  public:
-  InstanceCheck(const Config &config, const VrrpInstance &instance, const Places &places, const HostFacts *host,
+  InstanceCheck(const Config &config, const VrrpInstance &instance, const SettingLocator &places, const HostFacts *host,
                 Diagnostics &diagnostics)
       : config_{config}, instance_{instance}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
 
@@ -60,7 +60,7 @@ class InstanceCheck {
   }
 
   void missing(FindingId id, std::string_view keyword, std::string message, std::string help) {
-    const bool implied = is_explained(config_, instance_, keyword, diagnostics_);
+    const bool implied = is_already_reported(config_, instance_, keyword, diagnostics_);
     diagnostics_.add(id, instance_.span, fmt::format("({}) {}", instance_.name, message), std::move(help)).implied =
         implied;
   }
@@ -185,7 +185,7 @@ class InstanceCheck {
       missing(FindingId::unicast_without_peers, "unicast_peer",
               "unicast settings without unicast peers: multicast is used", "add a `unicast_peer` block");
     if (instance_.unicast_src_ip && host_ != nullptr && !host_->has_address(*instance_.unicast_src_ip) &&
-        !host_->may_use_foreign_addresses(instance_.unicast_src_ip->family()))
+        !host_->allows_nonlocal_bind(instance_.unicast_src_ip->family()))
       add(FindingId::foreign_source, "unicast_src_ip",
           fmt::format("{} is not an address of this host; the instance stays in FAULT state until it is",
                       instance_.unicast_src_ip->to_string()),
@@ -200,7 +200,7 @@ class InstanceCheck {
     if (has_empty_list)
       diagnostics_
           .add(FindingId::empty_list, places_.of(instance_.span, "unicast_peer"), "`unicast_peer` has nothing in it")
-          .implied = is_explained(config_, instance_, "unicast_peer", diagnostics_);
+          .implied = is_already_reported(config_, instance_, "unicast_peer", diagnostics_);
     for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))
         diagnostics_.add(FindingId::own_address_as_peer, peer.span,
@@ -248,7 +248,7 @@ class InstanceCheck {
 
   const Config &config_;
   const VrrpInstance &instance_;
-  const Places &places_;
+  const SettingLocator &places_;
   const HostFacts *host_;
   Diagnostics &diagnostics_;
 };
@@ -300,14 +300,15 @@ class VridCheck {
 
 }  // namespace
 
-bool is_explained(const Config &config, const VrrpInstance &instance, std::string_view keyword,
-                  const Diagnostics &diagnostics) {
+bool is_already_reported(const Config &config, const VrrpInstance &instance, std::string_view keyword,
+                         const Diagnostics &diagnostics) {
   const bool last = &instance == &config.instances.back();
   const auto *next = last ? nullptr : &instance + 1;
   return diagnostics.explained(keyword, instance.span.line, next ? next->span.line : UINT32_MAX);
 }
 
-void check_instances(const Config &config, const Places &places, const HostFacts *host, Diagnostics &diagnostics) {
+void check_instances(const Config &config, const SettingLocator &places, const HostFacts *host,
+                     Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) InstanceCheck{config, instance, places, host, diagnostics}.run();
 }
 

@@ -16,7 +16,7 @@ namespace {
 /// Adds findings about one instance.
 struct LinkReporter {
   const VrrpInstance &instance;
-  const Places &places;
+  const SettingLocator &places;
   Diagnostics &diagnostics;
 
   void add(FindingId id, SourceSpan span, std::string_view message, std::string help = {}) const {
@@ -146,7 +146,7 @@ void check_instance_link(const LinkReporter &report, const HostFacts &host) {
 
 }  // namespace
 
-void check_links(const Config &config, const Places &places, Diagnostics &diagnostics) {
+void check_links(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   std::map<std::string_view, std::string_view> named_by;
   SharedVmacs shared{config};
   for (const auto &instance : config.instances) {
@@ -163,7 +163,8 @@ void check_links(const Config &config, const Places &places, Diagnostics &diagno
   }
 }
 
-void check_link_kinds(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+void check_link_kinds(const Config &config, const SettingLocator &places, const HostFacts &host,
+                      Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
     check_instance_link({instance, places, diagnostics}, host);
     for (const auto &route : instance.virtual_routes) check_route_vrf(route, host, diagnostics);

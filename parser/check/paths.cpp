@@ -12,7 +12,7 @@ namespace {
 
 class PathCheck {
  public:
-  PathCheck(const GlobalDefs &global, const Places &places, const HostFacts &host, Diagnostics &diagnostics)
+  PathCheck(const GlobalDefs &global, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics)
       : global_{global}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
 
   void directories() {
@@ -69,14 +69,14 @@ class PathCheck {
   }
 
   const GlobalDefs &global_;
-  const Places &places_;
+  const SettingLocator &places_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
 };
 
 }  // namespace
 
-void check_paths(const Config &config, const Places &places, const HostFacts &host, Diagnostics &diagnostics) {
+void check_paths(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics) {
   PathCheck check{config.global, places, host, diagnostics};
   check.directories();
   for (const auto &file : config.track_files) check.track_file(file);

@@ -28,7 +28,7 @@ bool is_router_preference(std::string_view text) {
 }
 
 void check_route(const Route &route, Diagnostics &diagnostics) {
-  if (const auto fault = fault_of(route)) {
+  if (const auto fault = error_of(route)) {
     diagnostics.add(fault->id, route.span, fmt::format("{}; the route is ignored", fault->message));
     return;
   }
@@ -48,7 +48,7 @@ void check_route(const Route &route, Diagnostics &diagnostics) {
 }
 
 void check_rule(const Rule &rule, Diagnostics &diagnostics) {
-  if (const auto fault = fault_of(rule)) {
+  if (const auto fault = error_of(rule)) {
     diagnostics.add(fault->id, rule.span, fmt::format("{}; the rule is ignored", fault->message));
     return;
   }

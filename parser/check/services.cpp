@@ -31,7 +31,7 @@ class ServiceCheck {
  public:
   /// `end`: the line at which the next virtual server begins.
   ServiceCheck(const VirtualServer &server, std::uint32_t end, const ServiceReferences &references,
-               const Places &places, Diagnostics &diagnostics)
+               const SettingLocator &places, Diagnostics &diagnostics)
       : server_{server},
         end_{end},
         references_{references},
@@ -157,7 +157,7 @@ class ServiceCheck {
   }
 
   void method(const std::optional<ForwardingMethod> &method, const SourceSpan &block, std::string_view keyword) {
-    const auto fault = method ? fault_of(*method) : std::string_view{};
+    const auto fault = method ? error_of(*method) : std::string_view{};
     if (fault.empty()) return;
     auto span = places_.of(block, keyword);
     if (span.line == block.line) span = places_.of(block, "lvs_method");
@@ -246,7 +246,7 @@ class ServiceCheck {
   const VirtualServer &server_;
   std::uint32_t end_;
   const ServiceReferences &references_;
-  const Places &places_;
+  const SettingLocator &places_;
   bool by_address_;
   bool by_mark_;
   std::optional<base::Family> family_;
@@ -292,7 +292,7 @@ void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
 
 }  // namespace
 
-void check_services(const Config &config, const Places &places, Diagnostics &diagnostics) {
+void check_services(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   ServiceReferences references;
   for (const auto &group : config.virtual_server_groups) references.groups.emplace(group.name, &group);
   const auto &servers = config.virtual_servers;

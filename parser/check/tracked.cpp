@@ -89,7 +89,7 @@ std::vector<Tracked> TrackedObjects::of(const VrrpInstance &instance) const {
   return all;
 }
 
-SourceSpan place_of_weight(const Tracked &tracked, const Config &config, const Places &places) {
+SourceSpan weight_span(const Tracked &tracked, const Config &config, const SettingLocator &places) {
   const auto in_block = [&](const auto &objects) {
     const auto found = std::ranges::find_if(objects, [&](const auto &object) { return object.name == tracked.name(); });
     return found == objects.end() ? tracked.line->span : places.of(found->span, "weight");

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "parser/model/model.hpp"
-#include "parser/schema/places.hpp"
+#include "parser/schema/setting_locator.hpp"
 
 namespace sempervivum::parser {
 
@@ -82,7 +82,7 @@ class TrackedObjects {
 };
 
 /// Returns the location of a weight: on the track line, or else in the object's block. Falls back to the track line.
-SourceSpan place_of_weight(const Tracked &tracked, const Config &config, const Places &places);
+SourceSpan weight_span(const Tracked &tracked, const Config &config, const SettingLocator &places);
 
 /// The priorities that an instance can have, within 1..254. Priority 255 never changes.
 class PriorityRange {
@@ -98,7 +98,7 @@ class PriorityRange {
   /// The priority when one object has failed.
   int without(const Tracked &failed) const { return limited(sum() - failed.loss()); }
   /// The priority if one object had no weight.
-  int apart_from(const Tracked &one) const { return limited(sum() - one.bonus()); }
+  int without_weight_of(const Tracked &one) const { return limited(sum() - one.bonus()); }
   /// The priority when all objects have failed.
   int lowest() const;
 

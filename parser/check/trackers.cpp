@@ -40,7 +40,7 @@ void check_script(const Script &script, Diagnostics &diagnostics) {
 /// Suggestions are skipped when there are too many names or findings, because the search would be slow.
 template <class Map>
 std::string suggestion(std::string_view word, const Map &known, const Diagnostics &diagnostics) {
-  if (known.size() > most_candidates || diagnostics.crowded()) return {};
+  if (known.size() > max_candidates || diagnostics.has_many_findings()) return {};
   std::vector<std::string_view> names;
   for (const auto &[name, unused] : known) names.push_back(name);
   return did_you_mean(word, names);
@@ -133,7 +133,8 @@ std::set<std::string_view> used_scripts(const Config &config, const Diagnostics 
   std::set<std::string_view> used;
   const auto add = [&](const std::vector<Track> &tracks) {
     for (const auto &track : tracks)
-      used.insert(known.contains(track.name) || diagnostics.crowded() ? track.name : nearest(track.name, scripts));
+      used.insert(known.contains(track.name) || diagnostics.has_many_findings() ? track.name
+                                                                                : nearest(track.name, scripts));
   };
   for (const auto &instance : config.instances) add(instance.track_script);
   for (const auto &group : config.sync_groups) add(group.track_script);
@@ -186,7 +187,7 @@ bool has_conflicting_states(const Instances &instances, const SyncGroup &group) 
 
 /// An address owner becomes master at once and stays so, whereas the other members need an election.
 void check_owners(const Instances &instances, const SyncGroup &group, Diagnostics &diagnostics) {
-  const auto owns = [&](const Named &member) {
+  const auto owns = [&](const NameReference &member) {
     const auto found = instances.find(member.name);
     return found != instances.end() && is_owner(*found->second);
   };
@@ -287,7 +288,7 @@ void check_groups(const Config &config, Diagnostics &diagnostics) {
 
 void check_sessions(const Config &config, Diagnostics &diagnostics) {
   const std::span all{config.bfd_instances};
-  const auto faults = faults_of(all);
+  const auto faults = bfd_session_errors(all);
   std::map<std::string_view, const BfdInstance *> sessions;
   for (std::size_t at = 0; at < all.size(); ++at) {
     check_session(all[at], faults[at], diagnostics);

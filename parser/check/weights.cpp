@@ -104,13 +104,13 @@ void check_weights(const Config &config, Diagnostics &diagnostics) {
       for (const auto &member : group.group) weightless.insert(member.name);
   const DefaultWeights defaults{config};
   for (const auto &group : config.sync_groups)
-    if (std::ranges::any_of(group.group, [&](const Named &member) { return owners.contains(member.name); }))
+    if (std::ranges::any_of(group.group, [&](const NameReference &member) { return owners.contains(member.name); }))
       check_group(group, defaults, diagnostics);
   for (const auto &instance : config.instances)
     WeightCheck{instance, weightless.contains(instance.name), diagnostics}.run(defaults);
 }
 
-void check_small_weights(const Config &config, const Places &places, Diagnostics &diagnostics) {
+void check_small_weights(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   // By convention a master's priority is 10 above its backups', or 101 against 100.
   constexpr int typical_gap = 10;
   const TrackedObjects objects{config};
@@ -124,7 +124,7 @@ void check_small_weights(const Config &config, const Places &places, Diagnostics
     const auto first = std::ranges::find_if(all, [](const Tracked &tracked) { return tracked.loss() > 0; });
     if (!reported.insert(first->name()).second) continue;
     diagnostics.add(
-        FindingId::small_weight, place_of_weight(*first, config, places),
+        FindingId::small_weight, weight_span(*first, config, places),
         fmt::format(
             "when {}, priority goes from {} to {}: the VIPs fail over only if another node's priority is higher",
             first->failure(), priorities.highest(), priorities.without(*first)),

@@ -39,7 +39,7 @@ AddressSet without(const AddressSet &all, const AddressSet &others) {
 AddressSet missing_on(const Node &node, const VrrpInstance &instance) {
   AddressSet missing;
   for (const auto *address : all_addresses(instance))
-    if (!node.holder_of(address->prefix.address)) missing.insert(address->prefix.address);
+    if (!node.instance_with_address(address->prefix.address)) missing.insert(address->prefix.address);
   return missing;
 }
 
@@ -68,13 +68,13 @@ class AddressComparison {
       : router_{router}, diagnostics_{diagnostics} {}
 
   void run() {
-    if (!is_explained("virtual_ipaddress") && !is_explained("virtual_ipaddress_excluded")) addresses();
-    if (!is_explained("priority")) priorities();
+    if (!is_already_reported("virtual_ipaddress") && !is_already_reported("virtual_ipaddress_excluded")) addresses();
+    if (!is_already_reported("priority")) priorities();
   }
 
  private:
-  bool is_explained(std::string_view keyword) const {
-    return std::ranges::any_of(router_, [=](const Member &member) { return member.is_explained(keyword); });
+  bool is_already_reported(std::string_view keyword) const {
+    return std::ranges::any_of(router_, [=](const Member &member) { return member.is_already_reported(keyword); });
   }
 
   Finding &add(FindingId id, SourceSpan place, const Member &member, std::string_view message, std::string help) {
@@ -83,7 +83,7 @@ class AddressComparison {
 
   void addresses() {
     const auto set_of = [](const Member &member) { return address_set(*member.instance); };
-    const auto &other = usual(router_, set_of);
+    const auto &other = most_common(router_, set_of);
     for (const auto &member : router_)
       if (set_of(member) != set_of(other))
         sets(member, other);
@@ -140,7 +140,7 @@ class AddressComparison {
   /// Includes the positive weights of checks, unless track_script has an error.
   int priority_of(const Member &member) const {
     const auto priorities = member.priorities();
-    return is_explained("track_script") ? priorities.base() : priorities.highest();
+    return is_already_reported("track_script") ? priorities.base() : priorities.highest();
   }
 
   void report_equal_priorities(const Member &member, const Member &other) {
@@ -204,7 +204,8 @@ class MissingInstances {
     for (const auto *address : all_addresses(*member.instance))
       for (const auto *node : cluster_.nodes) {
         const bool same_everywhere = address->prefix.address.is_link_local();
-        const auto *other = node == member.node || same_everywhere ? nullptr : node->holder_of(address->prefix.address);
+        const auto *other =
+            node == member.node || same_everywhere ? nullptr : node->instance_with_address(address->prefix.address);
         if (!other) continue;
         diagnostics_
             .add(FindingId::vrid_differs, member.at("virtual_router_id"),

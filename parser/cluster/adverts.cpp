@@ -24,7 +24,8 @@ std::string_view cast_of(const Member &member) {
 /// The address that made two instances one virtual router.
 std::string common_address(const Member &member, const Member &other) {
   for (const auto *address : all_addresses(*member.instance))
-    if (other.node->holder_of(address->prefix.address) == other.instance) return address->prefix.address.to_string();
+    if (other.node->instance_with_address(address->prefix.address) == other.instance)
+      return address->prefix.address.to_string();
   return address_of(*member.instance);
 }
 
@@ -72,9 +73,9 @@ class AdvertComparison {
   bool differing(std::string_view keyword, Value value, Report report) {
     VirtualRouter comparable;
     for (const auto &member : router_)
-      if (!member.is_explained(keyword)) comparable.push_back(member);
+      if (!member.is_already_reported(keyword)) comparable.push_back(member);
     if (comparable.size() < 2) return false;
-    const auto &other = usual(comparable, value);
+    const auto &other = most_common(comparable, value);
     bool any = false;
     for (const auto &member : comparable) {
       if (value(member) == value(other)) continue;
@@ -188,7 +189,7 @@ class AdvertComparison {
   bool shares_source(const Member &other, const Member &member) {
     const auto &source = member.instance->unicast_src_ip;
     if (!source || source != other.instance->unicast_src_ip) return false;
-    if (member.is_explained("unicast_src_ip") || other.is_explained("unicast_src_ip")) return true;
+    if (member.is_already_reported("unicast_src_ip") || other.is_already_reported("unicast_src_ip")) return true;
     add(FindingId::peers_differ, member.at("unicast_src_ip"), member,
         fmt::format("unicast_src_ip {} is {}'s as well: the node that does not have this address stays in FAULT state "
                     "and never takes over",
@@ -203,7 +204,7 @@ class AdvertComparison {
     const auto &source = other.instance->unicast_src_ip;
     const auto &peers = member.instance->unicast_peer;
     if (!source || std::ranges::find(peers, *source, &UnicastPeer::address) != peers.end()) return;
-    if (member.is_explained("unicast_peer") || other.is_explained("unicast_src_ip")) return;
+    if (member.is_already_reported("unicast_peer") || other.is_already_reported("unicast_src_ip")) return;
     add(FindingId::peers_differ, member.at("unicast_peer"), member,
         fmt::format("{}, {}'s address, is not a unicast_peer here: {} receives no adverts from {}, and whenever {} is "
                     "master, both are (split brain)",

@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 4> track_blocks{"track_script", "track_pr
 
 bool has_explained_tracks(const VirtualRouter &router) {
   return std::ranges::any_of(router, [](const Member &member) {
-    return std::ranges::any_of(track_blocks, [&](std::string_view block) { return member.is_explained(block); });
+    return std::ranges::any_of(track_blocks, [&](std::string_view block) { return member.is_already_reported(block); });
   });
 }
 
@@ -67,7 +67,7 @@ std::optional<base::IpAddress> probed_host(const Command &command) {
 }
 
 const Command *command_of(const Member &member, const Tracked &tracked) {
-  const auto *script = member.node->script_called(tracked.name());
+  const auto *script = member.node->script_named(tracked.name());
   return tracked.kind == Tracked::Kind::script && script && script->script ? &*script->script : nullptr;
 }
 
@@ -203,8 +203,8 @@ class FailoverCheck {
     constexpr int max_weight = 253;
     const auto &theirs = next.priorities.tracked();
     const auto same = std::ranges::find(theirs, tracked.name(), &Tracked::name);
-    const int own = master.priorities.apart_from(tracked);
-    const int other = same == theirs.end() ? next.priorities.highest() : next.priorities.apart_from(*same);
+    const int own = master.priorities.without_weight_of(tracked);
+    const int other = same == theirs.end() ? next.priorities.highest() : next.priorities.without_weight_of(*same);
     const int weight = own - other + 1;
     return other < 2 || weight > max_weight ? 0 : std::max(weight, 1);
   }
@@ -220,7 +220,7 @@ class CheckComparison {
   void run() {
     for (const auto &router : cluster_.routers) {
       if (router.size() < 2 || has_explained_tracks(router)) continue;
-      const auto priority_is_known = [](const Member &member) { return !member.is_explained("priority"); };
+      const auto priority_is_known = [](const Member &member) { return !member.is_already_reported("priority"); };
       if (std::ranges::all_of(router, priority_is_known)) {
         const auto ineffective = FailoverCheck{router, diagnostics_}.run(reported_);
         if (!ineffective.empty()) reported_.insert(ineffective);

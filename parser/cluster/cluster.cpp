@@ -61,7 +61,7 @@ std::vector<std::string> node_names(std::span<const std::string> files) {
   return are_distinct(names) ? names : std::vector<std::string>{files.begin(), files.end()};
 }
 
-ReadAs read_as(const std::string &argument) {
+NodeArgument parse_node_argument(const std::string &argument) {
   const auto path_exists = [](const std::string &path) {
     std::error_code none;
     return std::filesystem::exists(path, none);
@@ -73,10 +73,10 @@ ReadAs read_as(const std::string &argument) {
   return {argument.substr(0, at), argument.substr(at + 1)};
 }
 
-void tell_once(std::span<Loaded> nodes) {
+void hide_shared_findings(std::span<Loaded> nodes) {
   ReportedFindings reported;
   for (auto &node : nodes)
-    node.diagnostics.imply(
+    node.diagnostics.mark_implied(
         [&](const Finding &finding) { return !reported.insert(key_of(finding, node.source, finding.message)).second; });
 }
 
@@ -96,7 +96,7 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
   comparison.diagnostics.sort();
   // One line may stand for many instances, by a repetition or in global_defs.
   ReportedFindings reported;
-  comparison.diagnostics.imply(
+  comparison.diagnostics.mark_implied(
       [&](const Finding &finding) { return !reported.insert(key_of(finding, comparison.source, {})).second; });
   return comparison;
 }

@@ -42,18 +42,18 @@ struct Comparison {
 std::optional<Comparison> compare_nodes(std::span<const NodeFile> files);
 
 /// Shows a finding in a file that several nodes read only for the first of them.
-void tell_once(std::span<Loaded> nodes);
+void hide_shared_findings(std::span<Loaded> nodes);
 
 /// Returns a distinct name for each file: its name without `.conf`, or its directory if the names are equal. FILE@ID is
 /// named ID.
 std::vector<std::string> node_names(std::span<const std::string> files);
 
 /// A file and the config id to read it with. FILE@ID means FILE with that id, unless a file has exactly that name.
-struct ReadAs {
+struct NodeArgument {
   std::string file;
   /// Empty for the id of this node.
   std::string config_id;
 };
-ReadAs read_as(const std::string &argument);
+NodeArgument parse_node_argument(const std::string &argument);
 
 }  // namespace sempervivum::parser

@@ -18,12 +18,12 @@ Node::Node(const NodeFile &file, std::uint32_t first_line)
   for (const auto &script : config().scripts) scripts_.emplace(script.name, &script);
 }
 
-const Script *Node::script_called(std::string_view name) const {
+const Script *Node::script_named(std::string_view name) const {
   const auto found = scripts_.find(name);
   return found == scripts_.end() ? nullptr : found->second;
 }
 
-const VrrpInstance *Node::holder_of(const base::IpAddress &address) const {
+const VrrpInstance *Node::instance_with_address(const base::IpAddress &address) const {
   const auto found = holders_.find(address);
   return found == holders_.end() ? nullptr : found->second;
 }
@@ -34,30 +34,30 @@ SourceSpan Node::at(SourceSpan own) const {
 }
 
 SourceSpan Node::at(SourceSpan block, std::string_view keyword) const {
-  return at(Places{loaded_.source}.of(block, keyword));
+  return at(SettingLocator{loaded_.source}.of(block, keyword));
 }
 
 SourceSpan Node::at(std::string_view block, std::string_view keyword, SourceSpan otherwise) const {
-  const auto found = Places{loaded_.source}.anywhere(block, keyword);
+  const auto found = SettingLocator{loaded_.source}.anywhere(block, keyword);
   return at(found.is_set() ? found : otherwise);
 }
 
 SourceSpan Node::at_weight(const Tracked &tracked) const {
-  if (const auto *script = script_called(tracked.name());
+  if (const auto *script = script_named(tracked.name());
       script && tracked.kind == Tracked::Kind::script && !tracked.line->weight)
     return at(script->span, "weight");
-  return at(place_of_weight(tracked, config(), Places{loaded_.source}));
+  return at(weight_span(tracked, config(), SettingLocator{loaded_.source}));
 }
 
 std::string_view Node::written(SourceSpan block, std::string_view keyword) const {
-  const auto value = Places{loaded_.source}.of(block, keyword);
+  const auto value = SettingLocator{loaded_.source}.of(block, keyword);
   return value.line == block.line ? std::string_view{} : loaded_.source.text(value);
 }
 
-bool Node::is_explained(SourceSpan block, std::string_view keyword) const {
+bool Node::is_already_reported(SourceSpan block, std::string_view keyword) const {
   constexpr std::ptrdiff_t max_findings = 50;  // a block with more findings is too broken to compare
   if (!block.is_set() || loaded_.diagnostics.empty()) return false;
-  const Places places{loaded_.source};
+  const SettingLocator places{loaded_.source};
   const auto findings = loaded_.diagnostics.findings();
   const auto line_of = [](const Finding &finding) { return finding.span.line; };
   const auto first = std::ranges::upper_bound(findings, block.line, {}, line_of);
@@ -221,7 +221,7 @@ class Pairing {
 };
 
 /// Directors without VRRP are matched by their virtual servers.
-void join_directors(std::span<const Node> nodes, Groups &groups) {
+void join_directors(std::span<const Node> nodes, DisjointSets &groups) {
   std::map<std::pair<base::IpAddress, unsigned>, std::size_t> first;
   for (std::size_t node = 0; node < nodes.size(); ++node)
     for (const auto &server : nodes[node].config().virtual_servers)
@@ -234,7 +234,7 @@ void join_directors(std::span<const Node> nodes, Groups &groups) {
 
 std::vector<Cluster> find_clusters(std::span<const Node> nodes) {
   const auto routers = Pairing{nodes}.routers();
-  Groups groups{nodes.size()};
+  DisjointSets groups{nodes.size()};
   for (const auto &router : routers)
     for (const auto &[node, instance] : router) groups.join(router.begin()->first, node);
   join_directors(nodes, groups);

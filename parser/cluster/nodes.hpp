@@ -13,7 +13,7 @@
 
 #include "parser/check/tracked.hpp"
 #include "parser/cluster/cluster.hpp"
-#include "parser/schema/places.hpp"
+#include "parser/schema/setting_locator.hpp"
 
 namespace sempervivum::parser {
 
@@ -29,9 +29,9 @@ class Node {
   /// Whether the file has no error. An error can make a configured object appear to be missing.
   bool is_valid() const { return is_valid_; }
   /// The first instance with this virtual address; null without one.
-  const VrrpInstance *holder_of(const base::IpAddress &address) const;
+  const VrrpInstance *instance_with_address(const base::IpAddress &address) const;
   /// Null if there is no such vrrp_script.
-  const Script *script_called(std::string_view name) const;
+  const Script *script_named(std::string_view name) const;
 
   /// Converts a span of the node's source to a span of the comparison's source.
   SourceSpan at(SourceSpan own) const;
@@ -45,7 +45,7 @@ class Node {
 
   /// Whether the node's own findings already report a problem with this keyword, so that a difference need not be
   /// reported.
-  bool is_explained(SourceSpan block, std::string_view keyword) const;
+  bool is_already_reported(SourceSpan block, std::string_view keyword) const;
 
  private:
   std::string name_;
@@ -64,7 +64,9 @@ struct Member {
 
   const std::string &name() const { return node->name(); }
   SourceSpan at(std::string_view keyword) const { return node->at(instance->span, keyword); }
-  bool is_explained(std::string_view keyword) const { return node->is_explained(instance->span, keyword); }
+  bool is_already_reported(std::string_view keyword) const {
+    return node->is_already_reported(instance->span, keyword);
+  }
   PriorityRange priorities() const { return {*instance, node->objects().of(*instance)}; }
 };
 
@@ -72,9 +74,9 @@ struct Member {
 using VirtualRouter = std::vector<Member>;
 
 /// Disjoint sets of indices. Each set is identified by its lowest index.
-class Groups {
+class DisjointSets {
  public:
-  explicit Groups(std::size_t count) : first_(count) { std::iota(first_.begin(), first_.end(), std::size_t{0}); }
+  explicit DisjointSets(std::size_t count) : first_(count) { std::iota(first_.begin(), first_.end(), std::size_t{0}); }
 
   void join(std::size_t left, std::size_t right) {
     const auto [kept, gone] = std::minmax({first_[left], first_[right]});
@@ -99,7 +101,7 @@ std::string address_of(const VrrpInstance &instance);
 
 /// Returns the first item with the most common value.
 template <class Items, class Value>
-const auto &usual(const Items &items, Value value) {
+const auto &most_common(const Items &items, Value value) {
   const auto *best = &items.front();
   std::size_t most = 0;
   for (const auto &item : items) {

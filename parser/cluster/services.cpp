@@ -36,7 +36,7 @@ struct Director {
   const VirtualServer *server = nullptr;
 
   SourceSpan at(std::string_view keyword) const { return node->at(server->span, keyword); }
-  bool is_explained(std::string_view keyword) const { return node->is_explained(server->span, keyword); }
+  bool is_already_reported(std::string_view keyword) const { return node->is_already_reported(server->span, keyword); }
   std::set<std::string> real_servers() const {
     std::set<std::string> names;
     for (const auto &real : server->real_server)
@@ -72,9 +72,10 @@ class ServiceComparison {
 
   void differing(std::string_view keyword, unsigned (Director::*value)() const, std::string_view effect) {
     const auto value_of = [value](const Director &director) { return (director.*value)(); };
-    const auto &other = usual(directors_, value_of);
+    const auto &other = most_common(directors_, value_of);
     for (const auto &director : directors_) {
-      if (value_of(director) == value_of(other) || director.is_explained(keyword) || other.is_explained(keyword))
+      if (value_of(director) == value_of(other) || director.is_already_reported(keyword) ||
+          other.is_already_reported(keyword))
         continue;
       const auto own = director.node->written(director.server->span, keyword);
       const auto theirs = other.node->written(other.server->span, keyword);
@@ -88,10 +89,10 @@ class ServiceComparison {
 
   void real_servers() {
     const auto value_of = [](const Director &director) { return director.real_servers(); };
-    const auto &other = usual(directors_, value_of);
+    const auto &other = most_common(directors_, value_of);
     for (const auto &director : directors_)
-      if (value_of(director) != value_of(other) && !director.is_explained("real_server") &&
-          !other.is_explained("real_server"))
+      if (value_of(director) != value_of(other) && !director.is_already_reported("real_server") &&
+          !other.is_already_reported("real_server"))
         sets(director, other);
   }
 
@@ -125,7 +126,7 @@ void report_missing_service(const Cluster &cluster, const std::string &name, con
                             Diagnostics &diagnostics) {
   for (const auto *node : cluster.nodes) {
     const bool asked = node != only.node && node->is_valid() && only.server->service.kind == Service::Kind::address;
-    const auto *holder = asked ? node->holder_of(only.server->service.address) : nullptr;
+    const auto *holder = asked ? node->instance_with_address(only.server->service.address) : nullptr;
     if (!holder) continue;
     diagnostics
         .add(FindingId::service_missing, only.node->at(only.server->span),

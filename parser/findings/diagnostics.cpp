@@ -52,8 +52,8 @@ void show_once(std::vector<Finding> &findings) {
 }
 
 std::string clipped(std::string text) {
-  if (text.size() <= Diagnostics::longest_text) return text;
-  auto end = Diagnostics::longest_text;
+  if (text.size() <= Diagnostics::max_text_size) return text;
+  auto end = Diagnostics::max_text_size;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0U) == 0x80U) --end;
   text.resize(end);
   return text += "...";
@@ -71,14 +71,14 @@ Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, st
   }
   ++kept_[index_of(severity)];
   const bool cause = is_cause(id);
-  const bool implied = !cause && excused(span);
+  const bool implied = !cause && overlaps_cause(span);
   if (cause && causes_.size() < max_causes) causes_.push_back(span);
   auto &finding = findings_.emplace_back(Finding{.id = id,
                                                  .span = span,
                                                  .message = clipped(std::move(message)),
                                                  .help = clipped(std::move(help)),
                                                  .implied = implied});
-  note_invisible(finding);
+  report_invisible(finding);
   return finding;
 }
 
@@ -90,7 +90,7 @@ void Diagnostics::keep_only_next() {
 }
 
 /// Text pasted from a web page has invisible characters in every line, so only the most severe finding is shown.
-void Diagnostics::note_invisible(Finding &finding) {
+void Diagnostics::report_invisible(Finding &finding) {
   const auto character = first_invisible(finding.message);
   if (!character || finding.implied) return;
   if (invisible_ && findings_[*invisible_].kind().severity >= finding.kind().severity) {
@@ -103,7 +103,7 @@ void Diagnostics::note_invisible(Finding &finding) {
                              name_of_invisible(*character));
 }
 
-bool Diagnostics::excused(SourceSpan span) const {
+bool Diagnostics::overlaps_cause(SourceSpan span) const {
   return span.is_set() && std::ranges::any_of(causes_, [=](const SourceSpan &cause) {
            return cause.line == span.line && cause.offset < span.offset + span.length &&
                   span.offset < cause.offset + cause.length;
@@ -119,12 +119,12 @@ std::size_t Diagnostics::count(Severity severity) const {
 std::size_t Diagnostics::dropped() const { return std::reduce(dropped_.begin(), dropped_.end()); }
 
 bool Diagnostics::explained(std::string_view keyword, std::uint32_t begin, std::uint32_t end) const {
-  return !crowded() && std::ranges::any_of(findings_, [=](const Finding &f) {
+  return !has_many_findings() && std::ranges::any_of(findings_, [=](const Finding &f) {
     return (f.meant == keyword || f.about == keyword) && f.span.line > begin && f.span.line < end;
   });
 }
 
-void Diagnostics::blame(std::string_view keyword) {
+void Diagnostics::set_last_keyword(std::string_view keyword) {
   if (!findings_.empty()) findings_.back().about = keyword;
 }
 
@@ -133,10 +133,10 @@ bool Diagnostics::fatal() const {
                              [this](const FindingKind &kind) { return kind.fatal && seen(kind.id); });
 }
 
-IncumbentClass Diagnostics::worst_class() const {
-  auto worst = IncumbentClass::none;
+KeepalivedClass Diagnostics::worst_class() const {
+  auto worst = KeepalivedClass::none;
   for (const auto &kind : all_finding_kinds())
-    if (seen(kind.id)) worst = std::max(worst, kind.incumbent);
+    if (seen(kind.id)) worst = std::max(worst, kind.keepalived_class);
   return worst;
 }
 

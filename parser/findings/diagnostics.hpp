@@ -26,10 +26,10 @@ enum class Severity : std::uint8_t { note, warning, error };
 std::string_view to_words(Severity severity);
 
 /// keepalived's error classes, in its numerical order. The largest one seen decides the exit code of `-t`. `none` and
-/// `said` never change that code; keepalived prints a line for `said`, but not for `none`.
-enum class IncumbentClass : std::uint8_t {
+/// `logged_only` never change that code; keepalived prints a line for `logged_only`, but not for `none`.
+enum class KeepalivedClass : std::uint8_t {
   none,
-  said,
+  logged_only,
   file_not_found,
   bad_interface,
   fatal,
@@ -222,7 +222,7 @@ struct FindingKind {
   FindingId id;
   std::string_view name;
   Severity severity;
-  IncumbentClass incumbent;
+  KeepalivedClass keepalived_class;
   /// The daemon cannot run with it.
   bool fatal;
   /// The description in the manual and in SARIF.
@@ -265,7 +265,7 @@ class Diagnostics {
   /// no number of notes hides an error.
   static constexpr std::size_t capacity = 5000;
   /// Messages and help are truncated to this many bytes, because they quote words of any length.
-  static constexpr std::size_t longest_text = 1000;
+  static constexpr std::size_t max_text_size = 1000;
 
   Finding &add(FindingId id, SourceSpan span, std::string message, std::string help = {});
 
@@ -274,7 +274,7 @@ class Diagnostics {
   /// Whether further findings of this severity are only counted, so that their text does not matter.
   bool full(Severity severity) const { return kept_[index_of(severity)] >= capacity; }
   /// Whether there are too many findings to spend time on suggestions.
-  bool crowded() const { return findings_.size() >= 500 || keeps_one_; }
+  bool has_many_findings() const { return findings_.size() >= 500 || keeps_one_; }
   /// Counts the findings of this severity that are shown or were beyond the capacity.
   std::size_t count(Severity severity) const;
   /// Whether there was such a finding, kept or not.
@@ -283,10 +283,10 @@ class Diagnostics {
   /// wrong value.
   bool explained(std::string_view keyword, std::uint32_t begin, std::uint32_t end = UINT32_MAX) const;
   /// Records that the last finding is about this keyword.
-  void blame(std::string_view keyword);
+  void set_last_keyword(std::string_view keyword);
   /// Marks the findings for which `follows` returns true as implied, which hides them.
   template <class Follows>
-  void imply(Follows follows) {
+  void mark_implied(Follows follows) {
     for (auto &finding : findings_)
       if (!finding.implied) finding.implied = follows(finding);
   }
@@ -300,25 +300,25 @@ class Diagnostics {
   void keep_only_next();
   /// Whether `span` overlaps a reported error in the text itself, such as an unknown parameter, which explains a bad
   /// value.
-  bool excused(SourceSpan span) const;
+  bool overlaps_cause(SourceSpan span) const;
   /// Returns the number of findings beyond the capacity.
   std::size_t dropped() const;
   /// Whether the daemon cannot run with this configuration.
   bool fatal() const;
   /// The largest class seen.
-  IncumbentClass worst_class() const;
+  KeepalivedClass worst_class() const;
 
   /// Sorts the findings by line and removes duplicates.
   void sort();
 
  private:
-  void note_invisible(Finding &finding);
+  void report_invisible(Finding &finding);
 
   static constexpr std::size_t index_of(Severity severity) { return static_cast<std::size_t>(severity); }
   using PerSeverity = std::array<std::size_t, 3>;
 
   std::vector<Finding> findings_;
-  /// The locations of the first errors in the text itself; see excused().
+  /// The locations of the first errors in the text itself; see overlaps_cause().
   std::vector<SourceSpan> causes_;
   /// The index of the one finding that reports invisible characters.
   std::optional<std::size_t> invisible_;

@@ -12,14 +12,14 @@ namespace table {
 
 using enum FindingId;
 using enum Severity;
-using C = IncumbentClass;
+using C = KeepalivedClass;
 
 constexpr auto kinds = std::to_array<FindingKind>({
     {file_unreadable, "file-unreadable", error, C::file_not_found, true, "The configuration file cannot be read."},
-    {include_unreadable, "include-unreadable", error, C::said, true,
+    {include_unreadable, "include-unreadable", error, C::logged_only, true,
      "A file that must be included is unreadable or missing; the daemon does not start."},
-    {include_no_match, "include-no-match", warning, C::said, false, "No file matches an include pattern."},
-    {include_skipped, "include-skipped", warning, C::said, false,
+    {include_no_match, "include-no-match", warning, C::logged_only, false, "No file matches an include pattern."},
+    {include_skipped, "include-skipped", warning, C::logged_only, false,
      "An included file is skipped because it is unreadable, executable or not a regular file."},
     {include_too_deep, "include-too-deep", error, C::general, false,
      "Includes are nested too deeply, as when files include each other."},
@@ -39,7 +39,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {utf_16, "utf-16", error, C::unknown_keyword, false, "A file in UTF-16, which is not read."},
     {old_line_ends, "old-line-ends", warning, C::none, false,
      "A file whose lines end in a carriage return alone; keepalived reads it as a single line."},
-    {quoted_include, "quoted-include", note, C::said, false,
+    {quoted_include, "quoted-include", note, C::logged_only, false,
      "A file included by a name in quotes, which keepalived does not find."},
     {unfilled_placeholder, "unfilled-placeholder", error, C::brace, false,
      "A template placeholder that was not filled in."},

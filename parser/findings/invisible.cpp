@@ -98,7 +98,7 @@ std::string name_of_invisible(char32_t character) {
                      invisible ? invisible->name : "a character");
 }
 
-std::string as_seen(std::string_view text) {
+std::string visible_text(std::string_view text) {
   std::string seen;
   scan(
       text, [&](std::string_view part) { seen += part; },

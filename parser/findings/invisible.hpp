@@ -14,7 +14,7 @@ std::optional<char32_t> first_invisible(std::string_view text);
 std::string name_of_invisible(char32_t character);
 
 /// Returns the text as it appears on screen: Unicode spaces become blanks, and zero-width characters are removed.
-std::string as_seen(std::string_view text);
+std::string visible_text(std::string_view text);
 
 /// Replaces each run of one invisible character with its code, such as "<U+00A0>", for terminals and logs.
 std::string with_named_invisibles(std::string_view text);

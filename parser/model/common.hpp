@@ -113,11 +113,11 @@ struct NotifyScripts {
 };
 
 /// A name and its source position, for checks that run after parsing.
-struct Named {
+struct NameReference {
   std::string name;
   SourceSpan span;
 
-  bool operator==(const Named &) const = default;
+  bool operator==(const NameReference &) const = default;
 };
 
 }  // namespace sempervivum::parser

@@ -80,7 +80,7 @@ class RunningSessions {
 /// second is removed.
 void resolve(std::vector<BfdInstance> &sessions) {
   std::vector<BfdInstance> kept;
-  const auto faults = faults_of(sessions);
+  const auto faults = bfd_session_errors(sessions);
   for (std::size_t at = 0; at < sessions.size(); ++at)
     if (!faults[at]) kept.push_back(std::move(sessions[at]));
   sessions = std::move(kept);
@@ -99,7 +99,7 @@ void resolve(std::vector<VirtualAddress> &addresses) {
 
 /// Drops invalid tunnel options but keeps the forwarding method.
 void resolve(std::optional<ForwardingMethod> &method) {
-  if (!method || fault_of(*method).empty()) return;
+  if (!method || error_of(*method).empty()) return;
   const auto kind = method->kind;
   method.emplace().kind = kind;
 }
@@ -239,8 +239,8 @@ void resolve(const Config &config, const KnownNames &known, VrrpInstance &instan
     ipvlan->address.reset();
   resolve(instance.virtual_ipaddress);
   resolve(instance.virtual_ipaddress_excluded);
-  remove_faulty(instance.virtual_routes);
-  remove_faulty(instance.virtual_rules);
+  remove_invalid(instance.virtual_routes);
+  remove_invalid(instance.virtual_rules);
   instance.advert_int = rounded_interval(instance.advert_int.value_or(std::chrono::seconds{1}), *instance.version);
   resolve_garp(config.global.garp, instance);
   inherit_global_flags(config.global, instance);
@@ -255,7 +255,7 @@ void resolve(const Config &config, const KnownNames &known, VrrpInstance &instan
 }
 
 void resolve(const Config &config, const KnownNames &known, SyncGroup &group) {
-  std::erase_if(group.group, [&](const Named &member) { return !known.instances.contains(member.name); });
+  std::erase_if(group.group, [&](const NameReference &member) { return !known.instances.contains(member.name); });
   set_if_unset(group.smtp_alert, config.global.smtp_alert_vrrp.value_or(config.global.smtp_alert.value_or(false)));
   resolve_tracks(known, group);
 }
@@ -284,7 +284,7 @@ base::Duration rounded_interval(base::Duration interval, VrrpVersion version) {
   return std::clamp<base::Duration>(steps * step, step, max_interval);
 }
 
-std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> sessions) {
+std::vector<std::optional<std::string>> bfd_session_errors(std::span<const BfdInstance> sessions) {
   std::vector<std::optional<std::string>> faults;
   RunningSessions running;
   for (const auto &session : sessions)
@@ -292,7 +292,7 @@ std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> s
   return faults;
 }
 
-std::string_view fault_of(const ForwardingMethod &method) {
+std::string_view error_of(const ForwardingMethod &method) {
   using Tunnel = ForwardingMethod::Tunnel;
   using Checksum = ForwardingMethod::Checksum;
   const auto tunnel = method.type.value_or(Tunnel::ipip);
@@ -328,8 +328,8 @@ void resolve_defaults(Config &config) {
   resolve(config.scripts);
   resolve(config.bfd_instances);
   resolve(config.static_addresses);
-  remove_faulty(config.static_routes);
-  remove_faulty(config.static_rules);
+  remove_invalid(config.static_routes);
+  remove_invalid(config.static_rules);
   for (auto &server : config.virtual_servers) resolve(server);
   const KnownNames known{config};
   for (auto &instance : config.instances) resolve(config, known, instance);

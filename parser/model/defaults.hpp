@@ -24,10 +24,10 @@ base::Duration rounded_interval(base::Duration interval, VrrpVersion version);
 bool is_strict(const Config &config, const VrrpInstance &instance);
 
 /// Returns for each bfd_instance why it is invalid or conflicts with an earlier one; nullopt if it can run.
-std::vector<std::optional<std::string>> faults_of(std::span<const BfdInstance> sessions);
+std::vector<std::optional<std::string>> bfd_session_errors(std::span<const BfdInstance> sessions);
 
 /// Returns why the tunnel options of a forwarding method are ignored; empty if they are valid.
-std::string_view fault_of(const ForwardingMethod &method);
+std::string_view error_of(const ForwardingMethod &method);
 
 /// Whether the address is valid for mcast_dst_ip: multicast, and for IPv6 of link-local scope.
 bool is_advert_group(const base::IpAddress &address);

@@ -40,26 +40,26 @@ RequiredFamilies families_of(const Route &route) {
 
 }  // namespace
 
-std::optional<LineFault> fault_of(const Route &route) {
+std::optional<LineError> error_of(const Route &route) {
   constexpr auto id = FindingId::address_family;
   const auto families = families_of(route);
   const bool has_ipv6_option = route.from || route.expires || route.pref;
-  if (families.are_mixed()) return LineFault{id, "a route cannot mix IPv4 and IPv6"};
-  if (has_ipv6_option && families.has_ipv4()) return LineFault{id, "from, expires and pref are for IPv6 routes"};
-  if (route.realms && (has_ipv6_option || families.has_ipv6())) return LineFault{id, "realms are for IPv4 routes"};
+  if (families.are_mixed()) return LineError{id, "a route cannot mix IPv4 and IPv6"};
+  if (has_ipv6_option && families.has_ipv4()) return LineError{id, "from, expires and pref are for IPv6 routes"};
+  if (route.realms && (has_ipv6_option || families.has_ipv6())) return LineError{id, "realms are for IPv4 routes"};
   return std::nullopt;
 }
 
-std::optional<LineFault> fault_of(const Rule &rule) {
+std::optional<LineError> error_of(const Rule &rule) {
   RequiredFamilies families;
   families.add(rule.family);
   families.add(rule.from);
   families.add(rule.to);
-  if (families.are_mixed()) return LineFault{FindingId::address_family, "a rule cannot mix IPv4 and IPv6"};
-  if (rule.realms && families.has_ipv6()) return LineFault{FindingId::address_family, "realms are for IPv4 rules"};
+  if (families.are_mixed()) return LineError{FindingId::address_family, "a rule cannot mix IPv4 and IPv6"};
+  if (rule.realms && families.has_ipv6()) return LineError{FindingId::address_family, "realms are for IPv4 rules"};
   const bool looks_up = rule.action == RuleAction::table || rule.action == RuleAction::l3mdev;
   if (!looks_up && (rule.realms || rule.suppress_prefixlength || rule.suppress_ifgroup))
-    return LineFault{FindingId::rule_conflict, "realms, suppress_prefixlength and suppress_ifgroup need a table"};
+    return LineError{FindingId::rule_conflict, "realms, suppress_prefixlength and suppress_ifgroup need a table"};
   return std::nullopt;
 }
 
@@ -73,13 +73,13 @@ std::size_t usable_nexthops(const Route &route) {
   return route.nexthop.size();
 }
 
-void remove_faulty(std::vector<Route> &routes) {
-  std::erase_if(routes, [](const Route &route) { return fault_of(route).has_value(); });
+void remove_invalid(std::vector<Route> &routes) {
+  std::erase_if(routes, [](const Route &route) { return error_of(route).has_value(); });
   for (auto &route : routes) route.nexthop.resize(usable_nexthops(route));
 }
 
-void remove_faulty(std::vector<Rule> &rules) {
-  std::erase_if(rules, [](const Rule &rule) { return fault_of(rule).has_value(); });
+void remove_invalid(std::vector<Rule> &rules) {
+  std::erase_if(rules, [](const Rule &rule) { return error_of(rule).has_value(); });
 }
 
 }  // namespace sempervivum::parser

@@ -12,19 +12,19 @@
 
 namespace sempervivum::parser {
 
-struct LineFault {
+struct LineError {
   FindingId id;
   std::string_view message;
 };
 
 /// Returns why the line is dropped; nullopt if it is valid.
-std::optional<LineFault> fault_of(const Route &route);
-std::optional<LineFault> fault_of(const Rule &rule);
+std::optional<LineError> error_of(const Route &route);
+std::optional<LineError> error_of(const Rule &rule);
 
 /// How many next hops come before the first one of another address family.
 std::size_t usable_nexthops(const Route &route);
 
-void remove_faulty(std::vector<Route> &routes);
-void remove_faulty(std::vector<Rule> &rules);
+void remove_invalid(std::vector<Route> &routes);
+void remove_invalid(std::vector<Rule> &rules);
 
 }  // namespace sempervivum::parser

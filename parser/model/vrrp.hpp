@@ -183,7 +183,7 @@ struct VrrpInstance {
 struct SyncGroup {
   std::string name;
   SourceSpan span;
-  std::vector<Named> group;
+  std::vector<NameReference> group;
   std::vector<Track> track_interface;
   std::vector<Track> track_script;
   std::vector<Track> track_file;
@@ -199,7 +199,7 @@ struct SyncGroup {
 
 struct TrackGroup {
   std::string name;
-  std::vector<Named> group;
+  std::vector<NameReference> group;
   SourceSpan span;
 
   bool operator==(const TrackGroup &) const = default;
@@ -243,7 +243,7 @@ struct TrackProcess {
 struct GarpGroup {
   std::optional<base::Duration> garp_interval;
   std::optional<base::Duration> gna_interval;
-  std::vector<Named> interfaces;
+  std::vector<NameReference> interfaces;
   SourceSpan span;
 
   bool operator==(const GarpGroup &) const = default;

@@ -35,8 +35,8 @@ class TextDump {
 
   std::string take() { return std::move(out_); }
 
-  void block(const Place &place, const void *object) {
-    for (const auto &row : place.rows)
+  void block(const KeywordTable &table, const void *object) {
+    for (const auto &row : table.rows)
       if (is_written(row) && !row.positional) statement(row, object);
   }
 
@@ -71,14 +71,14 @@ class TextDump {
   }
 
   /// Returns the values and options of a line, without the keyword.
-  std::string line(const Place &place, const void *object) const {
+  std::string line(const KeywordTable &table, const void *object) const {
     std::string out;
     const auto add = [&out](std::string_view text) {
       if (!out.empty() && !text.empty()) out += ' ';
       out += text;
     };
     std::string text;
-    for (const auto &row : place.rows) {
+    for (const auto &row : table.rows) {
       if (!is_written(row)) continue;
       if (row.shape == Shape::options) {
         for (std::size_t i = 0; const auto *inner = row.opens.at(object, i); ++i) {
@@ -94,10 +94,10 @@ class TextDump {
   }
 
   /// Returns the positional values after a block's keyword.
-  std::string header(const Place &place, const void *object) const {
+  std::string header(const KeywordTable &table, const void *object) const {
     std::string out;
     std::string text;
-    for (const auto &row : place.rows) {
+    for (const auto &row : table.rows) {
       if (!row.positional) break;
       if (shown_value(row, object, text)) (out += ' ') += text;
     }
@@ -151,16 +151,16 @@ class JsonDump {
  public:
   std::string take() { return json_.take(); }
 
-  void object(const Place &place, const void *from) {
+  void object(const KeywordTable &table, const void *from) {
     json_.begin_object();
-    members(place, from);
+    members(table, from);
     json_.end_object();
   }
 
  private:
-  void members(const Place &place, const void *from) {
+  void members(const KeywordTable &table, const void *from) {
     std::string text;
-    for (const auto &row : place.rows) {
+    for (const auto &row : table.rows) {
       if (!is_written(row)) continue;
       if (row.inside)
         inner(row, from);
@@ -208,13 +208,13 @@ class JsonDump {
 
 std::string dump_text(const Config &config, const Conceal &conceal) {
   TextDump dump{conceal};
-  dump.block(root_place, &config);
+  dump.block(root_table, &config);
   return dump.take();
 }
 
 std::string dump_json(const Config &config) {
   JsonDump dump;
-  dump.object(root_place, &config);
+  dump.object(root_table, &config);
   return dump.take();
 }
 

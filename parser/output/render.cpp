@@ -170,10 +170,10 @@ int exit_code(const Diagnostics &diagnostics, bool all_config) {
   if (diagnostics.seen(FindingId::unknown_namespace)) return exit_ok;
   if (diagnostics.seen(FindingId::missing_parameter)) return exit_missing_parameter;
   const auto worst = diagnostics.worst_class();
-  if (worst == IncumbentClass::security) return exit_security;
-  if (worst > IncumbentClass::fatal) return exit_config_error;
-  if (worst == IncumbentClass::file_not_found && !all_config) return exit_ok;
-  return worst <= IncumbentClass::said ? exit_ok : exit_fatal_class;
+  if (worst == KeepalivedClass::security) return exit_security;
+  if (worst > KeepalivedClass::fatal) return exit_config_error;
+  if (worst == KeepalivedClass::file_not_found && !all_config) return exit_ok;
+  return worst <= KeepalivedClass::logged_only ? exit_ok : exit_fatal_class;
 }
 
 std::string line_of(const Finding &finding, const Source &source) {
@@ -185,12 +185,14 @@ std::string line_of(const Finding &finding, const Source &source) {
 
 }  // namespace
 
-TestVerdict render_test(const Diagnostics &diagnostics, const Source &source, bool all_config) {
-  TestVerdict verdict;
+ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool all_config) {
+  ConfigTestResult verdict;
   for (const auto &finding : diagnostics.findings()) {
     // Warnings and notes that keepalived does not print are omitted.
-    const bool printed = finding.kind().incumbent != IncumbentClass::none || finding.kind().severity != Severity::note;
-    const bool ours = finding.kind().incumbent == IncumbentClass::none && finding.kind().severity == Severity::warning;
+    const bool printed =
+        finding.kind().keepalived_class != KeepalivedClass::none || finding.kind().severity != Severity::note;
+    const bool ours =
+        finding.kind().keepalived_class == KeepalivedClass::none && finding.kind().severity == Severity::warning;
     if (printed && !ours) verdict.text += line_of(finding, source);
   }
   verdict.exit_code = exit_code(diagnostics, all_config);

@@ -36,10 +36,10 @@ std::string printable(std::string_view text);
 std::string render_line(const Finding &finding, const Source &source);
 
 /// The result of keepalived's `-t`: "(FILE: Line N) TEXT" lines and the exit code. `all_config` is -e.
-struct TestVerdict {
+struct ConfigTestResult {
   std::string text;
   int exit_code = 0;
 };
-TestVerdict render_test(const Diagnostics &diagnostics, const Source &source, bool all_config = false);
+ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool all_config = false);
 
 }  // namespace sempervivum::parser

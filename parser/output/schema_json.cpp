@@ -50,9 +50,9 @@ void write_keyword(JsonWriter &json, const Keyword &row) {
 std::string schema_json() {
   JsonWriter json;
   json.begin_object().member("version", schema_version).key("places").begin_array();
-  for (const auto *place : all_places()) {
-    json.begin_object().member("path", place->path).member("title", place->title).key("keywords").begin_array();
-    for (const auto &row : place->rows) write_keyword(json, row);
+  for (const auto *table : all_keyword_tables()) {
+    json.begin_object().member("path", table->path).member("title", table->title).key("keywords").begin_array();
+    for (const auto &row : table->rows) write_keyword(json, row);
     json.end_array().end_object();
   }
   json.end_array().end_object();

@@ -17,7 +17,7 @@ constexpr auto lifetimes = std::to_array<Choice>({{"forever", lifetime_forever}}
 constexpr auto link_monitors = std::to_array<Choice>(
     {{"MII", int(LinkMonitor::mii)}, {"ETHTOOL", int(LinkMonitor::ethtool)}, {"IOCTL", int(LinkMonitor::ioctl)}});
 
-constexpr Binding peer{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding peer{[](void *object, Arguments &arguments, ReadContext &reading) {
                          base::IpAddress address;
                          if (!read_value(arguments, reading, address)) return false;
                          static_cast<V *>(object)->peer = Prefix{address, std::nullopt};
@@ -26,19 +26,19 @@ constexpr Binding peer{[](void *object, Arguments &arguments, Reading &reading) 
                        member<&V::peer>.write};
 
 constexpr Keyword broadcast_address_row =
-    vital(value("brd", exact(special("ADDRESS|+|-")), member<&V::brd>,
-                "Broadcast address; + sets the host bits of the address, - clears them. IPv4 only."));
+    drops_line_on_error(value("brd", exact(special("ADDRESS|+|-")), member<&V::brd>,
+                              "Broadcast address; + sets the host bits of the address, - clears them. IPv4 only."));
 
 constexpr auto address_rows = std::to_array<Keyword>({
     positional(value("ADDRESS[/LENGTH]", prefix(), member<&V::prefix>,
                      "The address. Without a length it is a host address (/32 or /128).")),
-    last(vital(
+    last(drops_line_on_error(
         value("dev", interface_name(), member<&V::dev>, "Interface to add the address to.", "(the instance's own)"))),
     value("scope", c_number_or(scopes, 0, 255), member<&V::scope>, "Scope of the address. IPv4 only.", "global"),
     broadcast_address_row,
     alias("broadcast", broadcast_address_row),
-    vital(value("label", word("LABEL", 15), member<&V::label>,
-                "Label of the address, as ip-address(8) shows it. IPv4 only.")),
+    drops_line_on_error(value("label", word("LABEL", 15), member<&V::label>,
+                              "Label of the address, as ip-address(8) shows it. IPv4 only.")),
     once(value("peer", exact(address()), peer, "The other end of a point-to-point address.")),
     flag("home", member<&V::home>, "Marks an IPv6 home address (RFC 6275)."),
     flag("-nodad", member<&V::nodad>, "Disables duplicate address detection for an IPv6 address."),
@@ -78,7 +78,7 @@ bool is_reversed(const Object &object) {
 /// Reads the weight on a line that tracks one of `Objects`. It inherits that object's `reverse` unless the line has
 /// `reverse` or `noreverse`.
 template <auto Objects>
-constexpr Binding own_weight{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding own_weight{[](void *object, Arguments &arguments, ReadContext &reading) {
                                auto &track = *static_cast<Track *>(object);
                                const auto before = arguments.left();
                                if (!read_value(arguments, reading, track.weight)) return false;
@@ -99,7 +99,7 @@ constexpr Binding own_weight{[](void *object, Arguments &arguments, Reading &rea
 
 /// Reads the last value of a line and ignores the rest with a warning.
 template <auto Member>
-constexpr Binding final_value{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding final_value{[](void *object, Arguments &arguments, ReadContext &reading) {
                                 if (!member<Member>.read(object, arguments, reading)) return false;
                                 ignore_rest(arguments, reading);
                                 return true;
@@ -146,20 +146,20 @@ constexpr auto linkbeat_rows = std::to_array<Keyword>({
 
 }  // namespace
 
-constexpr Place virtual_address_place{"virtual_ipaddress/ (line)", address_rows, "a virtual address", true};
-constexpr Place static_address_place{"static_ipaddress/ (line)", static_rows, "a static address", true};
-constexpr Place track_interface_line{
+constexpr KeywordTable virtual_address_table{"virtual_ipaddress/ (line)", address_rows, "a virtual address", true};
+constexpr KeywordTable static_address_table{"static_ipaddress/ (line)", static_rows, "a static address", true};
+constexpr KeywordTable track_interface_line{
     .path = "track_interface/ (line)", .rows = interface_rows, .title = "track_interface", .whole = true};
-constexpr Place track_script_line{
+constexpr KeywordTable track_script_line{
     .path = "track_script/ (line)", .rows = tracked_script_rows, .title = "track_script", .whole = true};
-constexpr Place track_file_line{
+constexpr KeywordTable track_file_line{
     .path = "track_file/ (line)", .rows = tracked_file_rows, .title = "track_file", .whole = true};
-constexpr Place track_process_line{
+constexpr KeywordTable track_process_line{
     .path = "track_process/ (line)", .rows = process_rows, .title = "track_process", .whole = true};
-constexpr Place track_bfd_line{
+constexpr KeywordTable track_bfd_line{
     .path = "track_bfd/ (line)", .rows = tracked_bfd_rows, .title = "track_bfd", .whole = true};
-constexpr Place unicast_peer_line{"unicast_peer/ (line)", peer_rows, "unicast_peer", true};
-constexpr Place interface_delay_line{"interface_up_down_delays/ (line)", delay_rows, "interface_up_down_delays"};
-constexpr Place linkbeat_line{"linkbeat_interfaces/ (line)", linkbeat_rows, "linkbeat_interfaces"};
+constexpr KeywordTable unicast_peer_line{"unicast_peer/ (line)", peer_rows, "unicast_peer", true};
+constexpr KeywordTable interface_delay_line{"interface_up_down_delays/ (line)", delay_rows, "interface_up_down_delays"};
+constexpr KeywordTable linkbeat_line{"linkbeat_interfaces/ (line)", linkbeat_rows, "linkbeat_interfaces"};
 
 }  // namespace sempervivum::parser

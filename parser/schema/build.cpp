@@ -17,7 +17,7 @@ namespace {
 
 /// A linked list of the tables that enclose a nested option, innermost first.
 struct Outer {
-  const Place *table = nullptr;
+  const KeywordTable *table = nullptr;
   const Outer *next = nullptr;
 };
 
@@ -105,7 +105,7 @@ class Builder {
   }
 
   void value(void *object, const Directive &directive) {
-    reading_.mild = false;
+    reading_.missing_not_fatal = false;
     auto arguments = arguments_of(directive, true);
     reading_.keyword = directive.keyword;
     reading_.lenient = true;
@@ -114,9 +114,9 @@ class Builder {
     if (!good) return;
     report_extra_words(arguments, directive);
     if (words_.unterminated && has_command_quoting(directive))
-      reading_.complain(FindingId::odd_quotes, {directive.line, *words_.unterminated, 1},
-                        "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
-                        "write a quote that is meant as a character as `\\\\x22`");
+      reading_.report_finding(FindingId::odd_quotes, {directive.line, *words_.unterminated, 1},
+                              "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
+                              "write a quote that is meant as a character as `\\\\x22`");
     if (directive.keyword->takes.kind == Argument::Kind::word) check_free_text(arguments.last_span());
   }
 
@@ -126,10 +126,10 @@ class Builder {
     if (begins_with_typographic_quote(value))
       diagnostics().add(FindingId::typographic_quotes, word, fmt::format("the quotes are a part of `{}`", value),
                         "only the double quote \" groups words");
-    const auto behind = source_.behind(word);
-    if (value.starts_with('"') || (!behind.starts_with('!') && !behind.starts_with('#'))) return;
+    const auto text_after = source_.text_after(word);
+    if (value.starts_with('"') || (!text_after.starts_with('!') && !text_after.starts_with('#'))) return;
     diagnostics().add(FindingId::comment_in_value, word,
-                      fmt::format("the value is `{}`: `{}` begins a comment", value, behind.front()),
+                      fmt::format("the value is `{}`: `{}` begins a comment", value, text_after.front()),
                       "put the value in double quotes if the rest belongs to it");
   }
 
@@ -152,7 +152,7 @@ class Builder {
 
   /// Looks up `name` among the keywords of the directive's own block.
   const Keyword *sibling(const Directive &directive, std::string_view name) const {
-    for (const auto *table : all_places()) {
+    for (const auto *table : all_keyword_tables()) {
       const auto &rows = table->rows;
       if (directive.keyword >= rows.data() && directive.keyword < rows.data() + rows.size())
         return find_keyword(*table, name);
@@ -247,7 +247,7 @@ class Builder {
     void *object = keyword.opens.open(parent, span(child));
     if (line(*keyword.inside, object, arguments, keyword) && !incomplete(keyword, object, arguments)) return;
     keyword.opens.discard(parent);
-    diagnostics().blame(keyword.name);
+    diagnostics().set_last_keyword(keyword.name);
   }
 
   void words(void *object, const Directive &directive, std::uint32_t at) {
@@ -260,7 +260,7 @@ class Builder {
   }
 
   /// Reads the positional values of a table, in order.
-  bool header(const Place &table, void *object, Arguments &arguments, const Keyword &owner) {
+  bool header(const KeywordTable &table, void *object, Arguments &arguments, const Keyword &owner) {
     reading_.owner = &owner;
     for (const auto &row : table.rows) {
       if (!row.positional) break;
@@ -274,23 +274,23 @@ class Builder {
   }
 
   bool missing(const Keyword &row, const Keyword &owner, const Arguments &arguments) {
-    const auto id = owner.silent ? FindingId::ignored_value
-                    : owner.mild ? FindingId::missing_value
-                                 : FindingId::missing_parameter;
+    const auto id = owner.silent              ? FindingId::ignored_value
+                    : owner.missing_not_fatal ? FindingId::missing_value
+                                              : FindingId::missing_parameter;
     diagnostics().add(id, arguments.end_span(), fmt::format("`{}` needs {}", owner.name, row.name));
     return false;
   }
 
   /// Reads positional values and options. Returns false if the line must be dropped, as it is for a bad positional
   /// value. A bad option is skipped, unless the table is strict. An option of an `outer` table ends a nested line.
-  bool line(const Place &table, void *object, Arguments &arguments, const Keyword &owner,
+  bool line(const KeywordTable &table, void *object, Arguments &arguments, const Keyword &owner,
             const Outer *outer = nullptr) {
     if (!header(table, object, arguments, owner)) return false;
     bool all_valid = true;
     bool kept = true;
     SeenOptions seen;
     while (const auto *word = arguments.peek()) {
-      reading_.mild = !table.strict;
+      reading_.missing_not_fatal = !table.strict;
       const auto *row = find_keyword(table, word->text);
       if (!row && is_outer_option(outer, word->text)) break;
       if (row && !accept_option(*row, table, arguments, seen)) continue;
@@ -298,7 +298,7 @@ class Builder {
         const bool bare = arguments.left() == 1;
         const bool good = option(*row, table, object, arguments, outer);
         all_valid &= good;
-        kept &= good || !(row->vital || (table.whole && bare));
+        kept &= good || !(row->drops_line_on_error || (table.whole && bare));
       } else if (const auto *rest = find_fallback(table)) {
         all_valid &= read_row(*rest, object, arguments);
       } else {
@@ -310,13 +310,13 @@ class Builder {
   }
 
   /// Reports an option that is repeated or comes too late. Returns false if it is skipped.
-  bool accept_option(const Keyword &row, const Place &table, Arguments &arguments, SeenOptions &seen) {
+  bool accept_option(const Keyword &row, const KeywordTable &table, Arguments &arguments, SeenOptions &seen) {
     const auto where = arguments.peek()->span;
     if (seen.last && seen.last != &row)
       diagnostics().add(FindingId::tolerated, where,
                         fmt::format("keepalived ignores `{}` after `{}`", row.name, seen.last->name),
                         fmt::format("move it before the first `{}`", seen.last->name));
-    if (row.stands_last) seen.last = &row;
+    if (row.must_be_last) seen.last = &row;
     const auto index = static_cast<std::size_t>(&row - table.rows.data());
     const bool again = row.repeated != Repeated::last_wins && seen.rows.test(index);
     seen.rows.set(index);
@@ -328,7 +328,7 @@ class Builder {
   }
 
   /// Reads one option. Returns whether it was valid, as do read_row() and unknown_option().
-  bool option(const Keyword &row, const Place &table, void *object, Arguments &arguments, const Outer *outer) {
+  bool option(const Keyword &row, const KeywordTable &table, void *object, Arguments &arguments, const Outer *outer) {
     const auto span = arguments.take()->span;
     report_obsolete(row, span);
     if (row.shape != Shape::options) return read_row(row, object, arguments);
@@ -351,7 +351,7 @@ class Builder {
   }
 
   /// Reports and skips an unknown option. Its value is skipped too if the option is a misspelling or `netmask`.
-  bool unknown_option(Arguments &arguments, const Place &table, const Keyword &owner) {
+  bool unknown_option(Arguments &arguments, const KeywordTable &table, const Keyword &owner) {
     const auto &word = *arguments.take();
     const auto names = names_of(table);
     const auto netmask = table.addresses ? netmask_length(word.text) : std::nullopt;
@@ -362,15 +362,15 @@ class Builder {
     const auto meant = nearest(word.text, names);
     const auto *row = meant.empty() ? nullptr : find_keyword(table, meant);
     const bool misspelt = row && row->shape == Shape::value && row->takes.kind != Argument::Kind::none;
-    if (misspelt || is_netmask(word.text)) arguments.take();
+    if (misspelt || is_netmask_keyword(word.text)) arguments.take();
     return false;
   }
 
   const Source &source_;
   const Tree &tree_;
-  Reading reading_;
+  ReadContext reading_;
   Words words_;
-  std::set<std::pair<const Place *, std::string_view>> names_;
+  std::set<std::pair<const KeywordTable *, std::string_view>> names_;
 };
 
 /// Reserves memory for the top-level blocks, to avoid moving thousands of them repeatedly.

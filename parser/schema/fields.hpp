@@ -50,13 +50,13 @@ template <auto... Path>
 using TypeOf = std::decay_t<decltype(member_of<Path...>(std::declval<void *>()))>;
 
 template <class Object>
-void place(Object &object, SourceSpan span) {
+void set_span(Object &object, SourceSpan span) {
   constexpr bool has_span = requires { object.span = span; };
   if constexpr (has_span) object.span = span;
 }
 
 template <auto... Path>
-bool read_member(void *object, Arguments &arguments, Reading &reading) {
+bool read_member(void *object, Arguments &arguments, ReadContext &reading) {
   return read_value(arguments, reading, member_of<Path...>(object));
 }
 
@@ -67,7 +67,7 @@ bool write_member(const void *object, const Keyword &keyword, std::string &out) 
 
 /// A word list: each statement or word adds one element.
 template <auto... Path>
-bool append_word(void *object, Arguments &arguments, Reading &) {
+bool append_word(void *object, Arguments &arguments, ReadContext &) {
   const auto *word = arguments.take();
   if (!word) return false;
   using Element = typename TypeOf<Path...>::value_type;
@@ -96,13 +96,13 @@ void *open_member(void *parent, SourceSpan span) {
   auto &member = member_of<Path...>(parent);
   if constexpr (is_vector<TypeOf<Path...>>) {
     auto &made = member.emplace_back();
-    place(made, span);
+    set_span(made, span);
     return &made;
   } else if constexpr (is_optional<TypeOf<Path...>>) {
-    if (!member) place(member.emplace(), span);
+    if (!member) set_span(member.emplace(), span);
     return &*member;
   } else {
-    place(member, span);
+    set_span(member, span);
     return &member;
   }
 }
@@ -148,12 +148,12 @@ inline constexpr Binding word_list{&detail::append_word<Path...>, &detail::write
 /// Binds a block or item to a member. Its object is appended to a vector, created in an optional, or is the member
 /// itself.
 template <auto... Path>
-inline constexpr Opening object{&detail::open_member<Path...>, &detail::discard_member<Path...>,
-                                &detail::member_at<Path...>, &detail::reserve_members<Path...>,
-                                detail::is_vector<detail::TypeOf<Path...>>};
+inline constexpr ObjectBinding object{&detail::open_member<Path...>, &detail::discard_member<Path...>,
+                                      &detail::member_at<Path...>, &detail::reserve_members<Path...>,
+                                      detail::is_vector<detail::TypeOf<Path...>>};
 
 /// The nested rows write directly to the parent object.
-inline constexpr Opening itself{
+inline constexpr ObjectBinding parent_object{
     [](void *parent, SourceSpan) { return parent; },
     [](void *) {},
     [](const void *parent, std::size_t index) { return index == 0 ? parent : nullptr; },

@@ -19,8 +19,8 @@ using F = NotifyFifo;
 constexpr auto dynamics = std::to_array<Choice>(
     {{"", int(DynamicInterfaces::yes)}, {"allow_if_changes", int(DynamicInterfaces::allow_if_changes)}});
 
-constexpr Keyword fifo(std::string_view name, Opening opens, std::string_view help) {
-  return mild(options(name, opens, fifo_line, help));
+constexpr Keyword fifo(std::string_view name, ObjectBinding opens, std::string_view help) {
+  return missing_not_fatal(options(name, opens, fifo_line, help));
 }
 
 constexpr Keyword lifecycle_script_row(std::string_view name, Binding fills, std::string_view help) {
@@ -51,7 +51,7 @@ constexpr Keyword global_extra_if_row = options("vrrp_garp_extra_if", object<&G:
                                                 default_extra_interfaces_line, "Default of garp_extra_if.");
 
 template <auto Tuning>
-constexpr Binding cpus{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding cpus{[](void *object, Arguments &arguments, ReadContext &reading) {
                          auto &list = member_of<Tuning, &Tuning::cpu_affinity>(object);
                          list.clear();
                          do {
@@ -71,7 +71,7 @@ constexpr Binding cpus{[](void *object, Arguments &arguments, Reading &reading) 
                        }};
 template <auto Tuning>
 constexpr Keyword affinity(std::string_view name) {
-  return mild(value(name, integer(0, 4095, "CPU ..."), cpus<Tuning>, "The CPUs the process may run on."));
+  return missing_not_fatal(value(name, integer(0, 4095, "CPU ..."), cpus<Tuning>, "The CPUs the process may run on."));
 }
 template <auto Tuning>
 constexpr Keyword rttime(std::string_view name) {
@@ -86,8 +86,8 @@ constexpr Keyword needless_fwmark_row(Keyword row) {
 constexpr std::string_view big_buffers = "the buffers hold 1 MiB, and after an overflow the state is read again";
 constexpr std::string_view always_forced = "the kernel's limit does not apply to root";
 constexpr Keyword buffers(std::string_view name, Binding fills) {
-  return mild(value(name, exact(integer(0, uint32_limit, "BYTES")), fills, "Size of a netlink receive buffer.",
-                    "(the kernel's)"));
+  return missing_not_fatal(value(name, exact(integer(0, uint32_limit, "BYTES")), fills,
+                                 "Size of a netlink receive buffer.", "(the kernel's)"));
 }
 constexpr Keyword force_buffer_row(std::string_view name, Binding fills) {
   return value(name, boolean(), fills, "Allows the buffer size to exceed the kernel's limit.", "false");
@@ -98,13 +98,13 @@ constexpr Binding mask{&read_mask, &write_mask};
 constexpr Binding include_checks_of{&read_include_checks, member<&G::files, &Q::include_check>.write};
 
 constexpr auto global_rows = std::to_array<Keyword>({
-    mild(value("router_id", word("NAME"), member<&G::router_id>, "Name of this node in emails and SNMP.",
-               "(host name)")),
-    wanting(word_items("notification_email", "ADDRESS ...", word_list<&G::notification_email>,
-                       "Recipients of email alerts.")),
-    mild(value("notification_email_from", word("ADDRESS"), member<&G::notification_email_from>,
-               "Sender address of email alerts.", "(the daemon's user at this host)")),
-    options("smtp_server", itself, smtp_server_line, "SMTP server for email alerts."),
+    missing_not_fatal(value("router_id", word("NAME"), member<&G::router_id>, "Name of this node in emails and SNMP.",
+                            "(host name)")),
+    non_empty(word_items("notification_email", "ADDRESS ...", word_list<&G::notification_email>,
+                         "Recipients of email alerts.")),
+    missing_not_fatal(value("notification_email_from", word("ADDRESS"), member<&G::notification_email_from>,
+                            "Sender address of email alerts.", "(the daemon's user at this host)")),
+    options("smtp_server", parent_object, smtp_server_line, "SMTP server for email alerts."),
     silent(value("smtp_helo_name", word("NAME"), member<&G::smtp_helo_name>, "Name to send in the HELO command.",
                  "(host name)")),
     value("smtp_connect_timeout", whole_seconds(0, timer_limit), member<&G::smtp_connect_timeout>,
@@ -117,31 +117,32 @@ constexpr auto global_rows = std::to_array<Keyword>({
     value("process_name", word("NAME", 15), member<&G::process_name>, "Name of the parent process."),
     value("vrrp_process_name", word("NAME", 15), member<&G::vrrp_process_name>, "Name of the VRRP process."),
     checker_name_row,
-    former_name("lvs_process_name", checker_name_row),
+    discouraged_alias("lvs_process_name", checker_name_row),
     value("bfd_process_name", word("NAME", 15), member<&G::bfd_process_name>, "Name of the BFD process."),
-    mild(value("script_user", identity(), placed<&G::script_user, &G::script_user_span>,
-               "Default user and group for scripts.", "(keepalived_script if it exists, else the daemon's user)")),
+    missing_not_fatal(value("script_user", identity(), with_position<&G::script_user, &G::script_user_span>,
+                            "Default user and group for scripts.",
+                            "(keepalived_script if it exists, else the daemon's user)")),
     flag("enable_script_security", member<&G::enable_script_security>,
          "Refuses to run a script as root if a non-root user could modify it."),
     value("use_symlink_paths", boolean(), member<&G::use_symlink_paths>,
           "Runs scripts by their configured path, without resolving symbolic links.", "false", "2.3.0"),
-    mild(lifecycle_script_row("startup_script", member<&G::startup_script>,
-                              "Script to run at startup. The child processes start after it has exited.")),
-    mild(value("startup_script_timeout", whole_seconds(1, 1000), member<&G::startup_script_timeout>,
-               "Timeout of the script.", "10")),
-    mild(lifecycle_script_row("shutdown_script", member<&G::shutdown_script>,
-                              "Script to run at shutdown, after all child processes have exited.")),
-    mild(value("shutdown_script_timeout", whole_seconds(1, 1000), member<&G::shutdown_script_timeout>,
-               "Timeout of the script.", "10")),
+    missing_not_fatal(lifecycle_script_row("startup_script", member<&G::startup_script>,
+                                           "Script to run at startup. The child processes start after it has exited.")),
+    missing_not_fatal(value("startup_script_timeout", whole_seconds(1, 1000), member<&G::startup_script_timeout>,
+                            "Timeout of the script.", "10")),
+    missing_not_fatal(lifecycle_script_row("shutdown_script", member<&G::shutdown_script>,
+                                           "Script to run at shutdown, after all child processes have exited.")),
+    missing_not_fatal(value("shutdown_script_timeout", whole_seconds(1, 1000), member<&G::shutdown_script_timeout>,
+                            "Timeout of the script.", "10")),
     value("dynamic_interfaces", maybe(choice(dynamics)), member<&G::dynamic_interfaces>,
           "Allows interfaces that do not exist at startup. With allow_if_changes, an interface may also be recreated "
           "as a different kind of interface."),
-    mild(value("default_interface", interface_name(), member<&G::default_interface>,
-               "Interface for static addresses that have no dev option.", "eth0")),
+    missing_not_fatal(value("default_interface", interface_name(), member<&G::default_interface>,
+                            "Interface for static addresses that have no dev option.", "eth0")),
     value("vrrp_version", choice(versions), member<&G::vrrp_version>, "Default VRRP version of instances.", "2"),
-    value("vrrp_mcast_group4", address(), checked<&G::vrrp_mcast_group4, other_than_multicast<base::Family::ipv4>>,
+    value("vrrp_mcast_group4", address(), checked<&G::vrrp_mcast_group4, validate_multicast<base::Family::ipv4>>,
           "Multicast group of IPv4 adverts.", "224.0.0.18"),
-    value("vrrp_mcast_group6", address(), checked<&G::vrrp_mcast_group6, other_than_multicast<base::Family::ipv6>>,
+    value("vrrp_mcast_group6", address(), checked<&G::vrrp_mcast_group6, validate_multicast<base::Family::ipv6>>,
           "Multicast group of IPv6 adverts.", "ff02::12"),
     value("vrrp_garp_master_delay", whole_seconds(0, timer_limit), member<&G::garp, &D::master_delay>,
           "Default of garp_master_delay.", "5"),
@@ -152,14 +153,14 @@ constexpr auto global_rows = std::to_array<Keyword>({
     value("vrrp_garp_master_refresh_repeat", integer(0, uint32_limit), member<&G::garp, &D::master_refresh_repeat>,
           "Default of garp_master_refresh_repeat.", "1"),
     value("vrrp_garp_lower_prio_delay", whole_seconds(0, timer_limit),
-          placed<&D::lower_prio_delay, &D::lower_prio_delay_span, &G::garp>, "Default of garp_lower_prio_delay.",
+          with_position<&D::lower_prio_delay, &D::lower_prio_delay_span, &G::garp>, "Default of garp_lower_prio_delay.",
           "(vrrp_garp_master_delay)"),
     value("vrrp_garp_lower_prio_repeat", integer(0, int32_limit),
-          placed<&D::lower_prio_repeat, &D::lower_prio_repeat_span, &G::garp>, "Default of garp_lower_prio_repeat.",
-          "(vrrp_garp_master_repeat)"),
-    value("vrrp_garp_interval", seconds(1, timer_limit_micro), spacing<&D::interval>,
+          with_position<&D::lower_prio_repeat, &D::lower_prio_repeat_span, &G::garp>,
+          "Default of garp_lower_prio_repeat.", "(vrrp_garp_master_repeat)"),
+    value("vrrp_garp_interval", seconds(1, timer_limit_micro), garp_interval_binding<&D::interval>,
           "Interval between gratuitous ARPs (GARPs) on one interface.", "(none)"),
-    value("vrrp_gna_interval", seconds(1, timer_limit_micro), spacing<&D::gna_interval>,
+    value("vrrp_gna_interval", seconds(1, timer_limit_micro), garp_interval_binding<&D::gna_interval>,
           "Interval between unsolicited neighbour advertisements on one interface.", "(none)"),
     value("vrrp_down_timer_adverts", integer(1, 100), member<&G::vrrp_down_timer_adverts>,
           "Default of down_timer_adverts.", "3"),
@@ -185,19 +186,20 @@ constexpr auto global_rows = std::to_array<Keyword>({
 
     once(fifo("notify_fifo", object<&G::notify_fifo>,
               "FIFO that receives all state changes of VRRP and virtual servers.")),
-    mild(notify_row("notify_fifo_script", member<&G::notify_fifo, &F::script>,
-                    "Script that reads notify_fifo. The path of the FIFO is its last argument.")),
+    missing_not_fatal(notify_row("notify_fifo_script", member<&G::notify_fifo, &F::script>,
+                                 "Script that reads notify_fifo. The path of the FIFO is its last argument.")),
     once(fifo("vrrp_notify_fifo", object<&G::vrrp_notify_fifo>, "FIFO that receives all VRRP state changes.")),
-    mild(notify_row("vrrp_notify_fifo_script", member<&G::vrrp_notify_fifo, &F::script>,
-                    "Script that reads vrrp_notify_fifo. The path of the FIFO is its last argument.")),
+    missing_not_fatal(notify_row("vrrp_notify_fifo_script", member<&G::vrrp_notify_fifo, &F::script>,
+                                 "Script that reads vrrp_notify_fifo. The path of the FIFO is its last argument.")),
 
-    mild(value("vrrp_priority", integer(-20, 19), member<&G::vrrp_tuning, &Tuning::priority>,
-               "Nice value of the VRRP process.", "(that of the parent)")),
+    missing_not_fatal(value("vrrp_priority", integer(-20, 19), member<&G::vrrp_tuning, &Tuning::priority>,
+                            "Nice value of the VRRP process.", "(that of the parent)")),
     flag("vrrp_no_swap", member<&G::vrrp_tuning, &Tuning::no_swap>, "The VRRP process is locked into memory."),
-    mild(value("vrrp_rt_priority", integer(-int32_limit, int32_limit), member<&G::vrrp_tuning, &Tuning::rt_priority>,
-               "Realtime priority of the VRRP process, limited to 1..99.")),
+    missing_not_fatal(value("vrrp_rt_priority", integer(-int32_limit, int32_limit),
+                            member<&G::vrrp_tuning, &Tuning::rt_priority>,
+                            "Realtime priority of the VRRP process, limited to 1..99.")),
     rttime<&G::vrrp_tuning>("vrrp_rlimit_rttime"),
-    former_name("vrrp_rlimit_rtime", rttime<&G::vrrp_tuning>("vrrp_rlimit_rttime")),
+    discouraged_alias("vrrp_rlimit_rtime", rttime<&G::vrrp_tuning>("vrrp_rlimit_rttime")),
 
     value("smtp_alert_checker", boolean(), member<&G::smtp_alert_checker>,
           "Default of smtp_alert of virtual and real servers."),
@@ -210,17 +212,17 @@ constexpr auto global_rows = std::to_array<Keyword>({
             "Timeouts of IPVS connections in seconds; 0 leaves a timeout unchanged."),
     flag("lvs_flush", member<&G::lvs_flush>, "Removes all IPVS services at start."),
     flush_row,
-    former_name("lvs_flush_onstop", flush_row),
-    once(mild(options(
+    discouraged_alias("lvs_flush_onstop", flush_row),
+    once(missing_not_fatal(options(
         "lvs_sync_daemon", object<&G::lvs_sync_daemon>, sync_line,
         "Synchronises IPVS connections between nodes. Without an instance, each node both sends and receives."))),
     value("vrrp_min_garp", boolean(), member<&G::vrrp_min_garp>,
           "A new master sends one GARP per VIP: garp_master_delay defaults to 0 and garp_master_repeat to 1."),
     global_extra_if_row,
-    old_name("vrrp_vmac_garp_intvl", global_extra_if_row),
-    value("vrrp_iptables", maybe(words("[INCHAIN [OUTCHAIN]]")), by_nftables<&W::iptables>,
+    deprecated_alias("vrrp_vmac_garp_intvl", global_extra_if_row),
+    value("vrrp_iptables", maybe(words("[INCHAIN [OUTCHAIN]]")), iptables_setting<&W::iptables>,
           "Chains for keepalived's iptables rules. Equivalent nftables rules are used instead.", "INPUT OUTPUT"),
-    value("vrrp_ipsets", maybe(words("[NAME ...]")), by_nftables<&W::ipsets>,
+    value("vrrp_ipsets", maybe(words("[NAME ...]")), iptables_setting<&W::ipsets>,
           "The ipsets for keepalived's iptables rules. Equivalent nftables rules are used instead.",
           "keepalived keepalived6 keepalived_if6 keepalived_igmp keepalived_mld keepalived_nd"),
     once(value("nftables", table_name, member<&G::firewall, &W::nftables>,
@@ -244,39 +246,41 @@ constexpr auto global_rows = std::to_array<Keyword>({
          "Writes all VRRP states to the FIFOs on a reload."),
     once(fifo("lvs_notify_fifo", object<&G::lvs_notify_fifo>,
               "FIFO that receives all state changes of virtual servers.")),
-    mild(notify_row("lvs_notify_fifo_script", member<&G::lvs_notify_fifo, &F::script>,
-                    "Script that reads lvs_notify_fifo. The path of the FIFO is its last argument.")),
+    missing_not_fatal(notify_row("lvs_notify_fifo_script", member<&G::lvs_notify_fifo, &F::script>,
+                                 "Script that reads lvs_notify_fifo. The path of the FIFO is its last argument.")),
 
     affinity<&G::vrrp_tuning>("vrrp_cpu_affinity"),
-    mild(value("checker_priority", integer(-20, 19), member<&G::checker_tuning, &Tuning::priority>,
-               "Nice value of the checker process.", "(that of the parent)")),
+    missing_not_fatal(value("checker_priority", integer(-20, 19), member<&G::checker_tuning, &Tuning::priority>,
+                            "Nice value of the checker process.", "(that of the parent)")),
     flag("checker_no_swap", member<&G::checker_tuning, &Tuning::no_swap>, "The checker process is locked into memory."),
-    mild(value("checker_rt_priority", integer(-int32_limit, int32_limit),
-               member<&G::checker_tuning, &Tuning::rt_priority>,
-               "Realtime priority of the checker process, limited to 1..99.")),
+    missing_not_fatal(value("checker_rt_priority", integer(-int32_limit, int32_limit),
+                            member<&G::checker_tuning, &Tuning::rt_priority>,
+                            "Realtime priority of the checker process, limited to 1..99.")),
     affinity<&G::checker_tuning>("checker_cpu_affinity"),
     rttime<&G::checker_tuning>("checker_rlimit_rttime"),
-    former_name("checker_rlimit_rtime", rttime<&G::checker_tuning>("checker_rlimit_rttime")),
-    mild(value("bfd_priority", integer(-20, 19), member<&G::bfd_tuning, &Tuning::priority>,
-               "Nice value of the BFD process.", "0")),
+    discouraged_alias("checker_rlimit_rtime", rttime<&G::checker_tuning>("checker_rlimit_rttime")),
+    missing_not_fatal(value("bfd_priority", integer(-20, 19), member<&G::bfd_tuning, &Tuning::priority>,
+                            "Nice value of the BFD process.", "0")),
     flag("bfd_no_swap", member<&G::bfd_tuning, &Tuning::no_swap>, "The BFD process is locked into memory."),
-    mild(value("bfd_rt_priority", integer(-int32_limit, int32_limit), member<&G::bfd_tuning, &Tuning::rt_priority>,
-               "Realtime priority of the BFD process, limited to 1..99.")),
+    missing_not_fatal(value("bfd_rt_priority", integer(-int32_limit, int32_limit),
+                            member<&G::bfd_tuning, &Tuning::rt_priority>,
+                            "Realtime priority of the BFD process, limited to 1..99.")),
     affinity<&G::bfd_tuning>("bfd_cpu_affinity"),
     rttime<&G::bfd_tuning>("bfd_rlimit_rttime"),
-    former_name("bfd_rlimit_rtime", rttime<&G::bfd_tuning>("bfd_rlimit_rttime")),
-    value("max_auto_priority", maybe(integer(-1, 99)), or_alone<&G::max_auto_priority, 99>,
+    discouraged_alias("bfd_rlimit_rtime", rttime<&G::bfd_tuning>("bfd_rlimit_rttime")),
+    value("max_auto_priority", maybe(integer(-1, 99)), default_if_bare<&G::max_auto_priority, 99>,
           "Highest realtime priority that a process may raise itself to when its timers run late. Without a value: 99. "
           "0 and -1 disable this.",
           "0"),
-    mild(value("min_auto_priority_delay", integer(1, 10'000'000, "MICROSECONDS"), member<&G::min_auto_priority_delay>,
-               "Timer lag above which a process raises its priority (see max_auto_priority).", "1000000")),
+    missing_not_fatal(value("min_auto_priority_delay", integer(1, 10'000'000, "MICROSECONDS"),
+                            member<&G::min_auto_priority_delay>,
+                            "Timer lag above which a process raises its priority (see max_auto_priority).", "1000000")),
 
-    no_extra_words(once(mild(value("snmp_socket", word("ADDRESS"), member<&G::snmp, &Snmp::socket>,
-                                   "AgentX address of the SNMP master.", "unix:/var/agentx/master")))),
+    no_extra_words(once(missing_not_fatal(value("snmp_socket", word("ADDRESS"), member<&G::snmp, &Snmp::socket>,
+                                                "AgentX address of the SNMP master.", "unix:/var/agentx/master")))),
     flag("enable_traps", member<&G::snmp, &Snmp::traps>, "Sends SNMP traps."),
     snmp_vrrp_row,
-    former_name("enable_snmp_keepalived", snmp_vrrp_row),
+    discouraged_alias("enable_snmp_keepalived", snmp_vrrp_row),
     flag("enable_snmp_rfc", member<&G::snmp, &Snmp::rfc>, "Enables the VRRP MIBs of RFC 2787 and RFC 6527."),
     flag("enable_snmp_rfcv2", member<&G::snmp, &Snmp::rfcv2>, "Enables the VRRPv2 MIB (RFC 2787)."),
     flag("enable_snmp_rfcv3", member<&G::snmp, &Snmp::rfcv3>, "Enables the VRRPv3 MIB (RFC 6527)."),
@@ -287,8 +291,8 @@ constexpr auto global_rows = std::to_array<Keyword>({
     value("snmp_rs_stats_update_interval", coarse_seconds(1, 30'000), member<&G::snmp, &Snmp::rs_stats_update_interval>,
           "Maximum age of the real server statistics in SNMP replies.", "(snmp_vs_stats_update_interval)", "2.3.0"),
     flag("enable_dbus", member<&G::dbus, &Y::enable>, "Enables the D-Bus interface."),
-    mild(value("dbus_service_name", word("NAME"), member<&G::dbus, &Y::service_name>, "D-Bus service name.",
-               "org.keepalived.Vrrp1")),
+    missing_not_fatal(value("dbus_service_name", word("NAME"), member<&G::dbus, &Y::service_name>,
+                            "D-Bus service name.", "org.keepalived.Vrrp1")),
     value("dbus_no_interface_name", word("NAME"), member<&G::dbus, &Y::no_interface_name>,
           "Name used in D-Bus object paths for an instance without an interface.", "none", "2.3.0"),
 
@@ -312,9 +316,9 @@ constexpr auto global_rows = std::to_array<Keyword>({
           "Sends no email about individual real servers.", "false"),
     options("vrrp_rx_bufs_policy", object<&G::vrrp_rx_bufs_policy>, rx_line,
             "How the size of the VRRP receive buffers is calculated."),
-    no_extra_words(
-        mild(value("vrrp_rx_bufs_multiplier", exact(integer(1, uint32_limit)), member<&G::vrrp_rx_bufs_multiplier>,
-                   "Number of packets that a receive buffer holds.", "3"))),
+    no_extra_words(missing_not_fatal(value("vrrp_rx_bufs_multiplier", exact(integer(1, uint32_limit)),
+                                           member<&G::vrrp_rx_bufs_multiplier>,
+                                           "Number of packets that a receive buffer holds.", "3"))),
 
     once(value("vmac_prefix", word("PREFIX", 14), member<&G::vmac_prefix>, "Name prefix of VMAC interfaces.", "vrrp")),
     once(value("vmac_addr_prefix", word("PREFIX", 14), member<&G::vmac_addr_prefix>,
@@ -327,9 +331,9 @@ constexpr auto global_rows = std::to_array<Keyword>({
     needless(value("reload_check_config", maybe(path("[LOGFILE]")), member<&G::files, &Q::reload_check_config>,
                    "Checks the configuration before a reload and writes the errors to this file."),
              "every reload checks the configuration first and logs the errors"),
-    no_extra_words(
-        mild(value("reload_time_file", path(), member<&G::files, &Q::reload_time_file>,
-                   "File with the time of the next reload: HH:MM:SS or YYYY-MM-DD HH:MM:SS. Append Z for UTC."))),
+    no_extra_words(missing_not_fatal(
+        value("reload_time_file", path(), member<&G::files, &Q::reload_time_file>,
+              "File with the time of the next reload: HH:MM:SS or YYYY-MM-DD HH:MM:SS. Append Z for UTC."))),
     flag("reload_repeat", member<&G::files, &Q::reload_repeat>,
          "A time without a date in reload_time_file repeats daily. Without this, the file is removed when its time is "
          "reached."),
@@ -341,8 +345,8 @@ constexpr auto global_rows = std::to_array<Keyword>({
     value(
         "config_save_dir", exact(path()), member<&G::files, &Q::config_save_dir>,
         "Directory where the configuration is saved at startup and on reload, with includes and parameters expanded."),
-    needless(mild(once(value("tmp_config_directory", path(), member<&G::files, &Q::tmp_config_directory>,
-                             "Directory for the copy of the configuration that child processes read."))),
+    needless(missing_not_fatal(once(value("tmp_config_directory", path(), member<&G::files, &Q::tmp_config_directory>,
+                                          "Directory for the copy of the configuration that child processes read."))),
              "child processes get the configuration in memory"),
     value("data_use_instance", boolean(), member<&G::files, &Q::data_use_instance>,
           "Names of dump files contain the instance and namespace.", "false"),
@@ -362,6 +366,6 @@ constexpr auto global_rows = std::to_array<Keyword>({
 
 }  // namespace
 
-constexpr Place global_place{"global_defs", global_rows, "global_defs"};
+constexpr KeywordTable global_table{"global_defs", global_rows, "global_defs"};
 
 }  // namespace sempervivum::parser

@@ -27,7 +27,7 @@ bool is_mistyped_address(const std::string &host) {
 }
 
 /// Rejects host names that can never be resolved, such as host:25.
-Fault validate_smtp_host(const std::string &host, std::string_view) {
+ValueError validate_smtp_host(const std::string &host, std::string_view) {
   if (host.empty() || host.find('/') != std::string::npos || is_mistyped_address(host))
     return {fmt::format("`{}` is neither an IP address nor a host name", host)};
   const auto colon = host.rfind(':');
@@ -60,26 +60,26 @@ constexpr auto timeouts_rows = std::to_array<Keyword>({
 });
 
 /// The old form of the line has the instance as its second value and the ID as its third.
-bool read_sync_word(void *object, Arguments &arguments, Reading &reading) {
+bool read_sync_word(void *object, Arguments &arguments, ReadContext &reading) {
   auto &daemon = *static_cast<S *>(object);
   const auto position = arguments.position();
   if (position == 2) return read_value(arguments, reading, daemon.instance);
   const auto *word = arguments.take();
   const auto number = read_integer(word->text);
   if (position != 3 || number.quality != Number::Quality::good || number.value < 0 || number.value > 255) {
-    reading.complain(FindingId::unknown_option, word->span,
-                     fmt::format("`{}` is not an option of `lvs_sync_daemon`", word->text));
+    reading.report_finding(FindingId::unknown_option, word->span,
+                           fmt::format("`{}` is not an option of `lvs_sync_daemon`", word->text));
     return false;
   }
-  reading.complain(FindingId::deprecated, word->span, "an ID without `id` is deprecated",
-                   fmt::format("write `id {}`", word->text));
+  reading.report_finding(FindingId::deprecated, word->span, "an ID without `id` is deprecated",
+                         fmt::format("write `id {}`", word->text));
   daemon.id = static_cast<std::uint8_t>(number.value);
   return true;
 }
-constexpr Binding sync_word{&read_sync_word, &unwritten};
+constexpr Binding sync_word{&read_sync_word, &write_nothing};
 
-Fault validate_sync_group(const base::IpAddress &group, std::string_view written) {
-  return group.is_multicast() ? Fault{} : Fault{fmt::format("{} is not a multicast address", written)};
+ValueError validate_sync_group(const base::IpAddress &group, std::string_view written) {
+  return group.is_multicast() ? ValueError{} : ValueError{fmt::format("{} is not a multicast address", written)};
 }
 
 constexpr auto sync_rows = std::to_array<Keyword>({
@@ -94,15 +94,15 @@ constexpr auto sync_rows = std::to_array<Keyword>({
         value("INSTANCE", word("[INSTANCE [ID]]"), sync_word, "VRRP instance whose state decides which node sends.")),
 });
 
-constexpr Binding rx_word{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding rx_word{[](void *object, Arguments &arguments, ReadContext &reading) {
                             auto &policy = *static_cast<ReceiveBuffers *>(object);
                             const auto word = arguments.peek()->text;
-                            if (same_but_case(word, "MTU")) {
+                            if (equals_ignoring_case(word, "MTU")) {
                               arguments.take();
                               policy.mtu = true;
                               return true;
                             }
-                            if (same_but_case(word, "ADVERT")) {
+                            if (equals_ignoring_case(word, "ADVERT")) {
                               arguments.take();
                               policy.advert = true;
                               return true;
@@ -134,14 +134,14 @@ std::string_view lacks_policy(const void *object) {
 
 }  // namespace
 
-constexpr Place smtp_server_line{"global_defs/smtp_server (line)", smtp_server_rows, "smtp_server"};
-constexpr Place fifo_line{"global_defs/notify_fifo (line)", fifo_rows, "notify_fifo"};
-constexpr Place timeouts_line{
+constexpr KeywordTable smtp_server_line{"global_defs/smtp_server (line)", smtp_server_rows, "smtp_server"};
+constexpr KeywordTable fifo_line{"global_defs/notify_fifo (line)", fifo_rows, "notify_fifo"};
+constexpr KeywordTable timeouts_line{
     .path = "global_defs/lvs_timeouts (line)", .rows = timeouts_rows, .title = "lvs_timeouts", .lacks = &lacks_timeout};
-constexpr Place sync_line{"global_defs/lvs_sync_daemon (line)", sync_rows, "lvs_sync_daemon"};
-constexpr Place rx_line{.path = "global_defs/vrrp_rx_bufs_policy (line)",
-                        .rows = rx_rows,
-                        .title = "vrrp_rx_bufs_policy",
-                        .lacks = &lacks_policy};
+constexpr KeywordTable sync_line{"global_defs/lvs_sync_daemon (line)", sync_rows, "lvs_sync_daemon"};
+constexpr KeywordTable rx_line{.path = "global_defs/vrrp_rx_bufs_policy (line)",
+                               .rows = rx_rows,
+                               .title = "vrrp_rx_bufs_policy",
+                               .lacks = &lacks_policy};
 
 }  // namespace sempervivum::parser

@@ -12,7 +12,7 @@ using B = BfdInstance;
 
 // virtual_server_group.
 
-constexpr Binding entry{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding entry{[](void *object, Arguments &arguments, ReadContext &reading) {
                           return read_value(arguments, reading, *static_cast<GroupEntry *>(object));
                         },
                         [](const void *object, const Keyword &, std::string &out) {
@@ -23,7 +23,7 @@ constexpr auto entry_rows = std::to_array<Keyword>({
     positional(value("ENTRY", special("ADDRESS[-LAST|/LENGTH] [PORT]|fwmark MARK [inet|inet6]"), entry,
                      "Addresses with a port, or a firewall mark.")),
 });
-constexpr Place entry_line{"virtual_server_group/ (line)", entry_rows, "virtual_server_group"};
+constexpr KeywordTable entry_line{"virtual_server_group/ (line)", entry_rows, "virtual_server_group"};
 
 constexpr auto group_rows = std::to_array<Keyword>({
     name_row<VirtualServerGroup>("Name of the group."),
@@ -35,11 +35,11 @@ constexpr auto group_rows = std::to_array<Keyword>({
 
 using L = SslSettings;
 constexpr auto ssl_rows = std::to_array<Keyword>({
-    mild(last(secret(value("password", word("PASSWORD"), member<&L::password>, "Password of the key.")))),
-    mild(last(value("ca", path(), member<&L::ca>,
-                    "File with CA certificates. The certificate of the server is not verified."))),
-    mild(last(value("certificate", path(), member<&L::certificate>, "Client certificate file."))),
-    mild(last(value("key", path(), member<&L::key>, "Private key file of the client certificate."))),
+    missing_not_fatal(last(secret(value("password", word("PASSWORD"), member<&L::password>, "Password of the key.")))),
+    missing_not_fatal(last(value("ca", path(), member<&L::ca>,
+                                 "File with CA certificates. The certificate of the server is not verified."))),
+    missing_not_fatal(last(value("certificate", path(), member<&L::certificate>, "Client certificate file."))),
+    missing_not_fatal(last(value("key", path(), member<&L::key>, "Private key file of the client certificate."))),
 });
 
 // bfd_instance.
@@ -50,7 +50,7 @@ constexpr Argument milliseconds(std::int64_t min) {
 /// Reads milliseconds with three places as microseconds. The generic reader would treat the decimal as seconds.
 template <auto Member>
 constexpr Binding milli{
-    [](void *object, Arguments &arguments, Reading &reading) {
+    [](void *object, Arguments &arguments, ReadContext &reading) {
       const auto number = read_number(arguments, reading);
       if (number) static_cast<B *>(object)->*Member = std::chrono::microseconds{*number};
       return number.has_value();
@@ -62,7 +62,7 @@ constexpr Binding milli{
     }};
 
 /// Reads an address with an optional %INTERFACE, which a link-local neighbour needs.
-constexpr Binding neighbor{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding neighbor{[](void *object, Arguments &arguments, ReadContext &reading) {
                              const auto *word = arguments.peek();
                              const auto zone = word != nullptr ? word->text.find('%') : std::string::npos;
                              if (zone == std::string::npos)
@@ -114,8 +114,8 @@ constexpr auto bfd_rows = std::to_array<Keyword>({
 
 }  // namespace
 
-constexpr Place virtual_server_group_place{"virtual_server_group", group_rows, "virtual_server_group"};
-constexpr Place ssl_place{"SSL", ssl_rows, "SSL"};
-constexpr Place bfd_place{"bfd_instance", bfd_rows, "bfd_instance"};
+constexpr KeywordTable virtual_server_group_table{"virtual_server_group", group_rows, "virtual_server_group"};
+constexpr KeywordTable ssl_table{"SSL", ssl_rows, "SSL"};
+constexpr KeywordTable bfd_table{"bfd_instance", bfd_rows, "bfd_instance"};
 
 }  // namespace sempervivum::parser

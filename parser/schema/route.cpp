@@ -16,7 +16,7 @@ constexpr auto ttl_propagation = std::to_array<Choice>({{"enabled", 1}, {"disabl
 // Values with a special syntax.
 
 /// default, any, all, default6, or a prefix.
-bool read_destination(void *object, Arguments &arguments, Reading &reading) {
+bool read_destination(void *object, Arguments &arguments, ReadContext &reading) {
   auto &route = *static_cast<R *>(object);
   const auto *word = arguments.peek();
   if (!word) return require(arguments, reading) != nullptr;
@@ -35,18 +35,18 @@ bool write_destination(const void *object, const Keyword &keyword, std::string &
 }
 constexpr Binding destination{&read_destination, &write_destination};
 /// A destination without `to`. The dump writes it through the `to` row.
-constexpr Binding bare_destination{&read_destination, &unwritten};
+constexpr Binding bare_destination{&read_destination, &write_nothing};
 
 /// Reads the argument of `via`: an address without a prefix length, optionally after inet or inet6.
 template <auto... Path>
-bool read_gateway(void *object, Arguments &arguments, Reading &reading) {
+bool read_gateway(void *object, Arguments &arguments, ReadContext &reading) {
   const auto *word = arguments.peek();
   const bool has_family = word && (word->text == "inet" || word->text == "inet6");
   if (has_family) arguments.take();
   const auto *address = arguments.peek();
   if (!member<Path...>.read(object, arguments, reading)) return false;
   const bool ipv6 = member_of<Path...>(object)->family() == base::Family::ipv6;
-  return !has_family || ipv6 == (word->text == "inet6") || wrong(*address, reading);
+  return !has_family || ipv6 == (word->text == "inet6") || report_bad_value(*address, reading);
 }
 template <auto... Path>
 constexpr Binding gateway{&read_gateway<Path...>, member<Path...>.write};
@@ -59,7 +59,7 @@ bool take_lock(Arguments &arguments) {
 }
 
 template <auto Member>
-bool read_metric(void *object, Arguments &arguments, Reading &reading) {
+bool read_metric(void *object, Arguments &arguments, ReadContext &reading) {
   typename detail::TypeOf<Member>::value_type metric{};
   metric.lock = take_lock(arguments);
   if (!read_value(arguments, reading, metric.value)) return false;
@@ -81,7 +81,7 @@ std::optional<TimeMetric> parse_time(std::string_view text) {
   const auto unit = text.substr(digits);
   const auto number = read_decimal(text.substr(0, digits), 3);
   if (number.quality == Number::Quality::none || number.quality == Number::Quality::trailing_text) return std::nullopt;
-  const auto is_unit = [unit](std::string_view name) { return same_but_case(unit, name); };
+  const auto is_unit = [unit](std::string_view name) { return equals_ignoring_case(unit, name); };
   TimeMetric time;
   if (unit.empty())
     time.raw = static_cast<std::uint32_t>(number.value / 1000);
@@ -95,18 +95,18 @@ std::optional<TimeMetric> parse_time(std::string_view text) {
 }
 
 template <auto Member>
-bool read_time(void *object, Arguments &arguments, Reading &reading) {
+bool read_time(void *object, Arguments &arguments, ReadContext &reading) {
   const bool lock = take_lock(arguments);
   const auto *word = require(arguments, reading);
   if (!word) return false;
   auto time = parse_time(word->text);
-  if (!time) return wrong(*word, reading);
+  if (!time) return report_bad_value(*word, reading);
   const auto whole = std::chrono::duration_cast<std::chrono::milliseconds>(time->time).count();
-  if (time->raw.value_or(0) + whole > reading.keyword->takes.max) return wrong(*word, reading);
+  if (time->raw.value_or(0) + whole > reading.keyword->takes.max) return report_bad_value(*word, reading);
   const bool in_seconds = !time->raw && word->text.find_first_of("mM") == std::string_view::npos;
   if (!in_seconds && word->text.find('.') != std::string_view::npos)
-    reading.complain(FindingId::too_many_places, word->span,
-                     fmt::format("the fraction of `{}` is dropped", word->text));
+    reading.report_finding(FindingId::too_many_places, word->span,
+                           fmt::format("the fraction of `{}` is dropped", word->text));
   time->lock = lock;
   member_of<Member>(object) = *time;
   return true;
@@ -124,19 +124,19 @@ template <auto Member>
 constexpr Binding time_metric{&read_time<Member>, &write_time<Member>};
 
 /// The only feature is ecn. An invalid feature is reported, but the route is kept.
-constexpr Binding features{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding features{[](void *object, Arguments &arguments, ReadContext &reading) {
                              const auto *word = require(arguments, reading);
                              if (!word) return false;
                              if (word->text == "ecn")
                                static_cast<R *>(object)->features = std::string{word->text};
                              else
-                               wrong(*word, reading);
+                               report_bad_value(*word, reading);
                              return true;
                            },
                            member<&R::features>.write};
 
 /// An invalid value is reported, but the route is kept.
-constexpr Binding propagation{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding propagation{[](void *object, Arguments &arguments, ReadContext &reading) {
                                 const bool has_value = !arguments.empty();
                                 return member<&R::ttl_propagate>.read(object, arguments, reading) || has_value;
                               },
@@ -152,7 +152,7 @@ constexpr Keyword encap_tos_row =
 constexpr Keyword encap_ttl_row = value("ttl", integer(0, 255, "TTL"), member<&E::ttl>, "TTL of the outer header.");
 constexpr auto encap_rows = std::to_array<Keyword>({
     positional(value("TYPE", choice(encap_kinds), member<&E::kind>, "The kind of encapsulation.")),
-    value("id", special("ID"), wide<&E::id>, "Tunnel ID (ip, ip6)."),
+    value("id", special("ID"), uint64_value<&E::id>, "Tunnel ID (ip, ip6)."),
     value("dst", address(), member<&E::dst>, "Outer destination (ip, ip6)."),
     value("src", address(), member<&E::src>, "Outer source (ip, ip6)."),
     encap_tos_row,
@@ -198,7 +198,7 @@ std::string_view encap_lacks(const void *object) {
   return encap.id || encap.dst ? std::string_view{} : "id or dst";
 }
 
-constexpr Place encap_line{
+constexpr KeywordTable encap_line{
     .path = "virtual_routes/encap (line)", .rows = encap_rows, .title = "encap", .strict = true, .lacks = &encap_lacks};
 
 constexpr auto nexthop_rows = std::to_array<Keyword>({
@@ -206,10 +206,10 @@ constexpr auto nexthop_rows = std::to_array<Keyword>({
     value("dev", interface_name(), member<&N::dev>, "The interface."),
     value("weight", integer(1, 256), member<&N::weight>, "Share of the traffic."),
     flag("onlink", member<&N::onlink>, "Treats the gateway as on-link even if no prefix of the interface matches it."),
-    mild(options("encap", object<&N::encap>, encap_line, "Encapsulates packets.")),
+    missing_not_fatal(options("encap", object<&N::encap>, encap_line, "Encapsulates packets.")),
     value("realms", word("[SOURCE/]REALM"), member<&N::realms>, "Realms of the next hop."),
 });
-constexpr Place nexthop_line{
+constexpr KeywordTable nexthop_line{
     .path = "virtual_routes/nexthop (line)", .rows = nexthop_rows, .title = "nexthop", .strict = true};
 
 // Routes.
@@ -250,7 +250,7 @@ constexpr auto route_rows = std::to_array<Keyword>({
     value("src", exact(address()), member<&R::src>, "Preferred source address."),
     value("from", prefix(), member<&R::from>, "Source prefix of the packets. IPv6 only."),
     via_row,
-    old_name("gw", via_row),
+    deprecated_alias("gw", via_row),
     deprecated(
         value("or", exact(address("[inet|inet6] ADDRESS")), gateway<&R::or_via>, "A second gateway; use nexthop.")),
     deprecated(value("as", word("[to] ADDRESS"), member<&R::as>, "Accepted and ignored.")),
@@ -265,7 +265,7 @@ constexpr auto route_rows = std::to_array<Keyword>({
     dev_row,
     alias("oif", dev_row),
     flag("onlink", member<&R::onlink>, "Treats the gateway as on-link even if no prefix of the interface matches it."),
-    mild(options("encap", object<&R::encap>, encap_line, "Encapsulates packets.")),
+    missing_not_fatal(options("encap", object<&R::encap>, encap_line, "Encapsulates packets.")),
     number("expires", uint32_limit, member<&R::expires>, "Lifetime in seconds. IPv6 only."),
     lockable("mtu", metric<&R::mtu>, "MTU along the path."),
     number("hoplimit", 255, member<&R::hoplimit>, "Hop limit of packets."),
@@ -293,8 +293,8 @@ constexpr auto route_rows = std::to_array<Keyword>({
     mark<&R::placing, R::Placing::append>("append", "Inserts the route after others with the same metric."),
     value("vrf", interface_name(), member<&R::vrf>, "The VRF whose table is used."),
     flag("no_track", member<&R::no_track>, "Does not restore it if it is deleted, and does not track its interface."),
-    stands_last(options("nexthop", object<&R::nexthop>, nexthop_line,
-                        "One of several next hops. They must come last on the line.")),
+    must_be_last(options("nexthop", object<&R::nexthop>, nexthop_line,
+                         "One of several next hops. They must come last on the line.")),
     fallback(value("ADDRESS[/LENGTH]", prefix("ADDRESS[/LENGTH]|default"), bare_destination, "The destination.")),
 });
 
@@ -307,12 +307,12 @@ std::string_view route_lacks(const void *object) {
 
 }  // namespace
 
-constexpr Place route_line{
+constexpr KeywordTable route_line{
     .path = "virtual_routes/ (line)", .rows = route_rows, .title = "a route", .strict = true, .lacks = &route_lacks};
-constexpr Place static_route_line{.path = "static_routes/ (line)",
-                                  .rows = static_route_rows,
-                                  .title = "a static route",
-                                  .strict = true,
-                                  .lacks = &route_lacks};
+constexpr KeywordTable static_route_line{.path = "static_routes/ (line)",
+                                         .rows = static_route_rows,
+                                         .title = "a static route",
+                                         .strict = true,
+                                         .lacks = &route_lacks};
 
 }  // namespace sempervivum::parser

@@ -13,9 +13,10 @@
 namespace sempervivum::parser {
 
 /// Reports an invalid value and returns false.
-inline bool wrong(const Word &word, Reading &reading) {
-  reading.complain(FindingId::bad_value, word.span, fmt::format("`{}` cannot be {}", reading.keyword->name, word.text),
-                   fmt::format("expected {}", describe(reading.keyword->takes)));
+inline bool report_bad_value(const Word &word, ReadContext &reading) {
+  reading.report_finding(FindingId::bad_value, word.span,
+                         fmt::format("`{}` cannot be {}", reading.keyword->name, word.text),
+                         fmt::format("expected {}", describe(reading.keyword->takes)));
   return false;
 }
 
@@ -27,7 +28,7 @@ constexpr Keyword number(std::string_view name, std::int64_t max, Binding fills,
 }
 /// Writes the value unquoted, if it is set.
 template <auto Member>
-bool write_plainly(const void *object, const Keyword &, std::string &out) {
+bool write_unquoted(const void *object, const Keyword &, std::string &out) {
   const auto &value = member_of<Member>(object);
   if (value) out += fmt::format("{}", *value);
   return value.has_value();
@@ -35,27 +36,27 @@ bool write_plainly(const void *object, const Keyword &, std::string &out) {
 
 /// An unsigned number of 64 bits in C notation.
 template <auto Member>
-bool read_wide(void *object, Arguments &arguments, Reading &reading) {
+bool read_uint64(void *object, Arguments &arguments, ReadContext &reading) {
   const auto *word = require(arguments, reading);
   if (!word) return false;
   const auto value = read_unsigned(word->text);
-  if (!value) return wrong(*word, reading);
+  if (!value) return report_bad_value(*word, reading);
   member_of<Member>(object) = *value;
   return true;
 }
 template <auto Member>
-constexpr Binding wide{&read_wide<Member>, &write_plainly<Member>};
+constexpr Binding uint64_value{&read_uint64<Member>, &write_unquoted<Member>};
 
 /// A number within the row's limits, kept as it is written.
 template <auto Member>
-bool read_number_text(void *object, Arguments &arguments, Reading &reading) {
+bool read_number_text(void *object, Arguments &arguments, ReadContext &reading) {
   const auto *word = arguments.peek();
   if (!read_number(arguments, reading)) return false;
   member_of<Member>(object) = std::string{word->text};
   return true;
 }
 template <auto Member>
-constexpr Binding number_text{&read_number_text<Member>, &write_plainly<Member>};
+constexpr Binding number_text{&read_number_text<Member>, &write_unquoted<Member>};
 
 constexpr Keyword track_group_row(Binding fills) {
   return once(value("track_group", word("NAME"), fills,

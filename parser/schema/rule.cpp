@@ -8,20 +8,20 @@ namespace {
 
 using U = Rule;
 
-bool read_range(Arguments &arguments, Reading &reading, std::optional<NumberRange> &range) {
+bool read_range(Arguments &arguments, ReadContext &reading, std::optional<NumberRange> &range) {
   const auto *word = require(arguments, reading);
   if (!word) return false;
   const auto dash = word->text.find('-');
-  if (dash == std::string_view::npos) return wrong(*word, reading);
+  if (dash == std::string_view::npos) return report_bad_value(*word, reading);
   const auto first = read_integer(word->text.substr(0, dash));
   const auto last = read_integer(word->text.substr(dash + 1));
   const auto &takes = reading.keyword->takes;
   const bool good = first.quality == Number::Quality::good && last.quality == Number::Quality::good &&
                     first.value >= 0 && last.value >= 0 && last.value <= uint32_limit;
-  if (!good) return wrong(*word, reading);
+  if (!good) return report_bad_value(*word, reading);
   // keepalived passes such a range to the kernel, which always rejects it.
   if (first.value > last.value || last.value > takes.max) {
-    reading.complain(
+    reading.report_finding(
         FindingId::ignored_value, word->span,
         fmt::format("`{}` is not a range of numbers up to {}; the rule is left out", word->text, takes.max));
     return false;
@@ -30,7 +30,7 @@ bool read_range(Arguments &arguments, Reading &reading, std::optional<NumberRang
   return true;
 }
 template <auto Member>
-constexpr Binding range{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding range{[](void *object, Arguments &arguments, ReadContext &reading) {
                           return read_range(arguments, reading, member_of<Member>(object));
                         },
                         [](const void *object, const Keyword &, std::string &out) {
@@ -40,7 +40,7 @@ constexpr Binding range{[](void *object, Arguments &arguments, Reading &reading)
                         }};
 constexpr Argument range_of(std::int64_t max) { return {Argument::Kind::special, "FIRST-LAST", 0, max}; }
 
-bool read_fwmark(void *object, Arguments &arguments, Reading &reading) {
+bool read_fwmark(void *object, Arguments &arguments, ReadContext &reading) {
   const auto *word = require(arguments, reading);
   if (!word) return false;
   const auto slash = std::min(word->text.find('/'), word->text.size());
@@ -50,7 +50,7 @@ bool read_fwmark(void *object, Arguments &arguments, Reading &reading) {
   const auto fits = [](const Number &number) {
     return number.quality == Number::Quality::good && number.value >= 0 && number.value <= uint32_limit;
   };
-  if (!fits(value) || !fits(mask)) return wrong(*word, reading);
+  if (!fits(value) || !fits(mask)) return report_bad_value(*word, reading);
   auto &given = static_cast<U *>(object)->fwmark.emplace();
   given.mark = static_cast<std::uint32_t>(value.value);
   if (masked) given.mask = static_cast<std::uint32_t>(mask.value);
@@ -66,11 +66,11 @@ bool write_fwmark(const void *object, const Keyword &, std::string &out) {
 
 /// A rule with two actions is left out.
 template <RuleAction Action>
-bool set_action(void *object, Arguments &arguments, Reading &reading) {
+bool set_action(void *object, Arguments &arguments, ReadContext &reading) {
   auto &given = static_cast<U *>(object)->action;
   if (given) {
-    reading.complain(FindingId::rule_conflict, arguments.last_span(),
-                     "a rule has only one action; this rule is left out");
+    reading.report_finding(FindingId::rule_conflict, arguments.last_span(),
+                           "a rule has only one action; this rule is left out");
     return false;
   }
   given = Action;
@@ -87,7 +87,7 @@ constexpr Keyword plain_action(std::string_view name, std::string_view help) {
 
 /// An action with a value.
 template <auto Member, RuleAction Action>
-constexpr Binding action{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding action{[](void *object, Arguments &arguments, ReadContext &reading) {
                            return member<Member>.read(object, arguments, reading) &&
                                   set_action<Action>(object, arguments, reading);
                          },
@@ -95,7 +95,7 @@ constexpr Binding action{[](void *object, Arguments &arguments, Reading &reading
 
 /// `all` matches everything and is the same as not given.
 template <auto Member>
-bool read_any_prefix(void *object, Arguments &arguments, Reading &reading) {
+bool read_any_prefix(void *object, Arguments &arguments, ReadContext &reading) {
   const auto *word = arguments.peek();
   if (!word || (word->text != "all" && word->text != "any" && word->text != "default"))
     return member<Member>.read(object, arguments, reading);
@@ -140,7 +140,7 @@ constexpr auto rule_rows = std::to_array<Keyword>({
     iif_row,
     alias("iif", iif_row),
     value("oif", interface_name(), member<&U::oif>, "Outgoing interface; its state is tracked."),
-    value("tunnel-id", special("ID"), wide<&U::tunnel_id>, "Tunnel ID of the packets."),
+    value("tunnel-id", special("ID"), uint64_value<&U::tunnel_id>, "Tunnel ID of the packets."),
     value("uidrange", range_of(uint32_limit), range<&U::uidrange>, "Range of user IDs to match."),
     plain_action<RuleAction::l3mdev>("l3mdev", "Action: look up in the table of the interface's VRF."),
     value("protocol", integer(0, 255, "PROTOCOL"), number_text<&U::protocol>,
@@ -148,7 +148,7 @@ constexpr auto rule_rows = std::to_array<Keyword>({
     text("ipproto", "PROTOCOL", member<&U::ipproto>, "IP protocol of the packets, a number or a name."),
     value("sport", range_of(65535), range<&U::sport>, "Source ports of the packets."),
     value("dport", range_of(65535), range<&U::dport>, "Destination ports of the packets."),
-    flag("type", {[](void *, Arguments &, Reading &) { return true; }, &unwritten},
+    flag("type", {[](void *, Arguments &, ReadContext &) { return true; }, &write_nothing},
          "Optional word before an action; it has no effect."),
     plain_action<RuleAction::blackhole>("blackhole", "Action: packets are dropped silently."),
     plain_action<RuleAction::unreachable>("unreachable", "Action: packets are dropped, network unreachable is sent."),
@@ -166,12 +166,12 @@ std::string_view rule_lacks(const void *object) {
 
 }  // namespace
 
-constexpr Place rule_line{
+constexpr KeywordTable rule_line{
     .path = "virtual_rules/ (line)", .rows = rule_rows, .title = "a rule", .strict = true, .lacks = &rule_lacks};
-constexpr Place static_rule_line{.path = "static_rules/ (line)",
-                                 .rows = static_rule_rows,
-                                 .title = "a static rule",
-                                 .strict = true,
-                                 .lacks = &rule_lacks};
+constexpr KeywordTable static_rule_line{.path = "static_rules/ (line)",
+                                        .rows = static_rule_rows,
+                                        .title = "a static rule",
+                                        .strict = true,
+                                        .lacks = &rule_lacks};
 
 }  // namespace sempervivum::parser

@@ -1,6 +1,6 @@
 /// Step 3: the keywords, one row each.
 ///
-/// A `Place` is a table of rows: the keywords of a block, or the options of a line. A row defines the keyword's
+/// A `KeywordTable` is a table of rows: the keywords of a block, or the options of a line. A row defines the keyword's
 /// argument, the member of the model that it sets, and its description in the manual. Parsing, checking, suggestions,
 /// dumps, the manual page and the schema dump all use these tables. To add a keyword, add a row and a member.
 #pragma once
@@ -18,8 +18,8 @@
 namespace sempervivum::parser {
 
 struct Keyword;
-struct Place;
-struct Reading;
+struct KeywordTable;
+struct ReadContext;
 class Arguments;
 
 enum class Shape : std::uint8_t {
@@ -32,13 +32,13 @@ enum class Shape : std::uint8_t {
 
 /// Reads a value into its member and writes it back as text. `object` is the model object of the row's table.
 struct Binding {
-  bool (*read)(void *object, Arguments &arguments, Reading &reading) = nullptr;
+  bool (*read)(void *object, Arguments &arguments, ReadContext &reading) = nullptr;
   /// Appends the value in configuration syntax. Returns false if it is not set.
   bool (*write)(const void *object, const Keyword &keyword, std::string &out) = nullptr;
 };
 
 /// Creates and accesses the model object of a block or item.
-struct Opening {
+struct ObjectBinding {
   void *(*open)(void *parent, SourceSpan span) = nullptr;
   /// Removes the object that open() created last.
   void (*discard)(void *parent) = nullptr;
@@ -64,8 +64,8 @@ struct Keyword {
   Shape shape = Shape::value;
   Argument takes{};
   Binding fills{};
-  Opening opens{};
-  const Place *inside = nullptr;
+  ObjectBinding opens{};
+  const KeywordTable *inside = nullptr;
   std::string_view help{};
   /// The default in configuration syntax, or a description of it in parentheses.
   std::string_view otherwise{};
@@ -79,7 +79,7 @@ struct Keyword {
   /// The value is identified by its position on the line, not by a keyword.
   bool positional = false;
   /// A missing value only drops the statement. For other keywords it is fatal.
-  bool mild = false;
+  bool missing_not_fatal = false;
   /// keepalived silently ignores an invalid or missing value.
   bool silent = false;
   /// The block's name must be unique; a second block with that name is dropped.
@@ -87,11 +87,11 @@ struct Keyword {
   /// An empty list is reported, because it is probably a mistake.
   bool wants_items = false;
   /// If the value of this option is invalid, the whole line is dropped.
-  bool vital = false;
+  bool drops_line_on_error = false;
   /// keepalived complains if more words follow the value.
   bool no_extra_words = false;
   /// keepalived complains if another option follows this one on its line.
-  bool stands_last = false;
+  bool must_be_last = false;
   /// The row receives the words on its line that are not options.
   bool fallback = false;
   Repeated repeated = Repeated::last_wins;
@@ -107,19 +107,19 @@ constexpr Keyword alias(std::string_view name, Keyword row) {
   return row;
 }
 /// Makes a deprecated alias that keepalived warns about.
-constexpr Keyword old_name(std::string_view name, Keyword row) {
+constexpr Keyword deprecated_alias(std::string_view name, Keyword row) {
   row = alias(name, row);
   row.deprecated = true;
   return row;
 }
 /// Makes a deprecated alias that keepalived accepts silently.
-constexpr Keyword former_name(std::string_view name, Keyword row) {
+constexpr Keyword discouraged_alias(std::string_view name, Keyword row) {
   row = alias(name, row);
   row.discouraged = true;
   return row;
 }
 
-struct Place {
+struct KeywordTable {
   /// For example "vrrp_instance/authentication"; "" is the top level.
   std::string_view path;
   std::span<const Keyword> rows;
@@ -137,18 +137,18 @@ struct Place {
 };
 
 /// The table of the top-level keywords. Its object is a Config.
-extern const Place root_place;
+extern const KeywordTable root_table;
 
 /// Returns each table that is reachable from the root once, the root first.
-std::span<const Place *const> all_places();
+std::span<const KeywordTable *const> all_keyword_tables();
 
 /// Returns the row with that name, or null. Positional and fallback rows are never found by name.
-const Keyword *find_keyword(const Place &place, std::string_view name);
+const Keyword *find_keyword(const KeywordTable &table, std::string_view name);
 
 /// Returns the row that receives the words that no other row matches, or null.
-const Keyword *find_fallback(const Place &place);
+const Keyword *find_fallback(const KeywordTable &table);
 
 /// Returns the names of all rows except the positional ones.
-std::vector<std::string_view> names_of(const Place &place);
+std::vector<std::string_view> names_of(const KeywordTable &table);
 
 }  // namespace sempervivum::parser

@@ -120,7 +120,7 @@ std::string SecretMask::message(const SourceSpan &span, std::string text) {
   const auto &physical = masked_file_line(source_.outermost(span));
   if (logical.secret_words.empty() && physical.secret_words.empty()) return text;
   // A truncated text ends in a partial word, which could not be recognised as a secret.
-  const bool is_clipped = text.size() + 4 > Diagnostics::longest_text;
+  const bool is_clipped = text.size() + 4 > Diagnostics::max_text_size;
   if (is_clipped) text = text.substr(0, text.find_last_of(" `") + 1) + "...";
   const auto quoted = text.substr(first_quote, is_clipped ? text.npos : text.rfind('`') - first_quote);
   for_each_quoted_word(quoted, [&](std::size_t at, std::string_view word) {

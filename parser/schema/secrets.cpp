@@ -122,7 +122,7 @@ using SecretKeywords = std::map<std::string_view, SecretValues>;
 
 SecretKeywords collect_secret_keywords() {
   SecretKeywords keywords;
-  for (const auto *table : all_places())
+  for (const auto *table : all_keyword_tables())
     for (const auto &row : table->rows)
       if (const auto values = secret_values_of(row); values.part != Secret::nothing && !row.positional)
         keywords.emplace(row.name, values);

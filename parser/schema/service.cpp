@@ -43,7 +43,7 @@ constexpr auto schedulers = std::to_array<Choice>({{"rr", int(Scheduler::rr)},
 
 // Values.
 
-constexpr Binding any_service{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding any_service{[](void *object, Arguments &arguments, ReadContext &reading) {
                                 return read_service(arguments, reading, static_cast<Virtual *>(object)->service);
                               },
                               member<&Virtual::service>.write};
@@ -62,14 +62,15 @@ bool is_granularity(std::string_view text, const Virtual &server) {
 }
 
 constexpr Binding granularity{
-    [](void *object, Arguments &arguments, Reading &reading) {
+    [](void *object, Arguments &arguments, ReadContext &reading) {
       auto &server = *static_cast<Virtual *>(object);
       const auto *word = arguments.peek();
       std::string given;
       if (!read_value(arguments, reading, given)) return false;
       if (!is_granularity(given, server)) {
-        reading.complain(FindingId::bad_value, word->span,
-                         fmt::format("`{}` is neither the netmask of an IPv4 service nor a prefix length", given));
+        reading.report_finding(
+            FindingId::bad_value, word->span,
+            fmt::format("`{}` is neither the netmask of an IPv4 service nor a prefix length", given));
         return false;
       }
       server.persistence_granularity = std::move(given);
@@ -87,9 +88,9 @@ constexpr auto method_rows = std::to_array<Keyword>({
     mark<&M::checksum, M::Checksum::remcsum>("remcsum", "Remote checksum offload (GUE)."),
 });
 
-constexpr Place method_line{"virtual_server/lb_kind (line)", method_rows, "lb_kind"};
+constexpr KeywordTable method_line{"virtual_server/lb_kind (line)", method_rows, "lb_kind"};
 
-constexpr Keyword method(std::string_view name, Opening opens, std::string_view otherwise) {
+constexpr Keyword method(std::string_view name, ObjectBinding opens, std::string_view otherwise) {
   auto row = options(name, opens, method_line, "Forwarding method.");
   row.otherwise = otherwise;
   return row;
@@ -131,35 +132,36 @@ constexpr auto real_rows = std::to_array<Keyword>({
                  "(the virtual server's)"),
     value("smtp_alert", boolean(), member<&Real::smtp_alert>, "Sends email when the server goes up or down.",
           "(smtp_alert_checker, else smtp_alert, else true)"),
-    mild(value("virtualhost", word("HOST"), member<&Real::virtualhost>, "Host header for the server's HTTP checks.",
-               "(the virtual server's)")),
-    no_extra_words(mild(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Name reported in SNMP."))),
-    block("MISC_CHECK", object<&Real::misc_check>, misc_place, "Health check that runs a program."),
-    block("SMTP_CHECK", object<&Real::smtp_check>, smtp_place, "Health check that sends HELO to an SMTP server."),
-    block("TCP_CHECK", object<&Real::tcp_check>, tcp_place, "Health check that opens a TCP connection."),
-    block("PING_CHECK", object<&Real::ping_check>, ping_place, "Health check that sends ICMP echo requests."),
-    block("UDP_CHECK", object<&Real::udp_check>, udp_place, "Health check that sends a UDP packet."),
-    block("HTTP_GET", object<&Real::http_get>, http_place, "Health check that sends HTTP requests."),
-    block("SSL_GET", object<&Real::ssl_get>, ssl_get_place, "Health check that sends HTTPS requests."),
-    block("DNS_CHECK", object<&Real::dns_check>, dns_place, "Health check that sends a DNS query."),
-    block("FILE_CHECK", object<&Real::file_check>, file_place, "Health check that takes the weight from a file."),
-    block("BFD_CHECK", object<&Real::bfd_check>, bfd_check_place,
+    missing_not_fatal(value("virtualhost", word("HOST"), member<&Real::virtualhost>,
+                            "Host header for the server's HTTP checks.", "(the virtual server's)")),
+    no_extra_words(
+        missing_not_fatal(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Name reported in SNMP."))),
+    block("MISC_CHECK", object<&Real::misc_check>, misc_check_table, "Health check that runs a program."),
+    block("SMTP_CHECK", object<&Real::smtp_check>, smtp_check_table, "Health check that sends HELO to an SMTP server."),
+    block("TCP_CHECK", object<&Real::tcp_check>, tcp_check_table, "Health check that opens a TCP connection."),
+    block("PING_CHECK", object<&Real::ping_check>, ping_check_table, "Health check that sends ICMP echo requests."),
+    block("UDP_CHECK", object<&Real::udp_check>, udp_check_table, "Health check that sends a UDP packet."),
+    block("HTTP_GET", object<&Real::http_get>, http_get_table, "Health check that sends HTTP requests."),
+    block("SSL_GET", object<&Real::ssl_get>, ssl_get_table, "Health check that sends HTTPS requests."),
+    block("DNS_CHECK", object<&Real::dns_check>, dns_check_table, "Health check that sends a DNS query."),
+    block("FILE_CHECK", object<&Real::file_check>, file_check_table, "Health check that takes the weight from a file."),
+    block("BFD_CHECK", object<&Real::bfd_check>, bfd_check_table,
           "Health check that follows the state of a BFD session."),
 });
-constexpr Place real_server_place{"virtual_server/real_server", real_rows, "real_server"};
+constexpr KeywordTable real_server_table{"virtual_server/real_server", real_rows, "real_server"};
 
 // virtual_server.
 
 /// A flag of the scheduler sh or mh. It is accepted only after that scheduler has been selected.
 template <auto Flag, Scheduler Owner>
 constexpr Binding scheduler_flag{
-    [](void *object, Arguments &arguments, Reading &reading) {
+    [](void *object, Arguments &arguments, ReadContext &reading) {
       auto &server = *static_cast<Virtual *>(object);
       if (server.lb_algo == Owner) return server.flags.*Flag = true;
       const bool hashes = server.lb_algo == Scheduler::sh || server.lb_algo == Scheduler::mh;
-      reading.complain(hashes ? FindingId::ignored_value : FindingId::service_conflict, arguments.end_span(),
-                       fmt::format("`{}` is ignored unless it comes after `lb_algo {}`", reading.name(),
-                                   reading.name().substr(0, 2)));
+      reading.report_finding(hashes ? FindingId::ignored_value : FindingId::service_conflict, arguments.end_span(),
+                             fmt::format("`{}` is ignored unless it comes after `lb_algo {}`", reading.name(),
+                                         reading.name().substr(0, 2)));
       return false;
     },
     member<&Virtual::flags, Flag>.write};
@@ -202,7 +204,7 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
     value("persistence_engine", word("NAME", 16), member<&Virtual::persistence_engine>,
           "Persistence engine, such as sip."),
     value("persistence_timeout", exact(maybe(integer(1, 2678400, "SECONDS"))),
-          or_alone<&Virtual::persistence_timeout, default_persistence>,
+          default_if_bare<&Virtual::persistence_timeout, default_persistence>,
           "Sends a client's connections to the same real server for this time. Without a value: 360.",
           "(none; 360 for a service of all ports)"),
     value("persistence_granularity", word("NETMASK|LENGTH"), granularity,
@@ -213,8 +215,10 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
     flag("ha_suspend", member<&Virtual::ha_suspend>, "Suspends the checks while the VIP is not on this node."),
     value("smtp_alert", boolean(), member<&Virtual::smtp_alert>, "Sends email when quorum is gained or lost.",
           "(smtp_alert_checker, else smtp_alert, else false)"),
-    mild(value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "Host header for HTTP checks.")),
-    no_extra_words(mild(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Name reported in SNMP."))),
+    missing_not_fatal(
+        value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "Host header for HTTP checks.")),
+    no_extra_words(
+        missing_not_fatal(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Name reported in SNMP."))),
     flag("alpha", member<&Virtual::alpha>, "Real servers count as down until their checks first succeed."),
     flag("omega", member<&Virtual::omega>, "Runs quorum_down and notify_down at shutdown."),
     notify_row("quorum_up", member<&Virtual::quorum_up>, "Script to run when quorum is gained."),
@@ -229,11 +233,11 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
     flag("sorry_server_inhibit", member<&Virtual::sorry_server_inhibit>,
          "The sorry server gets weight 0 instead of being removed."),
     method("sorry_server_lvs_method", object<&Virtual::sorry_server_lvs_method>, "(lb_kind)"),
-    block("real_server", object<&Virtual::real_server>, real_server_place, "A server behind the service."),
+    block("real_server", object<&Virtual::real_server>, real_server_table, "A server behind the service."),
 });
 
 }  // namespace
 
-constexpr Place virtual_server_place{"virtual_server", virtual_rows, "virtual_server"};
+constexpr KeywordTable virtual_server_table{"virtual_server", virtual_rows, "virtual_server"};
 
 }  // namespace sempervivum::parser

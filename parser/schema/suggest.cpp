@@ -31,7 +31,9 @@ unsigned tolerance(std::string_view word) { return word.size() <= 3 ? 1 : word.s
 
 }  // namespace
 
-bool same_but_case(std::string_view left, std::string_view right) { return std::ranges::equal(left, right, same); }
+bool equals_ignoring_case(std::string_view left, std::string_view right) {
+  return std::ranges::equal(left, right, same);
+}
 
 unsigned edit_distance(std::string_view left, std::string_view right) {
   const auto width = right.size() + 1;
@@ -55,7 +57,7 @@ unsigned edit_distance(std::string_view left, std::string_view right) {
 
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates) {
   std::string_view best;
-  if (word.size() > max_misspelt_length || candidates.size() > most_candidates) return best;
+  if (word.size() > max_misspelt_length || candidates.size() > max_candidates) return best;
   auto best_distance = tolerance(word) + 1;
   for (const auto candidate : candidates) {
     const auto distance = edit_distance(word, candidate);
@@ -132,7 +134,7 @@ std::optional<unsigned> netmask_length(std::string_view word) {
                                                                                    : std::nullopt;
 }
 
-bool is_netmask(std::string_view word) { return word == "netmask" || word == "mask"; }
+bool is_netmask_keyword(std::string_view word) { return word == "netmask" || word == "mask"; }
 
 std::string value_advice(std::string_view word, std::string otherwise) {
   if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
@@ -154,7 +156,7 @@ std::string value_advice(std::string_view word, std::string otherwise) {
 }
 
 std::string option_advice(std::string_view word, std::span<const std::string_view> options) {
-  if (is_netmask(word)) return "write the prefix length after the address: 192.0.2.1/24";
+  if (is_netmask_keyword(word)) return "write the prefix length after the address: 192.0.2.1/24";
   auto help = did_you_mean(word, options);
   if (help.empty()) help = value_advice(word, {});
   if (!help.empty() || options.empty() || options.size() > max_listed_options) return help;
@@ -177,7 +179,7 @@ namespace {
 constexpr std::string_view global_prefix = "vrrp_";
 
 /// Defaults are called vrrp_X in global_defs and X in an instance.
-const Keyword *find_prefix_variant(const Place &table, std::string_view word) {
+const Keyword *find_prefix_variant(const KeywordTable &table, std::string_view word) {
   if (word.starts_with(global_prefix)) return find_keyword(table, word.substr(global_prefix.size()));
   return find_keyword(table, fmt::format("{}{}", global_prefix, word));
 }
@@ -185,7 +187,7 @@ const Keyword *find_prefix_variant(const Place &table, std::string_view word) {
 /// Names the blocks that have this keyword; empty if there are more than three.
 std::string blocks_with_keyword(std::string_view word) {
   std::vector<std::string_view> blocks;
-  for (const auto *table : all_places())
+  for (const auto *table : all_keyword_tables())
     if (!table->title.empty() && find_keyword(*table, word)) blocks.push_back(table->title);
   std::ranges::sort(blocks);
   blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
@@ -194,9 +196,9 @@ std::string blocks_with_keyword(std::string_view word) {
 
 }  // namespace
 
-KeywordAdvice advise_on_keyword(const Place &table, std::string_view statement) {
+KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view statement) {
   const auto word = first_word(statement);
-  const auto seen = as_seen(statement);
+  const auto seen = visible_text(statement);
   if (const auto *hidden = find_keyword(table, first_word(without_outer_blanks(seen))))
     return {"retype it", hidden->name, false};
   const auto *variant = table.title.empty() ? nullptr : find_prefix_variant(table, word);
@@ -210,7 +212,7 @@ KeywordAdvice advise_on_keyword(const Place &table, std::string_view statement) 
   return advice;
 }
 
-bool is_former_keyword(std::string_view title, std::string_view word) {
+bool is_obsolete_keyword(std::string_view title, std::string_view word) {
   constexpr auto former = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"virtual_server", "nat_mask"},
       {"TCP_CHECK", "nb_get_retry"},

@@ -11,9 +11,9 @@
 namespace sempervivum::parser {
 
 /// With more candidates than this nothing is suggested, because the search would be too slow.
-inline constexpr std::size_t most_candidates = 1000;
+inline constexpr std::size_t max_candidates = 1000;
 
-bool same_but_case(std::string_view left, std::string_view right);
+bool equals_ignoring_case(std::string_view left, std::string_view right);
 
 /// Counts the edits (insert, delete, replace, swap adjacent letters) between two words, ignoring case.
 unsigned edit_distance(std::string_view left, std::string_view right);
@@ -35,7 +35,7 @@ bool begins_with_typographic_quote(std::string_view word);
 std::optional<unsigned> netmask_length(std::string_view word);
 
 /// Whether the word is `netmask` or `mask`, which introduce a netmask in other tools.
-bool is_netmask(std::string_view word);
+bool is_netmask_keyword(std::string_view word);
 
 /// Returns a hint for an unknown option: the probable spelling, or the list of valid options.
 std::string option_advice(std::string_view word, std::span<const std::string_view> options);
@@ -52,9 +52,9 @@ struct KeywordAdvice {
   bool misplaced = false;
 };
 
-KeywordAdvice advise_on_keyword(const Place &place, std::string_view statement);
+KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view statement);
 
 /// Whether the word is an obsolete keyword of that block, which old guides still show but which has no effect.
-bool is_former_keyword(std::string_view title, std::string_view word);
+bool is_obsolete_keyword(std::string_view title, std::string_view word);
 
 }  // namespace sempervivum::parser

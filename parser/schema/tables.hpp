@@ -10,57 +10,57 @@
 
 namespace sempervivum::parser {
 
-extern const Place global_place;
-extern const Place instance_place;
-extern const Place script_place;
-extern const Place sync_group_place;
-extern const Place track_group_place;
-extern const Place track_file_place;
-extern const Place track_process_place;
-extern const Place garp_group_place;
+extern const KeywordTable global_table;
+extern const KeywordTable vrrp_instance_table;
+extern const KeywordTable script_table;
+extern const KeywordTable sync_group_table;
+extern const KeywordTable track_group_table;
+extern const KeywordTable track_file_table;
+extern const KeywordTable track_process_table;
+extern const KeywordTable garp_group_table;
 
 // Lines.
-extern const Place virtual_address_place;
-extern const Place static_address_place;
-extern const Place track_interface_line;
-extern const Place track_script_line;
-extern const Place track_file_line;
-extern const Place track_process_line;
-extern const Place track_bfd_line;
-extern const Place unicast_peer_line;
-extern const Place interface_delay_line;
-extern const Place linkbeat_line;
-extern const Place extra_interfaces_line;
-extern const Place default_extra_interfaces_line;
-extern const Place smtp_server_line;
-extern const Place fifo_line;
-extern const Place timeouts_line;
-extern const Place sync_line;
-extern const Place rx_line;
-extern const Place vmac_line;
-extern const Place ipvlan_line;
-extern const Place hmac_place;
-extern const Place route_line;
-extern const Place static_route_line;
-extern const Place rule_line;
-extern const Place static_rule_line;
+extern const KeywordTable virtual_address_table;
+extern const KeywordTable static_address_table;
+extern const KeywordTable track_interface_line;
+extern const KeywordTable track_script_line;
+extern const KeywordTable track_file_line;
+extern const KeywordTable track_process_line;
+extern const KeywordTable track_bfd_line;
+extern const KeywordTable unicast_peer_line;
+extern const KeywordTable interface_delay_line;
+extern const KeywordTable linkbeat_line;
+extern const KeywordTable extra_interfaces_line;
+extern const KeywordTable default_extra_interfaces_line;
+extern const KeywordTable smtp_server_line;
+extern const KeywordTable fifo_line;
+extern const KeywordTable timeouts_line;
+extern const KeywordTable sync_line;
+extern const KeywordTable rx_line;
+extern const KeywordTable vmac_line;
+extern const KeywordTable ipvlan_line;
+extern const KeywordTable hmac_table;
+extern const KeywordTable route_line;
+extern const KeywordTable static_route_line;
+extern const KeywordTable rule_line;
+extern const KeywordTable static_rule_line;
 
-extern const Place bfd_place;
-extern const Place ssl_place;
-extern const Place virtual_server_place;
-extern const Place virtual_server_group_place;
+extern const KeywordTable bfd_table;
+extern const KeywordTable ssl_table;
+extern const KeywordTable virtual_server_table;
+extern const KeywordTable virtual_server_group_table;
 
 // The checks of a real server.
-extern const Place misc_place;
-extern const Place smtp_place;
-extern const Place tcp_place;
-extern const Place ping_place;
-extern const Place udp_place;
-extern const Place http_place;
-extern const Place ssl_get_place;
-extern const Place dns_place;
-extern const Place file_place;
-extern const Place bfd_check_place;
+extern const KeywordTable misc_check_table;
+extern const KeywordTable smtp_check_table;
+extern const KeywordTable tcp_check_table;
+extern const KeywordTable ping_check_table;
+extern const KeywordTable udp_check_table;
+extern const KeywordTable http_get_table;
+extern const KeywordTable ssl_get_table;
+extern const KeywordTable dns_check_table;
+extern const KeywordTable file_check_table;
+extern const KeywordTable bfd_check_table;
 
 /// A keyword without an argument.
 constexpr Keyword flag(std::string_view name, Binding fills, std::string_view help) {
@@ -74,17 +74,18 @@ constexpr Keyword value(std::string_view name, Argument takes, Binding fills, st
 }
 
 /// A keyword with options on its line.
-constexpr Keyword options(std::string_view name, Opening opens, const Place &inside, std::string_view help) {
+constexpr Keyword options(std::string_view name, ObjectBinding opens, const KeywordTable &inside,
+                          std::string_view help) {
   return {.name = name, .shape = Shape::options, .opens = opens, .inside = &inside, .help = help};
 }
 
 /// A keyword with other keywords in braces.
-constexpr Keyword block(std::string_view name, Opening opens, const Place &inside, std::string_view help) {
+constexpr Keyword block(std::string_view name, ObjectBinding opens, const KeywordTable &inside, std::string_view help) {
   return {.name = name, .shape = Shape::block, .opens = opens, .inside = &inside, .help = help};
 }
 
 /// A keyword with a list in braces, one item per line.
-constexpr Keyword items(std::string_view name, Opening opens, const Place &inside, std::string_view help) {
+constexpr Keyword items(std::string_view name, ObjectBinding opens, const KeywordTable &inside, std::string_view help) {
   return {.name = name, .shape = Shape::items, .opens = opens, .inside = &inside, .help = help};
 }
 
@@ -101,14 +102,14 @@ constexpr Keyword with(bool Keyword::*property, Keyword row) {
 }
 constexpr Keyword positional(Keyword row) { return with(&Keyword::positional, row); }
 constexpr Keyword fallback(Keyword row) { return with(&Keyword::fallback, row); }
-constexpr Keyword vital(Keyword row) { return with(&Keyword::vital, row); }
+constexpr Keyword drops_line_on_error(Keyword row) { return with(&Keyword::drops_line_on_error, row); }
 constexpr Keyword no_extra_words(Keyword row) { return with(&Keyword::no_extra_words, row); }
-constexpr Keyword stands_last(Keyword row) { return with(&Keyword::stands_last, row); }
+constexpr Keyword must_be_last(Keyword row) { return with(&Keyword::must_be_last, row); }
 constexpr Keyword unique(Keyword row) { return with(&Keyword::unique, row); }
-constexpr Keyword wanting(Keyword row) { return with(&Keyword::wants_items, row); }
+constexpr Keyword non_empty(Keyword row) { return with(&Keyword::wants_items, row); }
 constexpr Keyword deprecated(Keyword row) { return with(&Keyword::deprecated, row); }
 constexpr Keyword discouraged(Keyword row) { return with(&Keyword::discouraged, row); }
-constexpr Keyword mild(Keyword row) { return with(&Keyword::mild, row); }
+constexpr Keyword missing_not_fatal(Keyword row) { return with(&Keyword::missing_not_fatal, row); }
 constexpr Keyword silent(Keyword row) { return with(&Keyword::silent, row); }
 
 constexpr Keyword secret(Keyword row, Secret what = Secret::value) {
@@ -121,7 +122,7 @@ constexpr Keyword since(std::string_view version, Keyword row) {
   return row;
 }
 /// Marks an extension of this implementation. keepalived logs the keyword and ignores it.
-constexpr Keyword ours(Keyword row) { return since({}, row); }
+constexpr Keyword extension(Keyword row) { return since({}, row); }
 
 /// A repetition of the keyword is reported and ignored.
 constexpr Keyword once(Keyword row) {
@@ -158,7 +159,7 @@ constexpr Keyword notify_row(std::string_view name, Binding fills, std::string_v
 template <auto Member, auto Value>
 constexpr Keyword mark(std::string_view name, std::string_view help) {
   return flag(name,
-              {[](void *object, Arguments &, Reading &) {
+              {[](void *object, Arguments &, ReadContext &) {
                  member_of<Member>(object) = Value;
                  return true;
                },
@@ -169,33 +170,34 @@ constexpr Keyword mark(std::string_view name, std::string_view help) {
 // Special bindings that several tables share.
 
 /// The writer for a row whose value another row dumps.
-inline bool unwritten(const void *, const Keyword &, std::string &) { return false; }
+inline bool write_nothing(const void *, const Keyword &, std::string &) { return false; }
 
 /// `Alone` is the value to use if the keyword has no argument.
 template <auto Member, auto Alone>
-constexpr Binding or_alone{[](void *object, Arguments &arguments, Reading &reading) {
-                             if (!arguments.empty()) return member<Member>.read(object, arguments, reading);
-                             member_of<Member>(object) = Alone;
-                             return true;
-                           },
-                           member<Member>.write};
+constexpr Binding default_if_bare{[](void *object, Arguments &arguments, ReadContext &reading) {
+                                    if (!arguments.empty()) return member<Member>.read(object, arguments, reading);
+                                    member_of<Member>(object) = Alone;
+                                    return true;
+                                  },
+                                  member<Member>.write};
 
 /// Also stores the position of the value in `Span`, for later checks. `Outer` is the path to the struct with both.
 template <auto Member, auto Span, auto... Outer>
-constexpr Binding placed{[](void *object, Arguments &arguments, Reading &reading) {
-                           if (const auto *word = arguments.peek()) member_of<Outer..., Span>(object) = word->span;
-                           return member<Outer..., Member>.read(object, arguments, reading);
-                         },
-                         member<Outer..., Member>.write};
+constexpr Binding with_position{[](void *object, Arguments &arguments, ReadContext &reading) {
+                                  if (const auto *word = arguments.peek())
+                                    member_of<Outer..., Span>(object) = word->span;
+                                  return member<Outer..., Member>.read(object, arguments, reading);
+                                },
+                                member<Outer..., Member>.write};
 
 /// The error and the remedy for an invalid value; empty for a valid one.
-struct Fault {
+struct ValueError {
   std::string message{};
   std::string help{};
 };
 /// Accepts a value only if `find_fault(value, text)` returns no error.
 template <auto Member, auto find_fault>
-constexpr Binding checked{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding checked{[](void *object, Arguments &arguments, ReadContext &reading) {
                             const auto *word = arguments.peek();
                             std::decay_t<decltype(member_of<Member>(object))> read;
                             if (!read_value(arguments, reading, read)) return false;
@@ -204,8 +206,8 @@ constexpr Binding checked{[](void *object, Arguments &arguments, Reading &readin
                               member_of<Member>(object) = std::move(read);
                               return true;
                             }
-                            reading.complain(FindingId::bad_value, word->span, std::move(fault.message),
-                                             std::move(fault.help));
+                            reading.report_finding(FindingId::bad_value, word->span, std::move(fault.message),
+                                                   std::move(fault.help));
                             return false;
                           },
                           member<Member>.write};

@@ -14,10 +14,10 @@ constexpr auto param_matches = std::to_array<Choice>(
 
 constexpr auto script_rows = std::to_array<Keyword>({
     name_row<Script>("Name of the script, for track_script."),
-    mild(value("script", command(), member<&Script::script>,
-               "Command line. Quote it if it has arguments. Exit status 0 means success.")),
+    missing_not_fatal(value("script", command(), member<&Script::script>,
+                            "Command line. Quote it if it has arguments. Exit status 0 means success.")),
     value("interval", coarse_seconds(1, timer_limit * 1000), member<&Script::interval>, "Interval between runs.", "1"),
-    value("timeout", coarse_seconds(1, timer_limit * 1000), placed<&Script::timeout, &Script::timeout_span>,
+    value("timeout", coarse_seconds(1, timer_limit * 1000), with_position<&Script::timeout, &Script::timeout_span>,
           "A run that takes longer is killed and counts as a failure.", "(interval)"),
     value("weight", weight(254), member<&Script::weight>,
           "A positive weight is added to the priority while the script succeeds, a negative one while it fails. With "
@@ -59,12 +59,12 @@ constexpr auto sync_group_rows = std::to_array<Keyword>({
     value("notify_priority_changes", boolean(), member<&Sync::notify_priority_changes>,
           "Writes changes of the members' priorities to the FIFOs."),
     tracking_weight_row,
-    old_name("global_tracking", tracking_weight_row),
+    deprecated_alias("global_tracking", tracking_weight_row),
 });
 
 constexpr auto track_group_rows = std::to_array<Keyword>({
     name_row<TrackGroup>("Name of the group, for static addresses, routes and rules."),
-    once(wanting(word_items("group", "NAME ...", word_list<&TrackGroup::group>, "The instances of the group."))),
+    once(non_empty(word_items("group", "NAME ...", word_list<&TrackGroup::group>, "The instances of the group."))),
 });
 
 constexpr auto init_file_rows = std::to_array<Keyword>({
@@ -73,41 +73,43 @@ constexpr auto init_file_rows = std::to_array<Keyword>({
     flag("overwrite", member<&InitFile::overwrite>, "Writes the value even if the file exists."),
 });
 
-constexpr Place init_file_line{"track_file/init_file (line)", init_file_rows, "init_file"};
+constexpr KeywordTable init_file_line{"track_file/init_file (line)", init_file_rows, "init_file"};
 
 /// Keeps the first weight that differs from the default.
 template <auto Member, int Default>
-constexpr Binding first_weight{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding first_weight{[](void *object, Arguments &arguments, ReadContext &reading) {
                                  const std::optional<Weight> before = member_of<Member>(object);
                                  if (!before || before->value == Default)
                                    return member<Member>.read(object, arguments, reading);
-                                 reading.complain(FindingId::duplicate, arguments.end_span(),
-                                                  "`weight` is given a second time; the first one is kept");
+                                 reading.report_finding(FindingId::duplicate, arguments.end_span(),
+                                                        "`weight` is given a second time; the first one is kept");
                                  return false;
                                },
                                member<Member>.write};
 
 constexpr auto track_file_rows = std::to_array<Keyword>({
     name_row<TrackFile>("Name of the file, for track_file."),
-    mild(once(value("file", path(), member<&TrackFile::file>,
-                    "File that contains the value. A missing file, or one without a number, counts as 0."))),
-    mild(value("weight", weight(254), first_weight<&TrackFile::weight, 1>,
-               "The number times this is added to the priority; 0: a number other than 0 is a fault.", "1")),
+    missing_not_fatal(
+        once(value("file", path(), member<&TrackFile::file>,
+                   "File that contains the value. A missing file, or one without a number, counts as 0."))),
+    missing_not_fatal(value("weight", weight(254), first_weight<&TrackFile::weight, 1>,
+                            "The number times this is added to the priority; 0: a number other than 0 is a fault.",
+                            "1")),
     options("init_file", object<&TrackFile::init_file>, init_file_line,
             "Writes the file at start, if it does not exist."),
 });
 
-bool read_both_delays(void *object, Arguments &arguments, Reading &reading) {
+bool read_both_delays(void *object, Arguments &arguments, ReadContext &reading) {
   auto &process = *static_cast<TrackProcess *>(object);
   if (!read_value(arguments, reading, process.fork_delay)) return false;
   process.terminate_delay = process.fork_delay;
   return true;
 }
 /// The dump writes fork_delay and terminate_delay instead.
-constexpr Binding both_delays{&read_both_delays, &unwritten};
+constexpr Binding both_delays{&read_both_delays, &write_nothing};
 
 /// If quorum_max is less than quorum, whichever comes second is ignored.
-bool read_quorum(void *object, Arguments &arguments, Reading &reading) {
+bool read_quorum(void *object, Arguments &arguments, ReadContext &reading) {
   auto &process = *static_cast<TrackProcess *>(object);
   const bool is_max = reading.name() == "quorum_max";
   auto quorum = process.quorum;
@@ -115,8 +117,8 @@ bool read_quorum(void *object, Arguments &arguments, Reading &reading) {
   if (!read_value(arguments, reading, is_max ? quorum_max : quorum)) return false;
   if (is_max && quorum_max == 0U && quorum == 1U) quorum.reset();
   if (quorum && quorum_max && *quorum_max < *quorum) {
-    reading.complain(FindingId::incomplete_tracker, arguments.end_span(),
-                     "quorum_max is less than quorum; this line is ignored");
+    reading.report_finding(FindingId::incomplete_tracker, arguments.end_span(),
+                           "quorum_max is less than quorum; this line is ignored");
     return false;
   }
   process.quorum = quorum;
@@ -132,10 +134,11 @@ constexpr auto track_process_rows = std::to_array<Keyword>({
     value("param_match", maybe(choice(param_matches)), member<&TrackProcess::param_match>,
           "How parameters are compared. Without a value they must match exactly. With partial, more parameters may "
           "follow. With initial, the last one may also be longer."),
-    mild(value("weight", exact(weight(254)), first_weight<&TrackProcess::weight, 0>,
-               "A positive weight is added to the priority while the process runs, a negative one while it does not. "
-               "With 0, a missing process causes FAULT state.",
-               "0")),
+    missing_not_fatal(
+        value("weight", exact(weight(254)), first_weight<&TrackProcess::weight, 0>,
+              "A positive weight is added to the priority while the process runs, a negative one while it does not. "
+              "With 0, a missing process causes FAULT state.",
+              "0")),
     value("quorum", integer(1, 65535), {&read_quorum, member<&TrackProcess::quorum>.write},
           "Minimum number of matching processes.", "1"),
     value("quorum_max", integer(0, 65535), {&read_quorum, member<&TrackProcess::quorum_max>.write},
@@ -148,16 +151,16 @@ constexpr auto track_process_rows = std::to_array<Keyword>({
     flag("full_command", member<&TrackProcess::full_command>, "Compares the whole command line instead of the name."),
 });
 
-bool read_interface(void *object, Arguments &arguments, Reading &reading) {
+bool read_interface(void *object, Arguments &arguments, ReadContext &reading) {
   const auto *word = arguments.peek();
-  Named interface;
+  NameReference interface;
   if (!read_value(arguments, reading, interface.name)) return false;
   interface.span = word->span;
   static_cast<GarpGroup *>(object)->interfaces.push_back(std::move(interface));
   return true;
 }
 /// The dump writes the interface through the `interfaces` row.
-constexpr Binding one_interface{&read_interface, &unwritten};
+constexpr Binding one_interface{&read_interface, &write_nothing};
 
 constexpr auto garp_group_rows = std::to_array<Keyword>({
     value("garp_interval", seconds(0, int32_limit), member<&GarpGroup::garp_interval>,
@@ -165,17 +168,17 @@ constexpr auto garp_group_rows = std::to_array<Keyword>({
     value("gna_interval", seconds(0, int32_limit), member<&GarpGroup::gna_interval>,
           "Interval between unsolicited neighbour advertisements, across all interfaces of the group."),
     value("interface", interface_name(), one_interface, "An interface of the group."),
-    wanting(
+    non_empty(
         word_items("interfaces", "INTERFACE ...", word_list<&GarpGroup::interfaces>, "The interfaces of the group.")),
 });
 
 }  // namespace
 
-constexpr Place script_place{"vrrp_script", script_rows, "vrrp_script"};
-constexpr Place sync_group_place{"vrrp_sync_group", sync_group_rows, "vrrp_sync_group"};
-constexpr Place track_group_place{"track_group", track_group_rows, "track_group"};
-constexpr Place track_file_place{"track_file", track_file_rows, "track_file"};
-constexpr Place track_process_place{"vrrp_track_process", track_process_rows, "vrrp_track_process"};
-constexpr Place garp_group_place{"garp_group", garp_group_rows, "garp_group"};
+constexpr KeywordTable script_table{"vrrp_script", script_rows, "vrrp_script"};
+constexpr KeywordTable sync_group_table{"vrrp_sync_group", sync_group_rows, "vrrp_sync_group"};
+constexpr KeywordTable track_group_table{"track_group", track_group_rows, "track_group"};
+constexpr KeywordTable track_file_table{"track_file", track_file_rows, "track_file"};
+constexpr KeywordTable track_process_table{"vrrp_track_process", track_process_rows, "vrrp_track_process"};
+constexpr KeywordTable garp_group_table{"garp_group", garp_group_rows, "garp_group"};
 
 }  // namespace sempervivum::parser

@@ -23,7 +23,7 @@ constexpr std::size_t max_related_blocks = 8;
 /// A block being read.
 struct Frame {
   /// Null while an unknown block is skipped.
-  const Place *table = nullptr;
+  const KeywordTable *table = nullptr;
   Shape shape = Shape::block;
   std::uint32_t directive = no_directive;
   std::uint32_t opened_at = 0;  // line of the statement
@@ -31,7 +31,7 @@ struct Frame {
 
 class TreeBuilder {
  public:
-  TreeBuilder(const Source &source, const Place &root, Diagnostics &diagnostics)
+  TreeBuilder(const Source &source, const KeywordTable &root, Diagnostics &diagnostics)
       : lines_{source.lines()}, diagnostics_{diagnostics} {
     frames_.push_back({&root, Shape::block, no_directive, 0});
     balance();
@@ -85,7 +85,7 @@ class TreeBuilder {
     while (lines_[at_].hidden);
   }
 
-  void push(const Place *table, Shape shape, std::uint32_t directive, std::uint32_t line) {
+  void push(const KeywordTable *table, Shape shape, std::uint32_t directive, std::uint32_t line) {
     frames_.push_back({table, shape, directive, line});
   }
 
@@ -312,12 +312,12 @@ class TreeBuilder {
       return;
     }
     const auto &table = *frame().table;
-    if (is_former_keyword(table.title, word)) {
+    if (is_obsolete_keyword(table.title, word)) {
       diagnostics_.add(FindingId::former_keyword, word_span(at_),
                        fmt::format("`{}` has had no effect in {} for years", word, table.title), "remove it");
       return;
     }
-    const auto advice = diagnostics_.crowded() ? KeywordAdvice{} : advise_on_keyword(table, lines_[at_].text);
+    const auto advice = diagnostics_.has_many_findings() ? KeywordAdvice{} : advise_on_keyword(table, lines_[at_].text);
     const auto where = table.title.empty() ? std::string{"here"} : fmt::format("in {}", table.title);
     auto &finding =
         diagnostics_.add(advice.misplaced ? FindingId::misplaced_keyword : FindingId::unknown_keyword, word_span(at_),
@@ -343,7 +343,7 @@ class TreeBuilder {
 
 }  // namespace
 
-Tree build_tree(const Source &source, const Place &root, Diagnostics &diagnostics) {
+Tree build_tree(const Source &source, const KeywordTable &root, Diagnostics &diagnostics) {
   return TreeBuilder{source, root, diagnostics}.build();
 }
 

@@ -29,7 +29,7 @@ struct Directive {
 using Tree = std::vector<Directive>;
 
 /// Builds the tree, starting with the keywords of `root`. Unknown statements are reported and dropped.
-Tree build_tree(const Source &source, const Place &root, Diagnostics &diagnostics);
+Tree build_tree(const Source &source, const KeywordTable &root, Diagnostics &diagnostics);
 
 /// A statement's first word, without its quotes.
 std::string_view first_word(std::string_view statement);

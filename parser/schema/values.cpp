@@ -17,7 +17,7 @@ using Kind = Argument::Kind;
 
 /// Whether a malformed number is accepted as its leading digits, or as 0 if it has none. keepalived does this except
 /// with -t.
-bool accepts_malformed(const Number &number, const Word &word, const Reading &reading) {
+bool accepts_malformed(const Number &number, const Word &word, const ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   const bool lenient = reading.lenient || takes.kind == Kind::decimal || takes.kind == Kind::weight;
   const bool too_large = number.quality == Number::Quality::none && word.text.find_first_of("0123456789") == 0;
@@ -26,41 +26,42 @@ bool accepts_malformed(const Number &number, const Word &word, const Reading &re
 }
 
 /// Reports a malformed number, and returns whether the value may be used.
-bool acceptable(const Number &number, const Word &word, const Reading &reading) {
+bool acceptable(const Number &number, const Word &word, const ReadContext &reading) {
   using Quality = Number::Quality;
   const auto &takes = reading.keyword->takes;
   if (number.quality == Quality::good) return true;
   if (word.text.empty() && takes.min <= 0) {
-    reading.complain(FindingId::ignored_value, word.span,
-                     fmt::format("the empty value of `{}` counts as 0", reading.name()));
+    reading.report_finding(FindingId::ignored_value, word.span,
+                           fmt::format("the empty value of `{}` counts as 0", reading.name()));
     return true;
   }
   if (number.quality == Quality::too_many_places) {
-    reading.complain(FindingId::too_many_places, word.span,
-                     fmt::format("`{}` is rounded to {}", word.text, write_decimal(number.value, takes.places)),
-                     fmt::format("at most {} decimal places", takes.places));
+    reading.report_finding(FindingId::too_many_places, word.span,
+                           fmt::format("`{}` is rounded to {}", word.text, write_decimal(number.value, takes.places)),
+                           fmt::format("at most {} decimal places", takes.places));
     return true;
   }
   if (accepts_malformed(number, word, reading)) {
-    reading.complain(FindingId::lenient_number, word.span,
-                     fmt::format("`{}` is taken as {}", word.text, write_decimal(number.value, takes.places)),
-                     value_advice(word.text, "write the number alone; `-t` refuses this"));
+    reading.report_finding(FindingId::lenient_number, word.span,
+                           fmt::format("`{}` is taken as {}", word.text, write_decimal(number.value, takes.places)),
+                           value_advice(word.text, "write the number alone; `-t` refuses this"));
     return true;
   }
-  reading.complain(FindingId::bad_number, word.span,
-                   fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
-                   value_advice(word.text, fmt::format("expected {}", describe(takes))));
+  reading.report_finding(FindingId::bad_number, word.span,
+                         fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
+                         value_advice(word.text, fmt::format("expected {}", describe(takes))));
   return false;
 }
 
-std::optional<std::int64_t> read_bounded(const Word &word, const Number &number, const Reading &reading) {
+std::optional<std::int64_t> read_bounded(const Word &word, const Number &number, const ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   if (!acceptable(number, word, reading)) return std::nullopt;
   if (number.value >= takes.min && number.value <= takes.max) return number.value;
-  reading.complain(FindingId::out_of_range, word.span,
-                   fmt::format("`{}` must be within {}, not {}", reading.name(), describe_range(takes), word.text),
-                   number.value < takes.min ? fmt::format("at least {}", write_decimal(takes.min, takes.places))
-                                            : fmt::format("at most {}", write_decimal(takes.max, takes.places)));
+  reading.report_finding(
+      FindingId::out_of_range, word.span,
+      fmt::format("`{}` must be within {}, not {}", reading.name(), describe_range(takes), word.text),
+      number.value < takes.min ? fmt::format("at least {}", write_decimal(takes.min, takes.places))
+                               : fmt::format("at most {}", write_decimal(takes.max, takes.places)));
   return std::nullopt;
 }
 
@@ -70,34 +71,34 @@ std::chrono::nanoseconds unit_of(unsigned places) {
   return std::chrono::nanoseconds{nanoseconds};
 }
 
-bool fits(const Word &word, const Reading &reading) {
+bool fits(const Word &word, const ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   const bool limited = takes.kind == Kind::word || takes.kind == Kind::interface;
   if (takes.kind == Kind::path && word.text.empty()) {
-    reading.complain(takes.exact ? FindingId::bad_value : FindingId::ignored_value, word.span,
-                     fmt::format("`{}` needs a path", reading.name()));
+    reading.report_finding(takes.exact ? FindingId::bad_value : FindingId::ignored_value, word.span,
+                           fmt::format("`{}` needs a path", reading.name()));
     return false;
   }
   if (!limited || word.text.size() <= static_cast<std::size_t>(takes.max)) return true;
-  reading.complain(FindingId::too_long, word.span,
-                   fmt::format("`{}` is longer than {} characters", word.text, takes.max));
+  reading.report_finding(FindingId::too_long, word.span,
+                         fmt::format("`{}` is longer than {} characters", word.text, takes.max));
   return false;
 }
 
 }  // namespace
 
-const Word *require(Arguments &arguments, const Reading &reading) {
+const Word *require(Arguments &arguments, const ReadContext &reading) {
   const auto *word = arguments.take();
   if (!word) {
-    reading.complain(reading.missing(), arguments.end_span(),
-                     fmt::format("`{}` needs {}", reading.name(), describe(reading.keyword->takes)));
+    reading.report_finding(reading.missing(), arguments.end_span(),
+                           fmt::format("`{}` needs {}", reading.name(), describe(reading.keyword->takes)));
   }
   return word;
 }
 
-void ignore_rest(Arguments &arguments, const Reading &reading) {
+void ignore_rest(Arguments &arguments, const ReadContext &reading) {
   if (const auto *word = arguments.peek())
-    reading.complain(FindingId::superfluous_word, word->span, "the rest of the line is ignored");
+    reading.report_finding(FindingId::superfluous_word, word->span, "the rest of the line is ignored");
   arguments.take_all();
 }
 
@@ -111,7 +112,7 @@ SourceSpan Arguments::end_span() const {
   return {line_, 0, size};
 }
 
-std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading) {
+std::optional<std::int64_t> read_number(Arguments &arguments, ReadContext &reading) {
   const auto *word = require(arguments, reading);
   if (!word) return std::nullopt;
   const auto &takes = reading.keyword->takes;
@@ -122,25 +123,26 @@ std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading) 
   return read_bounded(*word, read_integer(word->text), reading);
 }
 
-std::optional<std::int64_t> read_choice(Arguments &arguments, Reading &reading) {
+std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   const std::string_view given = takes.optional && arguments.empty() ? std::string_view{} : std::string_view{"?"};
   const auto *word = given.empty() ? nullptr : require(arguments, reading);
   if (!word && !given.empty()) return std::nullopt;
   const auto text = word ? word->text : std::string_view{};
   for (const auto &choice : takes.choices)
-    if (choice.word.empty() ? !word : choice.word == text || (takes.any_case && same_but_case(choice.word, text)))
+    if (choice.word.empty() ? !word
+                            : choice.word == text || (takes.any_case && equals_ignoring_case(choice.word, text)))
       return choice.value;
   if (!word) return std::nullopt;
   const auto all = words_of(takes.choices);
   auto help = did_you_mean(text, all);
   if (help.empty()) help = value_advice(text, fmt::format("expected {}", fmt::join(all, " or ")));
-  reading.complain(FindingId::bad_word, word->span, fmt::format("`{}` does not accept `{}`", reading.name(), text),
-                   std::move(help));
+  reading.report_finding(FindingId::bad_word, word->span,
+                         fmt::format("`{}` does not accept `{}`", reading.name(), text), std::move(help));
   return std::nullopt;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, bool &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, bool &value) {
   const auto kind = reading.keyword->takes.kind;
   if (kind == Kind::choice) {
     const auto chosen = read_choice(arguments, reading);
@@ -152,19 +154,19 @@ bool read_value(Arguments &arguments, Reading &reading, bool &value) {
   const auto read = read_boolean(word->text);
   if (read) value = *read;
   if (!read)
-    reading.complain(FindingId::bad_boolean, word->span,
-                     fmt::format("`{}` takes true or false, not `{}`", reading.name(), word->text),
-                     "true, on, yes; false, off, no (in lower case)");
+    reading.report_finding(FindingId::bad_boolean, word->span,
+                           fmt::format("`{}` takes true or false, not `{}`", reading.name(), word->text),
+                           "true, on, yes; false, off, no (in lower case)");
   return read.has_value();
 }
 
-bool read_value(Arguments &arguments, Reading &reading, base::Duration &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, base::Duration &value) {
   const auto number = read_number(arguments, reading);
   if (number) value = *number * unit_of(reading.keyword->takes.places);
   return number.has_value();
 }
 
-bool read_value(Arguments &arguments, Reading &reading, std::string &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, std::string &value) {
   if (arguments.empty() && reading.keyword->takes.optional) {
     value.clear();
     return true;
@@ -175,7 +177,7 @@ bool read_value(Arguments &arguments, Reading &reading, std::string &value) {
   return true;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, std::vector<std::string> &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, std::vector<std::string> &value) {
   if (arguments.empty() && reading.keyword->takes.optional) {
     value.clear();
     return true;
@@ -187,56 +189,58 @@ bool read_value(Arguments &arguments, Reading &reading, std::vector<std::string>
   return true;
 }
 
-std::optional<base::IpAddress> read_address(const Word &word, const Reading &reading) {
+std::optional<base::IpAddress> read_address(const Word &word, const ReadContext &reading) {
   const auto end =
       reading.keyword->takes.exact ? word.text.size() : std::min(word.text.find_first_of("/-"), word.text.size());
   const auto address = base::IpAddress::parse(word.text.substr(0, end));
   if (!address)
-    reading.complain(FindingId::bad_address, word.span, fmt::format("`{}` is not an IP address", word.text),
-                     value_advice(word.text, "a numeric address such as 192.0.2.1 or 2001:db8::1"));
+    reading.report_finding(FindingId::bad_address, word.span, fmt::format("`{}` is not an IP address", word.text),
+                           value_advice(word.text, "a numeric address such as 192.0.2.1 or 2001:db8::1"));
   else if (end < word.text.size())
-    reading.complain(FindingId::superfluous_word, word.span,
-                     fmt::format("`{}` takes an address only; `{}` is ignored", reading.name(), word.text.substr(end)));
+    reading.report_finding(
+        FindingId::superfluous_word, word.span,
+        fmt::format("`{}` takes an address only; `{}` is ignored", reading.name(), word.text.substr(end)));
   return address;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, base::IpAddress &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, base::IpAddress &value) {
   const auto *word = require(arguments, reading);
   const auto address = word ? read_address(*word, reading) : std::nullopt;
   if (address) value = *address;
   return address.has_value();
 }
 
-bool read_value(Arguments &arguments, Reading &reading, base::HardwareAddress &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, base::HardwareAddress &value) {
   const auto *word = require(arguments, reading);
   if (!word) return false;
   const auto address = read_hardware_address(word->text);
   if (address) value = *address;
   if (!address)
-    reading.complain(FindingId::bad_address, word->span, fmt::format("`{}` is not a hardware address", word->text),
-                     "hexadecimal octets such as 00:00:5e:00:01:33");
+    reading.report_finding(FindingId::bad_address, word->span,
+                           fmt::format("`{}` is not a hardware address", word->text),
+                           "hexadecimal octets such as 00:00:5e:00:01:33");
   return address.has_value();
 }
 
-bool read_value(Arguments &arguments, Reading &reading, Prefix &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value) {
   const auto *word = require(arguments, reading);
   if (!word) return false;
   const auto prefix = read_prefix(word->text);
   if (!prefix.address) {
-    reading.complain(FindingId::bad_address, word->span, fmt::format("`{}` is not an IP address", word->text),
-                     value_advice(word->text, "an address such as 192.0.2.1/24 or 2001:db8::1/64"));
+    reading.report_finding(FindingId::bad_address, word->span, fmt::format("`{}` is not an IP address", word->text),
+                           value_advice(word->text, "an address such as 192.0.2.1/24 or 2001:db8::1/64"));
     return false;
   }
   value = {*prefix.address, prefix.length};
   if (!prefix.bad_length) return true;
   value.length = base::full_prefix(prefix.address->family());
-  reading.complain(FindingId::bad_address, word->span,
-                   fmt::format("`{}` has a bad prefix length; {} is used", word->text, *value.length),
-                   value_advice(word->text, fmt::format("at most {}", *value.length)));
+  reading.report_finding(FindingId::bad_address, word->span,
+                         fmt::format("`{}` has a bad prefix length; {} is used", word->text, *value.length),
+                         value_advice(word->text, fmt::format("at most {}", *value.length)));
   return true;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, Broadcast &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, Broadcast &value) {
   const auto *word = arguments.peek();
   if (word && (word->text == "+" || word->text == "-")) {
     arguments.take();
@@ -247,7 +251,7 @@ bool read_value(Arguments &arguments, Reading &reading, Broadcast &value) {
   return read_value(arguments, reading, value.address);
 }
 
-bool read_value(Arguments &arguments, Reading &reading, Weight &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, Weight &value) {
   const auto number = read_number(arguments, reading);
   if (!number) return false;
   value = {static_cast<int>(*number), false};
@@ -256,11 +260,11 @@ bool read_value(Arguments &arguments, Reading &reading, Weight &value) {
   if (word->text == "reverse" || word->text == "noreverse")
     value.reverse = word->text == "reverse";
   else
-    reading.complain(FindingId::unknown_option, word->span,
-                     fmt::format("`{}` is not an option of a weight", word->text), "`reverse` may follow");
+    reading.report_finding(FindingId::unknown_option, word->span,
+                           fmt::format("`{}` is not an option of a weight", word->text), "`reverse` may follow");
   if (word->text == "noreverse" && !reading.keyword->takes.overrides)
-    reading.complain(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
-                     "remove it: it is the default");
+    reading.report_finding(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
+                           "remove it: it is the default");
   arguments.take();
   return true;
 }

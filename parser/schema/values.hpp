@@ -49,14 +49,14 @@ class Arguments {
 struct Config;
 
 /// The context for reading a value.
-struct Reading {
+struct ReadContext {
   Diagnostics &diagnostics;
   /// Set by -t: numbers with trailing text are rejected instead of accepted with a warning.
   bool testing = false;
   /// Set for the value of a whole statement, as opposed to an option. A malformed number may then be accepted.
   bool lenient = false;
   /// A missing value is not fatal. Set for the options of a table that is not strict.
-  bool mild = false;
+  bool missing_not_fatal = false;
   /// The row being read.
   const Keyword *keyword = nullptr;
   /// The row of the keyword that the line belongs to.
@@ -68,8 +68,10 @@ struct Reading {
   std::string_view name() const { return keyword->positional && owner ? owner->name : keyword->name; }
 
   /// The finding for a missing value, which is either fatal or only drops the statement.
-  FindingId missing() const { return mild || keyword->mild ? FindingId::missing_value : FindingId::missing_parameter; }
-  void complain(FindingId id, SourceSpan span, std::string message, std::string help = {}) const {
+  FindingId missing() const {
+    return missing_not_fatal || keyword->missing_not_fatal ? FindingId::missing_value : FindingId::missing_parameter;
+  }
+  void report_finding(FindingId id, SourceSpan span, std::string message, std::string help = {}) const {
     auto &finding =
         diagnostics.add(keyword->silent ? FindingId::ignored_value : id, span, std::move(message), std::move(help));
     finding.about = name();
@@ -86,38 +88,38 @@ inline constexpr bool is_optional<base::Rare<T>> = true;
 // Readers. Each consumes its words and returns whether it read a value.
 
 /// Consumes the next word. Reports an error and returns null if there is none.
-const Word *require(Arguments &arguments, const Reading &reading);
+const Word *require(Arguments &arguments, const ReadContext &reading);
 
 /// Consumes the rest of a line of options, with a warning if it is not empty.
-void ignore_rest(Arguments &arguments, const Reading &reading);
+void ignore_rest(Arguments &arguments, const ReadContext &reading);
 
 /// Reads a number within the row's limits.
-std::optional<std::int64_t> read_number(Arguments &arguments, Reading &reading);
-std::optional<std::int64_t> read_choice(Arguments &arguments, Reading &reading);
+std::optional<std::int64_t> read_number(Arguments &arguments, ReadContext &reading);
+std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &reading);
 
 /// Reads a numeric address. Unless the row is `exact`, a trailing "/LENGTH" or "-LAST" is ignored with a warning;
 /// keepalived ignores it silently.
-std::optional<base::IpAddress> read_address(const Word &word, const Reading &reading);
+std::optional<base::IpAddress> read_address(const Word &word, const ReadContext &reading);
 
 /// Splits the whole statement, including the keyword, with the quoting rules of commands. Returns nullopt after
 /// reporting an error.
-std::optional<EscapedWords> read_escaped(Arguments &arguments, const Reading &reading);
+std::optional<EscapedWords> read_escaped(Arguments &arguments, const ReadContext &reading);
 
-bool read_value(Arguments &arguments, Reading &reading, bool &value);
-bool read_value(Arguments &arguments, Reading &reading, base::Duration &value);
-bool read_value(Arguments &arguments, Reading &reading, std::string &value);
-bool read_value(Arguments &arguments, Reading &reading, std::vector<std::string> &value);
-bool read_value(Arguments &arguments, Reading &reading, base::IpAddress &value);
-bool read_value(Arguments &arguments, Reading &reading, base::HardwareAddress &value);
-bool read_value(Arguments &arguments, Reading &reading, Prefix &value);
-bool read_value(Arguments &arguments, Reading &reading, Broadcast &value);
-bool read_value(Arguments &arguments, Reading &reading, Weight &value);
-bool read_value(Arguments &arguments, Reading &reading, Identity &value);
-bool read_value(Arguments &arguments, Reading &reading, Command &value);
+bool read_value(Arguments &arguments, ReadContext &reading, bool &value);
+bool read_value(Arguments &arguments, ReadContext &reading, base::Duration &value);
+bool read_value(Arguments &arguments, ReadContext &reading, std::string &value);
+bool read_value(Arguments &arguments, ReadContext &reading, std::vector<std::string> &value);
+bool read_value(Arguments &arguments, ReadContext &reading, base::IpAddress &value);
+bool read_value(Arguments &arguments, ReadContext &reading, base::HardwareAddress &value);
+bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value);
+bool read_value(Arguments &arguments, ReadContext &reading, Broadcast &value);
+bool read_value(Arguments &arguments, ReadContext &reading, Weight &value);
+bool read_value(Arguments &arguments, ReadContext &reading, Identity &value);
+bool read_value(Arguments &arguments, ReadContext &reading, Command &value);
 
 template <class T>
   requires std::is_integral_v<T> || std::is_enum_v<T>
-bool read_value(Arguments &arguments, Reading &reading, T &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, T &value) {
   const bool chosen = reading.keyword->takes.kind == Argument::Kind::choice;
   const auto number = chosen ? read_choice(arguments, reading) : read_number(arguments, reading);
   if (number) value = static_cast<T>(*number);
@@ -125,7 +127,7 @@ bool read_value(Arguments &arguments, Reading &reading, T &value) {
 }
 
 template <class Tag, class T>
-bool read_value(Arguments &arguments, Reading &reading, base::Strong<Tag, T> &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, base::Strong<Tag, T> &value) {
   const auto number = read_number(arguments, reading);
   if (number) value = base::Strong<Tag, T>{static_cast<T>(*number)};
   return number.has_value();
@@ -133,7 +135,7 @@ bool read_value(Arguments &arguments, Reading &reading, base::Strong<Tag, T> &va
 
 template <class Optional>
   requires is_optional<Optional>
-bool read_value(Arguments &arguments, Reading &reading, Optional &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, Optional &value) {
   std::decay_t<decltype(*value)> read{};
   if (!read_value(arguments, reading, read)) return false;
   value = std::move(read);

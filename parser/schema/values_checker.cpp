@@ -16,15 +16,15 @@ namespace {
 
 using Quality = Number::Quality;
 
-const Word *next(Arguments &arguments, Reading &reading, std::string_view what) {
+const Word *next(Arguments &arguments, ReadContext &reading, std::string_view what) {
   const auto *word = arguments.take();
   if (!word)
-    reading.complain(reading.missing(), arguments.end_span(), fmt::format("`{}` needs {}", reading.name(), what));
+    reading.report_finding(reading.missing(), arguments.end_span(), fmt::format("`{}` needs {}", reading.name(), what));
   return word;
 }
 
-bool wrong(const Word &word, Reading &reading, std::string_view expected) {
-  reading.complain(FindingId::bad_value, word.span, fmt::format("`{}` is not {}", word.text, expected));
+bool report_bad_value(const Word &word, ReadContext &reading, std::string_view expected) {
+  reading.report_finding(FindingId::bad_value, word.span, fmt::format("`{}` is not {}", word.text, expected));
   return false;
 }
 
@@ -34,20 +34,20 @@ std::optional<std::int64_t> bounded(std::string_view text, std::int64_t min, std
   return number.value;
 }
 
-bool read_port(Arguments &arguments, Reading &reading, std::optional<std::uint16_t> &port) {
+bool read_port(Arguments &arguments, ReadContext &reading, std::optional<std::uint16_t> &port) {
   const auto *word = arguments.take();
   if (!word) return true;
   const auto number = bounded(word->text, 0, 65535);
-  if (!number) return wrong(*word, reading, "a port, 0 to 65535");
+  if (!number) return report_bad_value(*word, reading, "a port, 0 to 65535");
   port = static_cast<std::uint16_t>(*number);
   return true;
 }
 
-bool read_mark(Arguments &arguments, Reading &reading, std::uint32_t &mark) {
+bool read_mark(Arguments &arguments, ReadContext &reading, std::uint32_t &mark) {
   const auto *word = next(arguments, reading, "a firewall mark");
   if (!word) return false;
   const auto number = bounded(word->text, 0, 4294967295);
-  if (!number) return wrong(*word, reading, "a firewall mark, 0 to 4294967295");
+  if (!number) return report_bad_value(*word, reading, "a firewall mark, 0 to 4294967295");
   mark = static_cast<std::uint32_t>(*number);
   return true;
 }
@@ -119,7 +119,7 @@ std::optional<int> hex_digit(char c) {
 
 }  // namespace
 
-bool read_value(Arguments &arguments, Reading &reading, Service &service) {
+bool read_value(Arguments &arguments, ReadContext &reading, Service &service) {
   const auto *word = next(arguments, reading, "an address");
   const auto address = word ? read_address(*word, reading) : std::nullopt;
   if (!address) return false;
@@ -127,7 +127,7 @@ bool read_value(Arguments &arguments, Reading &reading, Service &service) {
   return read_port(arguments, reading, service.port);
 }
 
-bool read_service(Arguments &arguments, Reading &reading, Service &service) {
+bool read_service(Arguments &arguments, ReadContext &reading, Service &service) {
   const auto *word = arguments.peek();
   if (word && word->text == "fwmark") {
     arguments.take();
@@ -153,7 +153,7 @@ bool write_value(const Service &service, const Argument &, std::string &out) {
   return true;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, GroupEntry &entry) {
+bool read_value(Arguments &arguments, ReadContext &reading, GroupEntry &entry) {
   const auto *word = next(arguments, reading, "an address or fwmark");
   if (!word) return false;
   entry.text = word->text;
@@ -163,25 +163,25 @@ bool read_value(Arguments &arguments, Reading &reading, GroupEntry &entry) {
     entry.text = fmt::format("fwmark {}", entry.fwmark);
     const auto *family = arguments.take();
     if (!family) return true;
-    if (family->text != "inet" && family->text != "inet6") return wrong(*family, reading, "inet or inet6");
+    if (family->text != "inet" && family->text != "inet6") return report_bad_value(*family, reading, "inet or inet6");
     entry.family = family->text == "inet" ? base::Family::ipv4 : base::Family::ipv6;
     entry.text += fmt::format(" {}", family->text);
     return true;
   }
-  if (!read_span(word->text, entry)) return wrong(*word, reading, "an address, a range or a prefix");
+  if (!read_span(word->text, entry)) return report_bad_value(*word, reading, "an address, a range or a prefix");
   const auto dash = word->text.find('-');
   if (dash != std::string_view::npos && entry.first == entry.last &&
       !base::IpAddress::parse(word->text.substr(dash + 1)))
-    reading.complain(FindingId::tolerated, word->span, "keepalived ignores a range of one address",
-                     fmt::format("write `{}`", entry.first.to_string()));
+    reading.report_finding(FindingId::tolerated, word->span, "keepalived ignores a range of one address",
+                           fmt::format("write `{}`", entry.first.to_string()));
   if (!read_port(arguments, reading, entry.port)) return false;
   if (entry.port) entry.text += fmt::format(" {}", *entry.port);
   return true;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, BytePattern &pattern) {
+bool read_value(Arguments &arguments, ReadContext &reading, BytePattern &pattern) {
   if (arguments.left() == 1 && arguments.peek()->text.empty())
-    return wrong(*arguments.take(), reading, "a string of hexadecimal digits");
+    return report_bad_value(*arguments.take(), reading, "a string of hexadecimal digits");
   int high = -1;
   int high_mask = 0;
   const auto *word = next(arguments, reading, "hexadecimal digits");
@@ -190,7 +190,7 @@ bool read_value(Arguments &arguments, Reading &reading, BytePattern &pattern) {
       if (c == ' ' || c == '\t') continue;  // blanks may group digits within quotes
       const bool wild = !reading.keyword->takes.exact && (c == 'x' || c == 'X');
       const auto digit = wild ? std::optional<int>{0} : hex_digit(c);
-      if (!digit) return wrong(*word, reading, "a string of hexadecimal digits");
+      if (!digit) return report_bad_value(*word, reading, "a string of hexadecimal digits");
       const int mask = wild ? 0 : 0xf;
       if (high >= 0) {
         pattern.bytes.push_back(static_cast<char>(high << 4 | *digit));
@@ -213,15 +213,16 @@ bool write_value(const BytePattern &pattern, const Argument &, std::string &out)
   return true;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, std::vector<StatusRange> &codes) {
+bool read_value(Arguments &arguments, ReadContext &reading, std::vector<StatusRange> &codes) {
   const auto *word = arguments.take();
-  if (!word) reading.complain(FindingId::ignored_value, arguments.end_span(), "`status_code` needs a status code");
+  if (!word)
+    reading.report_finding(FindingId::ignored_value, arguments.end_span(), "`status_code` needs a status code");
   for (; word; word = arguments.take()) {
     const auto dash = std::min(word->text.find('-'), word->text.size());
     const auto first = bounded(word->text.substr(0, dash), 100, 599);
     const auto last = dash == word->text.size() ? first : bounded(word->text.substr(dash + 1), 100, 599);
     if (!first || !last || *last < *first)
-      wrong(*word, reading, "a status code or a range of them, 100 to 599");
+      report_bad_value(*word, reading, "a status code or a range of them, 100 to 599");
     else
       codes.push_back({static_cast<std::uint16_t>(*first), static_cast<std::uint16_t>(*last)});
   }

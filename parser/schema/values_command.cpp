@@ -13,7 +13,7 @@ SourceSpan span_of(const EscapedWord &word, const Arguments &arguments) {
 }
 
 /// Reads USER and GROUP after a command. If the keyword does not take them, reports the extra words.
-void read_run_as(const EscapedWords &split, const Arguments &arguments, const Reading &reading, Command &value) {
+void read_run_as(const EscapedWords &split, const Arguments &arguments, const ReadContext &reading, Command &value) {
   constexpr std::size_t first = 2;
   if (split.words.size() <= first) return;
   if (reading.keyword->takes.max > 0) {
@@ -24,34 +24,36 @@ void read_run_as(const EscapedWords &split, const Arguments &arguments, const Re
   const auto begin = split.words[first].offset;
   const auto rest = arguments.statement().substr(begin);
   const auto whole = arguments.statement().substr(split.words[1].offset);
-  reading.complain(FindingId::unquoted_command, {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
-                   fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
-                   fmt::format("put the command and its arguments in quotes: `{} \"{}\"`", reading.name(), whole));
+  reading.report_finding(
+      FindingId::unquoted_command, {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
+      fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
+      fmt::format("put the command and its arguments in quotes: `{} \"{}\"`", reading.name(), whole));
 }
 
 /// keepalived releases after 2.2.7 resolve the escapes of a command only once. A command that parses only that way is
 /// assumed to be written for them.
-std::optional<std::vector<std::string>> split_once(const EscapedWord &word, SourceSpan span, const Reading &reading) {
+std::optional<std::vector<std::string>> split_once(const EscapedWord &word, SourceSpan span,
+                                                   const ReadContext &reading) {
   if (word.written.size() < 2 || word.written.front() != word.written.back()) return std::nullopt;
   auto argv = split_command(word.written.substr(1, word.written.size() - 2));
   if (argv)
-    reading.complain(FindingId::odd_quotes, span, "keepalived 2.2.7 finds a quote here that is never closed",
-                     "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
+    reading.report_finding(FindingId::odd_quotes, span, "keepalived 2.2.7 finds a quote here that is never closed",
+                           "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
   return argv;
 }
 
 }  // namespace
 
-std::optional<EscapedWords> read_escaped(Arguments &arguments, const Reading &reading) {
+std::optional<EscapedWords> read_escaped(Arguments &arguments, const ReadContext &reading) {
   auto split = split_escaped(arguments.statement());
   arguments.take_all();
   if (!split.unterminated) return split;
-  reading.complain(FindingId::bad_command, {arguments.line(), *split.unterminated, 1},
-                   "this quote is never closed; the statement is ignored", "close it on the same line");
+  reading.report_finding(FindingId::bad_command, {arguments.line(), *split.unterminated, 1},
+                         "this quote is never closed; the statement is ignored", "close it on the same line");
   return std::nullopt;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, Command &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, Command &value) {
   const auto split = read_escaped(arguments, reading);
   if (!split) return false;
   if (split->words.size() < 2) return require(arguments, reading) != nullptr;
@@ -62,9 +64,9 @@ bool read_value(Arguments &arguments, Reading &reading, Command &value) {
   if (!argv || argv->empty()) {
     const auto &takes = reading.keyword->takes;
     const bool is_empty_notify = argv && takes.max > 0 && !takes.exact;
-    reading.complain(is_empty_notify ? FindingId::ignored_value : FindingId::bad_command, span,
-                     argv ? "the command is empty" : "a quote inside this command is never closed",
-                     argv ? "" : "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
+    reading.report_finding(is_empty_notify ? FindingId::ignored_value : FindingId::bad_command, span,
+                           argv ? "the command is empty" : "a quote inside this command is never closed",
+                           argv ? "" : "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
     return false;
   }
   value = {std::move(*argv), std::nullopt, span};
@@ -72,7 +74,7 @@ bool read_value(Arguments &arguments, Reading &reading, Command &value) {
   return true;
 }
 
-bool read_value(Arguments &arguments, Reading &reading, Identity &value) {
+bool read_value(Arguments &arguments, ReadContext &reading, Identity &value) {
   const auto *user = require(arguments, reading);
   if (!user) return false;
   value = {std::string{user->text}, std::nullopt};

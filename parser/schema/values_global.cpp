@@ -53,7 +53,7 @@ std::optional<unsigned> parse_mask_names(std::string_view text) {
 
 }  // namespace
 
-bool read_mask(void *object, Arguments &arguments, Reading &reading) {
+bool read_mask(void *object, Arguments &arguments, ReadContext &reading) {
   const auto span = arguments.peek() ? arguments.peek()->span : arguments.end_span();
   std::string text;
   if (!read_value(arguments, reading, text)) return false;
@@ -62,11 +62,11 @@ bool read_mask(void *object, Arguments &arguments, Reading &reading) {
   while (!is_number && !arguments.empty()) text += arguments.take()->text;
   const auto bits = is_number ? parse_mask_number(text) : parse_mask_names(text);
   if (!bits) {
-    reading.complain(FindingId::bad_value, span, fmt::format("`{}` is not a set of mode bits", text));
+    reading.report_finding(FindingId::bad_value, span, fmt::format("`{}` is not a set of mode bits", text));
     return false;
   }
   if (text.find("S_") != std::string::npos)
-    reading.complain(FindingId::tolerated, span, "keepalived knows the mode bits only without `S_`");
+    reading.report_finding(FindingId::tolerated, span, "keepalived knows the mode bits only without `S_`");
   static_cast<GlobalDefs *>(object)->umask = bits;
   return true;
 }
@@ -77,28 +77,29 @@ bool write_mask(const void *object, const Keyword &, std::string &out) {
   return bits.has_value();
 }
 
-bool read_include_checks(void *object, Arguments &arguments, Reading &reading) {
+bool read_include_checks(void *object, Arguments &arguments, ReadContext &reading) {
   std::vector<std::string> kept;
   while (const auto *word = arguments.take()) {
     const bool sign = word->text.starts_with('+') || word->text.starts_with('-');
     if (!sign && !kept.empty())
-      reading.complain(FindingId::tolerated, word->span, "keepalived ignores a second check without a sign",
-                       fmt::format("write `+{}`", word->text));
+      reading.report_finding(FindingId::tolerated, word->span, "keepalived ignores a second check without a sign",
+                             fmt::format("write `+{}`", word->text));
     if (std::ranges::count(include_problems, word->text.substr(sign)) > 0)
       kept.emplace_back(word->text);
     else
-      reading.complain(FindingId::bad_word, word->span, fmt::format("`include_check` does not accept `{}`", word->text),
-                       did_you_mean(word->text, include_problems));
+      reading.report_finding(FindingId::bad_word, word->span,
+                             fmt::format("`include_check` does not accept `{}`", word->text),
+                             did_you_mean(word->text, include_problems));
   }
   static_cast<GlobalDefs *>(object)->files.include_check = std::move(kept);
   return true;
 }
 
-void report_iptables(const Arguments &arguments, Reading &reading) {
+void report_iptables(const Arguments &arguments, ReadContext &reading) {
   const auto name = reading.keyword->name;
-  reading.complain(FindingId::iptables_not_supported, {arguments.line(), 0, static_cast<std::uint32_t>(name.size())},
-                   "iptables and ipsets are not supported, nftables is used",
-                   fmt::format("write `nftables` instead of `{}`", name));
+  reading.report_finding(
+      FindingId::iptables_not_supported, {arguments.line(), 0, static_cast<std::uint32_t>(name.size())},
+      "iptables and ipsets are not supported, nftables is used", fmt::format("write `nftables` instead of `{}`", name));
 }
 
 }  // namespace sempervivum::parser

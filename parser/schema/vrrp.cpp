@@ -20,13 +20,14 @@ constexpr auto old_checksums =
 constexpr auto authentication_rows = std::to_array<Keyword>({
     value("auth_type", choice(auth_types), member<&Authentication::type>,
           "PASS: a password in clear text. AH: IPsec AH, not recommended."),
-    secret(value("auth_pass", word("PASSWORD"), placed<&Authentication::password, &Authentication::password_span>,
+    secret(value("auth_pass", word("PASSWORD"),
+                 with_position<&Authentication::password, &Authentication::password_span>,
                  "The password; only its first 8 characters are used.")),
 });
-constexpr Place authentication_place{"vrrp_instance/authentication", authentication_rows, "authentication"};
+constexpr KeywordTable authentication_table{"vrrp_instance/authentication", authentication_rows, "authentication"};
 
 /// The first version is kept. Version 2 is rejected after an IPv6 address.
-bool read_version(void *object, Arguments &arguments, Reading &reading) {
+bool read_version(void *object, Arguments &arguments, ReadContext &reading) {
   auto &instance = *static_cast<I *>(object);
   const auto *word = arguments.peek();
   std::optional<VrrpVersion> wanted;
@@ -37,27 +38,27 @@ bool read_version(void *object, Arguments &arguments, Reading &reading) {
     instance.version = wanted;
     return true;
   }
-  reading.complain(FindingId::version_conflict, word->span,
-                   differs ? "another version is set above; the first one is used"
-                           : "version 2 is ignored after an IPv6 address; version 3 is used",
-                   differs ? "remove one of the two" : "use `version 3` on all routers, at the same time");
+  reading.report_finding(FindingId::version_conflict, word->span,
+                         differs ? "another version is set above; the first one is used"
+                                 : "version 2 is ignored after an IPv6 address; version 3 is used",
+                         differs ? "remove one of the two" : "use `version 3` on all routers, at the same time");
   return false;
 }
 constexpr Binding version{&read_version, member<&I::version>.write};
 
 /// `state BACKUP` does not override an earlier `state MASTER`.
-bool read_state(void *object, Arguments &arguments, Reading &reading) {
+bool read_state(void *object, Arguments &arguments, ReadContext &reading) {
   auto &state = static_cast<I *>(object)->state;
   const auto before = state;
   if (!read_value(arguments, reading, state)) return false;
   if (before != InitialState::master || state == before) return true;
-  reading.complain(FindingId::state_conflict, arguments.last_span(),
-                   "`state MASTER` is set above; this line is ignored", "remove one of the two");
+  reading.report_finding(FindingId::state_conflict, arguments.last_span(),
+                         "`state MASTER` is set above; this line is ignored", "remove one of the two");
   state = before;
   return true;
 }
 
-bool read_notify_deleted(void *object, Arguments &arguments, Reading &reading) {
+bool read_notify_deleted(void *object, Arguments &arguments, ReadContext &reading) {
   auto &deleted = static_cast<I *>(object)->notify_deleted;
   NotifyDeleted read;
   const bool bare = arguments.statement().find_first_of(" \t") == std::string_view::npos;
@@ -73,7 +74,7 @@ bool write_notify_deleted(const void *object, const Keyword &keyword, std::strin
 constexpr Binding notify_deleted{&read_notify_deleted, &write_notify_deleted};
 
 constexpr Keyword timer_expired_row =
-    value("timer_expired_backup", maybe(integer(1, 254)), or_alone<&I::timer_expired_backup, std::uint8_t{254}>,
+    value("timer_expired_backup", maybe(integer(1, 254)), default_if_bare<&I::timer_expired_backup, std::uint8_t{254}>,
           "Highest priority of the peers. If a master was stalled for so long that such a peer may have taken over, it "
           "listens for adverts before it continues.",
           "254", "2.2.8");
@@ -84,11 +85,11 @@ constexpr Keyword extra_if_row = options("garp_extra_if", object<&I::garp_extra_
 /// A flag that clears its opposite, so that the last of the two wins.
 template <auto Member, auto Opposite>
 constexpr Binding exclusive_flag{
-    [](void *object, Arguments &arguments, Reading &reading) {
+    [](void *object, Arguments &arguments, ReadContext &reading) {
       if (member_of<Opposite>(object))
-        reading.complain(FindingId::superseded_setting, arguments.end_span(),
-                         fmt::format("`{}` overrides its opposite above; the last one is used", reading.name()),
-                         "remove one of the two");
+        reading.report_finding(FindingId::superseded_setting, arguments.end_span(),
+                               fmt::format("`{}` overrides its opposite above; the last one is used", reading.name()),
+                               "remove one of the two");
       member_of<Opposite>(object) = false;
       return member_of<Member>(object) = true;
     },
@@ -96,7 +97,7 @@ constexpr Binding exclusive_flag{
 
 /// An invalid value sets the member to `Otherwise`, even if an earlier line set it.
 template <auto Member, auto Otherwise>
-constexpr Binding reset_on_error{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding reset_on_error{[](void *object, Arguments &arguments, ReadContext &reading) {
                                    auto &value = member_of<Member>(object);
                                    const bool good = read_value(arguments, reading, value);
                                    if (!good) value = typename std::decay_t<decltype(value)>::value_type{Otherwise};
@@ -130,19 +131,19 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     value("preempt_delay", seconds(0, 1'000'000'000), member<&I::preempt_delay>,
           "Delay before taking over from a master with a lower priority.", "0"),
 
-    items("virtual_ipaddress", object<&I::virtual_ipaddress>, virtual_address_place,
+    items("virtual_ipaddress", object<&I::virtual_ipaddress>, virtual_address_table,
           "The virtual IP addresses (VIPs) that the master holds. All must be of one family. They are listed in the "
           "adverts."),
-    items("virtual_ipaddress_excluded", object<&I::virtual_ipaddress_excluded>, virtual_address_place,
+    items("virtual_ipaddress_excluded", object<&I::virtual_ipaddress_excluded>, virtual_address_table,
           "Additional VIPs, of either family, that are not listed in the adverts."),
     value("no_virtual_ipaddress", nothing(), member<&I::no_virtual_ipaddress>,
           "Declares that the instance intentionally has no VIPs.", {}, "2.2.8"),
     flag("promote_secondaries", member<&I::promote_secondaries>,
          "Sets promote_secondaries on the interface: other addresses survive the removal of a primary one."),
-    block("authentication", object<&I::authentication>, authentication_place,
+    block("authentication", object<&I::authentication>, authentication_table,
           "VRRPv2 authentication. It protects only against misconfiguration."),
 
-    since("2.4.0", block("auth_hmac", object<&I::auth_hmac>, hmac_place,
+    since("2.4.0", block("auth_hmac", object<&I::auth_hmac>, hmac_table,
                          "Authenticates adverts with an HMAC-SHA256 trailer. It replaces the authentication block.")),
     items("virtual_routes", object<&I::virtual_routes>, route_line,
           "Routes that the master installs, in the syntax of ip-route(8)."),
@@ -184,8 +185,8 @@ constexpr auto instance_rows = std::to_array<Keyword>({
           "vrrp_track_processes that must run, or whose state changes the priority."),
     items("track_bfd", object<&I::track_bfd>, track_bfd_line,
           "bfd_instances that must be up, or whose state changes the priority."),
-    ours(flag("fast_takeover", member<&I::fast_takeover>,
-              "Fails over as soon as BFD detects the loss of the master, without waiting for missed adverts.")),
+    extension(flag("fast_takeover", member<&I::fast_takeover>,
+                   "Fails over as soon as BFD detects the loss of the master, without waiting for missed adverts.")),
     flag("dont_track_primary", member<&I::dont_track_primary>,
          "Does not enter FAULT state when the instance's own interface goes down."),
 
@@ -249,7 +250,7 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     flag("no_accept", exclusive_flag<&I::no_accept, &I::accept>,
          "Drops packets addressed to the VIPs, unless this node is the address owner."),
     extra_if_row,
-    old_name("vmac_garp_intvl", extra_if_row),
+    deprecated_alias("vmac_garp_intvl", extra_if_row),
     needless(deprecated(flag("linkbeat_use_polling", member<&I::linkbeat_use_polling>,
                              "Polls the link state of the interface; use linkbeat_interfaces.")),
              nothing_polled),
@@ -257,12 +258,13 @@ constexpr auto instance_rows = std::to_array<Keyword>({
                      "Interface of the IPVS synchronisation; use lvs_sync_daemon of global_defs.")),
     needless(value("debug", integer(0, 4, "LEVEL"), member<&I::debug>, "Debug level; has no effect."),
              "instances have no debug level"),
-    no_extra_words(mild(value("kernel_rx_buf_size", exact(integer(0, uint32_limit, "BYTES")),
-                              member<&I::kernel_rx_buf_size>, "Receive buffer size of the instance's socket."))),
+    no_extra_words(
+        missing_not_fatal(value("kernel_rx_buf_size", exact(integer(0, uint32_limit, "BYTES")),
+                                member<&I::kernel_rx_buf_size>, "Receive buffer size of the instance's socket."))),
 });
 
 }  // namespace
 
-constexpr Place instance_place{"vrrp_instance", instance_rows, "vrrp_instance"};
+constexpr KeywordTable vrrp_instance_table{"vrrp_instance", instance_rows, "vrrp_instance"};
 
 }  // namespace sempervivum::parser

@@ -11,13 +11,13 @@ namespace sempervivum::parser {
 namespace {
 
 /// Consumes the next word and reports why it is ignored. The rest of the line is still used.
-bool skip_link_word(Arguments &arguments, const Reading &reading, std::string_view why) {
+bool skip_link_word(Arguments &arguments, const ReadContext &reading, std::string_view why) {
   const auto *word = arguments.take();
-  reading.complain(FindingId::ignored_setting, word->span, fmt::format("`{}` is ignored: {}", word->text, why));
+  reading.report_finding(FindingId::ignored_setting, word->span, fmt::format("`{}` is ignored: {}", word->text, why));
   return false;
 }
 
-bool read_link_name(Arguments &arguments, Reading &reading, std::optional<std::string> &name) {
+bool read_link_name(Arguments &arguments, ReadContext &reading, std::optional<std::string> &name) {
   const auto text = arguments.peek()->text;
   if (name) return skip_link_word(arguments, reading, "the interface has a name already");
   if (text == "." || text == ".." || text.find_first_of("/: \t") != std::string_view::npos)
@@ -35,7 +35,7 @@ std::string_view vmac_address_error(const std::optional<base::HardwareAddress> &
 }
 
 /// Reads a word of use_vmac that is not an option: a MAC address or the interface name.
-bool read_vmac_word(void *object, Arguments &arguments, Reading &reading) {
+bool read_vmac_word(void *object, Arguments &arguments, ReadContext &reading) {
   auto &vmac = *static_cast<Vmac *>(object);
   auto text = arguments.peek()->text;
   if (text.find(':') == std::string_view::npos) return read_link_name(arguments, reading, vmac.name);
@@ -60,7 +60,7 @@ constexpr auto vmac_rows = std::to_array<Keyword>({
 });
 
 /// Reads a word of use_ipvlan that is not an option: an address or the interface name.
-constexpr Binding ipvlan_word{[](void *object, Arguments &arguments, Reading &reading) {
+constexpr Binding ipvlan_word{[](void *object, Arguments &arguments, ReadContext &reading) {
                                 auto &ipvlan = *static_cast<Ipvlan *>(object);
                                 if (!read_prefix(arguments.peek()->text).address)
                                   return read_link_name(arguments, reading, ipvlan.name);
@@ -74,11 +74,11 @@ constexpr Binding ipvlan_word{[](void *object, Arguments &arguments, Reading &re
 template <Ipvlan::Mode Mode>
 constexpr Keyword ipvlan_mode(std::string_view name, std::string_view help) {
   auto row = mark<&Ipvlan::mode, Mode>(name, help);
-  row.fills.read = [](void *object, Arguments &arguments, Reading &reading) {
+  row.fills.read = [](void *object, Arguments &arguments, ReadContext &reading) {
     auto &mode = static_cast<Ipvlan *>(object)->mode;
     if (mode)
-      reading.complain(FindingId::duplicate, arguments.last_span(),
-                       "the mode is given a second time; the first one is kept");
+      reading.report_finding(FindingId::duplicate, arguments.last_span(),
+                             "the mode is given a second time; the first one is kept");
     else
       mode = Mode;
     return true;
@@ -121,7 +121,7 @@ constexpr auto key_rows = std::to_array<Keyword>({
     secret(positional(value("VALUE", word("TEXT|hex:DIGITS|file:PATH"), member<&HmacKey::value>,
                             "The key: 32 to 64 bytes as text, in hexadecimal, or in a file."))),
 });
-constexpr Place key_line{"vrrp_instance/auth_hmac/key (line)", key_rows, "key"};
+constexpr KeywordTable key_line{"vrrp_instance/auth_hmac/key (line)", key_rows, "key"};
 constexpr auto hmac_rows = std::to_array<Keyword>({
     since("2.4.0", options("key", object<&A::key>, key_line, "One of several keys.")),
     value("active_key", integer(1, 255, "ID"), member<&A::active_key>, "ID of the key that signs outgoing adverts.", {},
@@ -140,14 +140,14 @@ constexpr auto hmac_rows = std::to_array<Keyword>({
 
 }  // namespace
 
-constexpr Place vmac_line{"vrrp_instance/use_vmac (line)", vmac_rows, "use_vmac"};
-constexpr Place ipvlan_line{"vrrp_instance/use_ipvlan (line)", ipvlan_rows, "use_ipvlan"};
-constexpr Place hmac_place{"vrrp_instance/auth_hmac", hmac_rows, "auth_hmac"};
-constexpr Place extra_interfaces_line{
+constexpr KeywordTable vmac_line{"vrrp_instance/use_vmac (line)", vmac_rows, "use_vmac"};
+constexpr KeywordTable ipvlan_line{"vrrp_instance/use_ipvlan (line)", ipvlan_rows, "use_ipvlan"};
+constexpr KeywordTable hmac_table{"vrrp_instance/auth_hmac", hmac_rows, "auth_hmac"};
+constexpr KeywordTable extra_interfaces_line{
     .path = "garp_extra_if (line)", .rows = instance_extra_rows, .title = "garp_extra_if", .lacks = &lacks_interval};
-constexpr Place default_extra_interfaces_line{.path = "vrrp_garp_extra_if (line)",
-                                              .rows = default_extra_rows,
-                                              .title = "vrrp_garp_extra_if",
-                                              .lacks = &lacks_interval};
+constexpr KeywordTable default_extra_interfaces_line{.path = "vrrp_garp_extra_if (line)",
+                                                     .rows = default_extra_rows,
+                                                     .title = "vrrp_garp_extra_if",
+                                                     .lacks = &lacks_interval};
 
 }  // namespace sempervivum::parser

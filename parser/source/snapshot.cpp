@@ -115,7 +115,7 @@ std::optional<Piece> read_piece(Reader &in, const Source &source) {
 bool read_lines(Reader &in, Source &source) {
   std::vector<Piece> pieces;
   auto count = in.number();
-  source.expect_lines(std::min<std::size_t>(count, in.left()));
+  source.reserve_lines(std::min<std::size_t>(count, in.left()));
   for (; in.good() && count > 0; --count) {
     const auto text = in.text();
     const bool hidden = in.number() != 0;

@@ -17,7 +17,7 @@ std::vector<std::uint32_t> index_line_offsets(std::string_view text) {
   std::vector<std::uint32_t> marks;
   std::uint32_t line = 1;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n', end + 1))
-    if (line++ % SourceFile::mark_distance == 0) marks.push_back(static_cast<std::uint32_t>(end + 1));
+    if (line++ % SourceFile::lines_per_mark == 0) marks.push_back(static_cast<std::uint32_t>(end + 1));
   return marks;
 }
 
@@ -41,7 +41,7 @@ std::vector<TraceStep> Source::trace(const SourceSpan &span) const {
   if (!piece) return {};
   std::vector<TraceStep> steps;
   auto position = advanced_by(piece->position, span.offset - piece->offset);
-  steps.push_back({TraceStep::Kind::stands, position, {}});
+  steps.push_back({TraceStep::Kind::written_at, position, {}});
   for (auto at = piece->expansion; at != Piece::no_expansion; at = expansions_[at].outer) {
     position = expansions_[at].used_at;
     steps.push_back({TraceStep::Kind::expanded_from, position, expansions_[at].name});
@@ -52,7 +52,7 @@ std::vector<TraceStep> Source::trace(const SourceSpan &span) const {
   return steps;
 }
 
-std::string_view Source::behind(const SourceSpan &span) const {
+std::string_view Source::text_after(const SourceSpan &span) const {
   const auto *piece = piece_at(span);
   if (!piece || piece->expansion != Piece::no_expansion) return {};
   const auto &position = piece->position;
@@ -75,9 +75,9 @@ Position Source::outermost(const SourceSpan &span) const {
 std::string_view Source::text_from_line(const Position &position) const {
   if (position.file >= files_.size() || position.line == 0) return {};
   const auto &file = files_[position.file];
-  const auto mark = std::min<std::size_t>((position.line - 1) / SourceFile::mark_distance, file.marks.size());
+  const auto mark = std::min<std::size_t>((position.line - 1) / SourceFile::lines_per_mark, file.marks.size());
   auto text = file.text.substr(mark == 0 ? 0 : file.marks[mark - 1]);
-  for (auto line = position.line - mark * SourceFile::mark_distance; line > 1; --line) {
+  for (auto line = position.line - mark * SourceFile::lines_per_mark; line > 1; --line) {
     const auto end = text.find('\n');
     if (end == std::string_view::npos) return {};
     text.remove_prefix(end + 1);
@@ -108,7 +108,7 @@ std::uint32_t Source::add_expansion(Expansion expansion) {
   return static_cast<std::uint32_t>(expansions_.size() - 1);
 }
 
-void Source::expect_lines(std::size_t count) {
+void Source::reserve_lines(std::size_t count) {
   const auto wanted = lines_.size() + count;
   if (wanted <= lines_.capacity()) return;
   // Grow at least twofold, so that many small files cost no more than one large file.

@@ -54,17 +54,17 @@ struct SourceFile {
   Position included_at;
   /// The bytes as read; empty in a Source made from a snapshot.
   std::string_view text;
-  /// The offset of every `mark_distance`-th line, except the first line. Set by Source::add_file().
+  /// The offset of every `lines_per_mark`-th line, except the first line. Set by Source::add_file().
   std::vector<std::uint32_t> marks{};
 
   static constexpr std::uint32_t no_file = 0xffffffff;
-  static constexpr std::uint32_t mark_distance = 64;
+  static constexpr std::uint32_t lines_per_mark = 64;
 };
 
 /// One step of a finding's trace: first the position of its text, then each expansion and include that led to it.
 struct TraceStep {
-  enum class Kind : std::uint8_t { stands, expanded_from, included_from };
-  Kind kind = Kind::stands;
+  enum class Kind : std::uint8_t { written_at, expanded_from, included_from };
+  Kind kind = Kind::written_at;
   Position position;
   std::string name;  // of the expansion
 };
@@ -103,7 +103,7 @@ class Source {
   /// for an unset span.
   std::vector<TraceStep> trace(const SourceSpan &span) const;
   /// Returns the text of the file after `span`; empty if it is unknown.
-  std::string_view behind(const SourceSpan &span) const;
+  std::string_view text_after(const SourceSpan &span) const;
   /// Returns the position to show to the user: the outermost use if the text comes from an expansion.
   Position outermost(const SourceSpan &span) const;
   /// A physical line's text without its line end; empty when unknown.
@@ -116,7 +116,7 @@ class Source {
   std::uint32_t add_file(SourceFile file);
   std::uint32_t add_expansion(Expansion expansion);
   /// Reserves memory for about `count` more lines.
-  void expect_lines(std::size_t count);
+  void reserve_lines(std::size_t count);
   void add_line(std::string_view text, std::span<const Piece> pieces);
   /// Returns the index of the new line.
   std::uint32_t add_hidden_line(std::string_view text, std::span<const Piece> pieces);

@@ -69,7 +69,7 @@ class SourceReader {
     report(encoding, file, bytes);
     // Each brace becomes a separate logical line, so there are more logical lines than physical ones.
     const auto line_count = static_cast<std::size_t>(std::ranges::count(bytes, '\n'));
-    source_.expect_lines(std::min(line_count * 2, max_reserved_lines));
+    source_.reserve_lines(std::min(line_count * 2, max_reserved_lines));
     physical_lines(file, bytes, depth);
     directory_ = outer_directory;
     parameters_.set_directory(directory_);
@@ -114,9 +114,9 @@ class SourceReader {
     if (whole.text.find_first_not_of('\0', line.text.size()) != std::string_view::npos)
       reports_.add(FindingId::nul_byte, whole.sub(line.text.size(), 0), "the line ends here, at a NUL byte").help =
           "remove the NUL byte";
-    if (line.text.size() > incumbent_line)
+    if (line.text.size() > keepalived_max_line)
       reports_.add(FindingId::long_line, line.sub(0, 1),
-                   fmt::format("keepalived splits or ignores lines longer than {} characters", incumbent_line));
+                   fmt::format("keepalived splits or ignores lines longer than {} characters", keepalived_max_line));
     const auto code = without_comment(line, source_);
     // A backslash at the end of a comment also continues a definition.
     continues_ = without_outer_blanks(line.text).ends_with('\\') || code.text.ends_with('\\');

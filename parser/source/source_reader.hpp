@@ -43,7 +43,7 @@ inline constexpr std::size_t max_bytes = DiskFiles::limit;
 /// The maximum combined nesting depth of includes, repetitions and parameters.
 inline constexpr unsigned max_depth = 100;
 /// The longest line that keepalived reads, in characters.
-inline constexpr std::size_t incumbent_line = 1023;
+inline constexpr std::size_t keepalived_max_line = 1023;
 
 Source read_source(const SourceOptions &options, FileReader &files, Diagnostics &diagnostics);
 

@@ -93,7 +93,7 @@ class TableHost final : public HostFacts {
   bool namespace_exists(const std::string &) const override { return namespaces_; }
   bool user_exists(const std::string &name) const override { return name == "root" || name == "nobody"; }
   bool group_exists(const std::string &name) const override { return name == "root"; }
-  bool routing_name_exists(const FileSettings &, RoutingWord, std::string_view text) const override {
+  bool routing_name_exists(const FileSettings &, RoutingNameKind, std::string_view text) const override {
     return routing_names.contains(text);
   }
   bool interface_exists(const std::string &name) const override { return names_.contains(name); }

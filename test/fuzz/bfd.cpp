@@ -48,7 +48,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
     effects.clear();
     if (session.next() <= now) session.pass(now, effects);
     require(session.next() > now);
-    if (const auto packet = decode(datagram)) session.hear(*packet, now, effects);
+    if (const auto packet = decode(datagram)) session.on_packet(*packet, now, effects);
     look_at(effects);
   }
   return 0;

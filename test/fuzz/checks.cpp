@@ -32,7 +32,7 @@ Outcome judged(const HttpPage &page, std::string_view answer, std::size_t piece)
   HttpReply reply{page, true};
   for (std::size_t at = 0; at < answer.size(); at += piece)
     if (reply.feed(answer.substr(at, piece)) != HttpReply::State::more) break;
-  return reply.judge();
+  return reply.evaluate();
 }
 
 void read_page(std::string_view answer) {
@@ -56,12 +56,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   const auto bytes = std::as_bytes(std::span{data, size});
   read_page(text);
   read_mail_server(text);
-  const auto answer = judge_answer(bytes, 0x1234);
+  const auto answer = evaluate_dns_answer(bytes, 0x1234);
   expect(answer.code <= 15);
   if (const auto question = encode_question(0x1234, text, 1)) expect(question->size() <= 12 + 255 + 4);
   is_echo_reply(base::Family::ipv6, bytes, 1);
   UdpProbe probe;
   probe.reply = parser::BytePattern{"ok", "\xff"};
-  expect(judge_reply(probe, bytes).kind == Outcome::Kind::bad || size <= probe.longest);
+  expect(evaluate_udp_reply(probe, bytes).kind == Outcome::Kind::bad || size <= probe.longest);
   return 0;
 }

@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <span>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/route.hpp"
-#include "netlink/route_picture.hpp"
+#include "netlink/route_cache.hpp"
 #include "netlink/rule.hpp"
 
 namespace {
@@ -43,10 +43,10 @@ void write_again(Rule rule) {
   expect(parse_rule(only_request(batch)) == rule);
 }
 
-void take_in(const Message &message, const Picture &picture, const Changes &news, RoutePicture &routes) {
+void take_in(const Message &message, const LinkCache &picture, const Changes &news, RouteCache &routes) {
   RouteChanges changes;
   const auto most = 2 * (routes.route_count() + routes.rule_count()) + news.size() + 1;
-  for (const auto &change : news) routes.note(change, picture, changes);
+  for (const auto &change : news) routes.infer_removals(change, picture, changes);
   routes.apply(message, changes);
   expect(changes.size() <= most);
   const auto route = parse_route(message);
@@ -54,7 +54,7 @@ void take_in(const Message &message, const Picture &picture, const Changes &news
     expect(routes.find(*route) != nullptr);
 }
 
-void take_in(const Message &message, Picture &picture, RoutePicture &routes) {
+void take_in(const Message &message, LinkCache &picture, RouteCache &routes) {
   Changes changes;
   const auto most = picture.address_count() + 1;  // a link goes with its addresses
   picture.apply(message, changes);
@@ -72,8 +72,8 @@ void take_in(const Message &message, Picture &picture, RoutePicture &routes) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size) {
-  Picture picture;
-  RoutePicture routes{keepalived_protocol};
+  LinkCache picture;
+  RouteCache routes{keepalived_protocol};
   auto datagram = std::as_bytes(std::span{data, size});
   while (!datagram.empty()) {
     const auto message = take_message(datagram);

@@ -56,14 +56,14 @@ Instant Cluster::next_event() {
 void Cluster::step(Instant now) {
   const auto &disturbances = scenario_.disturbances;
   if (next_disturbance_ < disturbances.size() && disturbances[next_disturbance_].at <= now)
-    befall(disturbances[next_disturbance_++]);
+    inject(disturbances[next_disturbance_++]);
   else if (network_.next_arrival() <= now)
     deliver(now);
   else
     fire(now);
 }
 
-void Cluster::befall(const Disturbance &disturbance) {
+void Cluster::inject(const Disturbance &disturbance) {
   const auto now = disturbance.at;
   trace_->line(now, "node {} {}", disturbance.node, to_words(disturbance.action));
   switch (disturbance.action) {
@@ -82,7 +82,7 @@ void Cluster::strike(const Disturbance &disturbance) {
     case Action::crash: node.crash(now); break;
     case Action::restart: node.restart(now); break;
     case Action::stop: node.stop(now); break;
-    case Action::retire: node.retire(now); break;
+    case Action::stop_gracefully: node.stop_gracefully(now); break;
     case Action::script_fails: node.set_script(false, now); break;
     case Action::script_recovers: node.set_script(true, now); break;
     case Action::link_down: node.set_fault(FaultReason::interface_down, true, now); break;
@@ -94,9 +94,9 @@ void Cluster::strike(const Disturbance &disturbance) {
     case Action::reload: node.reload(disturbance.config, now); break;
     case Action::yield: node.yield(now); break;
     case Action::lose_master: node.lose_master(now); break;
-    case Action::make_room: node.make_room({}, now); break;
-    case Action::make_room_by_force: node.make_room({.forced = true}, now); break;
-    case Action::call_back: node.call_back(now); break;
+    case Action::begin_switchover: node.begin_switchover({}, now); break;
+    case Action::make_room_by_force: node.begin_switchover({.forced = true}, now); break;
+    case Action::fail_back: node.fail_back(now); break;
     case Action::maintain: node.maintain(now); break;
     case Action::end_maintenance: node.set_fault(FaultReason::maintenance, false, now); break;
     case Action::stall: node.stall(now + disturbance.length, disturbance.timers_first, now); break;

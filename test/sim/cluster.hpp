@@ -35,7 +35,7 @@ class Cluster {
  private:
   base::Instant next_event();
   void step(base::Instant now);
-  void befall(const Disturbance &disturbance);
+  void inject(const Disturbance &disturbance);
   void strike(const Disturbance &disturbance);
   void partition(std::uint64_t cut_off, base::Instant now);
   void deliver(base::Instant now);

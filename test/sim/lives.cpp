@@ -22,7 +22,7 @@ namespace {
 
 using namespace sempervivum;
 using namespace std::chrono_literals;
-using Kind = simulation::Mishap::Kind;
+using Kind = simulation::NodeEvent::Kind;
 using sim::interfaces;
 using sim::Random;
 using sim::script;
@@ -31,11 +31,11 @@ using sim::script;
 /// that nobody hears.
 constexpr std::array<std::string_view, 4> defects{"", "apart", "content", "unheard"};
 
-simulation::Mishap choose_mishap(Random &random, std::size_t nodes) {
-  constexpr std::array kinds{Kind::starts,          Kind::dies,       Kind::stops,        Kind::freezes,
-                             Kind::wakes,           Kind::link_fails, Kind::link_returns, Kind::script_fails,
-                             Kind::cut_off,         Kind::joined,     Kind::script_fails, Kind::starts,
-                             Kind::script_recovers, Kind::wakes,      Kind::gives_way};
+simulation::NodeEvent choose_mishap(Random &random, std::size_t nodes) {
+  constexpr std::array kinds{Kind::starts,          Kind::dies,       Kind::stops,          Kind::freezes,
+                             Kind::wakes,           Kind::link_fails, Kind::link_returns,   Kind::script_fails,
+                             Kind::cut_off,         Kind::joined,     Kind::script_fails,   Kind::starts,
+                             Kind::script_recovers, Kind::wakes,      Kind::manual_failover};
   const auto kind = random.pick<Kind>(kinds);
   const bool is_link = kind == Kind::link_fails || kind == Kind::link_returns;
   return {.kind = kind,
@@ -46,11 +46,11 @@ simulation::Mishap choose_mishap(Random &random, std::size_t nodes) {
 
 void mend(simulation::Cluster &cluster) {
   for (std::size_t node = 0; node < cluster.plan().nodes.size(); ++node) {
-    cluster.befall({Kind::wakes, node});
-    cluster.befall({Kind::joined, node});
-    for (const auto *interface : interfaces) cluster.befall({Kind::link_returns, node, interface});
-    cluster.befall({Kind::starts, node});
-    cluster.befall({Kind::script_recovers, node, script});
+    cluster.inject({Kind::wakes, node});
+    cluster.inject({Kind::joined, node});
+    for (const auto *interface : interfaces) cluster.inject({Kind::link_returns, node, interface});
+    cluster.inject({Kind::starts, node});
+    cluster.inject({Kind::script_recovers, node, script});
   }
   cluster.run_for(2 * simulation::time_to_settle(cluster.plan()));
 }
@@ -75,17 +75,17 @@ std::string live(std::uint64_t seed, std::string_view defect) {
   simulation::Cluster cluster{plans.front()};
   simulation::prepare(cluster, {});
   for (auto count = random.between(1U, 12U); count > 0; --count) {
-    cluster.befall(choose_mishap(random, nodes));
+    cluster.inject(choose_mishap(random, nodes));
     cluster.run_for(random.between(0s, 6s));
   }
   mend(cluster);
   const auto master = simulation::master_of(cluster);
   if (!master) return "there is not one master although all is well";
-  const bool preempts = !habits.nopreempt && !cluster.node(0).router(0).is_reserve();
+  const bool preempts = !habits.nopreempt && !cluster.node(0).router(0).is_held_backup();
   if (preempts && *master != 0) return fmt::format("node {} is master, and the first one is better", *master);
   for (const auto &router : plans.front().routers)
     for (const auto &place : router)
-      if (cluster.stand(place).answers != (place.node == *master)) return "a sync group is on two nodes";
+      if (cluster.current_state(place).answers != (place.node == *master)) return "a sync group is on two nodes";
   return {};
 }
 

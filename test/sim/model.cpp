@@ -251,7 +251,7 @@ void Model::fire(const Move &move) {
   auto &router = nodes_[move.which].routers[move.member];
   if (flaw_ == Flaw::apart) {
     vrrp::Effects effects;
-    router.set_gate(true);
+    router.set_may_become_master(true);
     router.expire(move.timer, now_, effects);
     for (const auto &effect : effects) carry_out(move.which, move.member, effect);
     return;

@@ -80,14 +80,14 @@ void Node::stop(Instant now) {
   tell({.what = What::stop, .event = vrrp::Event::stop, .at = now}, 1);
 }
 
-void Node::retire(Instant now) {
-  if (!is_running() || router().retires()) return;
+void Node::stop_gracefully(Instant now) {
+  if (!is_running() || router().in_graceful_stop()) return;
   disturb(now);
   // Its last word may come before an advert that is still on its way, and then counts for nothing.
   const bool last_is_heard = now - last_sent_ > scenario_->bounds.delay;
   life_->moves = is_master() && !router().listens() && last_is_heard;
   retired_at_ = now;
-  tell({.what = broken_ == Break::rash ? What::stop : What::retire, .event = vrrp::Event::stop, .at = now}, 1);
+  tell({.what = broken_ == Break::rash ? What::stop : What::stop_gracefully, .event = vrrp::Event::stop, .at = now}, 1);
 }
 
 void Node::set_fault(FaultReason reason, bool there, Instant now) {
@@ -112,7 +112,7 @@ void Node::set_script(bool success, Instant now) {
 }
 
 void Node::reload(const vrrp::RouterConfig &config, Instant now) {
-  if (is_stalled() || (life_ && router().retires())) return;
+  if (is_stalled() || (life_ && router().in_graceful_stop())) return;
   configure(config);
   if (!life_) return;
   disturb(now);
@@ -126,31 +126,31 @@ void Node::yield(Instant now) {
   tell({.what = What::yield, .why = vrrp::Why::yielded, .at = now}, 1);
 }
 
-void Node::make_room(const vrrp::Room &room, Instant now) {
-  if (!is_running() || retires()) return;
+void Node::begin_switchover(const vrrp::Switchover &room, Instant now) {
+  if (!is_running() || in_graceful_stop()) return;
   disturb(now);
   const bool may = is_master() && !router().listens();
   retired_at_ = now;
-  tell({.what = What::make_room, .at = now, .room = room}, 1);
+  tell({.what = What::begin_switchover, .at = now, .room = room}, 1);
   if (may && !life_->has_addresses) violate("gives up its addresses before another one has them");
 }
 
-void Node::call_back(Instant now) {
+void Node::fail_back(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  machine_->tell(0, {.what = What::end_reserve, .at = now});
+  machine_->tell(0, {.what = What::release_hold, .at = now});
   tell({.what = What::preempt, .at = now}, 0);
 }
 
 void Node::maintain(Instant now) {
-  if (!is_running() || retires()) return;
+  if (!is_running() || in_graceful_stop()) return;
   life_->awaits_maintenance = true;
-  make_room({.for_fault = true}, now);
+  begin_switchover({.for_fault = true}, now);
 }
 
 /// Who has made room takes no part from now on; who has stayed goes on.
 void Node::settle_maintenance(Instant now) {
-  if (router().makes_room() || !std::exchange(life_->awaits_maintenance, false)) return;
+  if (router().in_switchover() || !std::exchange(life_->awaits_maintenance, false)) return;
   if (router().state() != State::master) set_fault(FaultReason::maintenance, true, now);
 }
 
@@ -255,7 +255,7 @@ bool Node::look_at(const Packet &packet, Instant now) {
 
 void Node::note_claim(const vrrp::HeardAdvert &advert, Instant now) {
   if (advert.priority == base::resign_priority) return note_resignation(now);
-  const bool preempts = advert.priority < router().priority() && !config_.nopreempt && !router().is_reserve();
+  const bool preempts = advert.priority < router().priority() && !config_.nopreempt && !router().is_held_backup();
   // A lower advert heard during preempt_delay may ask for less patience than the last.
   if (preempts && config_.preempt_delay.count() > 0) return claim_.reset();
   if (preempts) return;
@@ -265,7 +265,7 @@ void Node::note_claim(const vrrp::HeardAdvert &advert, Instant now) {
 
 base::Duration Node::own_skew(base::Duration interval) const {
   const auto usual = skew(config_, router().priority(), interval);
-  return is_reserve() ? skew(config_, base::Priority{0}, interval) + usual / 32 : usual;
+  return is_held_backup() ? skew(config_, base::Priority{0}, interval) + usual / 32 : usual;
 }
 
 void Node::note_resignation(Instant now) {
@@ -278,7 +278,7 @@ void Node::hear(vrrp::HeardAdvert advert, Instant now) {
   if (broken_ == Break::tie_break && advert.priority == router().priority())
     advert.sender = base::IpAddress::any(address_.family());
   if (broken_ == Break::deaf && is_master() && advert.priority > router().priority()) return;
-  if (broken_ == Break::hoarding && retires()) return;
+  if (broken_ == Break::hoarding && in_graceful_stop()) return;
   machine_->hear(0, advert, now);
   settle(now, 0);
 }

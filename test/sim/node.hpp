@@ -69,7 +69,7 @@ class Node {
   void crash(base::Instant now);
   void stop(base::Instant now);
   /// As stop(), but as master it goes on answering until another one is there.
-  void retire(base::Instant now);
+  void stop_gracefully(base::Instant now);
   /// Whether it lacks its link, an address of its own or a socket, or has maintenance.
   void set_fault(vrrp::FaultReason reason, bool there, base::Instant now);
   /// Whether the script succeeds from now on; it reports at once.
@@ -77,8 +77,8 @@ class Node {
   void reload(const vrrp::RouterConfig &config, base::Instant now);
   void yield(base::Instant now);
   /// As an operator has it.
-  void make_room(const vrrp::Room &room, base::Instant now);
-  void call_back(base::Instant now);
+  void begin_switchover(const vrrp::Switchover &room, base::Instant now);
+  void fail_back(base::Instant now);
   void maintain(base::Instant now);
   /// As if BFD did not reach the master any more.
   void lose_master(base::Instant now);
@@ -98,11 +98,11 @@ class Node {
   bool is_master() const { return answers() && !goes(); }
   /// For the addresses; also one that retires.
   bool answers() const { return is_running() && router().state() == vrrp::State::master; }
-  bool retires() const { return answers() && goes(); }
-  bool is_reserve() const { return router().is_reserve(); }
+  bool in_graceful_stop() const { return answers() && goes(); }
+  bool is_held_backup() const { return router().is_held_backup(); }
   /// For how long it may answer without being master.
   base::Duration longest_silence() const {
-    return router().retires() ? router().config().stop_hold : router().succession_time();
+    return router().in_graceful_stop() ? router().config().stop_hold : router().succession_time();
   }
   base::Instant retired_at() const { return retired_at_; }
   /// Something of its router's own is still to happen at this moment.
@@ -118,7 +118,7 @@ class Node {
   bool listens() const { return is_master() && router().listens(); }
   /// When it did so last.
   base::Instant last_listened() const { return last_listened_; }
-  bool can_take_part() const { return std::ranges::none_of(faults_, vrrp::cuts_off); }
+  bool can_take_part() const { return std::ranges::none_of(faults_, vrrp::blocks_adverts); }
   /// When anything but an advert or a timer last acted on it.
   base::Instant changed_at() const { return changed_at_; }
   unsigned elections() const { return elections_; }
@@ -168,7 +168,7 @@ class Node {
   bool is_stalled() const { return life_ && life_->stall; }
   bool is_running() const { return life_ && !life_->stall; }
   /// It has resigned and still answers.
-  bool goes() const { return router().retires() || router().makes_room(); }
+  bool goes() const { return router().in_graceful_stop() || router().in_switchover(); }
   bool is_deaf_and_mute() const;
   void settle_maintenance(base::Instant now);
   void note_claim(const vrrp::HeardAdvert &advert, base::Instant now);

@@ -33,8 +33,8 @@ namespace {
 
 using namespace sempervivum;
 using namespace std::chrono_literals;
-using Failure = simulation::Mishap::Kind;
-using Command = vrrp::Order::Kind;
+using Failure = simulation::NodeEvent::Kind;
+using Command = vrrp::OperatorCommand::Kind;
 using sim::Random;
 
 constexpr std::string_view ignored_check = "the VIP stays on a node whose check fails";
@@ -108,7 +108,7 @@ class Life {
     auto &passes = facts_[node].check_passes;
     passes = !passes;
     log(node, passes ? "check recovers" : "check fails");
-    cluster_.befall(
+    cluster_.inject(
         {passes ? Failure::script_recovers : Failure::script_fails, node, sim::script, random.between(0s, 1s)});
   }
 
@@ -119,17 +119,17 @@ class Life {
     switch (way) {
       case 0: return cluster_.act(node, [](simulation::Node &it, base::Instant now) { it.hand_over(now); });
       case 1: cluster_.act(node, [](simulation::Node &it, base::Instant) { it.kill(); }); break;
-      case 2: cluster_.befall({Failure::dies, node}); break;
-      default: cluster_.befall({Failure::stops, node});
+      case 2: cluster_.inject({Failure::dies, node}); break;
+      default: cluster_.inject({Failure::stops, node});
     }
     cluster_.run_for(random.between(0s, 5s));
-    if (random.chance(850)) cluster_.befall({Failure::starts, node});
+    if (random.chance(850)) cluster_.inject({Failure::starts, node});
   }
 
   void command(Random &random, std::size_t node) {
     constexpr std::array kinds{Command::failover,    Command::failover,        Command::failover,       Command::back,
                                Command::maintenance, Command::end_maintenance, Command::end_maintenance};
-    vrrp::Order order{.kind = random.pick<Command>(kinds), .forced = random.chance(100), .by = "root"};
+    vrrp::OperatorCommand order{.kind = random.pick<Command>(kinds), .forced = random.chance(100), .by = "root"};
     if (random.chance(400)) order.names = {"VI_1"};
     if (order.kind == Command::maintenance && random.chance(500))
       order.until = time_of_day() + base::in_seconds(random.between(1s, longest_timed_maintenance));
@@ -144,13 +144,13 @@ class Life {
     };
     cluster_.act(node, [&](simulation::Node &it, base::Instant now) {
       if (stubborn_ && order.kind == Command::failover)
-        it.tell(0, {.what = vrrp::RouterInput::What::make_room, .at = now});
+        it.tell(0, {.what = vrrp::RouterInput::What::begin_switchover, .at = now});
       else
         it.execute(order, done, now);
     });
   }
 
-  static void confirm(const vrrp::Order &order, Facts &facts) {
+  static void confirm(const vrrp::OperatorCommand &order, Facts &facts) {
     auto &until = order.names.empty() ? facts.node_until : facts.named_until;
     if (order.kind == Command::maintenance) until = order.until > 0 ? order.until : std::numeric_limits<double>::max();
     if (order.kind != Command::end_maintenance) return;
@@ -178,7 +178,7 @@ class Life {
       const bool stays_out = std::ranges::count(faults, vrrp::FaultReason::maintenance, &vrrp::Fault::reason) > 0;
       if (stays_out != is_in_maintenance(node) || (stays_out && daemon.state(0) != vrrp::State::fault))
         return fmt::format("the maintenance of node {} is not as it was confirmed", node);
-      if (!daemon.router(0).is_reserve()) facts_[node].forced = false;
+      if (!daemon.router(0).is_held_backup()) facts_[node].forced = false;
       if (!may_be_master(node)) continue;
       if (!master) return fmt::format("there is not one master, although node {} may be master", node);
       if (ignores_failing_check(node, *master)) return fmt::format("{}: {}, not {}", ignored_check, *master, node);
@@ -194,7 +194,7 @@ class Life {
     if (router.priority() <= cluster_.node(master).priority(0)) return false;
     // The nodes are in the order of their configured priorities.
     const bool looks_healthy = master < node || habits_.check == "weight 2";
-    const bool undetectable = router.is_reserve() && looks_healthy && !facts.heard_healthy.contains(master);
+    const bool undetectable = router.is_held_backup() && looks_healthy && !facts.heard_healthy.contains(master);
     if (!facts.forced && !undetectable) return true;
     ++(facts.forced ? totals_.forced : totals_.undetectable);
     return false;

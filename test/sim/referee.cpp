@@ -13,13 +13,13 @@ using base::Instant;
 
 /// Of two masters, whose next advert ends the other's mastership.
 bool outranks(const Node &left, const Node &right) {
-  if (left.retires() != right.retires()) return right.retires();
+  if (left.in_graceful_stop() != right.in_graceful_stop()) return right.in_graceful_stop();
   if (left.listens() != right.listens()) return right.listens();
   return std::make_tuple(left.priority(), left.address()) > std::make_tuple(right.priority(), right.address());
 }
 
 /// Of such masters nobody hears.
-bool is_silent(const Node &master) { return master.listens() || master.retires(); }
+bool is_silent(const Node &master) { return master.listens() || master.in_graceful_stop(); }
 
 }  // namespace
 
@@ -48,7 +48,7 @@ void Referee::check_ability(const std::vector<Node> &nodes) const {
 void Referee::check_schedule(const std::vector<Node> &nodes, Instant now) const {
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     // A reload may shorten what it has waited for already.
-    if (nodes[node].retires() && now - nodes[node].retired_at() > nodes[node].longest_silence() &&
+    if (nodes[node].in_graceful_stop() && now - nodes[node].retired_at() > nodes[node].longest_silence() &&
         !nodes[node].has_due_timer(now))
       throw Violation{fmt::format("node {} retires for ever", node)};
     if (!nodes[node].is_master()) continue;
@@ -88,7 +88,7 @@ bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &netwo
     if (other.answers() || other.changed_at() >= since) return false;
     if (!other.takes_part()) continue;
     const auto needs =
-        bounds_->take_over(other.priority(), other.config().version, other.is_reserve()) + 2 * bounds_->delay;
+        bounds_->take_over(other.priority(), other.config().version, other.is_held_backup()) + 2 * bounds_->delay;
     expected = expected || needs < nodes[left].config().stop_hold;
   }
   return expected;
@@ -117,7 +117,7 @@ void Referee::check_settled(const std::vector<Node> &nodes, const Part &part, co
   if (masters.size() != 1) throw Violation{fmt::format("there are {} masters although all is calm", masters.size())};
   const auto &master = nodes[masters.front()];
   for (const auto node : part) {
-    if (nodes[node].config().nopreempt || nodes[node].is_reserve() || nodes[node].priority() <= master.priority())
+    if (nodes[node].config().nopreempt || nodes[node].is_held_backup() || nodes[node].priority() <= master.priority())
       continue;
     throw Violation{fmt::format("node {} has priority {} and leaves mastership to {}", node,
                                 nodes[node].priority().value(), master.priority().value())};

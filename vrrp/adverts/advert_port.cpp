@@ -38,7 +38,7 @@ void AdvertPort::adopt() {
 
 // The socket.
 
-SocketKey AdvertPort::key(const Place &place) const {
+SocketKey AdvertPort::key(const Binding &place) const {
   const auto &plan = owner_.plan;
   // A link-local source address needs a socket that is bound to its link.
   const auto *link = place.bound || source_.is_link_local() ? place.link : place.vrf;
@@ -49,7 +49,7 @@ SocketKey AdvertPort::key(const Place &place) const {
           .protocol = advert_protocol(plan)};
 }
 
-bool AdvertPort::take_place(const Place &place) {
+bool AdvertPort::apply_binding(const Binding &place) {
   const auto *link = place.link;
   if (place.source) source_ = *place.source;
   const bool was_mute = std::exchange(mute_, link == nullptr ? place.bound : !link->is_up());
@@ -59,38 +59,38 @@ bool AdvertPort::take_place(const Place &place) {
   return just_muted && link != nullptr;
 }
 
-void AdvertPort::take_endpoint(const Place &place) {
+void AdvertPort::take_endpoint(const Binding &place) {
   if (place.link == nullptr && place.bound) {
     endpoint_.reset();
-    return trouble_.reset();
+    return socket_error_.reset();
   }
   const auto wanted = key(place);
   const bool is_current = endpoint_ && endpoint_->key() == wanted && endpoint_->vrid() == owner_.plan.router.vrid;
-  if (is_current && endpoint_->hears_group()) return;
+  if (is_current && endpoint_->ensure_membership()) return;
   endpoint_ = find_endpoint(place);
-  if (endpoint_) endpoint_->widen(receive_buffer(place.link));
+  if (endpoint_) endpoint_->grow_receive_buffer(receive_buffer(place.link));
 }
 
 /// Returns null, and logs the reason, if no socket can be opened.
-std::unique_ptr<Endpoint> AdvertPort::find_endpoint(const Place &place) {
+std::unique_ptr<Endpoint> AdvertPort::find_endpoint(const Binding &place) {
   const auto mtu = place.link == nullptr ? 0 : place.link->mtu;
   if (owner_.plan.family == base::Family::ipv6 && mtu != 0 && mtu < smallest_ipv6_mtu) {
-    note_trouble(place, fmt::format("an MTU of {} is too small for IPv6", mtu));
+    record_socket_error(place, fmt::format("an MTU of {} is too small for IPv6", mtu));
     return nullptr;
   }
   auto endpoint = owner_.sockets.join(key(place), owner_.plan.router.vrid, *this);
   if (!endpoint) {
-    note_trouble(place, endpoint.error().message());
+    record_socket_error(place, endpoint.error().message());
     return nullptr;
   }
-  trouble_.reset();
+  socket_error_.reset();
   return std::move(*endpoint);
 }
 
-void AdvertPort::note_trouble(const Place &place, const std::string &why) {
+void AdvertPort::record_socket_error(const Binding &place, const std::string &why) {
   const auto where = place.link == nullptr ? std::string{"any interface"} : place.link->name;
-  if (!trouble_) owner_.log.error("({}) cannot open a VRRP socket on {}: {}", owner_.plan.name, where, why);
-  trouble_ = where + ": " + why;
+  if (!socket_error_) owner_.log.error("({}) cannot open a VRRP socket on {}: {}", owner_.plan.name, where, why);
+  socket_error_ = where + ": " + why;
 }
 
 std::size_t AdvertPort::receive_buffer(const netlink::Link *link) const {
@@ -105,7 +105,7 @@ std::size_t AdvertPort::receive_buffer(const netlink::Link *link) const {
   return 0;
 }
 
-bool AdvertPort::knows(const base::IpAddress &sender) const {
+bool AdvertPort::has_peer(const base::IpAddress &sender) const {
   return std::ranges::find(owner_.plan.peers, sender, &Peer::address) != owner_.plan.peers.end();
 }
 
@@ -146,12 +146,12 @@ const base::IpAddress &AdvertPort::checksum_destination(const base::IpAddress &d
 
 void AdvertPort::report(const base::SystemResult<void> &sent) {
   if (sent) {
-    if (send_trouble_) owner_.log.info("({}) adverts are being sent again", owner_.plan.name);
-    return send_trouble_.reset();
+    if (send_error_) owner_.log.info("({}) adverts are being sent again", owner_.plan.name);
+    return send_error_.reset();
   }
   ++owner_.counters.send_errors;
-  if (!send_trouble_) owner_.log.error("({}) cannot send an advert: {}", owner_.plan.name, sent.error().message());
-  send_trouble_.made() = sent.error().message();
+  if (!send_error_) owner_.log.error("({}) cannot send an advert: {}", owner_.plan.name, sent.error().message());
+  send_error_.made() = sent.error().message();
 }
 
 // Receiving.
@@ -161,7 +161,7 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   if (!opened) return reject(opened.error(), arrival);
   Mismatch found;
   if (const auto reason = judge(*opened, found)) return reject(*reason, arrival);
-  remark(found, *opened);
+  log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
   heard_.note(advert.sender, advert.priority, arrival.stamp);
   ++owner_.counters.adverts_received;
@@ -236,7 +236,7 @@ std::optional<std::uint64_t> AdvertPort::admit(RejectReason reason, const Arriva
   return reject_log_->admit(reason, arrival.at);
 }
 
-void AdvertPort::remark(const Mismatch &found, const Opened &opened) {
+void AdvertPort::log_differences(const Mismatch &found, const Opened &opened) {
   const auto &arrival = opened.arrival;
   if (found.addresses) {
     owner_.counters.count(*found.addresses);

@@ -20,7 +20,7 @@
 
 #include "base/log.hpp"
 #include "base/rare.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
@@ -64,10 +64,10 @@ class AdvertPort final : private Endpoint::Subscriber {
   void adopt();
   /// Joins the socket of the interface, or leaves it if the interface is gone. If there is no source address, the port
   /// keeps the last one so that it can resign. Returns whether the port has just been muted.
-  bool take_place(const Place &place);
+  bool apply_binding(const Binding &place);
   /// Returns why the socket could not be opened, such as "eth0: join multicast group: No buffer space available". The
   /// text is empty if the port has a socket or has no interface.
-  std::string trouble() const { return trouble_.value_or({}); }
+  std::string socket_error() const { return socket_error_.value_or({}); }
   /// Queues an advert, which is sent at the end of this turn of the event loop.
   void send(base::Priority priority);
   /// Returns the last AH sequence number, or 0 without AH.
@@ -81,7 +81,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   }
   const base::IpAddress &source() const { return source_; }
   /// Returns why the last advert was not sent, such as "send advert: Operation not permitted"; empty if it was sent.
-  std::string send_trouble() const { return send_trouble_.value_or({}); }
+  std::string send_error() const { return send_error_.value_or({}); }
   /// Returns the other routers with our VRID, including those whose adverts are rejected.
   const HeardRouters &heard() const { return heard_; }
   /// Returns the socket's file descriptor, or -1 without a socket.
@@ -95,12 +95,12 @@ class AdvertPort final : private Endpoint::Subscriber {
     Arrival arrival;
   };
 
-  SocketKey key(const Place &place) const;
-  void take_endpoint(const Place &place);
-  std::unique_ptr<Endpoint> find_endpoint(const Place &place);
-  void note_trouble(const Place &place, const std::string &why);
+  SocketKey key(const Binding &place) const;
+  void take_endpoint(const Binding &place);
+  std::unique_ptr<Endpoint> find_endpoint(const Binding &place);
+  void record_socket_error(const Binding &place, const std::string &why);
   std::size_t receive_buffer(const netlink::Link *link) const;
-  bool knows(const base::IpAddress &sender) const override;
+  bool has_peer(const base::IpAddress &sender) const override;
   bool sends_from(const base::IpAddress &address) const override { return address == source_; }
   Advert own_advert(base::Priority priority) const;
   void send_to(const base::IpAddress &destination, const Advert &advert);
@@ -114,7 +114,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   std::optional<RejectReason> judge(const Opened &opened, Mismatch &found);
   void reject(RejectReason reason, const Arrival &arrival);
   std::optional<std::uint64_t> admit(RejectReason reason, const Arrival &arrival);
-  void remark(const Mismatch &found, const Opened &opened);
+  void log_differences(const Mismatch &found, const Opened &opened);
 
   Owner owner_;
   std::unique_ptr<AhAuth> header_;
@@ -129,9 +129,9 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// Allocated when the first packet is rejected.
   std::unique_ptr<RejectLog> reject_log_;
   /// The last send error. It is logged once, until a send succeeds again.
-  base::Rare<std::string> send_trouble_;
+  base::Rare<std::string> send_error_;
   HeardRouters heard_;
-  base::Rare<std::string> trouble_;
+  base::Rare<std::string> socket_error_;
   /// Declared last, because its destructor sends the queued adverts.
   std::unique_ptr<Endpoint> endpoint_;
 };

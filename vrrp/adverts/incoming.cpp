@@ -56,7 +56,7 @@ std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header) {
 
 std::optional<Delivery> Incoming::read(mmsghdr &header, const RawSocketPlan &plan) const {
   if ((header.msg_hdr.msg_flags & MSG_TRUNC) != 0) return std::nullopt;
-  const std::span bytes{static_cast<const std::byte *>(room.iov_base), header.msg_len};
+  const std::span bytes{static_cast<const std::byte *>(buffer.iov_base), header.msg_len};
   if (plan.family == Family::ipv6) {
     const auto arrival = read_arrival(header.msg_hdr, sender);
     if (!arrival) return std::nullopt;

@@ -33,14 +33,14 @@ inline bool is_for(const RawSocketPlan &plan, const base::IpAddress &destination
 struct Incoming {
   alignas(cmsghdr) std::array<std::byte, 128> control;
   sockaddr_in6 sender;
-  iovec room;
+  iovec buffer;
 
   /// Must be called before each read, because the kernel overwrites the lengths.
   void make_ready(msghdr &header) {
     header = {};
     header.msg_name = &sender;
     header.msg_namelen = sizeof sender;
-    header.msg_iov = &room;
+    header.msg_iov = &buffer;
     header.msg_iovlen = 1;
     header.msg_control = control.data();
     header.msg_controllen = control.size();
@@ -65,7 +65,7 @@ class IncomingBatch {
 
   std::size_t take(base::Fd fd, std::size_t most = Count) {
     for (std::size_t i = 0; i < most; ++i) {
-      packets_[i].room = {rooms_[i].data(), rooms_[i].size()};
+      packets_[i].buffer = {buffers_[i].data(), buffers_[i].size()};
       packets_[i].make_ready(headers_[i].msg_hdr);
     }
     return receive(fd, std::span{headers_}.first(most));
@@ -79,7 +79,7 @@ class IncomingBatch {
  private:
   std::array<mmsghdr, Count> headers_;
   std::array<Incoming, Count> packets_;
-  std::array<std::array<std::byte, Size>, Count> rooms_;
+  std::array<std::array<std::byte, Size>, Count> buffers_;
 };
 
 /// Converts the kernel's time stamp of a packet to the monotonic clock, from one reading of both clocks. Pure.

@@ -6,13 +6,14 @@
 
 namespace sempervivum::vrrp {
 
-Outbox::Outbox(boost::asio::io_context &io) : slots_(room), bytes_(bytes_room), flush_later_{io, [this] { flush(); }} {}
+Outbox::Outbox(boost::asio::io_context &io)
+    : slots_(max_queued), bytes_(max_queued_bytes), flush_later_{io, [this] { flush(); }} {}
 
 Outbox::~Outbox() = default;
 
 void Outbox::add(AdvertSocket &socket, std::span<const std::byte> message, const Arrival &way, AhAuth *seal,
                  Sender &sender) {
-  if (count_ == room || used_ + message.size() > bytes_.size()) flush();
+  if (count_ == max_queued || used_ + message.size() > bytes_.size()) flush();
   auto &slot = slots_[count_];
   slot.socket = &socket;
   slot.sender = &sender;
@@ -36,13 +37,13 @@ void Outbox::flush() {
   std::sort(waiting_.begin(), waiting_.begin() + count_, [](const Slot *left, const Slot *right) {
     return std::pair{left->socket, left} < std::pair{right->socket, right};
   });
-  for (std::size_t first = 0; first < count_;) first += transmit(first, line_up(first));
+  for (std::size_t first = 0; first < count_;) first += transmit(first, collect_headers(first));
   count_ = 0;
   used_ = 0;
 }
 
 /// Fills headers_ with the adverts from `first` on that use the same socket, and returns their number.
-std::size_t Outbox::line_up(std::size_t first) {
+std::size_t Outbox::collect_headers(std::size_t first) {
   std::size_t count = 0;
   for (auto at = first; at < count_ && waiting_[at]->socket == waiting_[first]->socket; ++at)
     headers_[count++].msg_hdr = waiting_[at]->packet.header();

@@ -44,8 +44,8 @@ class Outbox {
   void forget(const Sender &sender);
 
  private:
-  static constexpr std::size_t room = 64;
-  static constexpr std::size_t bytes_room = std::size_t{4} * max_advert_size;
+  static constexpr std::size_t max_queued = 64;
+  static constexpr std::size_t max_queued_bytes = std::size_t{4} * max_advert_size;
 
   struct Slot {
     AdvertSocket *socket = nullptr;
@@ -55,15 +55,15 @@ class Outbox {
   static bool is_forgotten(const Slot *slot) { return slot->socket == nullptr; }
 
   std::span<const std::byte> keep(std::span<const std::byte> message);
-  std::size_t line_up(std::size_t first);
+  std::size_t collect_headers(std::size_t first);
   std::size_t transmit(std::size_t first, std::size_t count);
 
   std::vector<Slot> slots_;
-  std::array<Slot *, room> waiting_{};
+  std::array<Slot *, max_queued> waiting_{};
   std::size_t count_ = 0;
   std::vector<std::byte> bytes_;
   std::size_t used_ = 0;
-  std::array<mmsghdr, room> headers_{};
+  std::array<mmsghdr, max_queued> headers_{};
   event::OncePerTurn flush_later_;
 };
 

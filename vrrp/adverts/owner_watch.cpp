@@ -41,7 +41,7 @@ struct OwnerWatch::Listening {
 };
 
 OwnerWatch::OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
-                       const netlink::Picture &picture, const OwnAddresses &own)
+                       const netlink::LinkCache &picture, const OwnAddresses &own)
     : loop_{loop}, timers_{timers}, sockets_{sockets}, picture_{picture}, own_{own} {}
 
 OwnerWatch::~OwnerWatch() = default;
@@ -54,7 +54,7 @@ void OwnerWatch::adopt(const Plan &plan) {
       interval_ = std::max(interval_, instance.router.advert_interval);
 }
 
-bool OwnerWatch::stands_in(base::InterfaceIndex link, const base::IpAddress &address) const {
+bool OwnerWatch::holds_as_vip(base::InterfaceIndex link, const base::IpAddress &address) const {
   const auto is_held = [&](const netlink::Address &known) {
     return known.address == address && own_.is_virtual(known);
   };
@@ -62,7 +62,8 @@ bool OwnerWatch::stands_in(base::InterfaceIndex link, const base::IpAddress &add
 }
 
 void OwnerWatch::note_announcement(base::InterfaceIndex link, const base::IpAddress &address) {
-  if (address.family() == base::Family::ipv4 && interval_ != base::Duration{} && stands_in(link, address)) listen(link);
+  if (address.family() == base::Family::ipv4 && interval_ != base::Duration{} && holds_as_vip(link, address))
+    listen(link);
 }
 
 void OwnerWatch::listen(base::InterfaceIndex link) {
@@ -80,9 +81,9 @@ void OwnerWatch::listen(base::InterfaceIndex link) {
 
 void OwnerWatch::note_packet(base::InterfaceIndex link, Bytes bytes) {
   auto packet = parse_ipv4(bytes);
-  if (!packet || !stands_in(link, packet->arrival.source)) return;
+  if (!packet || !holds_as_vip(link, packet->arrival.source)) return;
   packet->arrival.at = base::Clock::now();
-  sockets_.hear_owner(link, packet->payload, packet->arrival);
+  sockets_.dispatch_owner_advert(link, packet->payload, packet->arrival);
 }
 
 }  // namespace sempervivum::vrrp

@@ -16,7 +16,7 @@
 #include <span>
 
 #include "event/timers.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -26,8 +26,8 @@ namespace sempervivum::vrrp {
 class OwnerWatch {
  public:
   /// All arguments outlive the watch. An owner's adverts are passed to the instances through `sockets`.
-  OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets, const netlink::Picture &picture,
-             const OwnAddresses &own);
+  OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
+             const netlink::LinkCache &picture, const OwnAddresses &own);
   OwnerWatch(const OwnerWatch &) = delete;
   OwnerWatch &operator=(const OwnerWatch &) = delete;
   ~OwnerWatch();
@@ -40,14 +40,14 @@ class OwnerWatch {
  private:
   struct Listening;
 
-  bool stands_in(base::InterfaceIndex link, const base::IpAddress &address) const;
+  bool holds_as_vip(base::InterfaceIndex link, const base::IpAddress &address) const;
   void note_packet(base::InterfaceIndex link, std::span<const std::byte> packet);
   void listen(base::InterfaceIndex link);
 
   boost::asio::io_context &loop_;
   event::Timers &timers_;
   SocketPool &sockets_;
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &picture_;
   const OwnAddresses &own_;
   /// The longest advert interval of the watched instances; 0 if there are none.
   base::Duration interval_{};

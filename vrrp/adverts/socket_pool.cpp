@@ -66,7 +66,7 @@ Endpoint::~Endpoint() {
 
 const SocketKey &Endpoint::key() const { return shared_->key; }
 
-bool Endpoint::hears_group() { return shared_->renew().has_value(); }
+bool Endpoint::ensure_membership() { return shared_->renew().has_value(); }
 
 const AdvertSocket &Endpoint::socket() const { return *shared_->socket; }
 
@@ -78,7 +78,7 @@ void Endpoint::flush() { pool_.outbox_.flush(); }
 
 void Endpoint::forget() { pool_.outbox_.forget(subscriber_); }
 
-void Endpoint::widen(std::size_t bytes) {
+void Endpoint::grow_receive_buffer(std::size_t bytes) {
   if (bytes != 0) base::set_receive_buffer(shared_->socket->fd(), shared_->buffer += bytes);
 }
 
@@ -116,7 +116,8 @@ void SocketPool::renew(base::InterfaceIndex link, base::Family family) {
     if (const auto shared = weak.lock(); shared && key.link == link && key.family == family) shared->outdated = true;
 }
 
-void SocketPool::hear_owner(base::InterfaceIndex link, std::span<const std::byte> message, const Arrival &arrival) {
+void SocketPool::dispatch_owner_advert(base::InterfaceIndex link, std::span<const std::byte> message,
+                                       const Arrival &arrival) {
   std::vector<std::shared_ptr<SharedSocket>> concerned;
   for (const auto &[key, weak] : sockets_) {
     const bool may_come = key.family == base::Family::ipv4 && key.protocol == ip_protocol &&
@@ -136,7 +137,7 @@ void SocketPool::dispatch(SharedSocket &shared, std::span<const std::byte> messa
   Endpoint::Subscriber *chosen = nullptr;
   for (; endpoint != nullptr; endpoint = endpoint->next_) {
     auto &subscriber = endpoint->subscriber_;
-    if (subscriber.knows(arrival.source) && (chosen == nullptr || subscriber.sends_from(arrival.destination)))
+    if (subscriber.has_peer(arrival.source) && (chosen == nullptr || subscriber.sends_from(arrival.destination)))
       chosen = &subscriber;
   }
   if (chosen != nullptr) chosen->receive(message, arrival);

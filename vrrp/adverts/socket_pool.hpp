@@ -44,7 +44,7 @@ class Endpoint {
    public:
     virtual void receive(std::span<const std::byte> message, const Arrival &arrival) = 0;
     /// Returns whether `sender` is one of its peers. Used when unicast instances share a VRID and a socket.
-    virtual bool knows(const base::IpAddress &sender) const = 0;
+    virtual bool has_peer(const base::IpAddress &sender) const = 0;
     /// Returns whether `address` is its source address. Used when several such instances have the sender as a peer.
     virtual bool sends_from(const base::IpAddress &address) const = 0;
   };
@@ -59,12 +59,12 @@ class Endpoint {
   /// Discards the queued adverts of this endpoint.
   void forget();
   /// Adds `bytes` to the receive buffer size requested for the socket. The size is never reduced again.
-  void widen(std::size_t bytes);
+  void grow_receive_buffer(std::size_t bytes);
   /// See AdvertSocket::receive_backlog.
   void receive_backlog(base::Instant now);
   const SocketKey &key() const;
   /// Rejoins the multicast group if the kernel may have dropped it. Returns false if that fails.
-  bool hears_group();
+  bool ensure_membership();
   base::Vrid vrid() const { return vrid_; }
   const AdvertSocket &socket() const;
 
@@ -95,11 +95,11 @@ class SocketPool {
   base::SystemResult<std::unique_ptr<Endpoint>> join(const SocketKey &key, base::Vrid vrid,
                                                      Endpoint::Subscriber &subscriber);
   /// Dispatches an IPv4 advert that the kernel dropped before it reached the sockets on this link (owner_watch.hpp).
-  void hear_owner(base::InterfaceIndex link, std::span<const std::byte> message, const Arrival &arrival);
+  void dispatch_owner_advert(base::InterfaceIndex link, std::span<const std::byte> message, const Arrival &arrival);
   /// Records that the kernel has dropped the multicast memberships of the sockets on this link.
   void renew(base::InterfaceIndex link, base::Family family);
   /// Clears the cached errors. Until then, join() does not retry a socket that could not be opened.
-  void try_again() { refused_.clear(); }
+  void clear_open_errors() { refused_.clear(); }
 
  private:
   friend class Endpoint;

@@ -54,25 +54,25 @@ class Pacer::Lane {
   event::Alarm turn_;
 };
 
-Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture)
+Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &picture)
     : timers_{timers}, announcer_{announcer}, picture_{picture} {}
 
 Pacer::~Pacer() = default;
 
-void Pacer::set(std::vector<Pace> paces) {
+void Pacer::set(std::vector<GarpIntervals> paces) {
   if (paces == paces_) return;
   paces_ = std::move(paces);
   lanes_.clear();
 }
 
 /// Returns the garp_group that names the interface, or else the global intervals, or null.
-const Pace *Pacer::pace_of(const std::string &interface) const {
-  const auto names = [&](const Pace &pace) {
+const GarpIntervals *Pacer::pace_of(const std::string &interface) const {
+  const auto names = [&](const GarpIntervals &pace) {
     return std::ranges::find(pace.interfaces, interface) != pace.interfaces.end();
   };
   auto found = std::ranges::find_if(paces_, names);
   if (found == paces_.end())
-    found = std::ranges::find_if(paces_, [](const Pace &pace) { return pace.interfaces.empty(); });
+    found = std::ranges::find_if(paces_, [](const GarpIntervals &pace) { return pace.interfaces.empty(); });
   return found == paces_.end() ? nullptr : &*found;
 }
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "event/timers.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -32,13 +32,13 @@ class Pacer {
     std::vector<std::shared_ptr<Job>> later;
   };
 
-  Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture);
+  Pacer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &picture);
   Pacer(const Pacer &) = delete;
   Pacer &operator=(const Pacer &) = delete;
   ~Pacer();
 
   /// Sets the intervals. If they differ from the current ones, queued announcements are discarded.
-  void set(std::vector<Pace> paces);
+  void set(std::vector<GarpIntervals> paces);
   [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds);
 
  private:
@@ -52,13 +52,13 @@ class Pacer {
     auto operator<=>(const Key &) const = default;
   };
 
-  const Pace *pace_of(const std::string &interface) const;
+  const GarpIntervals *pace_of(const std::string &interface) const;
   Lane *lane_of(const Announcement &announcement);
 
   event::Timers &timers_;
   Announcer &announcer_;
-  const netlink::Picture &picture_;
-  std::vector<Pace> paces_;
+  const netlink::LinkCache &picture_;
+  std::vector<GarpIntervals> paces_;
   std::map<Key, std::unique_ptr<Lane>> lanes_;
 };
 

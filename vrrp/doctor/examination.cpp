@@ -61,7 +61,7 @@ class Examination {
  public:
   Examination(std::span<const ExaminedInstance> instances, const std::vector<base::HardwareAddress> &own_hardware)
       : own_hardware_{own_hardware} {
-    seen_.daemon_runs = somebody_speaks_vrrp();
+    seen_.daemon_runs = is_vrrp_daemon_running();
     seen_.duration = min_examination_time;
     for (const auto &instance : instances)
       if (instance.link_is_up) admit(instance);
@@ -132,7 +132,7 @@ class Examination {
       return true;
     auto fd = open_raw_socket(plan);
     if (!fd) return false;
-    mark_as_onlooker(fd->borrow());
+    mark_listen_only(fd->borrow());
     const int on = 1;
     if (plan.family == base::Family::ipv4)
       setsockopt(fd->number(), IPPROTO_IP, IP_MULTICAST_ALL, &on, sizeof on);

@@ -22,7 +22,7 @@ namespace {
 
 void ask_netlink(int bus, netlink::Batch request, const std::function<void(const netlink::Message &)> &visit) {
   if (auto channel = netlink::Channel::open(bus, 1 << 16))
-    std::ignore = netlink::inquire(*channel, std::move(request), visit, std::chrono::seconds{1});
+    std::ignore = netlink::request_and_wait(*channel, std::move(request), visit, std::chrono::seconds{1});
 }
 
 netlink::Parsed<void> take_chain_attribute(const netlink::Attribute &attribute, FilterChain &chain) {

@@ -29,10 +29,12 @@ GroupDriver::~GroupDriver() {
 void GroupDriver::start(base::Instant now) { apply(0, {.what = RouterInput::What::start, .at = now}); }
 
 void GroupDriver::shut_down(Hold hold, base::Instant now) {
-  const auto may_retire = [hold](const InstanceDriver *member) { return member->may_retire(hold); };
-  const bool retires =
-      (hold == Hold::always || !plan_.notify.tells_stop()) && std::ranges::all_of(members_, may_retire);
-  apply(0, {.what = retires ? RouterInput::What::retire : RouterInput::What::stop, .event = Event::stop, .at = now});
+  const auto may_stop_gracefully = [hold](const InstanceDriver *member) { return member->may_stop_gracefully(hold); };
+  const bool in_graceful_stop =
+      (hold == Hold::always || !plan_.notify.has_stop_script()) && std::ranges::all_of(members_, may_stop_gracefully);
+  apply(0, {.what = in_graceful_stop ? RouterInput::What::stop_gracefully : RouterInput::What::stop,
+            .event = Event::stop,
+            .at = now});
 }
 
 void GroupDriver::apply(std::size_t member, const RouterInput &input) {
@@ -65,10 +67,10 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::link_passes: return core_.set_link_passes(member, input.yes, now, effects_);
     case What::yield: return core_.yield(member, now, effects_);
     case What::stop: return core_.stop(input.event, now, effects_);
-    case What::retire: return core_.retire(input.event, now, effects_);
+    case What::stop_gracefully: return core_.stop_gracefully(input.event, now, effects_);
     case What::reload: return core_.reconfigure(member, *input.config, now, effects_);
-    case What::make_room: return core_.make_room(input.room, now, effects_);
-    case What::end_reserve: return core_.call_back(now, effects_);
+    case What::begin_switchover: return core_.begin_switchover(input.room, now, effects_);
+    case What::release_hold: return core_.fail_back(now, effects_);
     // The other inputs are those that the SyncGroup gives to its members, or that concern one Router only.
     default: return;
   }
@@ -81,10 +83,10 @@ bool GroupDriver::follows(const GroupEffect &effect, std::size_t cause) const {
   if (decision->from == State::init || decision->to == State::init) return false;
   // In a switchover each member leaves on its own input, so the last one represents the group.
   const bool handed_over = decision->why == Why::relieved || decision->why == Why::unrelieved;
-  return effect.member != cause || (handed_over && members_.size() > 1 && !core_.makes_room());
+  return effect.member != cause || (handed_over && members_.size() > 1 && !core_.in_switchover());
 }
 
-std::vector<InstanceDriver *> moving_with(InstanceDriver &instance) {
+std::vector<InstanceDriver *> group_members_of(InstanceDriver &instance) {
   if (instance.group() == nullptr) return {&instance};
   return instance.group()->members();
 }

@@ -52,6 +52,6 @@ class GroupDriver {
 };
 
 /// The members of the instance's sync group, or the instance alone.
-std::vector<InstanceDriver *> moving_with(InstanceDriver &instance);
+std::vector<InstanceDriver *> group_members_of(InstanceDriver &instance);
 
 }  // namespace sempervivum::vrrp

@@ -10,7 +10,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// Returns whether the sender's packets reach the listener's socket.
-bool reaches(const Speaker &speaker, const Speaker &listener) {
+bool reaches(const AdvertEndpoint &speaker, const AdvertEndpoint &listener) {
   const auto &from = speaker.plan;
   const auto &to = listener.plan;
   if (from.router.vrid != to.router.vrid || from.family != to.family || from.unicast() != to.unicast()) return false;
@@ -20,7 +20,7 @@ bool reaches(const Speaker &speaker, const Speaker &listener) {
 
 }  // namespace
 
-std::size_t write_advert(const Speaker &speaker, base::Priority priority, const base::IpAddress &destination,
+std::size_t write_advert(const AdvertEndpoint &speaker, base::Priority priority, const base::IpAddress &destination,
                          std::span<std::byte> packet) {
   const auto &plan = speaker.plan;
   const auto addresses = packed_addresses(plan);
@@ -28,7 +28,7 @@ std::size_t write_advert(const Speaker &speaker, base::Priority priority, const 
   return encode(advert, speaker.source, destination, packet, plan.checksum);
 }
 
-std::optional<HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
+std::optional<HeardAdvert> read_advert(const AdvertEndpoint &listener, std::span<const std::byte> packet,
                                        const Arrival &arrival) {
   const auto &plan = listener.plan;
   const auto addresses = packed_addresses(plan);
@@ -38,7 +38,7 @@ std::optional<HeardAdvert> read_advert(const Speaker &listener, std::span<const 
   return HeardAdvert{.sender = arrival.source, .priority = advert->priority, .interval = advert->interval};
 }
 
-bool hears(const Speaker &listener, const Speaker &speaker) {
+bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &speaker) {
   if (!reaches(speaker, listener)) return false;
   const auto &from = speaker.plan;
   const auto &to = listener.plan;

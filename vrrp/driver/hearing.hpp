@@ -10,20 +10,20 @@
 
 namespace sempervivum::vrrp {
 
-struct Speaker {
+struct AdvertEndpoint {
   const InstancePlan &plan;
   /// The source address of its adverts.
   const base::IpAddress &source;
 };
 
 /// Writes an advert of this priority, and returns its size.
-std::size_t write_advert(const Speaker &speaker, base::Priority priority, const base::IpAddress &destination,
+std::size_t write_advert(const AdvertEndpoint &speaker, base::Priority priority, const base::IpAddress &destination,
                          std::span<std::byte> packet);
 /// Decodes a packet for an instance; returns nothing if the instance rejects it.
-std::optional<HeardAdvert> read_advert(const Speaker &listener, std::span<const std::byte> packet,
+std::optional<HeardAdvert> read_advert(const AdvertEndpoint &listener, std::span<const std::byte> packet,
                                        const Arrival &arrival);
 
 /// Returns whether an instance accepts the adverts of an instance on another node.
-bool hears(const Speaker &listener, const Speaker &speaker);
+bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &speaker);
 
 }  // namespace sempervivum::vrrp

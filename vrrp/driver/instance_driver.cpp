@@ -36,7 +36,7 @@ std::vector<int> weights_of(const InstancePlan &plan) {
 }  // namespace
 
 Hold effective_hold(Hold hold, const Plan &plan) {
-  return hold == Hold::unless_told && plan.tells_fifos ? Hold::never : hold;
+  return hold == Hold::unless_notified && plan.has_notify_fifo ? Hold::never : hold;
 }
 
 InstanceDriver::InstanceDriver(InstancePlan plan, Effects &scratch)
@@ -52,7 +52,7 @@ void InstanceDriver::apply(const RouterInput &input) {
   scratch_ = std::move(effects);
 }
 
-void InstanceDriver::get_ready(const Health &health, Instant now) {
+void InstanceDriver::set_initial_health(const Health &health, Instant now) {
   health_ = health;
   apply(priority_input(health.priority, now));
 }
@@ -67,8 +67,8 @@ void InstanceDriver::resume(const RouterState &memory, Instant now) {
   for (const auto &effect : effects) carry_out(effect);
 }
 
-void InstanceDriver::go_alone(Instant now) {
-  router_.set_gate(true);
+void InstanceDriver::run_ungrouped(Instant now) {
+  router_.set_may_become_master(true);
   apply({.what = What::fault, .yes = member_health().faulted, .at = now});
   if (health_.ready) apply({.what = What::ready, .at = now});
 }
@@ -86,7 +86,7 @@ void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
   last_advert_at_ = now;
   const bool differs = std::exchange(last_advert_, advert) != advert;
   if (differs) peers_.note(advert, weights_of(plan_));
-  if (std::exchange(watches_advert_, false) || differs) on_peer_news();
+  if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
 }
 
 bool InstanceDriver::seems_to_fail(const HeardAdvert &advert) const {
@@ -107,7 +107,7 @@ void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::tim
 void InstanceDriver::set_health(const Health &health, Instant now) {
   if (health == health_) return;
   // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
-  if (router_.retires() && std::ranges::none_of(health.faults, cuts_off, &Fault::reason)) return;
+  if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;
   const auto before = std::exchange(health_, health);
   on_new_health(before);
   apply(priority_input(health.priority, now));
@@ -124,14 +124,14 @@ void InstanceDriver::lose(const base::IpAddress &neighbour, Instant now) {
   if (router_.master() && router_.master()->sender == neighbour) apply({.what = What::master_lost, .at = now});
 }
 
-void InstanceDriver::make_room(const Room &room, Instant now) {
-  if (router_.state() == State::master && !router_.makes_room())
-    for (auto *member : moving_with(*this)) member->on_resigning();
-  apply({.what = What::make_room, .at = now, .room = room});
+void InstanceDriver::begin_switchover(const Switchover &room, Instant now) {
+  if (router_.state() == State::master && !router_.in_switchover())
+    for (auto *member : group_members_of(*this)) member->on_resigning();
+  apply({.what = What::begin_switchover, .at = now, .room = room});
 }
 
-void InstanceDriver::call_back(Instant now) {
-  apply({.what = What::end_reserve, .at = now});
+void InstanceDriver::fail_back(Instant now) {
+  apply({.what = What::release_hold, .at = now});
   if (group_ == nullptr) apply({.what = What::preempt, .at = now});
 }
 
@@ -139,19 +139,19 @@ void InstanceDriver::call_back(Instant now) {
 void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
   on_hold_ending(master);
   Effects effects;
-  router_.end_reserve(now, effects);
+  router_.release_hold(now, effects);
   for (const auto &effect : effects) carry_out(effect);
 }
 
-bool InstanceDriver::may_retire(Hold hold) const {
-  const bool allowed = hold == Hold::always || (hold == Hold::unless_told && !plan_.notify.tells_stop());
+bool InstanceDriver::may_stop_gracefully(Hold hold) const {
+  const bool allowed = hold == Hold::always || (hold == Hold::unless_notified && !plan_.notify.has_stop_script());
   return allowed && router_.state() == State::master && health_.sound;
 }
 
 void InstanceDriver::shut_down(Hold hold, Instant now) {
-  if (!may_retire(hold)) return stop(Event::stop, now);
+  if (!may_stop_gracefully(hold)) return stop(Event::stop, now);
   on_resigning();
-  apply({.what = What::retire, .event = Event::stop, .at = now});
+  apply({.what = What::stop_gracefully, .event = Event::stop, .at = now});
 }
 
 void InstanceDriver::stop(Event event, Instant now) { apply({.what = What::stop, .event = event, .at = now}); }

@@ -22,9 +22,9 @@ namespace sempervivum::vrrp {
 
 class GroupDriver;
 
-/// When a stop leaves the VIPs in place until another router has taken over. `unless_told`: only if no
+/// When a stop leaves the VIPs in place until another router has taken over. `unless_notified`: only if no
 /// script or FIFO is notified of the stop, because those may rely on running before the peer's scripts.
-enum class Hold : std::uint8_t { never, unless_told, always };
+enum class Hold : std::uint8_t { never, unless_notified, always };
 
 /// Returns the policy that applies under this plan, whose FIFOs concern all instances.
 Hold effective_hold(Hold hold, const Plan &plan);
@@ -49,12 +49,12 @@ class InstanceDriver {
   bool seems_to_fail(const HeardAdvert &advert) const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
-  void get_ready(const Health &health, base::Instant now);
+  void set_initial_health(const Health &health, base::Instant now);
   void start(base::Instant now);
   /// Instead of start(): continues from the state that another process has handed over.
   void resume(const RouterState &memory, base::Instant now);
   /// Makes the instance depend on its own health only: after resume(), or when a reload has dissolved its sync group.
-  void go_alone(base::Instant now);
+  void run_ungrouped(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);
 
   void hear(const HeardAdvert &advert, base::Instant now);
@@ -69,17 +69,17 @@ class InstanceDriver {
   /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
   void lose(const base::IpAddress &neighbour, base::Instant now);
 
-  /// Begins a switchover (Router::make_room), of the whole sync group if there is one.
-  void make_room(const Room &room, base::Instant now);
+  /// Begins a switchover (Router::begin_switchover), of the whole sync group if there is one.
+  void begin_switchover(const Switchover &room, base::Instant now);
   /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
-  void call_back(base::Instant now);
+  void fail_back(base::Instant now);
   /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.
   void end_hold(const HeardAdvert &master, base::Instant now);
-  /// Requests a call of on_peer_news() for the next advert, even if it is unchanged.
+  /// Requests a call of on_advert_changed() for the next advert, even if it is unchanged.
   void watch_next_advert() { watches_advert_ = true; }
 
   /// Whether it is a healthy master that may keep its VIPs through a stop.
-  bool may_retire(Hold hold) const;
+  bool may_stop_gracefully(Hold hold) const;
   /// Stops an instance that is in no sync group at shutdown.
   void shut_down(Hold hold, base::Instant now);
   void stop(Event event, base::Instant now);
@@ -98,8 +98,8 @@ class InstanceDriver {
   /// A master is about to resign, and will keep its VIPs for a moment.
   virtual void on_resigning() {}
   virtual void on_hold_ending(const HeardAdvert & /*master*/) {}
-  /// Called after an advert that differs from the one before: the OrderExecutor has to be polled.
-  virtual void on_peer_news() {}
+  /// Called after an advert that differs from the one before: the CommandExecutor has to be polled.
+  virtual void on_advert_changed() {}
 
  private:
   friend GroupDriver;

@@ -22,15 +22,17 @@ std::string_view group_of(const InstanceDriver &instance) {
 
 /// An owner cannot be held, and its sync group moves as a whole.
 bool has_owner(InstanceDriver &instance) {
-  return std::ranges::any_of(moving_with(instance), [](const InstanceDriver *member) { return is_owner(*member); });
+  return std::ranges::any_of(group_members_of(instance),
+                             [](const InstanceDriver *member) { return is_owner(*member); });
 }
 
 /// The switchover of a sync group ends with that of its last member.
 bool is_switching_over(InstanceDriver &instance) {
-  return std::ranges::any_of(moving_with(instance), [](const InstanceDriver *it) { return it->router().makes_room(); });
+  return std::ranges::any_of(group_members_of(instance),
+                             [](const InstanceDriver *it) { return it->router().in_switchover(); });
 }
 
-InstanceDriver *instance_named(const OrderExecutor::Instances &all, std::string_view name) {
+InstanceDriver *instance_named(const CommandExecutor::Instances &all, std::string_view name) {
   const auto found = std::ranges::find_if(all, [name](const InstanceDriver *one) { return one->plan().name == name; });
   return found == all.end() ? nullptr : *found;
 }
@@ -60,7 +62,7 @@ std::optional<HeardAdvert> current_master(const InstanceDriver &instance) {
 
 /// Returns whether the instance follows a master that has not advertised after `since`, and may replace it.
 bool is_master_unconfirmed(InstanceDriver &instance, Instant since) {
-  return std::ranges::all_of(moving_with(instance), [since](const InstanceDriver *member) {
+  return std::ranges::all_of(group_members_of(instance), [since](const InstanceDriver *member) {
     const auto &router = member->router();
     return router.state() == State::backup && router.master() && !router.awaits_other() &&
            member->last_advert_at() <= since;
@@ -68,10 +70,10 @@ bool is_master_unconfirmed(InstanceDriver &instance, Instant since) {
 }
 
 /// Returns the master if its checks fail while ours pass, and only this hold keeps us from preempting it.
-std::optional<HeardAdvert> failing_master(const StandingOrder &hold, InstanceDriver &instance) {
+std::optional<HeardAdvert> failing_master(const InstanceOverride &hold, InstanceDriver &instance) {
   const auto master = current_master(instance);
   if (!master || master->priority >= instance.router().priority()) return std::nullopt;
-  if (!std::ranges::all_of(moving_with(instance), [](const InstanceDriver *it) { return it->health().sound; }))
+  if (!std::ranges::all_of(group_members_of(instance), [](const InstanceDriver *it) { return it->health().sound; }))
     return std::nullopt;
   const bool fails =
       hold.master == master->sender ? master->priority < hold.master_priority : instance.seems_to_fail(*master);
@@ -79,7 +81,7 @@ std::optional<HeardAdvert> failing_master(const StandingOrder &hold, InstanceDri
 }
 
 /// Returns the hold, updated with the instance's current master.
-StandingOrder updated(StandingOrder hold, const InstanceDriver &instance) {
+InstanceOverride updated(InstanceOverride hold, const InstanceDriver &instance) {
   hold.awaits_other = instance.router().awaits_other();
   const auto master = current_master(instance);
   if (!master) return hold;
@@ -101,20 +103,20 @@ std::string describe_rejected_failover(const HeardAdvert &successor, const Route
 
 }  // namespace
 
-void OrderExecutor::recall(StandingOrders orders, Instant now) {
+void CommandExecutor::recall(InstanceOverrides orders, Instant now) {
   standing_ = std::move(orders);
   expire(now);
 }
 
-void OrderExecutor::recall_reserves(Instant now) {
+void CommandExecutor::restore_holds(Instant now) {
   const auto all = site_.instances();
   for (const auto &order : standing_.held())
     if (auto *instance = instance_named(all, order.instance); instance != nullptr && !is_master(*instance))
-      instance->router().recall_reserve(order.awaits_other);
+      instance->router().restore_hold(order.awaits_other);
   review_holds(now);
 }
 
-std::optional<std::string> OrderExecutor::unknown(const Order &order) const {
+std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &order) const {
   const auto all = site_.instances();
   for (const auto &name : order.names) {
     const auto has_it = [&](const auto &one) { return one->plan().name == name || group_of(*one) == name; };
@@ -125,63 +127,63 @@ std::optional<std::string> OrderExecutor::unknown(const Order &order) const {
 }
 
 /// Sync groups are chosen as a whole.
-OrderExecutor::Instances OrderExecutor::chosen(const Order &order) const {
+CommandExecutor::Instances CommandExecutor::chosen(const OperatorCommand &order) const {
   const auto is_named = [&](const InstanceDriver *instance) {
     return order.names.empty() || std::ranges::find(order.names, instance->plan().name) != order.names.end() ||
            std::ranges::find(order.names, group_of(*instance)) != order.names.end();
   };
   auto found = site_.instances();
-  std::erase_if(found, [&](InstanceDriver *one) { return std::ranges::none_of(moving_with(*one), is_named); });
+  std::erase_if(found, [&](InstanceDriver *one) { return std::ranges::none_of(group_members_of(*one), is_named); });
   return found;
 }
 
-void OrderExecutor::execute(Order order, Done done, Instant now) {
+void CommandExecutor::execute(OperatorCommand order, Done done, Instant now) {
   auto &pending = pending_.emplace_back(Pending{std::move(order), std::move(done), now, {}, {}});
-  if (pending.order.kind == Order::Kind::end_maintenance)
+  if (pending.order.kind == OperatorCommand::Kind::end_maintenance)
     end_maintenance(pending, now);
-  else if (pending.order.kind == Order::Kind::back)
-    for (auto *instance : chosen(pending.order)) call_back(pending, *instance, now);
+  else if (pending.order.kind == OperatorCommand::Kind::back)
+    for (auto *instance : chosen(pending.order)) fail_back(pending, *instance, now);
   else
     for (auto *instance : chosen(pending.order)) begin(pending, *instance, now);
   publish(now);
   poll(now);
 }
 
-void OrderExecutor::begin(Pending &pending, InstanceDriver &instance, Instant now) {
+void CommandExecutor::begin(Pending &pending, InstanceDriver &instance, Instant now) {
   const auto &name = instance.plan().name;
-  if (pending.order.kind == Order::Kind::failover && has_owner(instance))
+  if (pending.order.kind == OperatorCommand::Kind::failover && has_owner(instance))
     return pending.outcomes.push_back(
         {name, false, "the address owner (priority 255) cannot be held as backup; use maintenance instead"});
   switch_over(pending, pending.instances.emplace_back(Waiting{.instance = name}), instance, now);
 }
 
-void OrderExecutor::switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
+void CommandExecutor::switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
   const auto &order = pending.order;
-  const bool for_maintenance = order.kind == Order::Kind::maintenance;
+  const bool for_maintenance = order.kind == OperatorCommand::Kind::maintenance;
   if (for_maintenance && !order.forced && is_master_unconfirmed(instance, pending.begun))
     return instance.watch_next_advert();
   waiting.begun = now;
   waiting.was_master = is_master(instance);
-  instance.make_room({.forced = order.forced, .for_fault = for_maintenance}, now);
+  instance.begin_switchover({.forced = order.forced, .for_fault = for_maintenance}, now);
   if (for_maintenance) return;
   // A repeated command keeps what the hold knows of the master.
   const auto *before = standing_.hold_of(waiting.instance);
-  auto hold = before != nullptr ? *before : StandingOrder{.instance = waiting.instance, .by = {}};
+  auto hold = before != nullptr ? *before : InstanceOverride{.instance = waiting.instance, .by = {}};
   hold.by = order.by;
   hold.since = site_.time_of_day(now);
   standing_.hold(std::move(hold));
 }
 
 /// A command without names applies only to held instances.
-void OrderExecutor::call_back(Pending &pending, InstanceDriver &instance, Instant now) {
+void CommandExecutor::fail_back(Pending &pending, InstanceDriver &instance, Instant now) {
   const auto &name = instance.plan().name;
   if (pending.order.names.empty() && standing_.hold_of(name) == nullptr) return;
-  instance.call_back(now);
+  instance.fail_back(now);
   standing_.release(name);
   pending.instances.push_back({.instance = name, .begun = now});
 }
 
-void OrderExecutor::end_maintenance(Pending &pending, Instant now) {
+void CommandExecutor::end_maintenance(Pending &pending, Instant now) {
   const bool whole = pending.order.names.empty();
   for (auto *instance : chosen(pending.order)) {
     const auto &name = instance->plan().name;
@@ -197,7 +199,7 @@ void OrderExecutor::end_maintenance(Pending &pending, Instant now) {
   publish(now);
 }
 
-void OrderExecutor::poll(Instant now) {
+void CommandExecutor::poll(Instant now) {
   std::vector<Pending> over;
   for (auto pending = pending_.begin(); pending != pending_.end();) {
     if (!advance(*pending, now)) {
@@ -213,7 +215,7 @@ void OrderExecutor::poll(Instant now) {
 }
 
 /// Returns whether the command is complete.
-bool OrderExecutor::advance(Pending &pending, Instant now) {
+bool CommandExecutor::advance(Pending &pending, Instant now) {
   const auto all = site_.instances();
   for (auto &waiting : pending.instances) {
     if (waiting.told) continue;
@@ -228,30 +230,30 @@ bool OrderExecutor::advance(Pending &pending, Instant now) {
   if (!std::ranges::all_of(pending.instances, &Waiting::told)) return false;
   const auto &order = pending.order;
   const bool all_done = std::ranges::all_of(pending.outcomes, &Outcome::done);
-  if (order.kind != Order::Kind::maintenance || !order.names.empty() || !all_done) return true;
+  if (order.kind != OperatorCommand::Kind::maintenance || !order.names.empty() || !all_done) return true;
   // One entry for the whole node also covers the instances that a reload adds.
   for (const auto &name : pending.provisional) standing_.end_maintenance(name);
   standing_.maintain({.instance = {}, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
   return true;
 }
 
-Outcome OrderExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
+Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
   const auto kind = pending.order.kind;
   const auto &name = waiting.instance;
   const auto &router = instance.router();
   const auto after = base::in_seconds(now - *waiting.begun);
-  if (kind == Order::Kind::back) return {name, true, describe_failback(router)};
-  if (kind == Order::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
+  if (kind == OperatorCommand::Kind::back) return {name, true, describe_failback(router)};
+  if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
   if (waiting.rejected) return {name, false, describe_rejected_failover(*waiting.rejected, router)};
   if (router.state() == State::master)
     return {name, false,
             fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs; use "
                         "--force to release them anyway",
                         after)};
-  if (kind == Order::Kind::maintenance) record_maintenance(pending, name, now);
+  if (kind == OperatorCommand::Kind::maintenance) record_maintenance(pending, name, now);
   if (!waiting.was_master)
     return {name, true,
-            kind == Order::Kind::maintenance ? "now in maintenance" : describe_non_master(router, "already")};
+            kind == OperatorCommand::Kind::maintenance ? "now in maintenance" : describe_non_master(router, "already")};
   const auto &successor = instance.last_advert();
   if (!successor || instance.last_advert_at() <= *waiting.begun)
     return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
@@ -261,8 +263,8 @@ Outcome OrderExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriv
 }
 
 /// Undoes a failover to a peer whose checks fail, for the whole sync group. A forced one accepts the peer as it is.
-void OrderExecutor::check_successor(Pending &pending, InstanceDriver &instance, Instant now) {
-  const auto members = moving_with(instance);
+void CommandExecutor::check_successor(Pending &pending, InstanceDriver &instance, Instant now) {
+  const auto members = group_members_of(instance);
   std::optional<HeardAdvert> rejected;
   for (auto *member : members) {
     const auto *hold = standing_.hold_of(member->plan().name);
@@ -283,17 +285,17 @@ void OrderExecutor::check_successor(Pending &pending, InstanceDriver &instance, 
     if (member == nullptr) continue;
     waiting.rejected = rejected;
     if (waiting.was_master)
-      member->call_back(now);
+      member->fail_back(now);
     else
       member->end_hold(*rejected, now);
   }
 }
 
-void OrderExecutor::record_maintenance(Pending &pending, const std::string &instance, Instant now) {
+void CommandExecutor::record_maintenance(Pending &pending, const std::string &instance, Instant now) {
   const auto &order = pending.order;
   if (order.names.empty()) {
     // The instance's own entry stays as it is.
-    if (std::ranges::count(standing_.maintenance(), instance, &StandingOrder::instance) > 0) return;
+    if (std::ranges::count(standing_.maintenance(), instance, &InstanceOverride::instance) > 0) return;
     pending.provisional.push_back(instance);
   } else {
     for (auto &other : pending_) std::erase(other.provisional, instance);
@@ -302,26 +304,26 @@ void OrderExecutor::record_maintenance(Pending &pending, const std::string &inst
 }
 
 /// Ends the holds whose master fails, drops those of routers that have become master, and updates the others.
-void OrderExecutor::review_holds(Instant now) {
+void CommandExecutor::review_holds(Instant now) {
   const auto all = site_.instances();
   const auto held = standing_.held();
   for (const auto &hold : held) {
     auto *instance = instance_named(all, hold.instance);
-    if (instance == nullptr || !instance->router().is_reserve() || is_switching_over(*instance)) continue;
+    if (instance == nullptr || !instance->router().is_held_backup() || is_switching_over(*instance)) continue;
     if (const auto master = failing_master(hold, *instance))
-      for (auto *member : moving_with(*instance)) member->end_hold(*master, now);
+      for (auto *member : group_members_of(*instance)) member->end_hold(*master, now);
   }
   for (const auto &hold : held) {
     const auto *instance = instance_named(all, hold.instance);
     if (instance == nullptr) continue;
-    if (!instance->router().is_reserve())
+    if (!instance->router().is_held_backup())
       standing_.release(hold.instance);
     else if (auto fresh = updated(hold, *instance); fresh != hold)
       standing_.hold(std::move(fresh));
   }
 }
 
-void OrderExecutor::publish(Instant now) {
+void CommandExecutor::publish(Instant now) {
   if (standing_ == kept_) return;
   const auto before = std::exchange(kept_, standing_);
   schedule_next_end(now);
@@ -329,32 +331,32 @@ void OrderExecutor::publish(Instant now) {
   if (before.maintenance() != standing_.maintenance()) site_.refresh(now);
 }
 
-void OrderExecutor::schedule_next_end(Instant now) {
+void CommandExecutor::schedule_next_end(Instant now) {
   const auto end = standing_.next_end();
   if (end <= 0) return deadline_.reset();
   deadline_ = now + std::chrono::ceil<base::Duration>(std::chrono::duration<double>{end - site_.time_of_day(now)});
 }
 
 // An end is a time of day, so the timer can fire before it if the clock was set back.
-void OrderExecutor::expire(Instant now) {
+void CommandExecutor::expire(Instant now) {
   standing_.expire(site_.time_of_day(now));
   schedule_next_end(now);
   publish(now);
 }
 
-void OrderExecutor::retain(Instant now) {
+void CommandExecutor::retain(Instant now) {
   const auto all = site_.instances();
   standing_.retain([&all](std::string_view instance) { return instance_named(all, instance) != nullptr; });
   publish(now);
 }
 
-void OrderExecutor::call_off(Instant now) {
+void CommandExecutor::cancel_switchovers(Instant now) {
   for (auto &pending : pending_)
     for (auto &waiting : pending.instances)
       if (!waiting.begun && !std::exchange(waiting.told, true))
         pending.outcomes.push_back({waiting.instance, false, "the daemon is restarting: repeat the command"});
   for (auto *instance : site_.instances())
-    if (instance->router().makes_room()) instance->call_back(now);
+    if (instance->router().in_switchover()) instance->fail_back(now);
   poll(now);
 }
 

@@ -28,7 +28,7 @@
 
 namespace sempervivum::vrrp {
 
-struct Order {
+struct OperatorCommand {
   enum class Kind : std::uint8_t { failover, back, maintenance, end_maintenance };
   Kind kind = Kind::failover;
   /// The names of instances and sync groups; empty for all.
@@ -47,7 +47,7 @@ struct Outcome {
   std::string text;
 };
 
-class OrderExecutor {
+class CommandExecutor {
  public:
   using Instances = std::vector<InstanceDriver *>;
   struct Site {
@@ -58,21 +58,21 @@ class OrderExecutor {
     /// Maintenance has begun or ended: the health of all instances has to be evaluated again.
     std::function<void(base::Instant now)> refresh;
     /// The holds or the maintenance have changed, and have to be stored.
-    std::function<void(const StandingOrders &orders)> keep;
+    std::function<void(const InstanceOverrides &orders)> keep;
   };
   using Done = std::function<void(const std::vector<Outcome> &outcomes)>;
 
-  explicit OrderExecutor(Site site) : site_{std::move(site)} {}
+  explicit CommandExecutor(Site site) : site_{std::move(site)} {}
 
-  const StandingOrders &standing() const { return standing_; }
-  /// Restores the holds and the maintenance that a previous process has stored. Call it before get_ready().
-  void recall(StandingOrders orders, base::Instant now);
+  const InstanceOverrides &standing() const { return standing_; }
+  /// Restores the holds and the maintenance that a previous process has stored. Call it before set_initial_health().
+  void recall(InstanceOverrides orders, base::Instant now);
   /// Applies the restored holds. Call it before the instances start, or after they have been resumed.
-  void recall_reserves(base::Instant now);
+  void restore_holds(base::Instant now);
 
   /// Returns the first name in the command that is neither an instance nor a sync group.
-  std::optional<std::string> unknown(const Order &order) const;
-  void execute(Order order, Done done, base::Instant now);
+  std::optional<std::string> unknown(const OperatorCommand &order) const;
+  void execute(OperatorCommand order, Done done, base::Instant now);
   /// Whether poll() has to be called after the decisions of a router.
   bool is_watching() const { return !pending_.empty() || !standing_.held().empty(); }
   void poll(base::Instant now);
@@ -86,7 +86,7 @@ class OrderExecutor {
   /// Drops the entries of instances that do not exist, after a start or a reload.
   void retain(base::Instant now);
   /// Before a handover: cancels the switchovers that are under way.
-  void call_off(base::Instant now);
+  void cancel_switchovers(base::Instant now);
 
  private:
   struct Waiting {
@@ -99,7 +99,7 @@ class OrderExecutor {
     std::optional<HeardAdvert> rejected{};
   };
   struct Pending {
-    Order order;
+    OperatorCommand order;
     Done done;
     base::Instant begun;
     std::vector<Waiting> instances;
@@ -108,10 +108,10 @@ class OrderExecutor {
     std::vector<std::string> provisional{};
   };
 
-  Instances chosen(const Order &order) const;
+  Instances chosen(const OperatorCommand &order) const;
   void begin(Pending &pending, InstanceDriver &instance, base::Instant now);
   void switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
-  void call_back(Pending &pending, InstanceDriver &instance, base::Instant now);
+  void fail_back(Pending &pending, InstanceDriver &instance, base::Instant now);
   void end_maintenance(Pending &pending, base::Instant now);
   bool advance(Pending &pending, base::Instant now);
   Outcome conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
@@ -122,9 +122,9 @@ class OrderExecutor {
   void schedule_next_end(base::Instant now);
 
   Site site_;
-  StandingOrders standing_;
+  InstanceOverrides standing_;
   /// As last passed to Site::keep.
-  StandingOrders kept_;
+  InstanceOverrides kept_;
   std::vector<Pending> pending_;
   std::optional<base::Instant> deadline_;
 };

@@ -256,7 +256,7 @@ class InstancePage {
     page_.line("   Using smtp notification = {}", yes_no(plan_.notify.mails));
     page_.line("   Notify deleted = {}", plan_.notify.reports_deleted ? "Deleted" : "Fault");
     write_scripts(page_, plan_.notify);
-    page_.line("   Notify priority changes = {}", true_false(plan_.notify.tells_priority));
+    page_.line("   Notify priority changes = {}", true_false(plan_.notify.notifies_priority));
   }
 
   DumpPage &page_;

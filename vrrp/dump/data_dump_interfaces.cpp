@@ -33,7 +33,7 @@ std::string physical_interface(const DumpView &view, std::string_view interface)
 /// A garp_group, which has a number, or one interface with the global intervals.
 struct GarpDelay {
   int group = 0;
-  Pace pace;
+  GarpIntervals pace;
 };
 
 std::vector<GarpDelay> garp_delays(const DumpView &view) {

@@ -17,7 +17,7 @@ std::optional<double> shown_time(std::optional<base::Instant> at) {
   return at ? shown_time(base::wall_time(*at)) : std::nullopt;
 }
 
-AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::Picture &picture) {
+AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::LinkCache &picture) {
   auto key = planned.address.key();
   const auto *link = picture.link(planned.interface.view());
   if (link != nullptr) key.link = link->index;
@@ -57,7 +57,7 @@ HeardStatus heard_status(const HeardRouter &router) {
   return status;
 }
 
-std::optional<OverrideStatus> override_status(const StandingOrder *order) {
+std::optional<OverrideStatus> override_status(const InstanceOverride *order) {
   if (order == nullptr) return std::nullopt;
   return OverrideStatus{order->by, shown_time(order->since), shown_time(order->until)};
 }

@@ -11,11 +11,11 @@
 
 #include "base/fd.hpp"
 #include "base/log.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 
 namespace sempervivum::vrrp {
 
-struct LeftOvers {
+struct StaleResources {
   std::set<base::InterfaceIndex> links;
   /// The addresses that are not on one of `links`.
   std::vector<netlink::Address> addresses;
@@ -25,20 +25,20 @@ struct LeftOvers {
 
 /// Returns the macvlans with a standard virtual MAC, the virtual links with a marked address, and the marked addresses.
 /// It does not check whether they are in use.
-LeftOvers marked_as_virtual(const netlink::Picture &picture);
+StaleResources marked_as_virtual(const netlink::LinkCache &picture);
 
 /// Marks a raw socket as listen-only, so that a starting daemon does not mistake it for another daemon's socket. The
 /// mark is an unused owner uid, because /proc shows the owner. Without CAP_CHOWN the socket stays unmarked.
-void mark_as_onlooker(base::Fd raw_socket);
+void mark_listen_only(base::Fd raw_socket);
 
 /// Returns whether the text of /proc/net/raw or raw6 lists a VRRP or AH socket that is not listen-only.
 bool has_vrrp_socket(std::string_view raw_sockets);
 
 /// Returns whether /proc shows such a socket in this network namespace.
-bool somebody_speaks_vrrp();
+bool is_vrrp_daemon_running();
 
 /// Returns the marked links and addresses, unless a VRRP daemon runs here. Call it before opening our own sockets.
-LeftOvers left_overs(const netlink::Picture &picture);
+StaleResources find_stale_resources(const netlink::LinkCache &picture);
 
 /// Removes the stale VIPs, links, routes and rules, and restores the sysctls recorded in the file `settings_memory`. It
 /// is for a start that fails: another node has the VIPs by now, and nothing else would remove them here. Blocks until

@@ -26,7 +26,7 @@ bool has_address(const Plan &plan, const netlink::Address &address, std::string_
 }
 
 /// Returns the VIPs that are on an ipvlan although the plan has them on its base. Earlier releases put them there.
-std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::Picture &picture) {
+std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::LinkCache &picture) {
   std::vector<netlink::Address> found;
   for (const auto &planned : plan.links) {
     const auto *link = picture.link(planned.name);
@@ -57,19 +57,19 @@ HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netli
 void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   for (const auto &what : plan.left_out) log_.error("{}; left out", what);
   const bool first = !std::exchange(begun_, true);
-  const auto left = first ? left_overs(monitor_.picture()) : LeftOvers{};
+  const auto left = first ? find_stale_resources(monitor_.picture()) : StaleResources{};
   links_.recognise(left.links);
-  links_.settle_names(plan);
-  clear_up(left, plan);
+  links_.resolve_name_conflicts(plan);
+  remove_unplanned(left, plan);
   if (first) remove(misplaced_addresses(plan, monitor_.picture()), plan);
   settings_.share(shared_interfaces());
   settings_.want(wanted_settings(plan));
-  if (first) settings_.recall();
-  settings_.spread_path_filter(needs_no_path_filter(plan));
-  settings_.remember();
-  spare_own_addresses(plan);
+  if (first) settings_.load_originals();
+  settings_.move_rp_filter_to_interfaces(needs_rp_filter_off(plan));
+  settings_.save_originals();
+  keep_own_addresses(plan);
   static_resources_.want(plan.static_resources);
-  if (first && plan.firewall.empty() && !somebody_speaks_vrrp()) firewall_.remove_stale(plan.firewall.table);
+  if (first && plan.firewall.empty() && !is_vrrp_daemon_running()) firewall_.remove_stale(plan.firewall.table);
   firewall_.want(plan.firewall);
   // The filter must be ready before a VMAC joins a group, or its report would attract the master's traffic.
   const auto end = [this, ready = std::move(ready)] {
@@ -86,8 +86,8 @@ void HostSetup::settle() {
   reconciler_.compare();
 }
 
-void HostSetup::clear_up(const LeftOvers &left, const Plan &plan) {
-  links_.clear_up(left.links, plan.links);
+void HostSetup::remove_unplanned(const StaleResources &left, const Plan &plan) {
+  links_.remove_unplanned(left.links, plan.links);
   remove(left.addresses, plan);
 }
 
@@ -113,8 +113,8 @@ void HostSetup::remove(const std::vector<netlink::Address> &left, const Plan &pl
 
 /// Protects the VIPs of an address owner (priority 255) that the host had before. They stay even when a reload removes
 /// them or their instance.
-void HostSetup::spare_own_addresses(const Plan &plan) {
-  auto own = reconciler_.spared();
+void HostSetup::keep_own_addresses(const Plan &plan) {
+  auto own = reconciler_.kept_addresses();
   for (const auto &instance : plan.instances) {
     const bool is_owner = instance.router.priority == base::owner_priority;
     if (!is_owner && own.empty()) continue;
@@ -131,7 +131,7 @@ void HostSetup::spare_own_addresses(const Plan &plan) {
         log_.info("({}) {} is the host's own address: it is kept in every state", instance.name, describe(planned));
     }
   }
-  reconciler_.spare(std::move(own));
+  reconciler_.keep_addresses(std::move(own));
 }
 
 /// Returns the interfaces that carry VMACs of another daemon.
@@ -163,7 +163,7 @@ StaticResources::StaticResource::StaticResource(Reconciler &reconciler, event::T
     : plan{std::move(its_plan)},
       again{timers, [this](base::Instant) { claim.complete(); }},
       claim{reconciler, [this](base::Instant now) { again.arm(now + RestoreLimit::window); },
-            Claim::Kind::static_resource} {}
+            OwnedResources::Kind::static_resource} {}
 
 void StaticResources::want(std::vector<StaticPlan> plans) {
   auto before = std::exchange(static_resources_, {});
@@ -186,7 +186,7 @@ void StaticResources::want(std::vector<StaticPlan> plans) {
 void StaticResources::look(const std::function<bool(const std::string &instance)> &is_faulted) {
   for (const auto &static_resource : static_resources_)
     if (!static_resource->plan.members.empty())
-      static_resource->claim.set_insistent(!std::ranges::all_of(static_resource->plan.members, is_faulted));
+      static_resource->claim.set_restoring(!std::ranges::all_of(static_resource->plan.members, is_faulted));
 }
 
 void StaticResources::release() {

@@ -46,7 +46,7 @@ class StaticResources {
 
     StaticPlan plan;
     event::Alarm again;
-    Claim claim;
+    OwnedResources claim;
   };
 
   Reconciler &reconciler_;
@@ -75,9 +75,9 @@ class HostSetup {
   void release(bool keep);
 
  private:
-  void clear_up(const LeftOvers &left, const Plan &plan);
+  void remove_unplanned(const StaleResources &left, const Plan &plan);
   void remove(const std::vector<netlink::Address> &left, const Plan &plan);
-  void spare_own_addresses(const Plan &plan);
+  void keep_own_addresses(const Plan &plan);
   std::set<std::string> shared_interfaces() const;
 
   base::Log log_;

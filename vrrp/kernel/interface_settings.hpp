@@ -24,7 +24,7 @@ using WantedSettings = std::map<std::string, std::int64_t>;
 /// disable_local_igmp turns off IGMP reports for the groups 224.0.0.x.
 WantedSettings wanted_settings(const Plan &plan);
 /// Returns whether the plan has an IPv4 VMAC, which needs rp_filter off.
-bool needs_no_path_filter(const Plan &plan);
+bool needs_rp_filter_off(const Plan &plan);
 
 /// Sets sysctls, and restores their original values when they are no longer needed or the process ends. A failure is
 /// logged once.
@@ -41,13 +41,13 @@ class InterfaceSettings {
   void want(WantedSettings wanted);
   /// While `needed`, sets all/rp_filter to 0 and moves its value to each interface. The kernel uses the higher of the
   /// two values, so this is the only way to turn the filter off on a VMAC.
-  void spread_path_filter(bool needed);
+  void move_rp_filter_to_interfaces(bool needed);
   /// Sets the interfaces that carry another daemon's VMACs. The sysctls that those VMACs need are never restored.
   void share(std::set<std::string> interfaces) { shared_ = std::move(interfaces); }
   /// Reads the file of a killed process, and restores or inherits its original values. Call it once, after want().
-  void recall();
+  void load_originals();
   /// Writes the original values to the file.
-  void remember();
+  void save_originals();
   /// Sets the sysctls of an interface that has been created or recreated.
   void renew(const std::string &interface);
   /// Returns the values from before any of our processes changed them, for a handover.
@@ -64,7 +64,7 @@ class InterfaceSettings {
 
   base::Log log_;
   WantedSettings held_;
-  WantedSettings path_filters_;
+  WantedSettings rp_filters_;
   std::set<std::string> shared_;
   std::string memory_file_;
   std::string remembered_;

@@ -21,13 +21,14 @@ netlink::Prefix network_of(const netlink::Address &address) {
 
 bool is_marked_virtual(const netlink::Address &address) { return address.protocol == netlink::keepalived_protocol; }
 
-bool is_foreign_follower(const netlink::Address &address) {
+bool is_foreign_secondary(const netlink::Address &address) {
   return address.has(netlink::AddressFlag::secondary) && address.address.family() == base::Family::ipv4 &&
          !is_marked_virtual(address);
 }
 
-std::set<netlink::Prefix> usurped_networks(base::InterfaceIndex link, const std::set<netlink::AddressKey> &ours,
-                                           const netlink::Picture &picture) {
+std::set<netlink::Prefix> networks_with_primary_vip(base::InterfaceIndex link,
+                                                    const std::set<netlink::AddressKey> &ours,
+                                                    const netlink::LinkCache &picture) {
   std::map<netlink::Prefix, Precedence> networks;
   picture.for_each_address(link, [&](const netlink::Address &address) {
     if (address.address.family() != base::Family::ipv4) return;
@@ -42,8 +43,8 @@ std::set<netlink::Prefix> usurped_networks(base::InterfaceIndex link, const std:
   return usurped;
 }
 
-bool is_hosts_own(const netlink::Address &address, const netlink::Picture &picture) {
-  if (is_marked_virtual(address) || is_foreign_follower(address)) return false;
+bool is_hosts_own(const netlink::Address &address, const netlink::LinkCache &picture) {
+  if (is_marked_virtual(address) || is_foreign_secondary(address)) return false;
   if (address.prefix_length < base::full_prefix(address.address.family())) return true;
   bool alone = true;
   picture.for_each_address(address.link, [&](const netlink::Address &other) {

@@ -22,25 +22,26 @@ void append(Resources &all, const Resources &more) {
 // Claim.
 
 /// A request that the kernel may not have finished yet.
-struct Claim::Asked {
-  Asked(Claim &who, const std::string &name, ResourceBatch::Subjects what, Reconciler::Extent how_much)
+struct OwnedResources::PendingRequest {
+  PendingRequest(OwnedResources &who, const std::string &name, ResourceBatch::Subjects what,
+                 Reconciler::Extent how_much)
       : claim{&who}, asker{&who}, owner{name}, subjects{std::move(what)}, extent{how_much} {
-    if (who.asked_ != nullptr) {
-      then = std::exchange(who.asked_->then, nullptr);
-      who.asked_->claim = nullptr;
+    if (who.pending_ != nullptr) {
+      then = std::exchange(who.pending_->then, nullptr);
+      who.pending_->claim = nullptr;
     }
-    who.asked_ = this;
+    who.pending_ = this;
   }
-  Asked(const Asked &) = delete;
-  Asked &operator=(const Asked &) = delete;
-  ~Asked() {
-    if (claim != nullptr) claim->asked_ = nullptr;
+  PendingRequest(const PendingRequest &) = delete;
+  PendingRequest &operator=(const PendingRequest &) = delete;
+  ~PendingRequest() {
+    if (claim != nullptr) claim->pending_ = nullptr;
   }
 
   /// Null once the claim is destroyed or has sent a newer request.
-  Claim *claim;
+  OwnedResources *claim;
   /// May dangle: it is used only after a look-up among the existing claims.
-  Claim *asker;
+  OwnedResources *asker;
   std::string owner;
   ResourceBatch::Subjects subjects;
   Reconciler::Extent extent;
@@ -48,24 +49,24 @@ struct Claim::Asked {
   std::function<void()> then;
 };
 
-Claim::Claim(Reconciler &reconciler, GiveUp give_up, Kind kind, Completed completed)
+OwnedResources::OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind, Completed completed)
     : reconciler_{reconciler}, give_up_{std::move(give_up)}, completed_{std::move(completed)}, kind_{kind} {}
 
-Claim::~Claim() {
+OwnedResources::~OwnedResources() {
   reconciler_.claims_.erase(this);
   reconciler_.refused_.erase(this);
   when_carried_out({});
-  if (asked_ != nullptr) asked_->claim = nullptr;
+  if (pending_ != nullptr) pending_->claim = nullptr;
 }
 
-void Claim::when_carried_out(std::function<void()> then) {
-  if (asked_ != nullptr && !asked_->carried_out)
-    asked_->then = std::move(then);
+void OwnedResources::when_carried_out(std::function<void()> then) {
+  if (pending_ != nullptr && !pending_->carried_out)
+    pending_->then = std::move(then);
   else if (then)
     then();
 }
 
-void Claim::take(Placed placed) {
+void OwnedResources::take(Placed placed) {
   generation_ = reconciler_.generation();
   if (absent_ || !placed.unplaced.empty()) absent_.made().unplaced = std::move(placed.unplaced);
   if (placed.held || waits())
@@ -75,18 +76,18 @@ void Claim::take(Placed placed) {
   held_ = std::move(placed.held);
 }
 
-RestoreLimit &Claim::limit(const std::string &what) {
+RestoreLimit &OwnedResources::limit(const std::string &what) {
   if (!limits_) limits_.emplace();
   return (*limits_)[what];
 }
 
-bool Claim::is_refused(const std::string &what, int code) const {
+bool OwnedResources::is_refused(const std::string &what, int code) const {
   if (!absent_) return false;
   const auto at = absent_->refused.find(what);
   return at != absent_->refused.end() && at->second == code;
 }
 
-std::vector<std::string> Claim::refusals() const {
+std::vector<std::string> OwnedResources::refusals() const {
   std::vector<std::string> all;
   if (!absent_) return all;
   for (const auto &[what, code] : absent_->refused) all.push_back(what + ": " + base::errno_text(code));
@@ -98,16 +99,16 @@ std::vector<std::string> Claim::refusals() const {
 }
 
 /// Returns whether a no_track resource must stay absent, which it must once it has been `removed` externally.
-bool Claim::leaves_alone(const std::string &what, bool removed) {
+bool OwnedResources::leaves_alone(const std::string &what, bool removed) {
   if (removed) absent_.made().left_alone.insert(what);
   return absent_ && absent_->left_alone.contains(what);
 }
 
-bool Claim::hold(const Resources &wanted, const std::string &owner) {
+bool OwnedResources::hold(const Resources &wanted, const std::string &owner) {
   owner_ = &owner;
   auto found = reconciler_.resolve(wanted, owner);
   auto removed = held_ ? difference(held(), contents(found.held)) : Resources{};
-  reconciler_.remove_spared(removed);
+  reconciler_.exclude_kept(removed);
   auto added = held_ ? share(difference(contents(found.held), held())) : found.held;
   const bool new_address = !contents(added).addresses.empty();
   reconciler_.send(*this, {share(std::move(removed)), std::move(added)}, owner);
@@ -117,7 +118,7 @@ bool Claim::hold(const Resources &wanted, const std::string &owner) {
 
 /// Resolves the interface names again after they have changed. The owner of a master's claim without a `Completed`
 /// callback does that itself.
-void Claim::follow_names() {
+void OwnedResources::follow_names() {
   if (kind_ == Kind::resource && !completed_) return;
   if (!waits() && reconciler_.is_in_place(held())) return;
   auto wanted = held();
@@ -125,27 +126,27 @@ void Claim::follow_names() {
   if (hold(wanted, *owner_) && completed_) completed_();
 }
 
-void Claim::shed(const Resources &wanted, const std::string &owner) {
+void OwnedResources::shed(const Resources &wanted, const std::string &owner) {
   if (!held_) return;
   auto found = reconciler_.resolve(wanted, owner);
   auto removed = difference(held(), contents(found.held));
   take({share(difference(held(), removed)), std::move(found.unplaced)});
-  reconciler_.remove_spared(removed);
+  reconciler_.exclude_kept(removed);
   reconciler_.send(*this, {share(std::move(removed)), nullptr}, owner);
 }
 
-bool Claim::is_outdated() const { return !reconciler_.changes_ && generation_ != reconciler_.generation(); }
+bool OwnedResources::is_outdated() const { return !reconciler_.changes_ && generation_ != reconciler_.generation(); }
 
 // Stale routes and rules are known only once the monitor has read them. Until then their removal is requested anyway,
 // and may fail.
-void Claim::release(const Resources &resources, const std::string &owner) {
+void OwnedResources::release(const Resources &resources, const std::string &owner) {
   auto removed = contents(reconciler_.resolve(resources, owner).held);
   const auto absent = [this](const auto &planned) { return !reconciler_.is_there(planned); };
   std::erase_if(removed.addresses, absent);
   std::erase_if(removed.routes, absent);
   std::erase_if(removed.rules, absent);
   append(removed, difference(held(), removed));
-  reconciler_.remove_spared(removed);
+  reconciler_.exclude_kept(removed);
   absent_.reset();
   reconciler_.refused_.erase(this);
   take({});
@@ -154,20 +155,20 @@ void Claim::release(const Resources &resources, const std::string &owner) {
   reconciler_.send(*this, {share(std::move(removed)), nullptr}, owner);
 }
 
-void Claim::complete() {
-  if (!insistent_ || !held_) return;
+void OwnedResources::complete() {
+  if (!restoring_ || !held_) return;
   auto missing = reconciler_.missing(*this, {.everything = true});
   if (missing.empty()) return forget_refusals();
   reconciler_.send(*this, {nullptr, share(std::move(missing))}, *owner_, Reconciler::Extent::all_missing);
 }
 
-void Claim::forget_refusals() {
+void OwnedResources::forget_refusals() {
   if (absent_) absent_->refused.clear();
   reconciler_.refused_.erase(this);
 }
 
-void Claim::set_insistent(bool insistent) {
-  if (std::exchange(insistent_, insistent) != insistent) complete();
+void OwnedResources::set_restoring(bool insistent) {
+  if (std::exchange(restoring_, insistent) != insistent) complete();
 }
 
 // Reconciler.
@@ -186,22 +187,22 @@ Placed Reconciler::resolve(const Resources &wanted, const std::string &owner) {
   auto resolved = vrrp::resolve(wanted, monitor_.picture());
   for (const auto &[what, interface] : resolved.missing)
     log_.detail("({}) {} has no interface: there is no {}", owner, what, interface);
-  if (!spared_.empty())
+  if (!kept_addresses_.empty())
     for (auto &planned : resolved.found.addresses)
-      if (spares(planned)) planned.address.protocol = 0;
+      if (is_kept(planned)) planned.address.protocol = 0;
   return {share(std::move(resolved.found)), std::move(resolved.waiting)};
 }
 
 bool Reconciler::holds(const netlink::AddressKey &address) const {
-  return std::ranges::any_of(claims_, [&](const Claim *claim) {
+  return std::ranges::any_of(claims_, [&](const OwnedResources *claim) {
     const auto same = [&](const PlannedAddress &planned) { return planned.address.key() == address; };
     return std::ranges::any_of(claim->held().addresses, same);
   });
 }
 
-void Reconciler::remove_spared(Resources &removed) const {
-  if (spared_.empty()) return;
-  std::erase_if(removed.addresses, [this](const PlannedAddress &planned) { return spares(planned); });
+void Reconciler::exclude_kept(Resources &removed) const {
+  if (kept_addresses_.empty()) return;
+  std::erase_if(removed.addresses, [this](const PlannedAddress &planned) { return is_kept(planned); });
 }
 
 void Reconciler::follow_routes() {
@@ -213,20 +214,21 @@ void Reconciler::follow_routes() {
                  following.error().message());
 }
 
-void Reconciler::send(Claim &claim, ResourceBatch request, const std::string &owner, Extent extent) {
+void Reconciler::send(OwnedResources &claim, ResourceBatch request, const std::string &owner, Extent extent) {
   if (request.batch.empty()) return;
   expected_.expect(request.subjects().removed());
-  const auto asked = std::make_shared<Claim::Asked>(claim, owner, request.subjects(), extent);
+  const auto asked = std::make_shared<OwnedResources::PendingRequest>(claim, owner, request.subjects(), extent);
   const auto done = [this, is_alive = lifeline_.watch(), asked](auto errors) {
     asked->carried_out = true;
-    if (is_alive() && (!errors.empty() || asked->extent == Extent::all_missing)) learn(*asked, errors);
+    if (is_alive() && (!errors.empty() || asked->extent == Extent::all_missing)) handle_reply(*asked, errors);
     if (asked->then) std::exchange(asked->then, nullptr)();
   };
   asked->carried_out = socket_.send(std::move(request.batch), done);
 }
 
 /// Handles the kernel's reply. A refused resource is retried, and is logged only if its error is new.
-void Reconciler::learn(const Claim::Asked &asked, std::span<const netlink::RequestError> errors) {
+void Reconciler::handle_reply(const OwnedResources::PendingRequest &asked,
+                              std::span<const netlink::RequestError> errors) {
   auto *claim = claims_.contains(asked.asker) ? asked.asker : nullptr;
   std::map<std::string, int> refused;
   for (const auto &error : errors) {
@@ -246,7 +248,8 @@ void Reconciler::learn(const Claim::Asked &asked, std::span<const netlink::Reque
 }
 
 /// Handles the reply to a request for all missing resources: each one that was not refused is now present.
-void Reconciler::note_success(Claim &claim, const Claim::Asked &asked, const std::map<std::string, int> &refused) {
+void Reconciler::note_success(OwnedResources &claim, const OwnedResources::PendingRequest &asked,
+                              const std::map<std::string, int> &refused) {
   bool new_address = false;
   const auto look = [&](const auto &planned) {
     const auto what = describe(planned);

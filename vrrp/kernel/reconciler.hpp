@@ -1,9 +1,9 @@
 /// Keeps the addresses, routes and rules of our masters in the kernel.
 ///
-/// Each instance has a claim (`Claim`). If a network manager or an operator deletes a resource that it holds, the
-/// resource is restored at once, without an election. If that happens too often (restore_limit.hpp), the instance is
-/// told to step down; keepalived steps down the first time. A no_track resource is not restored until the next reload.
-/// A resource that disappeared because its interface went down is restored when the interface comes up. Our own
+/// Each instance has a claim (`OwnedResources`). If a network manager or an operator deletes a resource that it holds,
+/// the resource is restored at once, without an election. If that happens too often (restore_limit.hpp), the instance
+/// is told to step down; keepalived steps down the first time. A no_track resource is not restored until the next
+/// reload. A resource that disappeared because its interface went down is restored when the interface comes up. Our own
 /// removals, and routes that disappear with an address, do not count.
 ///
 /// A resource that the kernel refuses, or whose interface is missing, is retried when the host changes. Refused ones
@@ -49,12 +49,12 @@ class Reconciler;
 
 /// Resources after their interface names have been resolved.
 struct Placed {
-  Holdings held;
+  SharedResources held;
   /// The resources whose interface is missing.
   Resources unplaced;
 };
 
-class Claim {
+class OwnedResources {
  public:
   /// Called when a resource is removed externally too often to keep restoring it.
   using GiveUp = std::function<void(base::Instant now)>;
@@ -65,10 +65,10 @@ class Claim {
   /// Called when missing addresses have been added at last, so that they can be announced.
   using Completed = std::function<void()>;
 
-  Claim(Reconciler &reconciler, GiveUp give_up, Kind kind = Kind::resource, Completed completed = {});
-  Claim(const Claim &) = delete;
-  Claim &operator=(const Claim &) = delete;
-  ~Claim();
+  OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind = Kind::resource, Completed completed = {});
+  OwnedResources(const OwnedResources &) = delete;
+  OwnedResources &operator=(const OwnedResources &) = delete;
+  ~OwnedResources();
 
   /// Sets the missing resources of `wanted`, and removes the held ones that it does not have. `owner` is the name in
   /// log messages, and must outlive this object. Returns whether an address was added.
@@ -88,11 +88,11 @@ class Claim {
   /// Returns the wanted resources that cannot be set, each with its error text.
   std::vector<std::string> refusals() const;
   /// Sets whether externally removed resources are restored. Turning it on restores all missing ones.
-  void set_insistent(bool insistent);
+  void set_restoring(bool insistent);
 
  private:
   friend class Reconciler;
-  struct Asked;
+  struct PendingRequest;
   /// The wanted resources that are missing, except those about to be restored. There are rarely any.
   struct Absent {
     /// The resources that wait for an interface.
@@ -115,13 +115,13 @@ class Claim {
   GiveUp give_up_;
   Completed completed_;
   Kind kind_;
-  bool insistent_ = true;
+  bool restoring_ = true;
   const std::string *owner_ = nullptr;
-  Holdings held_;
+  SharedResources held_;
   base::Rare<Absent> absent_;
   std::uint64_t generation_ = 0;
   /// The last request; null once the kernel has replied.
-  Asked *asked_ = nullptr;
+  PendingRequest *pending_ = nullptr;
   /// Keyed by describe().
   base::Rare<std::map<std::string, RestoreLimit>> limits_;
 };
@@ -143,14 +143,14 @@ class Reconciler {
   void begin_change();
   void end_change();
   /// Sets the host's own addresses. They are never removed, and are added without keepalived's protocol.
-  void spare(std::set<OwnAddress> own) { spared_ = std::move(own); }
-  const std::set<OwnAddress> &spared() const { return spared_; }
-  bool spares(const PlannedAddress &address) const { return spared_.contains(OwnAddress{address}); }
+  void keep_addresses(std::set<OwnAddress> own) { kept_addresses_ = std::move(own); }
+  const std::set<OwnAddress> &kept_addresses() const { return kept_addresses_; }
+  bool is_kept(const PlannedAddress &address) const { return kept_addresses_.contains(OwnAddress{address}); }
   /// Returns whether any claim holds the address.
   bool holds(const netlink::AddressKey &address) const;
 
  private:
-  friend class Claim;
+  friend class OwnedResources;
 
   /// The retry delay after a netlink notification, and the retry interval without one.
   static constexpr base::Duration soon = std::chrono::milliseconds{50};
@@ -186,12 +186,13 @@ class Reconciler {
   enum class Extent : std::uint8_t { some, all_missing };
 
   Placed resolve(const Resources &wanted, const std::string &owner);
-  void send(Claim &claim, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
-  void learn(const Claim::Asked &asked, std::span<const netlink::RequestError> errors);
-  void note_success(Claim &claim, const Claim::Asked &asked, const std::map<std::string, int> &refused);
+  void send(OwnedResources &claim, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
+  void handle_reply(const OwnedResources::PendingRequest &asked, std::span<const netlink::RequestError> errors);
+  void note_success(OwnedResources &claim, const OwnedResources::PendingRequest &asked,
+                    const std::map<std::string, int> &refused);
   void log_failure(const std::string &owner, const ResourceBatch::Subject &subject,
                    const netlink::RequestError &error) const;
-  void remove_spared(Resources &removed) const;
+  void exclude_kept(Resources &removed) const;
   void follow_routes();
   bool is_there(const PlannedAddress &planned) const;
   bool is_there(const PlannedRoute &planned) const;
@@ -206,31 +207,32 @@ class Reconciler {
   void note_dropped_routes(const Gone &gone);
   void restore_all();
   template <class Planned>
-  void gather(Claim &claim, const std::vector<Planned> &held, const Gone &gone, std::vector<Planned> &missing) const;
-  Resources missing(Claim &claim, const Gone &gone) const;
-  void restore(Claim &claim, Resources missing, const Gone &gone, base::Instant now);
-  bool insist(Claim &claim, const std::string &what, base::Instant now);
+  void gather(OwnedResources &claim, const std::vector<Planned> &held, const Gone &gone,
+              std::vector<Planned> &missing) const;
+  Resources missing(OwnedResources &claim, const Gone &gone) const;
+  void restore(OwnedResources &claim, Resources missing, const Gone &gone, base::Instant now);
+  bool may_restore(OwnedResources &claim, const std::string &what, base::Instant now);
   void try_after(base::Duration pause);
   void try_again();
-  void give_way(base::InterfaceIndex link);
+  void make_host_address_primary(base::InterfaceIndex link);
   std::set<netlink::AddressKey> held_on(base::InterfaceIndex link) const;
 
   netlink::Socket &socket_;
   netlink::Monitor &monitor_;
   base::Log log_;
   /// The claims that hold a resource or wait for an interface.
-  std::set<Claim *> claims_;
+  std::set<OwnedResources *> claims_;
   std::uint64_t generation_ = 1;
   Gone gone_;
   bool follow_failed_ = false;
   bool follows_routes_ = false;
-  std::set<OwnAddress> spared_;
+  std::set<OwnAddress> kept_addresses_;
   ExpectedRemovals expected_;
   /// Held routes that the kernel has dropped with an address. It does not report that; the monitor
   /// finds it out later by reading all routes.
   std::set<netlink::RouteKey> dropped_routes_;
   /// The claims with a resource that the kernel has refused.
-  std::set<Claim *> refused_;
+  std::set<OwnedResources *> refused_;
   /// True between begin_change() and end_change().
   bool changes_ = false;
   /// The next retry covers all claims, not only the refused ones.

@@ -19,7 +19,7 @@ bool has_come_up(const netlink::Change &change) {
 /// Returns the address if the change adds a secondary address that is not ours, or else null.
 const netlink::Address *overtaken(const netlink::Change &change) {
   const auto *added = std::get_if<netlink::AddressAdded>(&change);
-  return added != nullptr && is_foreign_follower(added->address) ? &added->address : nullptr;
+  return added != nullptr && is_foreign_secondary(added->address) ? &added->address : nullptr;
 }
 
 /// Returns the descriptions of the tracked resources that are among `removed`.
@@ -102,11 +102,11 @@ void Reconciler::restore_all() {
   gone_.names = gone.names && changes_;
   for (auto *claim : std::vector(claims_.begin(), claims_.end())) {
     if (follow && claims_.contains(claim)) claim->follow_names();
-    if (!claims_.contains(claim) || !claim->insistent_) continue;
+    if (!claims_.contains(claim) || !claim->restoring_) continue;
     auto lost = missing(*claim, gone);
     if (!lost.empty()) restore(*claim, std::move(lost), gone, now);
   }
-  for (const auto link : gone.overtaken) give_way(link);
+  for (const auto link : gone.overtaken) make_host_address_primary(link);
 }
 
 bool Reconciler::Gone::explains(const PlannedRoute &planned) const {
@@ -117,7 +117,7 @@ bool Reconciler::Gone::explains(const PlannedRoute &planned) const {
 }
 
 template <class Planned>
-void Reconciler::gather(Claim &claim, const std::vector<Planned> &held, const Gone &gone,
+void Reconciler::gather(OwnedResources &claim, const std::vector<Planned> &held, const Gone &gone,
                         std::vector<Planned> &missing) const {
   for (const auto &planned : held) {
     const bool has_gone = gone.all.has(planned);
@@ -129,7 +129,7 @@ void Reconciler::gather(Claim &claim, const std::vector<Planned> &held, const Go
 }
 
 /// Returns the held resources of the claim that must be restored.
-Resources Reconciler::missing(Claim &claim, const Gone &gone) const {
+Resources Reconciler::missing(OwnedResources &claim, const Gone &gone) const {
   Resources lost;
   gather(claim, claim.held().addresses, gone, lost.addresses);
   gather(claim, claim.held().routes, gone, lost.routes);
@@ -137,8 +137,8 @@ Resources Reconciler::missing(Claim &claim, const Gone &gone) const {
   return lost;
 }
 
-void Reconciler::restore(Claim &claim, Resources missing, const Gone &gone, base::Instant now) {
-  const auto may_put_back = [&](const std::string &what) { return insist(claim, what, now); };
+void Reconciler::restore(OwnedResources &claim, Resources missing, const Gone &gone, base::Instant now) {
+  const auto may_put_back = [&](const std::string &what) { return may_restore(claim, what, now); };
   if (!gone.everything && !std::ranges::all_of(tracked_among(missing, gone.by_others), may_put_back))
     return claim.give_up_(now);
   send(claim, {nullptr, share(std::move(missing))}, *claim.owner_,
@@ -146,8 +146,8 @@ void Reconciler::restore(Claim &claim, Resources missing, const Gone &gone, base
 }
 
 /// Counts and logs an external removal. Returns whether the resource is to be restored now.
-bool Reconciler::insist(Claim &claim, const std::string &what, base::Instant now) {
-  const bool static_resource = claim.kind_ == Claim::Kind::static_resource;
+bool Reconciler::may_restore(OwnedResources &claim, const std::string &what, base::Instant now) {
+  const bool static_resource = claim.kind_ == OwnedResources::Kind::static_resource;
   if (claim.limit(what).removed(now) == Restore::put_back) {
     if (static_resource)
       log_.warning(messages::static_restored, what);
@@ -211,9 +211,9 @@ std::set<netlink::AddressKey> Reconciler::held_on(base::InterfaceIndex link) con
 }
 
 /// Makes the host's own address primary again, by removing and re-adding our addresses in one request.
-void Reconciler::give_way(base::InterfaceIndex index) {
+void Reconciler::make_host_address_primary(base::InterfaceIndex index) {
   const auto *link = monitor_.link(index);
-  const auto networks = usurped_networks(index, held_on(index), monitor_.picture());
+  const auto networks = networks_with_primary_vip(index, held_on(index), monitor_.picture());
   if (link == nullptr || networks.empty() || !promotes_secondaries(link->name)) return;
   for (auto *claim : claims_) {
     Resources moved;

@@ -62,7 +62,7 @@ void add(netlink::Batch &batch, const Resources &added) {
 
 }  // namespace
 
-ResourceBatch::ResourceBatch(const Holdings &removed, const Holdings &added) : subjects_{removed, added} {
+ResourceBatch::ResourceBatch(const SharedResources &removed, const SharedResources &added) : subjects_{removed, added} {
   remove(batch, contents(removed));
   add(batch, contents(added));
 }

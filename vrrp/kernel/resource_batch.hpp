@@ -13,7 +13,7 @@ namespace sempervivum::vrrp {
 
 class ResourceBatch {
  public:
-  ResourceBatch(const Holdings &removed, const Holdings &added);
+  ResourceBatch(const SharedResources &removed, const SharedResources &added);
 
   netlink::Batch batch;
 
@@ -29,7 +29,7 @@ class ResourceBatch {
   /// Describes the requests, and outlives the batch. at() describes request `index`, which failed with errno `code`.
   class Subjects {
    public:
-    Subjects(Holdings removed, Holdings added) : removed_{std::move(removed)}, added_{std::move(added)} {}
+    Subjects(SharedResources removed, SharedResources added) : removed_{std::move(removed)}, added_{std::move(added)} {}
     Subject at(std::size_t index, int code) const;
     /// Returns the resource that request `index` removes, or none if the request adds one.
     Resources removed_by(std::size_t index) const;
@@ -37,8 +37,8 @@ class ResourceBatch {
     const Resources &added() const { return contents(added_); }
 
    private:
-    Holdings removed_;
-    Holdings added_;
+    SharedResources removed_;
+    SharedResources added_;
   };
   const Subjects &subjects() const { return subjects_; }
 

@@ -57,11 +57,11 @@ bool is_copied(const netlink::Address &address) {
 }  // namespace
 
 /// A planned link and its state.
-struct VirtualLinks::Holding {
-  Holding(VirtualLinks &links, VirtualLinkPlan its_plan)
+struct VirtualLinks::ManagedLink {
+  ManagedLink(VirtualLinks &links, VirtualLinkPlan its_plan)
       : plan{std::move(its_plan)},
-        again{links.timers_, [this, &links](base::Instant) { links.look(*this); }},
-        addresses{links.reconciler_, [](base::Instant) {}, Claim::Kind::static_resource} {}
+        again{links.timers_, [this, &links](base::Instant) { links.reconcile(*this); }},
+        addresses{links.reconciler_, [](base::Instant) {}, OwnedResources::Kind::static_resource} {}
 
   VirtualLinkPlan plan;
   /// The last known link-local address of the base, if the link has a copy of it.
@@ -74,7 +74,7 @@ struct VirtualLinks::Holding {
   base::InterfaceIndex index;
   RestoreLimit limit;
   event::Alarm again;
-  Claim addresses;
+  OwnedResources addresses;
 };
 
 VirtualLinks::VirtualLinks(netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler,
@@ -84,9 +84,9 @@ VirtualLinks::VirtualLinks(netlink::Socket &socket, netlink::Monitor &monitor, R
       reconciler_{reconciler},
       timers_{timers},
       log_{log},
-      impatience_{timers, [this](base::Instant) {
-                    if (ready_) std::exchange(ready_, nullptr)();
-                  }} {}
+      ready_timeout_{timers, [this](base::Instant) {
+                       if (ready_) std::exchange(ready_, nullptr)();
+                     }} {}
 
 VirtualLinks::~VirtualLinks() = default;
 
@@ -103,7 +103,8 @@ bool VirtualLinks::can_take(const VirtualLinkPlan &plan, const std::string &name
 /// Returns the substitute name that the link already has because its configured name was taken. The link keeps it.
 std::optional<std::string> VirtualLinks::name_before(const VirtualLinkPlan &plan) const {
   for (const auto &[name, holding] : links_)
-    if (!holding->plan.wished.empty() && holding->plan.wished == plan.name && holding->plan.owner == plan.owner)
+    if (!holding->plan.configured_name.empty() && holding->plan.configured_name == plan.name &&
+        holding->plan.owner == plan.owner)
       return name;
   return std::nullopt;
 }
@@ -114,23 +115,25 @@ std::string VirtualLinks::free_name(const Plan &plan, const VirtualLinkPlan &lin
   const auto is_free = [&](const std::string &name) {
     return std::ranges::find(plan.links, name, &VirtualLinkPlan::name) == plan.links.end() && can_take(link, name);
   };
-  auto name = link_name(usual_link_prefix, "", vrid);
-  for (unsigned number = 1; !is_free(name); ++number) name = link_name(usual_link_prefix, std::to_string(number), vrid);
+  auto name = link_name(default_link_prefix, "", vrid);
+  for (unsigned number = 1; !is_free(name); ++number)
+    name = link_name(default_link_prefix, std::to_string(number), vrid);
   return name;
 }
 
-void VirtualLinks::settle_names(Plan &plan) {
+void VirtualLinks::resolve_name_conflicts(Plan &plan) {
   for (std::size_t at = 0; at < plan.links.size(); ++at) {
     const auto name = plan.links[at].name;
     const auto before = name_before(plan.links[at]);
     if (!before && can_take(plan.links[at], name)) continue;
     const auto other = before ? *before : free_name(plan, plan.links[at]);
-    plan.links[at].wished = name;
+    plan.links[at].configured_name = name;
     rename_link(plan, plan.links[at].owner, name, other);
   }
 }
 
-void VirtualLinks::clear_up(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans) {
+void VirtualLinks::remove_unplanned(const std::set<base::InterfaceIndex> &left,
+                                    const std::vector<VirtualLinkPlan> &plans) {
   for (const auto index : left) {
     const auto *link = monitor_.link(index);
     if (link == nullptr || !has_keepalived_mode(*link)) continue;
@@ -145,38 +148,38 @@ void VirtualLinks::clear_up(const std::set<base::InterfaceIndex> &left, const st
 void VirtualLinks::want(std::vector<VirtualLinkPlan> plans, std::function<void()> ready) {
   ready_ = std::move(ready);
   awaited_.clear();
-  make_room(plans);
+  remove_conflicting(plans);
   for (const auto &[name, holding] : links_) holding->wanted = false;
   for (auto &plan : plans) {
     auto &holding = links_[plan.name];
-    if (!holding && !plan.wished.empty())
-      log_.warning("({}) interface {} already exists: naming the virtual interface {} instead", plan.owner, plan.wished,
-                   plan.name);
+    if (!holding && !plan.configured_name.empty())
+      log_.warning("({}) interface {} already exists: naming the virtual interface {} instead", plan.owner,
+                   plan.configured_name, plan.name);
     if (!holding)
-      holding = std::make_unique<Holding>(*this, std::move(plan));
+      holding = std::make_unique<ManagedLink>(*this, std::move(plan));
     else if (holding->plan != plan)
       adapt(*holding, std::move(plan));
     holding->wanted = true;
     // A link that was set down externally stays down, so it is not waited for.
     const bool was_there = monitor_.link(holding->index) != nullptr;
-    look(*holding);
+    reconcile(*holding);
     if (!was_there && !is_settled(*holding)) awaited_.insert(holding->plan.name);
   }
-  if (ready_) impatience_.arm(base::Clock::now() + link_ready_timeout);
-  tell_if_ready();
+  if (ready_) ready_timeout_.arm(base::Clock::now() + link_ready_timeout);
+  notify_if_ready();
 }
 
 // The kernel refuses two links with the same MAC on a base, so conflicting links cannot wait for drop_others().
-void VirtualLinks::make_room(const std::vector<VirtualLinkPlan> &plans) {
+void VirtualLinks::remove_conflicting(const std::vector<VirtualLinkPlan> &plans) {
   std::erase_if(links_, [&](const auto &entry) {
-    const bool in_the_way = stands_in_the_way(entry.second->plan, plans);
+    const bool in_the_way = conflicts_with(entry.second->plan, plans);
     if (in_the_way) remove(*entry.second);
     return in_the_way;
   });
 }
 
-/// Applies new settings to a link, which look() then treats like one from an earlier run.
-void VirtualLinks::adapt(Holding &holding, VirtualLinkPlan plan) {
+/// Applies new settings to a link, which reconcile() then treats like one from an earlier run.
+void VirtualLinks::adapt(ManagedLink &holding, VirtualLinkPlan plan) {
   holding.plan = std::move(plan);
   holding.copied.reset();
   holding.index = {};
@@ -191,12 +194,12 @@ void VirtualLinks::drop_others() {
 
 void VirtualLinks::release(bool keep) {
   ready_ = nullptr;
-  impatience_.cancel();
+  ready_timeout_.cancel();
   for (const auto &[name, holding] : std::exchange(links_, {}))
     if (!keep) remove(*holding);
 }
 
-void VirtualLinks::remove(const Holding &holding) {
+void VirtualLinks::remove(const ManagedLink &holding) {
   if (holding.index.value() == 0 && !holding.asked) return;
   netlink::Batch batch;
   netlink::remove_link(batch, holding.plan.name);
@@ -208,7 +211,7 @@ void VirtualLinks::remove(const Holding &holding) {
 // Creating links.
 
 /// Creates, replaces or configures the link, as its current state requires.
-void VirtualLinks::look(Holding &holding) {
+void VirtualLinks::reconcile(ManagedLink &holding) {
   const auto *base = monitor_.link(holding.plan.base);
   if (base == nullptr || holding.asked || !holding.wanted) return;
   const auto *link = monitor_.link(holding.plan.name);
@@ -222,8 +225,8 @@ void VirtualLinks::look(Holding &holding) {
   finish(holding, *link);
 }
 
-// A foreign interface may have taken the name since settle_names().
-void VirtualLinks::replace(Holding &holding, const netlink::Link &link) {
+// A foreign interface may have taken the name since resolve_name_conflicts().
+void VirtualLinks::replace(ManagedLink &holding, const netlink::Link &link) {
   if (!is_ours(link)) {
     if (!std::exchange(holding.failed, true))
       log_.error("({}): Error creating VMAC interface: interface {} already exists", holding.plan.owner, link.name);
@@ -235,7 +238,7 @@ void VirtualLinks::replace(Holding &holding, const netlink::Link &link) {
   make(holding);
 }
 
-void VirtualLinks::make(Holding &holding) {
+void VirtualLinks::make(ManagedLink &holding) {
   const auto &plan = holding.plan;
   const auto *base = monitor_.link(plan.base);
   netlink::Batch batch;
@@ -257,7 +260,7 @@ void VirtualLinks::set_up(const std::string &name, std::span<const netlink::Requ
     holding.asked = false;
     holding.failed = true;
     settle(holding);
-    return tell_if_ready();
+    return notify_if_ready();
   }
   log_.info(messages::vmac_made, plan.owner, name);
   settle_ipv6(plan);
@@ -281,7 +284,7 @@ void VirtualLinks::settle_ipv6(const VirtualLinkPlan &plan) {
 }
 
 /// Completes the setup of a link that we have created or that an earlier run has left.
-void VirtualLinks::finish(Holding &holding, const netlink::Link &link) {
+void VirtualLinks::finish(ManagedLink &holding, const netlink::Link &link) {
   holding.index = link.index;
   ours_.insert(link.index);
   holding.asked = holding.failed = false;
@@ -293,7 +296,7 @@ void VirtualLinks::finish(Holding &holding, const netlink::Link &link) {
   socket_.send(std::move(batch), {});
 }
 
-void VirtualLinks::follow_base(const Holding &holding) {
+void VirtualLinks::follow_base(const ManagedLink &holding) {
   const auto *link = monitor_.link(holding.index);
   const auto inherited = link == nullptr ? std::nullopt : inherited_settings(holding.plan, *link, monitor_.picture());
   if (!inherited) return;
@@ -306,7 +309,7 @@ void VirtualLinks::follow_base(const Holding &holding) {
   });
 }
 
-void VirtualLinks::hold_addresses(Holding &holding, const netlink::Link &link) {
+void VirtualLinks::hold_addresses(ManagedLink &holding, const netlink::Link &link) {
   const auto &plan = holding.plan;
   Resources wanted;
   if (plan.address) wanted.addresses.push_back(own_address(link.name, *plan.address));
@@ -347,10 +350,10 @@ void VirtualLinks::note_link(const netlink::Link &link, bool removed) {
     else if (holding->asked && name == link.name && link.has(netlink::LinkFlag::up))
       finish(*holding, link);
     else if (holding->index.value() == 0)
-      look(*holding);
+      reconcile(*holding);
     settle(*holding);
   }
-  tell_if_ready();
+  notify_if_ready();
 }
 
 void VirtualLinks::note_address(const netlink::Address &address) {
@@ -362,30 +365,30 @@ void VirtualLinks::note_address(const netlink::Address &address) {
   }
 }
 
-void VirtualLinks::lost(Holding &holding) {
+void VirtualLinks::lost(ManagedLink &holding) {
   const auto now = base::Clock::now();
   holding.index = {};
   if (!holding.wanted || monitor_.link(holding.plan.base) == nullptr) return;
   log_.warning("({}) VMAC interface {} was removed by another process", holding.plan.owner, holding.plan.name);
   if (holding.limit.removed(now) == Restore::put_back)
-    look(holding);
+    reconcile(holding);
   else
     holding.again.arm(now + RestoreLimit::window);
 }
 
-bool VirtualLinks::is_settled(const Holding &holding) const {
+bool VirtualLinks::is_settled(const ManagedLink &holding) const {
   const auto *base = monitor_.link(holding.plan.base);
   const auto *link = monitor_.link(holding.index);
   return !holding.wanted || holding.failed || base == nullptr || (link != nullptr && (link->is_up() || !base->is_up()));
 }
 
-void VirtualLinks::settle(const Holding &holding) {
+void VirtualLinks::settle(const ManagedLink &holding) {
   if (ready_ && is_settled(holding)) awaited_.erase(holding.plan.name);
 }
 
-void VirtualLinks::tell_if_ready() {
+void VirtualLinks::notify_if_ready() {
   if (!ready_ || !awaited_.empty()) return;
-  impatience_.cancel();
+  ready_timeout_.cancel();
   std::exchange(ready_, nullptr)();
 }
 

@@ -39,11 +39,11 @@ class VirtualLinks {
 
   /// Renames each planned link whose name belongs to a foreign interface. Otherwise the VIPs would be put on that
   /// interface, without a virtual MAC.
-  void settle_names(Plan &plan);
+  void resolve_name_conflicts(Plan &plan);
   /// Records the links that an earlier run has left as ours, so that their names can be reused.
   void recognise(const std::set<base::InterfaceIndex> &left) { ours_.insert(left.begin(), left.end()); }
   /// Removes the links of `left` that `plans` do not name. The others are reused or replaced later.
-  void clear_up(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans);
+  void remove_unplanned(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans);
   /// Returns whether this run or an earlier one created the link.
   bool is_ours(const netlink::Link &link) const { return ours_.contains(link.index); }
   /// Creates the missing links of `plans`. Other links stay until drop_others(), unless they conflict with these.
@@ -57,28 +57,28 @@ class VirtualLinks {
   void release(bool keep);
 
  private:
-  struct Holding;
+  struct ManagedLink;
 
   bool can_take(const VirtualLinkPlan &plan, const std::string &name) const;
   std::optional<std::string> name_before(const VirtualLinkPlan &plan) const;
   std::string free_name(const Plan &plan, const VirtualLinkPlan &link) const;
-  void make_room(const std::vector<VirtualLinkPlan> &plans);
-  void adapt(Holding &holding, VirtualLinkPlan plan);
+  void remove_conflicting(const std::vector<VirtualLinkPlan> &plans);
+  void adapt(ManagedLink &holding, VirtualLinkPlan plan);
   void settle_ipv6(const VirtualLinkPlan &plan);
-  void make(Holding &holding);
-  void replace(Holding &holding, const netlink::Link &link);
-  void finish(Holding &holding, const netlink::Link &link);
+  void make(ManagedLink &holding);
+  void replace(ManagedLink &holding, const netlink::Link &link);
+  void finish(ManagedLink &holding, const netlink::Link &link);
   void set_up(const std::string &name, std::span<const netlink::RequestError> errors);
-  void follow_base(const Holding &holding);
-  void hold_addresses(Holding &holding, const netlink::Link &link);
-  void look(Holding &holding);
-  void lost(Holding &holding);
-  void remove(const Holding &holding);
+  void follow_base(const ManagedLink &holding);
+  void hold_addresses(ManagedLink &holding, const netlink::Link &link);
+  void reconcile(ManagedLink &holding);
+  void lost(ManagedLink &holding);
+  void remove(const ManagedLink &holding);
   void note_link(const netlink::Link &link, bool removed);
   void note_address(const netlink::Address &address);
-  bool is_settled(const Holding &holding) const;
-  void settle(const Holding &holding);
-  void tell_if_ready();
+  bool is_settled(const ManagedLink &holding) const;
+  void settle(const ManagedLink &holding);
+  void notify_if_ready();
 
   netlink::Socket &socket_;
   netlink::Monitor &monitor_;
@@ -86,12 +86,12 @@ class VirtualLinks {
   event::Timers &timers_;
   base::Log log_;
   /// Keyed by interface name.
-  std::map<std::string, std::unique_ptr<Holding>> links_;
+  std::map<std::string, std::unique_ptr<ManagedLink>> links_;
   std::set<base::InterfaceIndex> ours_;
   std::function<void()> ready_;
   /// The names of the links that `ready_` waits for.
   std::set<std::string> awaited_;
-  event::Alarm impatience_;
+  event::Alarm ready_timeout_;
   base::Lifeline lifeline_;
 };
 

@@ -21,8 +21,9 @@ void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));
 }
 
-void Notifier::tell_priority(std::string_view instance, State state, base::Priority priority, const NotifyPlan &plan) {
-  if (plan.tells_priority) messenger_.write_line(priority_line(instance, state, priority));
+void Notifier::notify_priority(std::string_view instance, State state, base::Priority priority,
+                               const NotifyPlan &plan) {
+  if (plan.notifies_priority) messenger_.write_line(priority_line(instance, state, priority));
 }
 
 void Notifier::repeat(const Notice &notice, const NotifyPlan &plan) { messenger_.write_line(fifo_line(notice, plan)); }

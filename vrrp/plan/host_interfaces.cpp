@@ -26,7 +26,7 @@ int ask_kernel(const base::InterfaceName &interface, unsigned long question, ifr
 std::size_t mtu_of(const base::InterfaceName &interface) {
   ifreq request{};
   const bool known = ask_kernel(interface, SIOCGIFMTU, request) == 0 && request.ifr_mtu > 0;
-  return known ? static_cast<std::size_t>(request.ifr_mtu) : usual_mtu;
+  return known ? static_cast<std::size_t>(request.ifr_mtu) : default_mtu;
 }
 
 bool is_real_interface(const base::InterfaceName &interface) {

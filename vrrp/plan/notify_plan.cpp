@@ -38,13 +38,13 @@ void set_mail(NotifyPlan &plan, const std::optional<bool> &own, const parser::Gl
 
 const parser::SyncGroup *group_of(const std::string &instance, const parser::Config &config) {
   const auto has_it = [&](const parser::SyncGroup &group) {
-    return std::ranges::find(group.group, instance, &parser::Named::name) != group.group.end();
+    return std::ranges::find(group.group, instance, &parser::NameReference::name) != group.group.end();
   };
   const auto at = std::ranges::find_if(config.sync_groups, has_it);
   return at == config.sync_groups.end() ? nullptr : &*at;
 }
 
-bool tells_priority(const parser::VrrpInstance &instance, const parser::Config &config) {
+bool notifies_priority(const parser::VrrpInstance &instance, const parser::Config &config) {
   if (instance.notify_priority_changes) return *instance.notify_priority_changes;
   const auto *group = group_of(instance.name, config);
   if (group != nullptr && group->notify_priority_changes) return *group->notify_priority_changes;
@@ -81,7 +81,7 @@ NotifyPlan notify_plan(const parser::VrrpInstance &instance, const parser::Confi
   if (instance.notify_deleted) filler.set(Event::deleted, instance.notify_deleted->command);
   filler.set(Event::master_rx_lower_priority, instance.notify_master_rx_lower_pri);
   plan.reports_deleted = instance.notify_deleted.has_value();
-  plan.tells_priority = tells_priority(instance, config);
+  plan.notifies_priority = notifies_priority(instance, config);
   set_mail(plan, instance.smtp_alert, config.global);
   return plan;
 }

@@ -38,13 +38,13 @@ struct NotifyPlan {
   /// no_email_faults clears it.
   bool mails_faults = true;
   /// Changes of the effective priority go to the FIFOs.
-  bool tells_priority = false;
+  bool notifies_priority = false;
 
   const base::Command *of(Event event) const;
   /// Returns the script for all events (keyword notify), or null.
   const base::Command *any() const;
   /// Returns whether a script runs at stop.
-  bool tells_stop() const { return of(Event::stop) != nullptr || any() != nullptr; }
+  bool has_stop_script() const { return of(Event::stop) != nullptr || any() != nullptr; }
   void set(Event event, std::optional<base::Command> command);
   void set_any(std::optional<base::Command> command);
   bool operator==(const NotifyPlan &) const = default;

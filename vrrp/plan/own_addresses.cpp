@@ -83,7 +83,7 @@ std::optional<base::IpAddress> OwnAddresses::source(base::InterfaceIndex link, b
 }
 
 // An own address that was removed and added again may be secondary to a VIP in its network.
-const Address *OwnAddresses::primary(const Place &place) const {
+const Address *OwnAddresses::primary(const LinkAndFamily &place) const {
   const auto link = place.first;
   const auto family = place.second;
   const auto is_shared = [this](const Address &address) {

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -25,7 +25,7 @@ namespace sempervivum::vrrp {
 class OwnAddresses {
  public:
   /// `picture` must outlive this object.
-  explicit OwnAddresses(const netlink::Picture &picture) : picture_{picture} {}
+  explicit OwnAddresses(const netlink::LinkCache &picture) : picture_{picture} {}
   OwnAddresses(const OwnAddresses &) = delete;
   OwnAddresses &operator=(const OwnAddresses &) = delete;
 
@@ -45,11 +45,11 @@ class OwnAddresses {
   std::optional<base::IpAddress> source(base::InterfaceIndex link, base::Family family) const;
 
  private:
-  using Place = std::pair<base::InterfaceIndex, base::Family>;
+  using LinkAndFamily = std::pair<base::InterfaceIndex, base::Family>;
 
-  const netlink::Address *primary(const Place &place) const;
+  const netlink::Address *primary(const LinkAndFamily &place) const;
 
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &picture_;
   /// The kernel supports IFA_PROTO.
   bool marks_ = false;
   /// This vector and the next are sorted.
@@ -57,8 +57,8 @@ class OwnAddresses {
   /// The VIPs of instances with priority 255.
   std::vector<base::IpAddress> owned_;
   std::set<base::IpAddress> configured_;
-  std::map<Place, base::IpAddress> sources_;
-  std::set<Place> outdated_;
+  std::map<LinkAndFamily, base::IpAddress> sources_;
+  std::set<LinkAndFamily> outdated_;
 };
 
 }  // namespace sempervivum::vrrp

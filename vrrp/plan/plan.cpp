@@ -63,16 +63,16 @@ Peer planned_peer(const parser::UnicastPeer &peer) {
 bool limits_ttl(const parser::UnicastPeer &peer) { return peer.min_ttl || peer.max_ttl; }
 
 /// Returns the intervals of the garp_groups, followed by the global ones.
-std::vector<Pace> paces(const parser::Config &config) {
+std::vector<GarpIntervals> paces(const parser::Config &config) {
   const base::Duration none{0};
-  std::vector<Pace> paces;
+  std::vector<GarpIntervals> paces;
   for (const auto &group : config.garp_groups) {
-    Pace pace{group.garp_interval.value_or(none), group.gna_interval.value_or(none), {}};
+    GarpIntervals pace{group.garp_interval.value_or(none), group.gna_interval.value_or(none), {}};
     for (const auto &interface : group.interfaces) pace.interfaces.push_back(interface.name);
     if (!pace.interfaces.empty()) paces.push_back(std::move(pace));
   }
   const auto &garp = config.global.garp;
-  const Pace all{garp.interval.value_or(none), garp.gna_interval.value_or(none), {}};
+  const GarpIntervals all{garp.interval.value_or(none), garp.gna_interval.value_or(none), {}};
   if (all.ipv4 > none || all.ipv6 > none) paces.push_back(all);
   return paces;
 }
@@ -132,7 +132,7 @@ class Planner {
   Plan finish() {
     Plan plan;
     plan.static_resources = static_plans(config_, routes_);
-    plan.tells_fifos = config_.global.notify_fifo.path || config_.global.vrrp_notify_fifo.path;
+    plan.has_notify_fifo = config_.global.notify_fifo.path || config_.global.vrrp_notify_fifo.path;
     plan.repeats_states_at_reload = config_.global.fifo_write_vrrp_states_on_reload;
     for (const auto &instance : config_.instances) plan.instances.push_back(plan_instance(instance));
     for (const auto &group : config_.sync_groups) plan_group(group, plan);
@@ -200,8 +200,8 @@ class Planner {
 
   void limit_addresses(InstancePlan &plan) {
     const auto count = plan.addresses.size();
-    const auto capacity =
-        address_room(host_.mtu(plan.base_interface), plan.router.version, plan.family, authentication_size(plan));
+    const auto capacity = max_addresses_for_mtu(host_.mtu(plan.base_interface), plan.router.version, plan.family,
+                                                authentication_size(plan));
     if (count <= capacity) return;
     remarks_.push_back(fmt::format(
         "({}) Number of VIPs ({}) exceeds maximum/space available in packet (max {} addresses) - excess moved to eVIPs",

@@ -62,12 +62,12 @@ struct InstanceKey {
 using OldChecksum = parser::OldUnicastChecksum;
 
 /// garp_extra_if: the other interfaces that get periodic GARPs, and their interval.
-struct ExtraPlan {
+struct ExtraGarpPlan {
   base::Duration interval{0};
   /// The selected interfaces that have VIPs; may be empty.
   std::vector<std::string> interfaces;
 
-  bool operator==(const ExtraPlan &) const = default;
+  bool operator==(const ExtraGarpPlan &) const = default;
 };
 
 /// The receive buffer size that an instance requests for its advert socket (vrrp_rx_bufs_policy,
@@ -118,7 +118,7 @@ struct InstancePlan {
   std::vector<PlannedAddress> excluded;
   /// Secondary addresses stay when the primary address of their network is removed.
   bool promote_secondaries = false;
-  ExtraPlan extra;
+  ExtraGarpPlan extra;
   std::vector<PlannedRoute> routes;
   std::vector<PlannedRule> rules;
   std::vector<TrackedScript> scripts;
@@ -168,13 +168,13 @@ struct GroupPlan {
 };
 
 /// The minimum time between announcements (garp_interval, gna_interval) on some interfaces; 0 means no limit.
-struct Pace {
+struct GarpIntervals {
   base::Duration ipv4{0};
   base::Duration ipv6{0};
   /// The interfaces that share the intervals. If empty, they apply separately to each interface in no garp_group.
   std::vector<std::string> interfaces;
 
-  bool operator==(const Pace &) const = default;
+  bool operator==(const GarpIntervals &) const = default;
 };
 
 struct Plan {
@@ -182,7 +182,7 @@ struct Plan {
   std::vector<InstancePlan> instances;
   TrackerPlan trackers;
   /// A notify FIFO is configured.
-  bool tells_fifos = false;
+  bool has_notify_fifo = false;
   /// fifo_write_vrrp_states_on_reload
   bool repeats_states_at_reload = false;
   std::vector<VirtualLinkPlan> links{};
@@ -196,7 +196,7 @@ struct Plan {
   /// disable_local_igmp
   bool reports_no_local_groups = false;
   /// The GARP intervals. At most one entry has no interfaces, and applies to all others.
-  std::vector<Pace> paces{};
+  std::vector<GarpIntervals> paces{};
   /// Log messages for the parts of the configuration that cannot be used and are left out.
   std::vector<std::string> left_out{};
   std::vector<GroupPlan> groups{};

@@ -115,7 +115,7 @@ std::uint8_t default_route_scope(netlink::RouteType type) {
 netlink::RouteInsert insertion(const parser::Route &line, netlink::RouteType type) {
   using Placing = parser::Route::Placing;
   if (line.placing == Placing::append) return netlink::RouteInsert::append;
-  return line.placing == Placing::add ? netlink::RouteInsert::add : netlink::usual_insert(type);
+  return line.placing == Placing::add ? netlink::RouteInsert::add : netlink::default_insert(type);
 }
 
 // Encapsulation.
@@ -315,7 +315,7 @@ base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &lin
   route.tos = resolver.octet(Kind::dsfield, line.tos);
   route.metric = line.metric.value_or(0);
   route.preferred_source = line.src;
-  if (!route.refuses())
+  if (!route.is_reject_type())
     for (const auto &hop : hops_of(line)) add_hop(hop, resolver, planned);
   set_metrics(line, route.metrics);
   set_features(line, resolver, route.metrics);

@@ -25,7 +25,7 @@ std::string to_text(const netlink::NextHop &hop, const std::string &interface) {
 /// Sorts resources into those whose interfaces exist and those that must wait.
 class Resolver {
  public:
-  Resolver(const Resources &wanted, const netlink::Picture &picture) : picture_{picture} {
+  Resolver(const Resources &wanted, const netlink::LinkCache &picture) : picture_{picture} {
     result_.found.addresses.reserve(wanted.addresses.size());
     for (const auto &address : wanted.addresses) add(address);
     for (const auto &route : wanted.routes) add(route);
@@ -76,7 +76,7 @@ class Resolver {
     return link_;
   }
 
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &picture_;
   /// The last link found. It is cached because most addresses are on the same link.
   const netlink::Link *link_ = nullptr;
   std::set<netlink::AddressKey> known_;
@@ -106,11 +106,11 @@ std::vector<Planned> missing_from(const std::vector<Planned> &others, const std:
 
 }  // namespace
 
-Holdings share(Resources resources) {
+SharedResources share(Resources resources) {
   return resources.empty() ? nullptr : std::make_shared<const Resources>(std::move(resources));
 }
 
-const Resources &contents(const Holdings &holdings) {
+const Resources &contents(const SharedResources &holdings) {
   static const Resources nothing;
   return holdings ? *holdings : nothing;
 }
@@ -149,7 +149,9 @@ std::vector<std::string> tracked_interfaces(const Resources &resources) {
   return {names.begin(), names.end()};
 }
 
-Resolved resolve(const Resources &wanted, const netlink::Picture &picture) { return Resolver{wanted, picture}.take(); }
+Resolved resolve(const Resources &wanted, const netlink::LinkCache &picture) {
+  return Resolver{wanted, picture}.take();
+}
 
 Resources difference(const Resources &left, const Resources &right) {
   return {missing_from(right.addresses, left.addresses), missing_from(right.routes, left.routes),

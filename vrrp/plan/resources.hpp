@@ -8,7 +8,7 @@
 
 #include "base/interface_name.hpp"
 #include "netlink/address.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/route.hpp"
 #include "netlink/rule.hpp"
 
@@ -67,9 +67,9 @@ struct Resources {
 };
 
 /// Shared immutable resources; null stands for none.
-using Holdings = std::shared_ptr<const Resources>;
-Holdings share(Resources resources);
-const Resources &contents(const Holdings &holdings);
+using SharedResources = std::shared_ptr<const Resources>;
+SharedResources share(Resources resources);
+const Resources &contents(const SharedResources &holdings);
 
 /// "address 10.9.0.100 on eth0"
 std::string describe(const PlannedAddress &planned);
@@ -94,7 +94,7 @@ struct Resolved {
   Resources waiting;
 };
 /// Looks up the interfaces of `wanted`, and drops duplicates.
-Resolved resolve(const Resources &wanted, const netlink::Picture &picture);
+Resolved resolve(const Resources &wanted, const netlink::LinkCache &picture);
 
 /// Returns the resources of `left` that `right` lacks or has with other options.
 Resources difference(const Resources &left, const Resources &right);

@@ -100,7 +100,7 @@ void rename_in_filter(FirewallPlan &firewall, const InstancePlan &owner, const s
 
 }  // namespace
 
-bool stands_in_the_way(const VirtualLinkPlan &held, const std::vector<VirtualLinkPlan> &plans) {
+bool conflicts_with(const VirtualLinkPlan &held, const std::vector<VirtualLinkPlan> &plans) {
   const auto is_held = [&](const VirtualLinkPlan &plan) { return is_same_link(held, plan); };
   if (std::ranges::any_of(plans, is_held)) return false;
   return !std::ranges::all_of(plans, [&](const VirtualLinkPlan &plan) { return can_be_together(held, plan); });
@@ -127,7 +127,7 @@ bool is_virtual_mac(const base::HardwareAddress &address) {
 
 VirtualLinkPlanner::VirtualLinkPlanner(const parser::Config &config, const HostInterfaces &host)
     : host_{host},
-      prefix_{config.global.vmac_prefix.value_or(usual_link_prefix)},
+      prefix_{config.global.vmac_prefix.value_or(default_link_prefix)},
       address_prefix_{config.global.vmac_addr_prefix.value_or(prefix_)} {
   for (const auto &instance : config.instances) {
     if (instance.use_vmac && instance.use_vmac->name) names_.insert(*instance.use_vmac->name);
@@ -196,7 +196,7 @@ std::optional<std::string> VirtualLinkPlanner::own_link(const parser::VrrpInstan
   }
   const bool taken = name && (name == instance.interface || host_.is_real(*name) ||
                               std::ranges::find(links_, *name, &VirtualLinkPlan::name) != links_.end());
-  if (taken) link.wished = *std::exchange(name, std::nullopt);
+  if (taken) link.configured_name = *std::exchange(name, std::nullopt);
   link.name = name ? *name : free_name(prefix_, instance.family, *instance.virtual_router_id);
   links_.push_back(link);
   return link.name;

@@ -30,7 +30,7 @@ struct VirtualLinkPlan {
   std::string owner;
   std::string name;
   /// The configured name if another interface has it; otherwise empty.
-  std::string wished{};
+  std::string configured_name{};
   /// The lower interface.
   std::string base;
   std::variant<netlink::Macvlan, netlink::Ipvlan> kind;
@@ -53,11 +53,11 @@ struct VirtualLinkPlan {
 
 /// Returns whether `held` is not in `plans` and cannot coexist with them. That is so if a planned link has its name, or
 /// is on its base and has its MAC or the other kind (the kernel does not mix macvlans and ipvlans on a base).
-bool stands_in_the_way(const VirtualLinkPlan &held, const std::vector<VirtualLinkPlan> &plans);
+bool conflicts_with(const VirtualLinkPlan &held, const std::vector<VirtualLinkPlan> &plans);
 
 /// Returns PREFIX, `number` (which may be empty), a dot and the VRID.
 std::string link_name(const std::string &prefix, const std::string &number, base::Vrid vrid);
-inline constexpr auto usual_link_prefix = "vrrp";
+inline constexpr auto default_link_prefix = "vrrp";
 
 /// Returns 00:00:5e:00:01:VRID, or for IPv6 00:00:5e:00:02:VRID (RFC 9568 section 7.3).
 base::HardwareAddress virtual_mac(base::Family family, base::Vrid vrid);

@@ -278,7 +278,7 @@ base::Expected<Advert, RejectReason> decode(Bytes message, const Arrival &arriva
 
 base::Vrid claimed_vrid(Bytes message) { return base::Vrid{message.size() < 2 ? std::uint8_t{0} : octet(message, 1)}; }
 
-std::size_t address_room(std::size_t mtu, Version version, Family family, std::size_t around) {
+std::size_t max_addresses_for_mtu(std::size_t mtu, Version version, Family family, std::size_t around) {
   return addresses_fitting(mtu, ethernet_header_size + ip_header_size(family) + bare_size(version, family) + around,
                            family);
 }

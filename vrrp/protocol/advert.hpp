@@ -158,7 +158,7 @@ base::Vrid claimed_vrid(std::span<const std::byte> message);
 
 /// Returns how many addresses fit into an advert at this MTU, with `around` bytes of authentication. Like keepalived,
 /// it also subtracts an Ethernet header: keepalived drops adverts whose address count differs from its own.
-std::size_t address_room(std::size_t mtu, Version version, base::Family family, std::size_t around = 0);
+std::size_t max_addresses_for_mtu(std::size_t mtu, Version version, base::Family family, std::size_t around = 0);
 
 /// Encodes `advert` as sent from `source` to `destination`, and returns its size, at most encoded_size(advert).
 /// Addresses that exceed the count field or `buffer` are omitted; the result is 0 if not even the rest fits. A trailer

@@ -35,11 +35,13 @@ std::string describe_one(const Fault &fault) {
 
 std::string_view to_words(FaultReason reason) { return fault_words[static_cast<std::size_t>(reason)]; }
 
-bool may_end_silently(FaultReason reason) {
+bool needs_polling(FaultReason reason) {
   return reason == FaultReason::source_not_here || reason == FaultReason::no_socket;
 }
 
-bool cuts_off(FaultReason reason) { return reason <= FaultReason::no_socket || reason == FaultReason::no_multicast; }
+bool blocks_adverts(FaultReason reason) {
+  return reason <= FaultReason::no_socket || reason == FaultReason::no_multicast;
+}
 
 std::string describe(const FaultSet &faults) {
   std::string text;

@@ -44,10 +44,10 @@ struct Fault {
 using FaultSet = std::vector<Fault>;
 
 /// Returns whether the fault can end without a notification about the interface, so that it must be polled.
-bool may_end_silently(FaultReason reason);
+bool needs_polling(FaultReason reason);
 
 /// Returns whether the fault prevents sending and receiving adverts, whatever is tracked.
-bool cuts_off(FaultReason reason);
+bool blocks_adverts(FaultReason reason);
 
 /// Returns a text such as "interface down (eth0), tracked script failed (chk)".
 std::string describe(const FaultSet &faults);

@@ -7,7 +7,7 @@ namespace sempervivum::vrrp {
 
 void InputRecord::note(std::string_view name, Place &place, const Router &before, const RouterInput &input,
                        std::uint64_t adverts) {
-  if (newer_.inputs.size() >= most_inputs || newer_.lives.size() >= most_lives) {
+  if (newer_.inputs.size() >= max_inputs || newer_.lives.size() >= max_runs) {
     older_ = std::exchange(newer_, {});
     ++number_;
   }
@@ -36,8 +36,8 @@ std::uint32_t InputRecord::life_of(std::string_view name, Place &place, const Ro
   return place.life_ = static_cast<std::uint32_t>(newer_.lives.size() - 1);
 }
 
-std::vector<RecordedLife> InputRecord::lives() const {
-  std::vector<RecordedLife> all;
+std::vector<RecordedRun> InputRecord::lives() const {
+  std::vector<RecordedRun> all;
   for (const auto &life : older_.lives) all.push_back({life.name, life.before, {}});
   std::vector<std::size_t> places;
   for (const auto &life : newer_.lives) {

@@ -28,7 +28,7 @@ struct RecordedInput {
 };
 
 /// The initial state of one router and its inputs, in order.
-struct RecordedLife {
+struct RecordedRun {
   std::string name;
   RouterState before;
   std::vector<RecordedInput> inputs;
@@ -46,13 +46,13 @@ class InputRecord {
   };
 
   /// The limits of each half.
-  static constexpr std::size_t most_inputs = 1024;
-  static constexpr std::size_t most_lives = 512;
+  static constexpr std::size_t max_inputs = 1024;
+  static constexpr std::size_t max_runs = 512;
 
   /// Records an input. `adverts` is the number of adverts that the router has received and sent so far.
   void note(std::string_view name, Place &place, const Router &before, const RouterInput &input, std::uint64_t adverts);
   /// Returns the runs of all routers in the order in which they began.
-  std::vector<RecordedLife> lives() const;
+  std::vector<RecordedRun> lives() const;
 
  private:
   struct Beginning {

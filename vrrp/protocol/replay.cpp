@@ -27,7 +27,7 @@ void skip_routine_adverts(Router &router, base::Instant last) {
 
 }  // namespace
 
-std::vector<ReplayedDecision> replay(const RecordedLife &life) {
+std::vector<ReplayedDecision> replay(const RecordedRun &life) {
   std::vector<ReplayedDecision> all;
   Router router{life.before};
   Effects effects;

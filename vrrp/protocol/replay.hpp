@@ -16,6 +16,6 @@ struct ReplayedDecision {
   Explain decision;
 };
 
-std::vector<ReplayedDecision> replay(const RecordedLife &life);
+std::vector<ReplayedDecision> replay(const RecordedRun &life);
 
 }  // namespace sempervivum::vrrp

@@ -37,14 +37,14 @@ const Router::Table Router::table{{
 }};
 
 const Router::PhaseTable Router::phase_table{{
-  // listening                    making_room            retiring
+  // listening                    switching_over            retiring
   {nullptr,                       nullptr,               nullptr},                // start
-  {nullptr,                       &Router::enter_fault,  &Router::retire_alone},  // fault
+  {nullptr,                       &Router::enter_fault,  &Router::stop_without_successor},  // fault
   {&Router::listen_for_successor, nullptr,               nullptr},                // hear_resignation
-  {nullptr,                       &Router::hand_over,    &Router::retire_now},    // hear_lower
-  {nullptr,                       &Router::hand_over,    &Router::retire_now},    // hear_equal
-  {nullptr,                       &Router::hand_over,    &Router::retire_now},    // hear_higher
-  {&Router::speak_again,          &Router::room_expired, &Router::retire_alone},  // advert_due
+  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // hear_lower
+  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // hear_equal
+  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // hear_higher
+  {&Router::resume_adverts,          &Router::on_switchover_timeout, &Router::stop_without_successor},  // advert_due
   {nullptr,                       nullptr,               nullptr},                // master_down
   {nullptr,                       nullptr,               nullptr},                // preempt_delay_over
   {nullptr,                       nullptr,               nullptr},                // master_lost
@@ -52,7 +52,7 @@ const Router::PhaseTable Router::phase_table{{
   {nullptr,                       nullptr,               nullptr},                // announce_refresh_due
   {nullptr,                       nullptr,               nullptr},                // announce_lower_due
   {nullptr,                       &Router::step_down,    nullptr},                // yield
-  {nullptr,                       &Router::cancel_room,  nullptr},                // join_master
+  {nullptr,                       &Router::cancel_switchover,  nullptr},                // join_master
   {nullptr,                       &Router::fall_back,    nullptr},                // join_backup
   {nullptr,                       nullptr,               nullptr},                // join_announcement
   {nullptr,                       &Router::end,          &Router::cut_hold_short},  // stop
@@ -88,7 +88,7 @@ void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
   vars_.started = true;
   vars_.ready = ready;
   vars_.faulted = faulted;
-  const bool at_once = ready && !faulted && is_owner() && vars_.gate_open && now >= vars_.held_back_until;
+  const bool at_once = ready && !faulted && is_owner() && vars_.may_become_master && now >= vars_.startup_delay_ends;
   if (!at_once) effects.push_back(RemoveAddresses{});
   settle({.now = now, .effects = effects});
 }
@@ -108,10 +108,10 @@ void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
 void Router::hear(const HeardAdvert &advert, Instant now, Effects &effects) {
   Step step{.now = now, .effects = effects};
   if (is_routine(advert, now)) return arm(Timer::master_down, now + routine_->wait, step);
-  if (!is_of_use(advert)) return;
-  if (is_worth_telling(advert, now)) report({.what = What::advert, .at = now, .advert = advert});
+  if (!accepts_advert(advert)) return;
+  if (should_record(advert, now)) report({.what = What::advert, .at = now, .advert = advert});
   vars_.knows_peer = advert.priority != base::resign_priority;
-  if (now < vars_.held_back_until) return;
+  if (now < vars_.startup_delay_ends) return;
   if (!awaits_successor()) restore_ownership(advert, step);
   step.advert = &advert;
   take(rank(advert), step);
@@ -130,7 +130,7 @@ void Router::expire(Timer timer, Instant now, Effects &effects) {
 }
 
 void Router::set_priority(Priority effective, Instant now, Effects &effects) {
-  if (vars_.config.priority == base::owner_priority || effective == vars_.priority || retires()) return;
+  if (vars_.config.priority == base::owner_priority || effective == vars_.priority || in_graceful_stop()) return;
   report({.what = What::priority, .at = now, .advert = {.sender = {}, .priority = effective, .interval = {}}});
   Step step{.now = now, .effects = effects};
   change_priority(effective, step);
@@ -143,9 +143,9 @@ void Router::set_own_address(const base::IpAddress &address) {
   routine_.reset();
 }
 
-void Router::set_gate(bool open) {
-  if (vars_.gate_open != open) report({.what = What::gate, .yes = open});
-  vars_.gate_open = open;
+void Router::set_may_become_master(bool open) {
+  if (vars_.may_become_master != open) report({.what = What::gate, .yes = open});
+  vars_.may_become_master = open;
 }
 
 void Router::lose_master(Instant now, Effects &effects) {
@@ -207,24 +207,25 @@ Router::Input Router::rank(const HeardAdvert &advert) const {
 
 /// An advert from our own address with our priority or with 0 is an echo. With any other priority it comes from a
 /// router that uses the same address.
-bool Router::is_of_use(const HeardAdvert &advert) const {
+bool Router::accepts_advert(const HeardAdvert &advert) const {
   if (is_owner() && vars_.config.owner_ignore_adverts && !awaits_successor()) return false;
   if (advert.sender != vars_.own_address) return true;
   return advert.priority != vars_.priority && advert.priority != base::resign_priority;
 }
 
 /// In init, in fault and during the startup delay an advert can only change `knows_peer` or end an owner conflict.
-bool Router::is_worth_telling(const HeardAdvert &advert, Instant now) const {
-  const bool listens = now >= vars_.held_back_until && (vars_.state == State::backup || vars_.state == State::master);
+bool Router::should_record(const HeardAdvert &advert, Instant now) const {
+  const bool listens =
+      now >= vars_.startup_delay_ends && (vars_.state == State::backup || vars_.state == State::master);
   return listens || vars_.conflict || vars_.knows_peer != (advert.priority != base::resign_priority);
 }
 
 // Init and fault.
 
 void Router::begin(Step &step) {
-  if (is_owner() && vars_.gate_open && !is_held_back(step)) return become_master(step, Why::owner);
+  if (is_owner() && vars_.may_become_master && !in_startup_delay(step)) return become_master(step, Why::owner);
   become_backup(step, vars_.state == State::init ? Why::started : Why::recovered);
-  vars_.wants_master = is_owner() && !is_held_back(step);
+  vars_.wants_master = is_owner() && !in_startup_delay(step);
 }
 
 void Router::enter_fault(Step &step) {
@@ -257,7 +258,7 @@ void Router::become_master(Step &step, Why why) {
   vars_.awaits_other = false;
   if (vars_.conflict) vars_.priority = vars_.config.priority;
   vars_.conflict.reset();
-  speak(step);
+  advertise(step);
   step.effects.push_back(AddAddresses{});
   announce(vars_.config.announce.repeat, step);
   disarm_all(step);
@@ -271,7 +272,7 @@ void Router::become_master(Step &step, Why why) {
 /// they are larger at short intervals because each batch costs a wake-up.
 Duration Router::lead() const {
   const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 128 : 32;
-  return time_for_each * (vars_.place - vars_.place % in_a_turn) % (vars_.config.advert_interval / 2);
+  return batch_time_per_router * (vars_.place - vars_.place % in_a_turn) % (vars_.config.advert_interval / 2);
 }
 
 void Router::become_backup(Step &step, Why why) {
@@ -281,14 +282,14 @@ void Router::become_backup(Step &step, Why why) {
   vars_.listened = false;
   vars_.may_preempt = false;
   vars_.preempting.reset();
-  arm(Timer::master_down, std::max(step.now, vars_.held_back_until) + first_wait(step), step);
+  arm(Timer::master_down, std::max(step.now, vars_.startup_delay_ends) + first_wait(step), step);
   note(step, why, from);
   step.effects.push_back(Notify{Event::backup});
 }
 
 /// Returns how long a new backup waits before it takes over.
 Duration Router::first_wait(const Step &step) const {
-  return is_owner() && is_held_back(step) ? vars_.config.advert_interval : master_down_interval();
+  return is_owner() && in_startup_delay(step) ? vars_.config.advert_interval : master_down_interval();
 }
 
 /// `after_another` is true if a previous master may keep the VIPs a little longer.
@@ -312,7 +313,7 @@ void Router::announce_in_a_moment(Instant next, Step &step) {
 
 void Router::resign(Step &step) {
   // A master in a switchover has already sent priority 0.
-  if (std::exchange(vars_.phase, MasterPhase::normal) != MasterPhase::making_room)
+  if (std::exchange(vars_.phase, MasterPhase::normal) != MasterPhase::switching_over)
     step.effects.push_back(SendAdvert{base::resign_priority});
   step.effects.push_back(RemoveAddresses{});
 }
@@ -324,7 +325,7 @@ void Router::leave_master(Step &step) {
 }
 
 /// Sends an advert with our priority, which restarts the peers' master down timers.
-void Router::speak(Step &step) {
+void Router::advertise(Step &step) {
   step.effects.push_back(SendAdvert{vars_.priority});
   vars_.patience_ends = step.now + patience();
 }

@@ -61,7 +61,7 @@ class Router {
 
   /// Implements vrrp_startup_delay; call it before start(). Adverts are ignored until `end`. From then on a backup
   /// waits its master down interval, and an owner one advert interval, before it becomes master.
-  void hold_back(base::Instant end) { vars_.held_back_until = end; }
+  void set_startup_delay(base::Instant end) { vars_.startup_delay_ends = end; }
 
   /// Staggers the adverts of routers that become master together, so that one busy moment of the host cannot delay them
   /// all. The index `place` assigns the router to a batch. A later batch sends its second advert earlier, by less than
@@ -103,7 +103,7 @@ class Router {
 
   /// Sets whether the router may become master. If not, it stays backup and sets wants_master() instead. This also
   /// applies to an owner.
-  void set_gate(bool open);
+  void set_may_become_master(bool open);
   /// Returns whether this backup would have taken over, and has accepted no master since.
   bool wants_master() const { return vars_.wants_master; }
   bool started() const { return vars_.started; }
@@ -118,24 +118,24 @@ class Router {
   /// Stops the protocol; a master resigns. `event` is stop or deleted.
   void stop(Event event, base::Instant now, Effects &effects);
   /// Like stop(), but a master keeps its VIPs until a successor advertises (router_retire.cpp).
-  void retire(Event event, base::Instant now, Effects &effects);
-  bool retires() const { return vars_.phase == MasterPhase::retiring; }
+  void stop_gracefully(Event event, base::Instant now, Effects &effects);
+  bool in_graceful_stop() const { return vars_.phase == MasterPhase::retiring; }
 
   /// Begins a switchover. Once another router is master, this one is a held backup, or in fault with `for_fault`. If
   /// none takes over, it stays master unless the switchover is forced.
-  void make_room(const Room &room, base::Instant now, Effects &effects);
+  void begin_switchover(const Switchover &room, base::Instant now, Effects &effects);
   /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
   /// advertises.
-  bool makes_room() const { return vars_.phase == MasterPhase::making_room; }
+  bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }
   /// Returns the maximum time that another router needs to take over.
   base::Duration succession_time() const;
-  bool is_reserve() const { return vars_.reserve; }
+  bool is_held_backup() const { return vars_.reserve; }
   /// Returns whether, after a forced switchover, it must not take over until another router has been master.
   bool awaits_other() const { return vars_.awaits_other; }
   /// Restores the hold of a previous process. The router must not be master.
-  void recall_reserve(bool awaits_other);
+  void restore_hold(bool awaits_other);
   /// Ends the hold, so that the router preempts as configured. A switchover that is under way is cancelled.
-  void end_reserve(base::Instant now, Effects &effects);
+  void release_hold(base::Instant now, Effects &effects);
   /// Returns whether it is the backup of a master with a lower priority.
   bool outranks_master() const;
   /// Takes over at once if outranks_master().
@@ -204,7 +204,7 @@ class Router {
   };
   /// The time per router in a batch of adverts: half a millisecond for 32. A third of it is work, so a late batch does
   /// not delay the next, and the CPU does not go to sleep between batches.
-  static constexpr std::chrono::nanoseconds time_for_each{15625};
+  static constexpr std::chrono::nanoseconds batch_time_per_router{15625};
 
   /// The time within which a previous master removes its VIPs.
   static constexpr std::chrono::milliseconds moment{20};
@@ -220,7 +220,7 @@ class Router {
   void report(const RouterInput &input) const {
     if (observer_ != nullptr) observer_->note_input(*this, input);
   }
-  bool is_worth_telling(const HeardAdvert &advert, base::Instant now) const;
+  bool should_record(const HeardAdvert &advert, base::Instant now) const;
   /// Returns whether it is a master in the normal phase that has not stalled. Its timers then decide nothing.
   bool is_steady_master(base::Instant now) const {
     return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.patience_ends;
@@ -230,9 +230,9 @@ class Router {
   bool survives_stall(Input input, Step &step);
   void settle(Step step);
   Input rank(const HeardAdvert &advert) const;
-  bool is_of_use(const HeardAdvert &advert) const;
+  bool accepts_advert(const HeardAdvert &advert) const;
   bool is_owner() const { return vars_.priority == base::owner_priority; }
-  bool is_held_back(const Step &step) const { return step.now < vars_.held_back_until; }
+  bool in_startup_delay(const Step &step) const { return step.now < vars_.startup_delay_ends; }
   base::Duration first_wait(const Step &step) const;
 
   // Init and fault.
@@ -260,7 +260,7 @@ class Router {
   void stay_master(Step &step);
   void announce_against_rival(Step &step);
   void settle_tie(Step &step);
-  bool outlasts_us(const Step &step);
+  bool other_owner_persists(const Step &step);
   void restore_ownership(const HeardAdvert &advert, Step &step);
   void lose(Step &step);
   void send_scheduled(Step &step);
@@ -269,27 +269,27 @@ class Router {
   void announce_lower(Step &step);
   void step_down(Step &step);
   void fall_back(Step &step);
-  void listen_first(Step &step);
+  void step_down_after_stall(Step &step);
   void listen_as_master(Step &step);
   void listen_until(base::Instant end, Step &step);
   void listen_for_successor(Step &step);
-  void speak_again(Step &step);
-  void reclaim(Step &step);
+  void resume_adverts(Step &step);
+  void announce_after_stall(Step &step);
 
-  bool awaits_successor() const { return retires() || makes_room(); }
+  bool awaits_successor() const { return in_graceful_stop() || in_switchover(); }
   /// An advert that was in flight when we resigned does not prove a takeover.
   bool is_successor(const Step &step) const { return step.now > vars_.resigned_at; }
-  void retire_now(Step &step);
-  void retire_alone(Step &step);
+  void stop_for_successor(Step &step);
+  void stop_without_successor(Step &step);
   void cut_hold_short(Step &step);
   void give_up(Step &step, Why why);
 
-  void set_reserve(bool reserve, Step &step);
+  void set_held(bool reserve, Step &step);
   void stop_preempting(Step &step);
   void hand_over(Step &step);
-  void room_expired(Step &step);
-  void cancel_room(Step &step);
-  void leave_room(Step &step, Why why);
+  void on_switchover_timeout(Step &step);
+  void cancel_switchover(Step &step);
+  void finish_switchover(Step &step, Why why);
   void stay(Step &step);
 
   // Entry and exit actions.
@@ -298,7 +298,7 @@ class Router {
   void arm_announcements(Step &step, bool after_another);
   void announce_in_a_moment(base::Instant next, Step &step);
   void resign(Step &step);
-  void speak(Step &step);
+  void advertise(Step &step);
   base::Duration patience() const;
   base::Duration skew_of(base::Priority priority, base::Duration interval) const;
   void change_priority(base::Priority effective, Step &step);

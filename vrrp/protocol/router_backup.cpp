@@ -101,7 +101,7 @@ void Router::master_is_down(Step &step) {
     arm(Timer::master_down, step.now + skew_time(), step);
     return note(step, Why::woke_late, vars_.state);
   }
-  if (vars_.gate_open)
+  if (vars_.may_become_master)
     take_over(step);
   else
     await_group(step);

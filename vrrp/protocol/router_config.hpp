@@ -24,7 +24,7 @@ struct AnnouncePolicy {
 };
 
 /// Longer than any skew time of version 2, and of version 3 with an interval of up to a second.
-inline constexpr std::chrono::milliseconds usual_stop_hold{1050};
+inline constexpr std::chrono::milliseconds default_stop_hold{1050};
 
 /// Counts the changes of the Router's rules, so that the report of an earlier release replays as it was decided.
 ///   1: a held backup waits longer than others, a takeover after a resignation is explained as one, and a
@@ -46,7 +46,7 @@ struct RouterConfig {
   base::Priority rival_priority{254};
   AnnouncePolicy announce;
   /// The longest time for which a stopped master keeps its VIPs while it waits for a successor.
-  base::Duration stop_hold = usual_stop_hold;
+  base::Duration stop_hold = default_stop_hold;
   /// The number of unicast peers, up to 255; 0 with multicast.
   std::uint8_t unicast_peers = 0;
   /// The driver sets current_revision. Reports that do not have the field were written under 0.
@@ -65,7 +65,7 @@ struct HeardAdvert {
 };
 
 /// The parameters of a switchover (router_reserve.cpp).
-struct Room {
+struct Switchover {
   /// How long to wait for a successor. The router waits at least its succession_time().
   base::Duration patience{0};
   /// The master releases the VIPs even if no router takes over.

@@ -45,7 +45,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::fault: return router.set_fault(input.yes, now, effects, input.why);
     case What::priority: return router.set_priority(input.advert.priority, now, effects);
     case What::source: return router.set_own_address(input.advert.sender);
-    case What::gate: return router.set_gate(input.yes);
+    case What::gate: return router.set_may_become_master(input.yes);
     case What::advert: return router.hear(input.advert, now, effects);
     case What::timer: return router.expire(input.timer, now, effects);
     case What::master_lost: return router.lose_master(now, effects);
@@ -54,12 +54,12 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::join_backup: return router.join_backup(now, effects);
     case What::join_announcement: return router.join_announcement(now, effects);
     case What::stop: return router.stop(input.event, now, effects);
-    case What::retire: return router.retire(input.event, now, effects);
-    case What::make_room: return router.make_room(input.room, now, effects);
-    case What::end_reserve: return router.end_reserve(now, effects);
+    case What::stop_gracefully: return router.stop_gracefully(input.event, now, effects);
+    case What::begin_switchover: return router.begin_switchover(input.room, now, effects);
+    case What::release_hold: return router.release_hold(now, effects);
     case What::preempt: return router.preempt(now, effects);
     case What::link_passes: return router.set_link_passes(input.yes, now, effects);
-    case What::recall_reserve: return router.recall_reserve(input.yes);
+    case What::restore_hold: return router.restore_hold(input.yes);
     case What::reload: break;
   }
   if (input.config) router.reconfigure(*input.config, now, effects);

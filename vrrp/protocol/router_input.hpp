@@ -33,35 +33,35 @@ struct RouterInput {
     join_backup,
     join_announcement,
     stop,
-    retire,
+    stop_gracefully,
     reload,
-    make_room,
-    end_reserve,
+    begin_switchover,
+    release_hold,
     preempt,
     link_passes,
-    recall_reserve,
+    restore_hold,
   };
   What what = What::start;
   /// The flag of the input. `start`: the router is ready; `fault`: it has a fault; `gate`: it may become master;
-  /// `recall_reserve`: it waits for another master; `link_passes`: the link passes packets.
+  /// `restore_hold`: it waits for another master; `link_passes`: the link passes packets.
   bool yes = false;
   /// For `start`: whether the router has a fault.
   bool faulted = false;
   /// For `fault` and `yield`.
   Why why = Why::faulted;
   Timer timer = Timer::advert;
-  /// For `stop` and `retire`.
+  /// For `stop` and `stop_gracefully`.
   Event event = Event::stop;
-  /// 0 for `source`, `gate` and `recall_reserve`, which have no time.
+  /// 0 for `source`, `gate` and `restore_hold`, which have no time.
   base::Instant at{};
   /// The received advert. The inputs `priority` and `source` store their value here too.
   HeardAdvert advert{};
   /// For `reload`.
   std::shared_ptr<const RouterConfig> config{};
-  /// For `make_room`.
-  Room room{};
+  /// For `begin_switchover`.
+  Switchover room{};
 };
-inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::recall_reserve) + 1;
+inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::restore_hold) + 1;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view to_words(RouterInput::What what);

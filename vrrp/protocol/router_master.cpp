@@ -17,12 +17,12 @@ Instant next_slot(Instant due, Duration period, Instant now) { return due + peri
 }  // namespace
 
 void Router::answer_resignation(Step &step) {
-  speak(step);
+  advertise(step);
   note(step, Why::rival_resigned, vars_.state);
 }
 
 void Router::stay_master(Step &step) {
-  if (!vars_.config.lower_priority_no_advert) speak(step);
+  if (!vars_.config.lower_priority_no_advert) advertise(step);
   announce_against_rival(step);
   const bool tie = step.advert->priority == vars_.priority;
   note(step, tie ? Why::kept_lower_address : Why::kept_lower_priority, vars_.state);
@@ -43,14 +43,14 @@ void Router::announce_against_rival(Step &step) {
 /// intervals and a margin. It returns to 255 when it becomes master or receives any other advert.
 void Router::settle_tie(Step &step) {
   if (step.advert->sender > vars_.own_address) return lose(step);
-  if (!is_owner() || !outlasts_us(step)) return stay_master(step);
+  if (!is_owner() || !other_owner_persists(step)) return stay_master(step);
   change_priority(Priority{254}, step);
   lose(step);
 }
 
 /// Returns whether the other owner has had time to receive our adverts and still advertises. Its adverts belong to one
 /// conflict until it is silent for a master down interval.
-bool Router::outlasts_us(const Step &step) {
+bool Router::other_owner_persists(const Step &step) {
   const auto &[sender, priority, interval] = *step.advert;
   const auto &known = vars_.conflict;
   if (!known || known->rival != sender || step.now - known->last_heard >= master_down_interval()) {
@@ -69,7 +69,7 @@ void Router::restore_ownership(const HeardAdvert &advert, Step &step) {
 }
 
 void Router::lose(Step &step) {
-  if (vars_.config.higher_priority_send_advert) speak(step);
+  if (vars_.config.higher_priority_send_advert) advertise(step);
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   const bool tie = step.advert->priority == vars_.priority;
@@ -78,7 +78,7 @@ void Router::lose(Step &step) {
 }
 
 void Router::send_scheduled(Step &step) {
-  speak(step);
+  advertise(step);
   arm(Timer::advert, next_slot(step.due, vars_.config.advert_interval, step.now), step);
 }
 
@@ -131,11 +131,11 @@ bool Router::survives_stall(Input input, Step &step) {
   const bool disturbed =
       input == Input::fault || input == Input::yield || input == Input::join_backup || input == Input::stop;
   if (is_owner() && listens()) {
-    speak_again(step);
+    resume_adverts(step);
   } else if (is_owner()) {
-    reclaim(step);
+    announce_after_stall(step);
   } else if (vars_.knows_peer || disturbed) {
-    listen_first(step);
+    step_down_after_stall(step);
   } else if (stalled) {
     listen_as_master(step);
     return false;
@@ -143,7 +143,7 @@ bool Router::survives_stall(Input input, Step &step) {
   return true;
 }
 
-void Router::listen_first(Step &step) {
+void Router::step_down_after_stall(Step &step) {
   vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
@@ -169,9 +169,9 @@ void Router::listen_until(Instant end, Step &step) {
 /// Another master has resigned. Its successor, if there is one, advertises within the skew time.
 void Router::listen_for_successor(Step &step) { listen_until(step.now + skew_time(), step); }
 
-void Router::speak_again(Step &step) {
+void Router::resume_adverts(Step &step) {
   vars_.phase = MasterPhase::normal;
-  speak(step);
+  advertise(step);
   announce(vars_.config.announce.repeat, step);
   arm(Timer::advert, step.now + vars_.config.advert_interval, step);
   arm_announcements(step, false);
@@ -179,7 +179,7 @@ void Router::speak_again(Step &step) {
 }
 
 /// Announces the VIPs of an owner after a stall, because a peer may have announced them meanwhile.
-void Router::reclaim(Step &step) {
+void Router::announce_after_stall(Step &step) {
   vars_.patience_ends = step.now + patience();
   announce(vars_.config.announce.repeat, step);
   announce_in_a_moment(deadline_of(Timer::announce_again), step);

@@ -16,16 +16,16 @@ using base::Instant;
 /// The successor first waits its skew time, which is at most an interval (v3) or a second (v2).
 Duration Router::succession_time() const { return vars_.config.advert_interval + std::chrono::seconds{1}; }
 
-void Router::make_room(const Room &room, Instant now, Effects &effects) {
-  report({.what = RouterInput::What::make_room, .at = now, .room = room});
-  if (retires()) return;
-  if (makes_room()) {
+void Router::begin_switchover(const Switchover &room, Instant now, Effects &effects) {
+  report({.what = RouterInput::What::begin_switchover, .at = now, .room = room});
+  if (in_graceful_stop()) return;
+  if (in_switchover()) {
     vars_.room.forced = vars_.room.forced || room.forced;
     vars_.room.for_fault = vars_.room.for_fault || room.for_fault;
     return;
   }
   Step step{.now = now, .effects = effects, .why = Why::yielded};
-  if (!room.for_fault) set_reserve(true, step);
+  if (!room.for_fault) set_held(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
   // A listening or stalled master cannot know whether a peer has the VIPs, so it does not keep them.
   if (!is_steady_master(now)) return take(Input::yield, step);
@@ -33,13 +33,13 @@ void Router::make_room(const Room &room, Instant now, Effects &effects) {
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + std::max(room.patience, succession_time()), step);
-  vars_.phase = MasterPhase::making_room;
+  vars_.phase = MasterPhase::switching_over;
   vars_.room = room;
   vars_.resigned_at = now;
   note(step, Why::retiring, vars_.state);
 }
 
-void Router::set_reserve(bool reserve, Step &step) {
+void Router::set_held(bool reserve, Step &step) {
   const auto waited = down_wait();
   routine_.reset();
   vars_.reserve = reserve;
@@ -55,22 +55,22 @@ void Router::stop_preempting(Step &step) {
 void Router::hand_over(Step &step) {
   if (!is_successor(step)) return;
   learn(*step.advert);
-  leave_room(step, Why::relieved);
+  finish_switchover(step, Why::relieved);
 }
 
-void Router::room_expired(Step &step) {
+void Router::on_switchover_timeout(Step &step) {
   if (vars_.room.forced)
-    leave_room(step, Why::unrelieved);
+    finish_switchover(step, Why::unrelieved);
   else
     stay(step);
 }
 
-void Router::cancel_room(Step &step) {
+void Router::cancel_switchover(Step &step) {
   step.due = step.now;
   stay(step);
 }
 
-void Router::leave_room(Step &step, Why why) {
+void Router::finish_switchover(Step &step, Why why) {
   const bool for_fault = vars_.room.for_fault;
   vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
@@ -91,20 +91,20 @@ void Router::stay(Step &step) {
   if (late)
     listen_as_master(step);
   else
-    speak_again(step);
+    resume_adverts(step);
 }
 
-void Router::recall_reserve(bool awaits_other) {
-  report({.what = RouterInput::What::recall_reserve, .yes = awaits_other});
+void Router::restore_hold(bool awaits_other) {
+  report({.what = RouterInput::What::restore_hold, .yes = awaits_other});
   vars_.reserve = true;
   vars_.awaits_other = awaits_other;
 }
 
-void Router::end_reserve(Instant now, Effects &effects) {
-  report({.what = RouterInput::What::end_reserve, .at = now});
-  if (makes_room()) return take(Input::join_master, {.now = now, .effects = effects});
+void Router::release_hold(Instant now, Effects &effects) {
+  report({.what = RouterInput::What::release_hold, .at = now});
+  if (in_switchover()) return take(Input::join_master, {.now = now, .effects = effects});
   Step step{.now = now, .effects = effects};
-  set_reserve(false, step);
+  set_held(false, step);
   vars_.awaits_other = false;
 }
 

@@ -7,13 +7,13 @@ namespace sempervivum::vrrp {
 using base::Instant;
 
 /// A listening or stalled master cannot know whether a peer has the VIPs, so it stops at once.
-void Router::retire(Event event, Instant now, Effects &effects) {
-  report({.what = RouterInput::What::retire, .event = event, .at = now});
+void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
+  report({.what = RouterInput::What::stop_gracefully, .event = event, .at = now});
   Step step{.now = now, .effects = effects, .ending = event};
-  if (!makes_room() && !is_steady_master(now)) return take(Input::stop, step);
+  if (!in_switchover() && !is_steady_master(now)) return take(Input::stop, step);
   routine_.reset();
   // A master in a switchover has already sent priority 0.
-  if (!makes_room()) effects.push_back(SendAdvert{base::resign_priority});
+  if (!in_switchover()) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + vars_.config.stop_hold, step);
   vars_.phase = MasterPhase::retiring;
@@ -22,11 +22,11 @@ void Router::retire(Event event, Instant now, Effects &effects) {
   note(step, Why::retiring, vars_.state);
 }
 
-void Router::retire_now(Step &step) {
+void Router::stop_for_successor(Step &step) {
   if (is_successor(step)) give_up(step, Why::succeeded);
 }
 
-void Router::retire_alone(Step &step) { give_up(step, Why::not_succeeded); }
+void Router::stop_without_successor(Step &step) { give_up(step, Why::not_succeeded); }
 
 void Router::cut_hold_short(Step &step) { give_up(step, Why::stopped); }
 

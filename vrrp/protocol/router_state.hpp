@@ -19,7 +19,7 @@ enum class MasterPhase : std::uint8_t {
   /// After a stall: keeps the VIPs, and sends nothing until its advert timer expires.
   listening,
   /// Has resigned for a switchover, and keeps the VIPs until it hears the new master.
-  making_room,
+  switching_over,
   /// Has resigned for a graceful stop, and keeps the VIPs until it hears the new master.
   retiring,
 };
@@ -44,7 +44,7 @@ struct RouterState {
   std::optional<HeardAdvert> master{};
   /// In a switchover or a graceful stop: the time of the resignation, and what follows it.
   base::Instant resigned_at{};
-  Room room{};
+  Switchover room{};
   Event ending = Event::stop;
   /// The deadline of each timer; `never` if it is not running.
   std::array<base::Instant, timer_count> deadlines{never, never, never, never, never, never};
@@ -58,7 +58,7 @@ struct RouterState {
   bool master_lost = false;
   /// preempt_delay has passed since a lower priority master was first heard.
   bool may_preempt = false;
-  bool gate_open = true;
+  bool may_become_master = true;
   bool wants_master = false;
   /// The master down timer fired late, and has been extended once.
   bool listened = false;
@@ -66,7 +66,7 @@ struct RouterState {
   bool knows_peer = false;
   /// The earliest time at which a peer can take over from us. A master that reaches it has stalled.
   base::Instant patience_ends{};
-  base::Instant held_back_until{};
+  base::Instant startup_delay_ends{};
   base::Instant link_blocked_at = never;
   /// While an early repeat of the announcements is pending: the time of the next regular burst, or `never`.
   std::optional<base::Instant> next_burst{};

@@ -15,7 +15,7 @@
 
 namespace sempervivum::vrrp {
 
-struct StandingOrder {
+struct InstanceOverride {
   /// Empty for the whole node, including instances that are added later.
   std::string instance;
   /// The operator, such as "root (login anna)".
@@ -30,24 +30,24 @@ struct StandingOrder {
   std::optional<base::IpAddress> master{};
   base::Priority master_priority{};
 
-  bool operator==(const StandingOrder &) const = default;
+  bool operator==(const InstanceOverride &) const = default;
 };
 
-class StandingOrders {
+class InstanceOverrides {
  public:
-  using List = std::vector<StandingOrder>;
+  using List = std::vector<InstanceOverride>;
 
   const List &held() const { return held_; }
   const List &maintenance() const { return maintenance_; }
 
   /// Each function replaces the entry of the same instance. The maintenance of the whole node and that of an instance
   /// are separate entries, each with its own end.
-  void hold(StandingOrder order);
-  void maintain(StandingOrder order);
+  void hold(InstanceOverride order);
+  void maintain(InstanceOverride order);
   /// Returns null if the instance is not held.
-  const StandingOrder *hold_of(std::string_view instance) const;
+  const InstanceOverride *hold_of(std::string_view instance) const;
   /// Returns the maintenance of the instance or of the whole node, whichever lasts longer; null if there is none.
-  const StandingOrder *maintenance_of(std::string_view instance) const;
+  const InstanceOverride *maintenance_of(std::string_view instance) const;
   bool maintains_node() const { return !maintenance_.empty() && maintenance_.front().instance.empty(); }
 
   // All of these return whether anything has changed.
@@ -62,7 +62,7 @@ class StandingOrders {
   /// Returns the time of the next expiry; 0 if there is none.
   double next_end() const;
 
-  bool operator==(const StandingOrders &) const = default;
+  bool operator==(const InstanceOverrides &) const = default;
 
  private:
   List held_;

@@ -42,13 +42,13 @@ void SyncGroup::pass_to_all(std::size_t first, GroupEffects &effects, Input inpu
 // Inputs.
 
 void SyncGroup::start(Instant now, GroupEffects &effects) {
-  if (makes_room())
+  if (in_switchover())
     for (std::size_t member = 0; member < members_.size(); ++member)
-      pass(member, effects, [&](Router &router, Effects &own) { router.end_reserve(now, own); });
+      pass(member, effects, [&](Router &router, Effects &own) { router.release_hold(now, own); });
   const auto before = state_;
   const auto mark = effects.size();
   const bool masters = running_are_masters();
-  set_gates(false);
+  set_all_may_become_master(false);
   open_for_owners();
   const auto all = health();
   for (std::size_t member = 0; member < members_.size(); ++member)
@@ -56,7 +56,7 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
       if (!router.started()) return router.start(all.ready, all.faulted, now, own);
       router.set_fault(all.faulted, now, own, members_[member].health.faulted ? Why::faulted : Why::group_faulted);
     });
-  set_gates(false);
+  set_all_may_become_master(false);
   bring_together(masters, now, effects);
   tell(before, mark, effects);
 }
@@ -64,9 +64,9 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
 void SyncGroup::hear(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
   const auto before = members_[member].router->state();
   const auto mark = effects.size();
-  const bool moves = makes_room();
+  const bool moves = in_switchover();
   pass(member, effects, [&](Router &router, Effects &own) { router.hear(advert, now, own); });
-  if (moves) return go_on_making_room(mark, now, effects);
+  if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
   share_announcement(member, mark, now, effects);
 }
@@ -75,11 +75,11 @@ void SyncGroup::expire(std::size_t member, Timer timer, Instant now, GroupEffect
   auto &router = *members_[member].router;
   const auto before = router.state();
   const auto mark = effects.size();
-  const bool moves = makes_room();
-  router.set_gate(all_want(member));
+  const bool moves = in_switchover();
+  router.set_may_become_master(all_want(member));
   pass(member, effects, [&](Router &own, Effects &its) { own.expire(timer, now, its); });
-  router.set_gate(false);
-  if (moves) return go_on_making_room(mark, now, effects);
+  router.set_may_become_master(false);
+  if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
 }
 
@@ -122,48 +122,48 @@ void SyncGroup::stop(Event event, Instant now, GroupEffects &effects) {
   effects.push_back({std::nullopt, Notify{event}});
 }
 
-void SyncGroup::retire(Event event, Instant now, GroupEffects &effects) {
+void SyncGroup::stop_gracefully(Event event, Instant now, GroupEffects &effects) {
   ending_ = event;
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.retire(event, now, own); });
-  end_with_last(effects);
+  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.stop_gracefully(event, now, own); });
+  finish_if_all_stopped(effects);
 }
 
-bool SyncGroup::makes_room() const {
-  return std::ranges::any_of(members_, [](const Member &member) { return member.router->makes_room(); });
+bool SyncGroup::in_switchover() const {
+  return std::ranges::any_of(members_, [](const Member &member) { return member.router->in_switchover(); });
 }
 
-void SyncGroup::make_room(const Room &room, Instant now, GroupEffects &effects) {
+void SyncGroup::begin_switchover(const Switchover &room, Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();
   auto longest = room;
   for (const auto &member : members_) longest.patience = std::max(longest.patience, member.router->succession_time());
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.make_room(longest, now, own); });
-  if (!makes_room()) tell(before, mark, effects);
+  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.begin_switchover(longest, now, own); });
+  if (!in_switchover()) tell(before, mark, effects);
 }
 
 /// Continues a switchover after an input to one member. It ends when the last member has left; if one member stays
 /// master, all do.
-void SyncGroup::go_on_making_room(std::size_t mark, Instant now, GroupEffects &effects) {
-  const auto stays = [](const Member &member) { return is_master(member) && !member.router->makes_room(); };
+void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects &effects) {
+  const auto stays = [](const Member &member) { return is_master(member) && !member.router->in_switchover(); };
   if (std::ranges::any_of(members_, stays))
     for (std::size_t member = 0; member < members_.size(); ++member)
       pass(member, effects, [&](Router &router, Effects &own) {
         router.set_fault(health().faulted, now, own);
         router.join_master(now, own);
       });
-  if (!makes_room()) tell(state_, mark, effects);
+  if (!in_switchover()) tell(state_, mark, effects);
 }
 
-void SyncGroup::call_back(Instant now, GroupEffects &effects) {
+void SyncGroup::fail_back(Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.end_reserve(now, own); });
+  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.release_hold(now, own); });
   if (std::ranges::all_of(members_, [](const Member &member) { return member.router->outranks_master(); }))
     pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.preempt(now, own); });
   tell(before, mark, effects);
 }
 
-void SyncGroup::end_with_last(GroupEffects &effects) {
+void SyncGroup::finish_if_all_stopped(GroupEffects &effects) {
   if (std::ranges::any_of(members_, [](const Member &member) { return member.router->started(); })) return;
   state_ = State::init;
   effects.push_back({std::nullopt, Notify{*std::exchange(ending_, std::nullopt)}});
@@ -175,7 +175,7 @@ void SyncGroup::end_with_last(GroupEffects &effects) {
 void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffects &effects) {
   const auto after = members_[leader].router->state();
   if (before == after) return;
-  if (ending_) return end_with_last(effects);
+  if (ending_) return finish_if_all_stopped(effects);
   const auto group_before = state_;
   const auto mark = effects.size();
   for (std::size_t member = 0; member < members_.size(); ++member) {
@@ -228,7 +228,7 @@ void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effec
     router.set_fault(all.faulted, now, own, is_cause ? Why::faulted : Why::group_faulted);
     if (all.ready) router.set_ready(now, own);
   });
-  set_gates(false);
+  set_all_may_become_master(false);
   level(now, effects);
   tell(before, mark, effects);
 }
@@ -237,16 +237,16 @@ void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effec
 void SyncGroup::end_faulty(std::size_t member, Instant now, GroupEffects &effects) {
   if (!members_[member].health.faulted) return;
   pass(member, effects, [&](Router &router, Effects &own) { router.set_fault(true, now, own); });
-  end_with_last(effects);
+  finish_if_all_stopped(effects);
 }
 
-void SyncGroup::set_gates(bool open) {
-  for (const auto &member : members_) member.router->set_gate(open);
+void SyncGroup::set_all_may_become_master(bool open) {
+  for (const auto &member : members_) member.router->set_may_become_master(open);
 }
 
 /// A group of owners becomes master without waiting.
 void SyncGroup::open_for_owners() {
-  if (std::ranges::all_of(members_, is_owner)) set_gates(true);
+  if (std::ranges::all_of(members_, is_owner)) set_all_may_become_master(true);
 }
 
 /// Returns whether at least one member is running, and all running members are master.

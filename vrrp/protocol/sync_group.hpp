@@ -74,15 +74,15 @@ class SyncGroup {
   /// Stops all members, then the group. `event` is stop or deleted.
   void stop(Event event, base::Instant now, GroupEffects &effects);
   /// Each member stops when its VIPs have another master, and the group stops with the last member.
-  void retire(Event event, base::Instant now, GroupEffects &effects);
+  void stop_gracefully(Event event, base::Instant now, GroupEffects &effects);
   // The inputs of Router, for all members.
-  void make_room(const Room &room, base::Instant now, GroupEffects &effects);
+  void begin_switchover(const Switchover &room, base::Instant now, GroupEffects &effects);
   /// Ends the hold, and takes over at once if every member has a higher priority than its master.
-  void call_back(base::Instant now, GroupEffects &effects);
+  void fail_back(base::Instant now, GroupEffects &effects);
 
   State state() const { return state_; }
   /// Returns whether any member still waits for its successor.
-  bool makes_room() const;
+  bool in_switchover() const;
   std::size_t size() const { return members_.size(); }
 
  private:
@@ -95,13 +95,13 @@ class SyncGroup {
   void bring_together(bool running_are_masters, base::Instant now, GroupEffects &effects);
   void level(base::Instant now, GroupEffects &effects);
   void apply_health(std::size_t cause, base::Instant now, GroupEffects &effects);
-  void go_on_making_room(std::size_t mark, base::Instant now, GroupEffects &effects);
+  void continue_switchover(std::size_t mark, base::Instant now, GroupEffects &effects);
   void end_faulty(std::size_t member, base::Instant now, GroupEffects &effects);
-  void set_gates(bool open);
+  void set_all_may_become_master(bool open);
   void open_for_owners();
   bool running_are_masters() const;
   bool is_split() const;
-  void end_with_last(GroupEffects &effects);
+  void finish_if_all_stopped(GroupEffects &effects);
   bool all_want(std::optional<std::size_t> but = std::nullopt) const;
   MemberHealth health() const;
   void tell(State before, std::size_t mark, GroupEffects &effects);

@@ -8,7 +8,7 @@ namespace sempervivum::simulation {
 namespace {
 
 using base::Instant;
-using Kind = Mishap::Kind;
+using Kind = NodeEvent::Kind;
 
 constexpr std::chrono::microseconds advert_latency{200};
 /// Longer than an advert takes to arrive.
@@ -24,27 +24,27 @@ Cluster::Cluster(const ClusterPlan &plan) : plan_{&plan}, cut_off_(plan.nodes.si
     nodes_.emplace_back(one.plan, one.sources);
     sessions_.emplace_back(one.sessions.size(), true);
     spoke_.emplace_back(one.plan.instances.size());
-    auto &stands = stands_.emplace_back();
+    auto &stands = states_.emplace_back();
     for (std::size_t at = 0; at < one.plan.instances.size(); ++at) stands.push_back({.at = now_, .place = {node, at}});
   }
-  for (const auto &router : plan.routers) share_out_sources(router);
+  for (const auto &router : plan.routers) fault_duplicate_sources(router);
 }
 
 /// If several files configure the same source address, the first node has it and the others get a fault.
-void Cluster::share_out_sources(const VirtualRouter &router) {
+void Cluster::fault_duplicate_sources(const VirtualRouter &router) {
   std::set<base::IpAddress> taken;
   for (const auto &place : router)
     if (const auto &source = plan_->instance(place).source; source && !taken.insert(*source).second)
       nodes_[place.node].set_fault({vrrp::FaultReason::source_not_here, source->to_string()}, true, now_);
 }
 
-void Cluster::befall(const Mishap &mishap) {
-  if (mishap.kind == Kind::stops) stopped_.insert(mishap.node);
-  if (mishap.kind == Kind::starts) stopped_.erase(mishap.node);
-  if (mishap.kind == Kind::session_ends) ended_sessions_.emplace(mishap.node, mishap.object);
-  if (mishap.kind == Kind::session_returns) ended_sessions_.erase({mishap.node, mishap.object});
-  strike(mishap);
-  post(mishap.node);
+void Cluster::inject(const NodeEvent &node_event) {
+  if (node_event.kind == Kind::stops) stopped_.insert(node_event.node);
+  if (node_event.kind == Kind::starts) stopped_.erase(node_event.node);
+  if (node_event.kind == Kind::session_ends) ended_sessions_.emplace(node_event.node, node_event.object);
+  if (node_event.kind == Kind::session_returns) ended_sessions_.erase({node_event.node, node_event.object});
+  strike(node_event);
+  post(node_event.node);
   look_at_sessions();
 }
 
@@ -54,22 +54,22 @@ void Cluster::act(std::size_t node, const std::function<void(Node &, Instant)> &
   look_at_sessions();
 }
 
-void Cluster::strike(const Mishap &mishap) {
-  auto &node = nodes_[mishap.node];
-  const auto &object = mishap.object;
-  switch (mishap.kind) {
+void Cluster::strike(const NodeEvent &node_event) {
+  auto &node = nodes_[node_event.node];
+  const auto &object = node_event.object;
+  switch (node_event.kind) {
     case Kind::starts: return node.start(now_);
     case Kind::dies: return node.crash();
     case Kind::stops: return node.stop(now_);
-    case Kind::gives_way:
+    case Kind::manual_failover:
       return node.execute(
           {}, [](const auto &) {}, now_);
     case Kind::freezes: return node.freeze();
     case Kind::wakes: return node.wake(now_);
     case Kind::link_fails: return node.set_link(object, false, now_);
     case Kind::link_returns: return node.set_link(object, true, now_);
-    case Kind::script_fails: return node.set_script(object, false, now_ + mishap.next_run);
-    case Kind::script_recovers: return node.set_script(object, true, now_ + mishap.next_run);
+    case Kind::script_fails: return node.set_script(object, false, now_ + node_event.next_run);
+    case Kind::script_recovers: return node.set_script(object, true, now_ + node_event.next_run);
     case Kind::process_ends: return node.set_process(object, false, now_);
     case Kind::process_returns: return node.set_process(object, true, now_);
     case Kind::file_says_one: return node.set_file(object, 1, now_);
@@ -78,8 +78,8 @@ void Cluster::strike(const Mishap &mishap) {
     case Kind::session_returns: return node.set_session(object, base::BfdEvent::up, now_);
     case Kind::cut_off:
     case Kind::joined:
-      cut_off_[mishap.node] = mishap.kind == Kind::cut_off;
-      return node.set_gateway(mishap.kind == Kind::joined);
+      cut_off_[node_event.node] = node_event.kind == Kind::cut_off;
+      return node.set_gateway(node_event.kind == Kind::joined);
   }
 }
 
@@ -95,7 +95,7 @@ Instant Cluster::next_of(std::size_t node) {
 Instant Cluster::next() {
   auto earliest = under_way_.empty() ? Instant::max() : under_way_.front().arrives;
   for (std::size_t node = 0; node < nodes_.size(); ++node) earliest = std::min(earliest, next_of(node));
-  for (const auto &word : words_) earliest = std::min(earliest, word.at);
+  for (const auto &word : session_changes_) earliest = std::min(earliest, word.at);
   return earliest;
 }
 
@@ -107,7 +107,7 @@ void Cluster::run_until(Instant end) {
   now_ = std::max(now_, end);
 }
 
-void Cluster::run_to_advert(const Place &place, base::Duration limit) {
+void Cluster::run_to_advert(const InstanceRef &place, base::Duration limit) {
   const auto end = now_ + limit;
   const auto last = spoke_[place.node][place.instance];
   for (auto due = next(); due <= end && spoke_[place.node][place.instance] == last; due = next()) {
@@ -118,7 +118,8 @@ void Cluster::run_to_advert(const Place &place, base::Duration limit) {
 
 void Cluster::step() {
   if (!under_way_.empty() && under_way_.front().arrives <= now_) return deliver();
-  if (std::ranges::any_of(words_, [this](const Word &word) { return word.at <= now_; })) return tell_session();
+  if (std::ranges::any_of(session_changes_, [this](const SessionChange &word) { return word.at <= now_; }))
+    return deliver_session_change();
   for (std::size_t node = 0; node < nodes_.size(); ++node) {
     if (next_of(node) > now_) continue;
     nodes_[node].run(now_);
@@ -152,16 +153,16 @@ void Cluster::deliver() {
 }
 
 void Cluster::note(std::size_t node) {
-  for (std::size_t at = 0; at < stands_[node].size(); ++at) {
+  for (std::size_t at = 0; at < states_[node].size(); ++at) {
     const auto &machine = nodes_[node];
-    const Moment stand{.at = now_,
-                       .place = {node, at},
-                       .state = machine.state(at),
-                       .answers = machine.answers(at),
-                       .is_there = machine.is_running() && !machine.is_frozen()};
-    if (stand.is_as(stands_[node][at])) continue;
-    stands_[node][at] = stand;
-    course_.push_back(stand);
+    const StateSample current_state{.at = now_,
+                                    .place = {node, at},
+                                    .state = machine.state(at),
+                                    .answers = machine.answers(at),
+                                    .is_there = machine.is_running() && !machine.is_frozen()};
+    if (current_state.has_same_state(states_[node][at])) continue;
+    states_[node][at] = current_state;
+    course_.push_back(current_state);
   }
 }
 
@@ -184,16 +185,17 @@ void Cluster::look_at_sessions() {
       const bool up = is_reachable(node) && (!other || (is_reachable(*other) && connected(node, *other)));
       if (sessions_[node][at] == up) continue;
       sessions_[node][at] = up;
-      std::erase_if(words_, [&](const Word &word) { return word.node == node && word.session == at; });
-      words_.push_back({now_ + (up ? sessions[at].set_up : sessions[at].detection), node, at, up});
+      std::erase_if(session_changes_,
+                    [&](const SessionChange &word) { return word.node == node && word.session == at; });
+      session_changes_.push_back({now_ + (up ? sessions[at].set_up : sessions[at].detection), node, at, up});
     }
   }
 }
 
-void Cluster::tell_session() {
-  const auto due = std::ranges::min_element(words_, {}, &Word::at);
+void Cluster::deliver_session_change() {
+  const auto due = std::ranges::min_element(session_changes_, {}, &SessionChange::at);
   const auto word = *due;
-  words_.erase(due);
+  session_changes_.erase(due);
   nodes_[word.node].set_session(plan_->nodes[word.node].sessions[word.session].name,
                                 word.up ? base::BfdEvent::up : base::BfdEvent::expired, now_);
   post(word.node);

@@ -1,9 +1,9 @@
 /// Simulates a cluster under a virtual clock.
 ///
 ///     Cluster cluster{plan};
-///     for (std::size_t node = 0; node < plan.nodes.size(); ++node) cluster.befall({Mishap::Kind::starts, node});
+///     for (std::size_t node = 0; node < plan.nodes.size(); ++node) cluster.inject({NodeEvent::Kind::starts, node});
 ///     cluster.run_for(20s);
-///     cluster.befall({Mishap::Kind::dies, 0});
+///     cluster.inject({NodeEvent::Kind::dies, 0});
 ///     cluster.run_for(20s);
 ///     for (const auto &moment : cluster.course()) …
 ///
@@ -27,12 +27,12 @@
 namespace sempervivum::simulation {
 
 /// An event on a node: a failure, a recovery or an operator's action.
-struct Mishap {
+struct NodeEvent {
   enum class Kind : std::uint8_t {
     starts,
     dies,
     stops,
-    gives_way,  // `keepalivedctl failover`
+    manual_failover,  // `keepalivedctl failover`
     freezes,
     wakes,
     link_fails,  // `object`: the interface
@@ -54,20 +54,20 @@ struct Mishap {
   /// For scripts: the delay until the next run.
   base::Duration next_run{0};
 
-  bool operator==(const Mishap &) const = default;
+  bool operator==(const NodeEvent &) const = default;
 };
 
 /// The state of an instance from the time `at` on.
-struct Moment {
+struct StateSample {
   base::Instant at;
-  Place place;
+  InstanceRef place;
   vrrp::State state = vrrp::State::init;
   /// This node answers for the instance's VIPs.
   bool answers = false;
   /// The daemon is running and not frozen.
   bool is_there = false;
 
-  bool is_as(const Moment &other) const {
+  bool has_same_state(const StateSample &other) const {
     return state == other.state && answers == other.answers && is_there == other.is_there;
   }
 };
@@ -79,41 +79,41 @@ class Cluster {
   Cluster(const Cluster &) = delete;
   Cluster &operator=(const Cluster &) = delete;
 
-  void befall(const Mishap &mishap);
+  void inject(const NodeEvent &node_event);
   /// From now on the timers of all other nodes fire a little late, each later than the one before it, so
   /// that `node` wins every race.
   void favour(std::size_t node) { favoured_ = node; }
-  /// Calls action(node, now) for anything that a `Mishap` cannot express, such as a command and its reply.
+  /// Calls action(node, now) for anything that a `NodeEvent` cannot express, such as a command and its reply.
   void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
   void run_until(base::Instant end);
   /// Runs until just after the next advert of this instance, but for no longer than `limit`.
-  void run_to_advert(const Place &place, base::Duration limit);
+  void run_to_advert(const InstanceRef &place, base::Duration limit);
 
   base::Instant now() const { return now_; }
   const ClusterPlan &plan() const { return *plan_; }
   const Node &node(std::size_t node) const { return nodes_[node]; }
   /// Returns every change, in order.
-  const std::vector<Moment> &course() const { return course_; }
+  const std::vector<StateSample> &course() const { return course_; }
   /// Returns the current state of an instance.
-  const Moment &stand(const Place &place) const { return stands_[place.node][place.instance]; }
+  const StateSample &current_state(const InstanceRef &place) const { return states_[place.node][place.instance]; }
 
  private:
   struct Packet {
     base::Instant arrives;
     std::size_t from;
-    Place to;
+    InstanceRef to;
     vrrp::HeardAdvert advert;
   };
-  struct Word {
+  struct SessionChange {
     base::Instant at;
     std::size_t node;
     std::size_t session;
     bool up;
   };
 
-  void share_out_sources(const VirtualRouter &router);
-  void strike(const Mishap &mishap);
+  void fault_duplicate_sources(const VirtualRouter &router);
+  void strike(const NodeEvent &node_event);
   base::Instant next();
   base::Instant next_of(std::size_t node);
   void step();
@@ -123,7 +123,7 @@ class Cluster {
   bool connected(std::size_t one, std::size_t other) const { return cut_off_[one] == cut_off_[other]; }
   bool is_reachable(std::size_t node) const;
   void look_at_sessions();
-  void tell_session();
+  void deliver_session_change();
 
   const ClusterPlan *plan_;
   std::deque<Node> nodes_;
@@ -132,13 +132,13 @@ class Cluster {
   std::deque<Packet> under_way_;
   /// Whether each BFD session is up, and the changes that the nodes have yet to detect.
   std::vector<std::vector<bool>> sessions_;
-  std::vector<Word> words_;
+  std::vector<SessionChange> session_changes_;
   /// The sessions to hosts outside the cluster that are down, by node and name.
   std::set<std::pair<std::size_t, std::string>> ended_sessions_;
   /// The nodes whose daemon was stopped on purpose.
   std::set<std::size_t> stopped_;
-  std::vector<std::vector<Moment>> stands_;
-  std::vector<Moment> course_;
+  std::vector<std::vector<StateSample>> states_;
+  std::vector<StateSample> course_;
   /// The time of the last advert, by node and instance.
   std::vector<std::vector<base::Instant>> spoke_;
   base::Instant now_{};

@@ -68,7 +68,7 @@ UndividedCluster single_node_cluster(const parser::NodeFile &file) {
 /// Groups the virtual routers that a sync group on any node ties together.
 parser::Groups ties(const UndividedCluster &whole) {
   parser::Groups ties{whole.routers.size()};
-  std::map<Place, std::size_t> router_of;
+  std::map<InstanceRef, std::size_t> router_of;
   for (std::size_t at = 0; at < whole.routers.size(); ++at)
     for (const auto &place : whole.routers[at]) router_of.emplace(place, at);
   for (std::size_t node = 0; node < whole.plans.size(); ++node)
@@ -84,7 +84,7 @@ parser::Groups ties(const UndividedCluster &whole) {
 // Source addresses.
 
 /// Returns the addresses by which an instance knows other nodes: its unicast peers and its node's BFD neighbours.
-std::vector<base::IpAddress> known_addresses(const ClusterPlan &plan, const Place &place) {
+std::vector<base::IpAddress> known_addresses(const ClusterPlan &plan, const InstanceRef &place) {
   std::vector<base::IpAddress> known;
   for (const auto &peer : plan.instance(place).peers) known.push_back(peer.address);
   for (const auto &session : plan.nodes[place.node].plan.trackers.sessions) known.push_back(session.neighbor);
@@ -102,7 +102,7 @@ base::IpAddress placeholder(base::Family family, std::size_t rank) {
 }
 
 /// Returns an address that another node knows and this one does not, or a placeholder if there is none.
-base::IpAddress guess_source(const ClusterPlan &plan, const VirtualRouter &router, const Place &place,
+base::IpAddress guess_source(const ClusterPlan &plan, const VirtualRouter &router, const InstanceRef &place,
                              std::set<base::IpAddress> excluded) {
   const auto family = plan.instance(place).family;
   for (const auto &address : known_addresses(plan, place)) excluded.insert(address);
@@ -156,8 +156,8 @@ Session session(const UndividedCluster &whole, const ClusterPlan &plan, std::siz
 // Parts of a cluster.
 
 void find_receivers(ClusterPlan &plan) {
-  const auto speaker = [&](const Place &place) {
-    return vrrp::Speaker{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
+  const auto speaker = [&](const InstanceRef &place) {
+    return vrrp::AdvertEndpoint{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
   };
   plan.receivers.resize(plan.nodes.size());
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
@@ -165,7 +165,8 @@ void find_receivers(ClusterPlan &plan) {
   for (const auto &router : plan.routers)
     for (const auto &from : router)
       for (const auto &to : router)
-        if (from != to && hears(speaker(to), speaker(from))) plan.receivers[from.node][from.instance].push_back(to);
+        if (from != to && accepts_adverts_of(speaker(to), speaker(from)))
+          plan.receivers[from.node][from.instance].push_back(to);
 }
 
 /// Returns a cluster of these virtual routers alone. Names, sources, sessions and receivers are left to the caller.

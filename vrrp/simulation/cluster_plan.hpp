@@ -44,23 +44,23 @@ struct NodePlan {
 };
 
 /// An instance on a node.
-struct Place {
+struct InstanceRef {
   std::size_t node = 0;
   std::size_t instance = 0;
 
-  auto operator<=>(const Place &) const = default;
+  auto operator<=>(const InstanceRef &) const = default;
 };
 
 /// The instances of a virtual router, at most one on each node, in the order of the nodes.
-using VirtualRouter = std::vector<Place>;
+using VirtualRouter = std::vector<InstanceRef>;
 
 struct ClusterPlan {
   std::vector<NodePlan> nodes;
   std::vector<VirtualRouter> routers;
   /// The instances that accept the adverts, by sending node and instance.
-  std::vector<std::vector<std::vector<Place>>> receivers;
+  std::vector<std::vector<std::vector<InstanceRef>>> receivers;
 
-  const vrrp::InstancePlan &instance(const Place &place) const {
+  const vrrp::InstancePlan &instance(const InstanceRef &place) const {
     return nodes[place.node].plan.instances[place.instance];
   }
 };

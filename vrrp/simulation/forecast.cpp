@@ -38,8 +38,8 @@ struct Outcome {
   Duration two{0};
 };
 
-bool is_check(const Mishap &mishap) {
-  return mishap.kind == Mishap::Kind::script_fails || mishap.kind == Mishap::Kind::script_recovers;
+bool is_check(const NodeEvent &node_event) {
+  return node_event.kind == NodeEvent::Kind::script_fails || node_event.kind == NodeEvent::Kind::script_recovers;
 }
 
 std::vector<Phases> phases(const Scenario &scenario, std::size_t nodes) {
@@ -49,7 +49,7 @@ std::vector<Phases> phases(const Scenario &scenario, std::size_t nodes) {
   for (const auto advert : all)
     for (const auto first : all.first(checks > 0 ? all.size() : 1))
       for (const auto second : all.first(checks > 1 ? all.size() : 1)) found.push_back({advert, first, second});
-  for (std::size_t end = 1; scenario.is_parting && end <= nodes; ++end) found.push_back({.end = end});
+  for (std::size_t end = 1; scenario.is_partition && end <= nodes; ++end) found.push_back({.end = end});
   return found;
 }
 
@@ -58,16 +58,16 @@ Duration part_of(Duration whole, double part) {
   return edge + std::chrono::duration_cast<Duration>((whole - 2 * edge) * part);
 }
 
-Duration check_interval(const ClusterPlan &plan, const Mishap &mishap) {
-  const auto &scripts = plan.nodes[mishap.node].plan.scripts;
-  const auto found = std::ranges::find(scripts, mishap.object, &vrrp::ScriptPlan::name);
+Duration check_interval(const ClusterPlan &plan, const NodeEvent &node_event) {
+  const auto &scripts = plan.nodes[node_event.node].plan.scripts;
+  const auto found = std::ranges::find(scripts, node_event.object, &vrrp::ScriptPlan::name);
   return found == scripts.end() ? Duration{0} : found->interval;
 }
 
 /// Runs until the master's next advert, and then for this fraction of its interval.
 void await_phase(Cluster &cluster, double part) {
   const auto &routers = cluster.plan().routers;
-  const auto holds = [&](const Place &place) { return cluster.stand(place).answers; };
+  const auto holds = [&](const InstanceRef &place) { return cluster.current_state(place).answers; };
   const auto master = std::ranges::find_if(routers.front(), holds);
   const auto &place = master == routers.front().end() ? routers.front().front() : *master;
   const auto interval = cluster.plan().instance(place).router.advert_interval;
@@ -75,25 +75,25 @@ void await_phase(Cluster &cluster, double part) {
   cluster.run_for(part_of(interval, part));
 }
 
-void await_advert(Cluster &cluster, const Place &place) {
+void await_advert(Cluster &cluster, const InstanceRef &place) {
   cluster.run_to_advert(place, 2 * cluster.plan().instance(place).router.advert_interval);
   cluster.run_for(arrival);
 }
 
-void inject_events(Cluster &cluster, const std::vector<Mishap> &event, const Phases &phases) {
+void inject_events(Cluster &cluster, const std::vector<NodeEvent> &event, const Phases &phases) {
   auto check = phases.first_check;
-  for (auto mishap : event) {
-    if (is_check(mishap)) {
-      mishap.next_run = std::chrono::duration_cast<Duration>(check_interval(cluster.plan(), mishap) * check);
+  for (auto node_event : event) {
+    if (is_check(node_event)) {
+      node_event.next_run = std::chrono::duration_cast<Duration>(check_interval(cluster.plan(), node_event) * check);
       check = phases.second_check;
     }
-    cluster.befall(mishap);
+    cluster.inject(node_event);
   }
 }
 
-Course run_scenario(const ClusterPlan &plan, const Scenario &scenario, const Phases &phases) {
+Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const Phases &phases) {
   Cluster cluster{plan};
-  Course course;
+  Timeline course;
   prepare(cluster, scenario.before);
   cluster.favour(phases.favoured);
   await_phase(cluster, phases.advert);
@@ -118,8 +118,8 @@ Course run_scenario(const ClusterPlan &plan, const Scenario &scenario, const Pha
 /// Tracks which nodes have the VIPs of one virtual router.
 class Observer {
  public:
-  Observer(const VirtualRouter &router, const Course &course, bool is_parting)
-      : router_{router}, course_{course}, is_parting_{is_parting} {}
+  Observer(const VirtualRouter &router, const Timeline &course, bool is_partition)
+      : router_{router}, course_{course}, is_parting_{is_partition} {}
 
   Outcome watch() {
     for (const auto &moment : course_.moments) {
@@ -158,7 +158,7 @@ class Observer {
     outcome_.masters.push_back(holders_);
   }
 
-  void take(const Moment &moment) {
+  void take(const StateSample &moment) {
     const auto node = moment.place.node;
     std::erase(holders_, node);
     if (!moment.answers) return;
@@ -181,8 +181,8 @@ class Observer {
     all = std::move(lasting);
   }
 
-  const std::vector<Place> &router_;
-  const Course &course_;
+  const std::vector<InstanceRef> &router_;
+  const Timeline &course_;
   bool is_parting_;
   Holders holders_;
   Instant since_{};
@@ -228,7 +228,7 @@ Holders at_rest(const ClusterPlan &plan) {
   prepare(cluster, {});
   Holders holders;
   for (const auto &place : plan.routers.front())
-    if (cluster.stand(place).answers) holders.push_back(place.node);
+    if (cluster.current_state(place).answers) holders.push_back(place.node);
   return holders;
 }
 
@@ -239,20 +239,20 @@ std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t favoure
   std::vector<std::size_t> all;
   for (auto master = master_of(cluster); master; master = master_of(cluster)) {
     all.push_back(*master);
-    cluster.befall({Mishap::Kind::dies, *master});
+    cluster.inject({NodeEvent::Kind::dies, *master});
     cluster.run_for(time_to_settle(plan));
   }
   return all;
 }
 
-Outlook outlook_of(const ClusterPlan &cluster) {
-  Outlook outlook{.plan = without_duplicates(cluster)};
+ClusterForecast outlook_of(const ClusterPlan &cluster) {
+  ClusterForecast outlook{.plan = without_duplicates(cluster)};
   const auto &plan = outlook.plan;
   outlook.at_rest = at_rest(plan);
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
     if (auto order = succession(plan, node); std::ranges::find(outlook.successions, order) == outlook.successions.end())
       outlook.successions.push_back(std::move(order));
-  for (const auto &scenario : scenarios(plan)) outlook.forecasts.push_back(foresee(plan, scenario));
+  for (const auto &scenario : scenarios(plan)) outlook.forecasts.push_back(forecast_scenario(plan, scenario));
   return outlook;
 }
 
@@ -278,14 +278,14 @@ bool Forecast::moves() const {
   return std::ranges::any_of(masters, [this](const Succession &one) { return one != Succession{before}; });
 }
 
-Forecast foresee(const ClusterPlan &plan, const Scenario &scenario) {
-  const auto is_start = [](const Mishap &one) { return one.kind == Mishap::Kind::starts; };
+Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
+  const auto is_start = [](const NodeEvent &one) { return one.kind == NodeEvent::Kind::starts; };
   Forecast forecast{.scenario = scenario, .is_failure = std::ranges::none_of(scenario.event, is_start)};
   std::tuple<Duration, Duration> longest{-1, -1};
   bool first = true;
-  const auto take = [&](const Course &course) {
+  const auto take = [&](const Timeline &course) {
     for (const auto &router : plan.routers) {
-      const auto outcome = Observer{router, course, scenario.is_parting}.watch();
+      const auto outcome = Observer{router, course, scenario.is_partition}.watch();
       add(forecast, outcome, std::exchange(first, false));
       const std::tuple length{outcome.nobody, outcome.after.value_or(Duration{0})};
       if (length <= longest) continue;
@@ -300,13 +300,13 @@ Forecast foresee(const ClusterPlan &plan, const Scenario &scenario) {
   }
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
     take(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .favoured = node}));
-  if (scenario.is_parting && forecast.may_end_with(2))
+  if (scenario.is_partition && forecast.may_end_with(2))
     forecast.two = {Duration{0}, forecast.two.most + neighbour_delay(plan)};
   return forecast;
 }
 
-std::vector<Outlook> outlooks(const std::vector<ClusterPlan> &plans) {
-  std::vector<Outlook> all;
+std::vector<ClusterForecast> outlooks(const std::vector<ClusterPlan> &plans) {
+  std::vector<ClusterForecast> all;
   std::vector<const ClusterPlan *> simulated;
   for (const auto &plan : plans) {
     const auto known = std::ranges::find_if(simulated, [&](const ClusterPlan *one) { return are_alike(*one, plan); });

@@ -32,9 +32,9 @@ using Holders = std::vector<std::size_t>;
 using Succession = std::vector<Holders>;
 
 /// One simulated run of the cluster.
-struct Course {
+struct Timeline {
   /// All changes from the start of the run. A diagram begins shortly before the event.
-  std::vector<Moment> moments;
+  std::vector<StateSample> moments;
   /// By node.
   std::vector<std::vector<Decision>> decisions;
   /// The final priorities by node and instance; empty for a node whose daemon is not running.
@@ -60,7 +60,7 @@ struct Forecast {
   /// The duration of the split brain. For a partition it counts from the end of the partition.
   Range two{};
   /// The run with the longest outage, or else with the slowest failover.
-  Course worst{};
+  Timeline worst{};
 
   /// Returns whether the holders of the VIPs may change.
   bool moves() const;
@@ -68,7 +68,7 @@ struct Forecast {
   bool may_end_with(std::size_t holders) const;
 };
 
-Forecast foresee(const ClusterPlan &plan, const Scenario &scenario);
+Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario);
 
 struct RouterName {
   /// The name of the instance on the first node.
@@ -77,7 +77,7 @@ struct RouterName {
 };
 
 /// The forecasts of all scenarios of a cluster, which `keepalivedctl simulate` shows.
-struct Outlook {
+struct ClusterForecast {
   /// The cluster that was simulated.
   ClusterPlan plan;
   /// All virtual routers that behave as those of `plan` do.
@@ -89,6 +89,6 @@ struct Outlook {
   std::vector<Forecast> forecasts{};
 };
 
-std::vector<Outlook> outlooks(const std::vector<ClusterPlan> &plans);
+std::vector<ClusterForecast> outlooks(const std::vector<ClusterPlan> &plans);
 
 }  // namespace sempervivum::simulation

@@ -79,18 +79,18 @@ void Node::begin_checks(Instant now) {
 void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<State> &groups) {
   orders_.emplace(order_site());
   waiter_.emplace(waiter_site());
-  held_back_until_ = now_ + plan_->startup_delay;
+  startup_delay_ends_ = now_ + plan_->startup_delay;
   orders_->recall(stored_orders_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
     auto &one = instances_.emplace_back(*this, at);
     one.router().set_own_address(sources_[at]);
     one.router().set_observer(observer_);
-    one.router().hold_back(held_back_until_);
-    one.get_ready(judge(at), now_);
+    one.router().set_startup_delay(startup_delay_ends_);
+    one.set_initial_health(judge(at), now_);
     if (!inherited.empty() && inherited[at].state != State::init) one.resume(inherited[at], now_);
     if (!one.router().started()) await_link(one);
   }
-  orders_->recall_reserves(now_);
+  orders_->restore_holds(now_);
   for (const auto &plan : plan_->groups) {
     std::vector<vrrp::InstanceDriver *> members;
     for (const auto at : plan.members) members.push_back(&instances_[at]);
@@ -100,23 +100,23 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
   for (auto &one : instances_) {
     if (one.group() != nullptr) continue;
     if (one.router().started())
-      one.go_alone(now_);
+      one.run_ungrouped(now_);
     else
       one.start(now_);
   }
   orders_->retain(now_);
 }
 
-vrrp::OrderExecutor::Site Node::order_site() {
+vrrp::CommandExecutor::Site Node::order_site() {
   const auto drivers = [this] {
-    vrrp::OrderExecutor::Instances all;
+    vrrp::CommandExecutor::Instances all;
     for (auto &one : instances_) all.push_back(&one);
     return all;
   };
   return {.instances = drivers,
           .time_of_day = [](Instant now) { return base::in_seconds(now.time_since_epoch()); },
           .refresh = [this](Instant) { refresh(); },
-          .keep = [this](const vrrp::StandingOrders &orders) { stored_orders_ = orders; }};
+          .keep = [this](const vrrp::InstanceOverrides &orders) { stored_orders_ = orders; }};
 }
 
 void Node::kill() {
@@ -143,7 +143,7 @@ void Node::stop(Instant now) {
   handle(now, [&] {
     checks_.clear();
     stopping_ = true;
-    const auto hold = effective_hold(vrrp::Hold::unless_told, *plan_);
+    const auto hold = effective_hold(vrrp::Hold::unless_notified, *plan_);
     for (auto &one : instances_)
       if (one.group() == nullptr) one.shut_down(hold, now);
     for (auto &group : groups_) group.shut_down(hold, now);
@@ -153,7 +153,7 @@ void Node::stop(Instant now) {
 void Node::hand_over(Instant now) {
   if (stopping_) return;
   handle(now, [&] {
-    orders_->call_off(now);
+    orders_->cancel_switchovers(now);
     std::vector<vrrp::RouterState> inherited;
     for (std::size_t at = 0; at < instances_.size(); ++at) {
       if (state(at) == State::master) outbox_.push_back({at, priority(at)});
@@ -175,7 +175,7 @@ void Node::reload(Instant now) {
   });
 }
 
-void Node::execute(vrrp::Order order, vrrp::OrderExecutor::Done done, Instant now) {
+void Node::execute(vrrp::OperatorCommand order, vrrp::CommandExecutor::Done done, Instant now) {
   handle(now, [&] { orders_->execute(std::move(order), std::move(done), now); });
 }
 

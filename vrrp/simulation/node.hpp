@@ -75,7 +75,7 @@ class Node {
   void stop(base::Instant now);
   /// A command of keepalivedctl. The time of day is the virtual clock's. `done` is not called if the daemon
   /// does not run, or ends before it has answered.
-  void execute(vrrp::Order order, vrrp::OrderExecutor::Done done, base::Instant now);
+  void execute(vrrp::OperatorCommand order, vrrp::CommandExecutor::Done done, base::Instant now);
   /// The machine is not scheduled until wake().
   void freeze() { frozen_ = running_; }
   void wake(base::Instant now);
@@ -149,7 +149,7 @@ class Node {
   void handle(base::Instant now, Input input);
   void begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<vrrp::State> &groups);
   void begin_checks(base::Instant now);
-  vrrp::OrderExecutor::Site order_site();
+  vrrp::CommandExecutor::Site order_site();
   vrrp::LinkWaiter::Site waiter_site();
   void await_link(vrrp::InstanceDriver &instance);
   void probe_links(base::Instant now);
@@ -171,7 +171,7 @@ class Node {
   std::set<std::string, std::less<>> dead_processes_;
   std::map<std::string, bool, std::less<>> sessions_;
   std::set<vrrp::Fault> faults_;
-  vrrp::StandingOrders stored_orders_;
+  vrrp::InstanceOverrides stored_orders_;
   std::vector<bool> has_addresses_;
   bool gateway_answers_ = true;
 
@@ -183,11 +183,11 @@ class Node {
   base::Instant now_{};
   std::deque<RunningInstance> instances_;
   std::deque<vrrp::GroupDriver> groups_;
-  std::optional<vrrp::OrderExecutor> orders_;
+  std::optional<vrrp::CommandExecutor> orders_;
   std::optional<vrrp::LinkWaiter> waiter_;
   /// The interface and the target of each probe that is on its way.
   std::vector<std::pair<std::string, base::IpAddress>> probes_;
-  base::Instant held_back_until_{};
+  base::Instant startup_delay_ends_{};
   /// One for each script of the plan, in its order.
   std::vector<Check> checks_;
   Debounced links_;

@@ -13,7 +13,7 @@ vrrp::LinkWaiter::Site Node::waiter_site() {
 }
 
 void Node::await_link(vrrp::InstanceDriver &instance) {
-  if (is_link_up(instance.plan().base_interface.view())) waiter_->begin(instance, std::max(now_, held_back_until_));
+  if (is_link_up(instance.plan().base_interface.view())) waiter_->begin(instance, std::max(now_, startup_delay_ends_));
 }
 
 void Node::probe_links(base::Instant now) {

@@ -53,7 +53,7 @@ vrrp::Plan PlanIndex::excerpt(std::span<const std::size_t> instances) const {
   using vrrp::InstancePlan;
   const auto &trackers = plan_->trackers;
   vrrp::Plan part;
-  part.tells_fifos = plan_->tells_fifos;
+  part.has_notify_fifo = plan_->has_notify_fifo;
   part.startup_delay = plan_->startup_delay;
   part.trackers.delays = trackers.delays;
   std::set<std::size_t> groups;

@@ -11,14 +11,14 @@ namespace {
 
 using namespace std::chrono_literals;
 using base::Duration;
-using Kind = Mishap::Kind;
-using Steps = std::vector<std::vector<Mishap>>;
+using Kind = NodeEvent::Kind;
+using Steps = std::vector<std::vector<NodeEvent>>;
 
 /// One tracked object of a node.
 struct Tracked {
   /// The events that put the object into its bad state (a script fails, a link goes down) and into its good state.
-  Mishap to_bad;
-  Mishap to_good;
+  NodeEvent to_bad;
+  NodeEvent to_good;
   /// All instances track it with `reverse`, so the node is healthy while the object is bad.
   bool is_reversed = true;
 };
@@ -34,7 +34,7 @@ std::vector<Tracked> tracked_objects(const ClusterPlan &plan, std::size_t node) 
   const auto own_links = links_of(plan.nodes[node].plan);
   std::vector<Tracked> all;
   const auto add = [&](Kind to_bad, Kind to_good, const std::string &object, bool reverse) {
-    const Mishap failure{to_bad, node, object};
+    const NodeEvent failure{to_bad, node, object};
     const auto known = std::ranges::find(all, failure, &Tracked::to_bad);
     auto &tracked = known == all.end() ? all.emplace_back(Tracked{failure, {to_good, node, object}}) : *known;
     tracked.is_reversed = tracked.is_reversed && reverse;
@@ -74,7 +74,7 @@ class ScenarioBuilder {
   std::vector<Scenario> write() {
     add({{Kind::dies, master_}});
     add({{Kind::stops, master_}});
-    if (allows_manual_failover()) add({{Kind::gives_way, master_}});
+    if (allows_manual_failover()) add({{Kind::manual_failover, master_}});
     add({{Kind::starts, master_}}, {{Kind::dies, master_}});
     add_late_port();
     for (const auto &link : links_of(plan_.nodes[master_].plan)) add({{Kind::link_fails, master_, link}});
@@ -88,14 +88,14 @@ class ScenarioBuilder {
  private:
   const std::string &name(std::size_t node) const { return plan_.nodes[node].name; }
 
-  std::optional<std::size_t> after(const std::vector<Mishap> &event) const {
+  std::optional<std::size_t> after(const std::vector<NodeEvent> &event) const {
     auto steps = before_;
     steps.push_back(event);
     return master_after(plan_, steps);
   }
 
   /// `before` are the events that have already happened to the master.
-  Scenario &add(std::vector<Mishap> event, std::vector<Mishap> before = {}) {
+  Scenario &add(std::vector<NodeEvent> event, std::vector<NodeEvent> before = {}) {
     auto &line = scenarios_.emplace_back(Scenario{.name = words_of(plan_, event.front()), .before = before_});
     line.event = std::move(event);
     if (!before.empty()) line.before.push_back(std::move(before));
@@ -109,14 +109,14 @@ class ScenarioBuilder {
   }
 
   /// Returns, for each tracked object, the change that makes the node less healthy.
-  std::vector<Mishap> tracked_failures(std::size_t node) const {
-    std::vector<Mishap> failures;
+  std::vector<NodeEvent> tracked_failures(std::size_t node) const {
+    std::vector<NodeEvent> failures;
     for (const auto &one : tracked_objects(plan_, node)) failures.push_back(one.is_reversed ? one.to_good : one.to_bad);
     return failures;
   }
 
   /// Adds the failure on the master, and the same failure on the next master after it.
-  void add_failure(const Mishap &failure) {
+  void add_failure(const NodeEvent &failure) {
     add({failure});
     if (!next_) return;
     for (const auto &other : tracked_failures(*next_))
@@ -155,7 +155,7 @@ class ScenarioBuilder {
     auto &line = add({{Kind::cut_off, master_}});
     line.end = {{Kind::joined, master_}};
     line.length = long_enough();
-    line.is_parting = true;
+    line.is_partition = true;
   }
 
   void add_pairs() {
@@ -183,13 +183,13 @@ class ScenarioBuilder {
 
 }  // namespace
 
-std::string words_of(const ClusterPlan &plan, const Mishap &mishap) {
-  const auto &[name, machine, sources, sessions] = plan.nodes[mishap.node];
-  const auto &object = mishap.object;
-  switch (mishap.kind) {
+std::string words_of(const ClusterPlan &plan, const NodeEvent &node_event) {
+  const auto &[name, machine, sources, sessions] = plan.nodes[node_event.node];
+  const auto &object = node_event.object;
+  switch (node_event.kind) {
     case Kind::dies: return name + " dies";
     case Kind::stops: return name + " is stopped";
-    case Kind::gives_way: return name + " gives way by order";
+    case Kind::manual_failover: return name + " gives way by order";
     case Kind::starts: return name + " comes back";
     case Kind::freezes: return name + " stands still";
     case Kind::link_fails:
@@ -212,7 +212,7 @@ std::string title_of(const ClusterPlan &plan, const Scenario &scenario) {
   const auto &event = scenario.event.front();
   const auto &node = plan.nodes[event.node].name;
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(scenario.length).count();
-  if (event.kind == Kind::gives_way) return "manual failover on " + node;
+  if (event.kind == Kind::manual_failover) return "manual failover on " + node;
   if (event.kind == Kind::freezes) return fmt::format("{} freezes for {} s", node, seconds);
   if (event.kind == Kind::cut_off && plan.nodes.size() == 2) return "network partition";
   return scenario.name;
@@ -242,11 +242,11 @@ void prepare(Cluster &cluster, const Steps &before, std::size_t favoured) {
   cluster.favour(favoured);
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
     for (const auto &tracked : tracked_objects(plan, node))
-      if (tracked.is_reversed) cluster.befall(tracked.to_bad);
-  for (std::size_t node = 0; node < plan.nodes.size(); ++node) cluster.befall({Kind::starts, node});
+      if (tracked.is_reversed) cluster.inject(tracked.to_bad);
+  for (std::size_t node = 0; node < plan.nodes.size(); ++node) cluster.inject({Kind::starts, node});
   cluster.run_for(pause);
   for (const auto &step : before) {
-    for (const auto &mishap : step) cluster.befall(mishap);
+    for (const auto &node_event : step) cluster.inject(node_event);
     cluster.run_for(pause);
   }
 }
@@ -254,7 +254,7 @@ void prepare(Cluster &cluster, const Steps &before, std::size_t favoured) {
 std::optional<std::size_t> master_of(const Cluster &cluster) {
   std::optional<std::size_t> master;
   for (const auto &place : cluster.plan().routers.front()) {
-    if (!cluster.stand(place).answers) continue;
+    if (!cluster.current_state(place).answers) continue;
     if (master) return std::nullopt;
     master = place.node;
   }

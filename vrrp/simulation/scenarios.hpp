@@ -18,18 +18,18 @@ struct Scenario {
   /// Identifies the event in JSON and for `--event`, as in "lb1 dies". Programs compare it.
   std::string name;
   /// The preceding steps, in order. The cluster settles after each.
-  std::vector<std::vector<Mishap>> before{};
+  std::vector<std::vector<NodeEvent>> before{};
   /// The simultaneous events that start the scenario.
-  std::vector<Mishap> event{};
+  std::vector<NodeEvent> event{};
   /// The events that end it after `length`; empty if it is permanent.
-  std::vector<Mishap> end{};
+  std::vector<NodeEvent> end{};
   base::Duration length{0};
   /// The scenario is a partition: masters are recorded until its end, and the split brain is timed from its end.
-  bool is_parting = false;
+  bool is_partition = false;
 };
 
 /// Returns a text such as "lb1 dies", which is empty for the end of a freeze or partition.
-std::string words_of(const ClusterPlan &plan, const Mishap &mishap);
+std::string words_of(const ClusterPlan &plan, const NodeEvent &node_event);
 
 /// Returns the title of a scenario in tables and diagrams.
 std::string title_of(const ClusterPlan &plan, const Scenario &scenario);
@@ -38,7 +38,7 @@ std::string title_of(const ClusterPlan &plan, const Scenario &scenario);
 base::Duration time_to_settle(const ClusterPlan &plan);
 
 /// Starts all nodes healthy and then runs the steps of `before`. The node `favoured` wins every tie.
-void prepare(Cluster &cluster, const std::vector<std::vector<Mishap>> &before, std::size_t favoured = 0);
+void prepare(Cluster &cluster, const std::vector<std::vector<NodeEvent>> &before, std::size_t favoured = 0);
 
 /// Returns the node that has the VIPs of the first virtual router; nothing if none or several have them.
 std::optional<std::size_t> master_of(const Cluster &cluster);

@@ -20,7 +20,7 @@ struct Behaviour {
 };
 
 Behaviour behaviour_of(const vrrp::Plan &plan, const vrrp::InstancePlan &instance) {
-  Behaviour behaviour{.settings = {}, .notifies_stop = instance.notify.tells_stop()};
+  Behaviour behaviour{.settings = {}, .notifies_stop = instance.notify.has_stop_script()};
   auto &kept = behaviour.settings;
   kept.router = instance.router;
   kept.router.vrid = {};
@@ -49,7 +49,7 @@ bool are_alike(const NodePlan &left, const NodePlan &right) {
     return behaviour_of(left.plan, one) == behaviour_of(right.plan, other);
   };
   const auto same_group = [](const vrrp::GroupPlan &one, const vrrp::GroupPlan &other) {
-    return one.members == other.members && one.notify.tells_stop() == other.notify.tells_stop();
+    return one.members == other.members && one.notify.has_stop_script() == other.notify.has_stop_script();
   };
   return left.plan.scripts == right.plan.scripts && left.sessions == right.sessions &&
          std::ranges::equal(left.plan.instances, right.plan.instances, same_instance) &&

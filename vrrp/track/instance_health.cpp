@@ -18,7 +18,8 @@ bool lacks_source(const InstancePlan &plan, const Host &host) {
 }
 
 /// Returns the faults that come neither from trackers nor from the state of the interface.
-FaultSet other_faults(const InstancePlan &plan, const Place &place, const Host &host, const Troubles &troubles) {
+FaultSet other_faults(const InstancePlan &plan, const Binding &place, const Host &host,
+                      const OtherFaultCauses &troubles) {
   FaultSet faults;
   if (troubles.maintenance != nullptr) faults.push_back({FaultReason::maintenance, troubles.maintenance->by});
   if (plan.fault_without_peer && !plan.unicast()) faults.push_back({FaultReason::no_unicast_peer, ""});
@@ -31,7 +32,7 @@ FaultSet other_faults(const InstancePlan &plan, const Place &place, const Host &
 }
 
 /// An instance without an interface follows the routing table. Only the link with its source address counts, if any.
-InterfaceFacts interface_facts(const InstancePlan &plan, const Place &place, const TrackerResults &results) {
+InterfaceFacts interface_facts(const InstancePlan &plan, const Binding &place, const TrackerResults &results) {
   const bool free = !place.bound && place.link == nullptr;
   const auto &configured = plan.interface.empty() ? plan.vrf : plan.interface;
   return {.name = place.link == nullptr ? std::string_view{configured} : place.link->name,
@@ -43,7 +44,7 @@ InterfaceFacts interface_facts(const InstancePlan &plan, const Place &place, con
 
 }  // namespace
 
-std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results) {
+std::vector<Track> tracks(const InstancePlan &plan, const netlink::LinkCache &picture, const TrackerResults &results) {
   return tracks(
       plan, [&](const std::string &name) { return is_up(picture.link(name), results); }, results);
 }
@@ -66,8 +67,9 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
   return tracks;
 }
 
-Health judge(const InstancePlan &plan, const Host &host, const TrackerResults &results, const Troubles &troubles) {
-  const auto place = find_place(plan, host.picture, host.own);
+Health judge(const InstancePlan &plan, const Host &host, const TrackerResults &results,
+             const OtherFaultCauses &troubles) {
+  const auto place = find_binding(plan, host.picture, host.own);
   const auto tracked = tracks(plan, host.picture, results);
   const auto others = other_faults(plan, place, host, troubles);
   return evaluate({

@@ -40,7 +40,7 @@ class ProcessEvents {
   using Callback = std::function<void(const ProcessEvent &)>;
 
   /// Returns whether the connector is in another network namespace, which takes CAP_SYS_ADMIN to enter.
-  static bool are_elsewhere();
+  static bool needs_setns();
   /// Opens a socket that open() can use for any number of subscriptions.
   static base::SystemResult<base::UniqueFd> open_socket();
   /// Subscribes, on `socket` if it is given. Fails if the connector is not available to this process.

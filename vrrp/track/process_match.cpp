@@ -91,7 +91,7 @@ std::vector<pid_t> list_processes() {
 }
 
 // /proc/PID/stat begins with "PID (NAME) STATE"; the name may contain brackets.
-std::optional<ListedProcess> look_at_process(pid_t process, bool with_command_line) {
+std::optional<ListedProcess> read_process(pid_t process, bool with_command_line) {
   const auto stat = contents(process, "stat");
   const auto open = stat.find('(');
   const auto close = stat.rfind(')');

@@ -50,6 +50,6 @@ class Quorum {
 std::vector<pid_t> list_processes();
 
 /// Returns nothing if the process has exited or is a zombie.
-std::optional<ListedProcess> look_at_process(pid_t process, bool with_command_line);
+std::optional<ListedProcess> read_process(pid_t process, bool with_command_line);
 
 }  // namespace sempervivum::vrrp

@@ -23,7 +23,7 @@ ProcessMonitor::ProcessMonitor(boost::asio::io_context &io, event::Timers &timer
       log_{log},
       changed_{std::move(changed)},
       open_{std::move(open)},
-      next_look_{timers, [this](base::Instant) { look_again(); }} {}
+      next_scan_{timers, [this](base::Instant) { on_scan_timer(); }} {}
 
 void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const ProcessBuffer &buffer) {
   const auto is_watched = [](const ProcessPlan &plan, const Tracked &tracked) { return plan == tracked.plan; };
@@ -31,7 +31,7 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   tracked_.clear();
   matching_.clear();
   pending_.clear();
-  next_look_.cancel();
+  next_scan_.cancel();
   events_.reset();
   if (processes.empty()) return;
   subscribe(buffer);
@@ -42,7 +42,7 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   reads_command_lines_ = std::ranges::any_of(processes, &ProcessPlan::full_command);
   std::vector<unsigned> counts(processes.size());
   for (const auto process : list_processes()) {
-    auto places = places_of(process);
+    auto places = matching_trackers(process);
     for (const auto index : places) ++counts[index];
     if (!places.empty()) matching_.emplace(process, std::move(places));
   }
@@ -52,21 +52,21 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
 
 // A scan is scheduled until the kernel confirms the subscription, because it may never send an event.
 void ProcessMonitor::subscribe(const ProcessBuffer &buffer) {
-  hearing_ = Hearing::unknown;
-  next_look_.arm(base::Clock::now() + scan_interval);
+  event_support_ = EventSupport::unknown;
+  next_scan_.arm(base::Clock::now() + scan_interval);
   auto events = open_(io_, buffer, [this](const ProcessEvent &event) { take(event); });
   if (events) {
     events_ = std::move(*events);
     return;
   }
-  hearing_ = Hearing::none;
+  event_support_ = EventSupport::none;
   log_.warning(messages::processes_unheard, events.error().message(), scan_interval.count());
 }
 
-void ProcessMonitor::look_again() {
-  if (std::exchange(hearing_, Hearing::none) == Hearing::unknown)
+void ProcessMonitor::on_scan_timer() {
+  if (std::exchange(event_support_, EventSupport::none) == EventSupport::unknown)
     log_.warning(messages::processes_unheard, "receive process events from this kernel", scan_interval.count());
-  look_at_all();
+  start_scan();
 }
 
 Verdict ProcessMonitor::verdict(const std::string &tracker) const {
@@ -81,31 +81,31 @@ const Quorum *ProcessMonitor::quorum(const std::string &tracker) const {
 
 // A forked process matches the same trackers as its parent until it calls exec.
 void ProcessMonitor::take(const ProcessEvent &event) {
-  if (std::exchange(hearing_, Hearing::good) != Hearing::good) next_look_.cancel();
+  if (std::exchange(event_support_, EventSupport::good) != EventSupport::good) next_scan_.cancel();
   switch (event.kind) {
     case ProcessEvent::Kind::confirmed: return;
     case ProcessEvent::Kind::forked: {
       const auto parent = matching_.find(event.parent);
-      if (parent != matching_.end()) set_places(event.process, parent->second);
+      if (parent != matching_.end()) set_matches(event.process, parent->second);
       return;
     }
-    case ProcessEvent::Kind::changed: return set_places(event.process, places_of(event.process));
-    case ProcessEvent::Kind::ended: return set_places(event.process, {});
-    case ProcessEvent::Kind::lost: return look_at_all();
+    case ProcessEvent::Kind::changed: return set_matches(event.process, matching_trackers(event.process));
+    case ProcessEvent::Kind::ended: return set_matches(event.process, {});
+    case ProcessEvent::Kind::lost: return start_scan();
   }
 }
 
-ProcessMonitor::Places ProcessMonitor::places_of(pid_t process) const {
-  const auto found = look_at_process(process, reads_command_lines_);
-  Places places;
+ProcessMonitor::TrackerIndices ProcessMonitor::matching_trackers(pid_t process) const {
+  const auto found = read_process(process, reads_command_lines_);
+  TrackerIndices places;
   for (std::size_t index = 0; found && index < tracked_.size(); ++index)
     if (matches(tracked_[index].plan, *found)) places.push_back(index);
   return places;
 }
 
-void ProcessMonitor::set_places(pid_t process, Places places) {
+void ProcessMonitor::set_matches(pid_t process, TrackerIndices places) {
   const auto at = matching_.find(process);
-  auto before = at == matching_.end() ? Places{} : std::move(at->second);
+  auto before = at == matching_.end() ? TrackerIndices{} : std::move(at->second);
   if (at != matching_.end()) matching_.erase(at);
   if (!places.empty()) matching_[process] = places;
   for (const auto index : places)
@@ -136,24 +136,24 @@ void ProcessMonitor::settle(Tracked &tracked, bool changed) {
   changed_(tracked.plan.name);
 }
 
-void ProcessMonitor::look_at_all() {
+void ProcessMonitor::start_scan() {
   pending_ = list_processes();
   for (const auto &[process, places] : matching_) pending_.push_back(process);
-  look_at_some();
+  continue_scan();
 }
 
-void ProcessMonitor::look_at_some() {
+void ProcessMonitor::continue_scan() {
   for (std::size_t count = 0; count < scan_batch_size && !pending_.empty(); ++count) {
     const auto process = pending_.back();
     pending_.pop_back();
-    set_places(process, places_of(process));
+    set_matches(process, matching_trackers(process));
   }
-  if (pending_.empty()) return finish_look();
-  boost::asio::post(io_, lifeline_.guard([this] { look_at_some(); }));
+  if (pending_.empty()) return finish_scan();
+  boost::asio::post(io_, lifeline_.guard([this] { continue_scan(); }));
 }
 
-void ProcessMonitor::finish_look() {
-  if (hearing_ == Hearing::none && !tracked_.empty()) next_look_.arm(base::Clock::now() + scan_interval);
+void ProcessMonitor::finish_scan() {
+  if (event_support_ == EventSupport::none && !tracked_.empty()) next_scan_.arm(base::Clock::now() + scan_interval);
 }
 
 }  // namespace sempervivum::vrrp

@@ -51,23 +51,23 @@ class ProcessMonitor {
     std::unique_ptr<event::Alarm> delay;
   };
   /// The trackers that a process matches, as indices into tracked_.
-  using Places = std::vector<std::size_t>;
+  using TrackerIndices = std::vector<std::size_t>;
 
   /// Whether the kernel sends process events. It is unknown until the first one arrives.
-  enum class Hearing : std::uint8_t { unknown, good, none };
+  enum class EventSupport : std::uint8_t { unknown, good, none };
 
   void subscribe(const ProcessBuffer &buffer);
-  void look_again();
+  void on_scan_timer();
   void take(const ProcessEvent &event);
-  Places places_of(pid_t process) const;
-  void set_places(pid_t process, Places places);
+  TrackerIndices matching_trackers(pid_t process) const;
+  void set_matches(pid_t process, TrackerIndices places);
   void count(std::size_t index, int more);
   void expired(std::size_t index);
   void settle(Tracked &tracked, bool changed);
 
-  void look_at_all();
-  void look_at_some();
-  void finish_look();
+  void start_scan();
+  void continue_scan();
+  void finish_scan();
 
   boost::asio::io_context &io_;
   event::Timers &timers_;
@@ -76,12 +76,12 @@ class ProcessMonitor {
   Open open_;
   std::vector<Tracked> tracked_;
   bool reads_command_lines_ = false;
-  std::map<pid_t, Places> matching_;
+  std::map<pid_t, TrackerIndices> matching_;
   std::unique_ptr<ProcessEvents> events_;
-  Hearing hearing_ = Hearing::unknown;
+  EventSupport event_support_ = EventSupport::unknown;
   /// The processes that the current scan has not read yet.
   std::vector<pid_t> pending_;
-  event::Alarm next_look_;
+  event::Alarm next_scan_;
   base::Lifeline lifeline_;
 };
 

@@ -49,7 +49,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   Verdict verdict() const { return tracker_.verdict(); }
   unsigned result() const { return tracker_.result(); }
   bool is_running() const { return running_; }
-  const std::optional<ScriptTurn> &turn() const { return turn_; }
+  const std::optional<VerdictChange> &turn() const { return turn_; }
 
   void recall(Verdict verdict) { tracker_.recall(verdict); }
 
@@ -117,7 +117,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   bool running_ = false;
   bool reported_ = false;
   int last_status_ = 0;
-  std::optional<ScriptTurn> turn_;
+  std::optional<VerdictChange> turn_;
 };
 
 ScriptMonitor::ScriptMonitor(base::ScriptRunner &runner, event::Timers &timers, base::Log log, Changed changed)
@@ -169,7 +169,7 @@ bool ScriptMonitor::is_running(const std::string &script) const {
   return at != watched_.end() && at->second->is_running();
 }
 
-std::optional<ScriptTurn> ScriptMonitor::turn(const std::string &script) const {
+std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {
   const auto at = watched_.find(script);
   return at == watched_.end() ? std::nullopt : at->second->turn();
 }

@@ -27,7 +27,7 @@ namespace sempervivum::vrrp {
 std::string describe(const base::RunResult &run);
 
 /// The run that last changed a script's verdict.
-struct ScriptTurn {
+struct VerdictChange {
   base::RunResult run;
   /// Seconds since 1970.
   double at = 0;
@@ -59,7 +59,7 @@ class ScriptMonitor {
   unsigned result(const std::string &script) const;
   bool is_running(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
-  std::optional<ScriptTurn> turn(const std::string &script) const;
+  std::optional<VerdictChange> turn(const std::string &script) const;
 
  private:
   class Watched;

@@ -27,12 +27,12 @@ Command shell(std::string text) { return {"/bin/sh", {"sh", "-c", std::move(text
 /// Starts programs with a small environment of its own.
 class Bench {
  public:
-  SystemResult<Spawned> start(const Command &command, std::chrono::seconds life = std::chrono::seconds{0}) {
-    return spawner_.spawn({&command, &environment_, null_.borrow(), life});
+  SystemResult<Spawned> start(const Command &command, std::chrono::seconds time_limit = std::chrono::seconds{0}) {
+    return spawner_.spawn({&command, &environment_, null_.borrow(), time_limit});
   }
 
-  RunResult run(const Command &command, std::chrono::seconds life = std::chrono::seconds{0}) {
-    const auto spawned = start(command, life);
+  RunResult run(const Command &command, std::chrono::seconds time_limit = std::chrono::seconds{0}) {
+    const auto spawned = start(command, time_limit);
     if (!spawned) return {RunResult::Kind::not_started, spawned.error().code};
     pollfd ended{spawned->pidfd.number(), POLLIN, 0};
     REQUIRE(poll(&ended, 1, deadline_ms) == 1);

@@ -14,17 +14,17 @@ namespace {
 Session in_state(State ours, State theirs, bool heard = true) {
   Session session{fast(), 11};
   Effects effects;
-  const auto hear = [&](State state) {
-    session.hear({.state = state,
-                  .multiplier = 3,
-                  .my_discriminator = 22,
-                  .your_discriminator = 11,
-                  .desired_min_tx = 50ms,
-                  .required_min_rx = 50ms},
-                 start_time, effects);
+  const auto on_packet = [&](State state) {
+    session.on_packet({.state = state,
+                       .multiplier = 3,
+                       .my_discriminator = 22,
+                       .your_discriminator = 11,
+                       .desired_min_tx = 50ms,
+                       .required_min_rx = 50ms},
+                      start_time, effects);
   };
-  if (ours == State::up) hear(State::init);
-  if (heard) hear(theirs);
+  if (ours == State::up) on_packet(State::init);
+  if (heard) on_packet(theirs);
   return session;
 }
 
@@ -32,7 +32,7 @@ Session in_state(State ours, State theirs, bool heard = true) {
 Session expired(Session session) {
   Effects effects;
   session.pass(start_time + session.detection_time(), effects);
-  REQUIRE_FALSE(session.hears_neighbor());
+  REQUIRE_FALSE(session.has_neighbor());
   return session;
 }
 
@@ -45,63 +45,63 @@ const auto switched_off = in_state(State::up, State::admin_down);
 
 TEST_CASE("the first word is told, and what changes") {
   Outcome outcome{std::nullopt, start_time};
-  CHECK(outcome.look(silent, start_time) == BfdEvent::signaled);
-  CHECK_FALSE(outcome.look(down, start_time));
-  CHECK(outcome.look(up, start_time) == BfdEvent::up);
-  CHECK_FALSE(outcome.look(up, start_time));
-  CHECK(outcome.look(down, start_time) == BfdEvent::signaled);
+  CHECK(outcome.next_event(silent, start_time) == BfdEvent::signaled);
+  CHECK_FALSE(outcome.next_event(down, start_time));
+  CHECK(outcome.next_event(up, start_time) == BfdEvent::up);
+  CHECK_FALSE(outcome.next_event(up, start_time));
+  CHECK(outcome.next_event(down, start_time) == BfdEvent::signaled);
 }
 
 TEST_CASE("only a neighbour that was heard can expire") {
   Outcome outcome{std::nullopt, start_time};
-  CHECK(outcome.look(silent, start_time) == BfdEvent::signaled);
-  outcome.look(up, start_time);
-  CHECK(outcome.look(expired(up), start_time) == BfdEvent::expired);
+  CHECK(outcome.next_event(silent, start_time) == BfdEvent::signaled);
+  outcome.next_event(up, start_time);
+  CHECK(outcome.next_event(expired(up), start_time) == BfdEvent::expired);
 }
 
 TEST_CASE("after AdminDown the verdict holds until the neighbour speaks again") {
   Outcome outcome{std::nullopt, start_time};
-  outcome.look(up, start_time);
-  CHECK(outcome.look(switched_off, start_time) == BfdEvent::switched_off);
-  CHECK_FALSE(outcome.look(expired(switched_off), start_time + 1h));
-  CHECK_FALSE(outcome.look(down, start_time + 2h));
-  CHECK(outcome.look(down, start_time + 2h + Outcome::time_to_return) == BfdEvent::signaled);
+  outcome.next_event(up, start_time);
+  CHECK(outcome.next_event(switched_off, start_time) == BfdEvent::switched_off);
+  CHECK_FALSE(outcome.next_event(expired(switched_off), start_time + 1h));
+  CHECK_FALSE(outcome.next_event(down, start_time + 2h));
+  CHECK(outcome.next_event(down, start_time + 2h + Outcome::grace_period) == BfdEvent::signaled);
 }
 
 TEST_CASE("a restarted process keeps the verdict on a neighbour that has switched BFD off") {
   Outcome outcome{BfdEvent::switched_off, start_time};
-  CHECK_FALSE(outcome.look(silent, start_time + 1h));
-  CHECK(outcome.look(up, start_time + 2h) == BfdEvent::up);
-  CHECK(outcome.look(expired(up), start_time + 3h) == BfdEvent::expired);
+  CHECK_FALSE(outcome.next_event(silent, start_time + 1h));
+  CHECK(outcome.next_event(up, start_time + 2h) == BfdEvent::up);
+  CHECK(outcome.next_event(expired(up), start_time + 3h) == BfdEvent::expired);
 }
 
 TEST_CASE("a process that comes after another gives sessions time to return") {
   Outcome outcome{BfdEvent::up, start_time};
-  CHECK_FALSE(outcome.look(silent, start_time));
-  CHECK(outcome.next() == start_time + Outcome::time_to_return);
-  CHECK(outcome.look(silent, outcome.next()) == BfdEvent::signaled);
+  CHECK_FALSE(outcome.next_event(silent, start_time));
+  CHECK(outcome.next() == start_time + Outcome::grace_period);
+  CHECK(outcome.next_event(silent, outcome.next()) == BfdEvent::signaled);
   Outcome quick{BfdEvent::up, start_time};
-  quick.look(silent, start_time);
-  CHECK_FALSE(quick.look(up, start_time + 1s));
+  quick.next_event(silent, start_time);
+  CHECK_FALSE(quick.next_event(up, start_time + 1s));
   CHECK(quick.next() == Instant::max());
 }
 
 TEST_CASE("who stood still gives them the same time") {
   Outcome outcome{std::nullopt, start_time};
-  outcome.look(up, start_time);
-  outcome.excuse(start_time + 1min);
-  CHECK_FALSE(outcome.look(down, start_time + 1min));
-  CHECK(outcome.look(down, start_time + 1min + Outcome::time_to_return) == BfdEvent::signaled);
+  outcome.next_event(up, start_time);
+  outcome.start_grace_period(start_time + 1min);
+  CHECK_FALSE(outcome.next_event(down, start_time + 1min));
+  CHECK(outcome.next_event(down, start_time + 1min + Outcome::grace_period) == BfdEvent::signaled);
 }
 
 TEST_CASE("while nobody listens a session counts as up") {
   Outcome outcome{std::nullopt, start_time};
-  outcome.look(silent, start_time);
+  outcome.next_event(silent, start_time);
   outcome.watch(false, start_time);
-  CHECK(outcome.look(silent, start_time) == BfdEvent::unwatched);
+  CHECK(outcome.next_event(silent, start_time) == BfdEvent::unwatched);
   outcome.watch(true, start_time);
-  CHECK_FALSE(outcome.look(silent, start_time));
-  CHECK(outcome.look(silent, start_time + Outcome::time_to_return) == BfdEvent::signaled);
+  CHECK_FALSE(outcome.next_event(silent, start_time));
+  CHECK(outcome.next_event(silent, start_time + Outcome::grace_period) == BfdEvent::signaled);
 }
 
 }  // namespace outcome_test

@@ -30,13 +30,13 @@ TEST_CASE("a session is planned as it is configured") {
 }
 
 TEST_CASE("how far a packet may have come") {
-  CHECK(plan("neighbor_ip 192.0.2.9").least_ttl == 255);
-  CHECK(plan("neighbor_ip 192.0.2.9\n max_hops 2").least_ttl == 253);
-  CHECK(plan("neighbor_ip 192.0.2.9\n max_hops -1").least_ttl == 0);
-  CHECK(plan("neighbor_ip 192.0.2.9\n ttl 64").least_ttl == 64);
+  CHECK(plan("neighbor_ip 192.0.2.9").min_accepted_ttl == 255);
+  CHECK(plan("neighbor_ip 192.0.2.9\n max_hops 2").min_accepted_ttl == 253);
+  CHECK(plan("neighbor_ip 192.0.2.9\n max_hops -1").min_accepted_ttl == 0);
+  CHECK(plan("neighbor_ip 192.0.2.9\n ttl 64").min_accepted_ttl == 64);
   const auto ipv6 = plan("neighbor_ip fd00::9");
   CHECK(ipv6.ttl == 255);
-  CHECK(ipv6.least_ttl == 64);
+  CHECK(ipv6.min_accepted_ttl == 64);
 }
 
 TEST_CASE("a link-local neighbour is behind an interface") {

@@ -14,7 +14,7 @@ namespace {
 struct Bench {
   explicit Bench(const Timing &timing = fast()) : session{timing, 11} { session.start(now, effects); }
 
-  std::string hear(State state, const Packet &more = {}) {
+  std::string on_packet(State state, const Packet &more = {}) {
     auto packet = more;
     packet.state = state;
     packet.multiplier = 3;
@@ -23,7 +23,7 @@ struct Bench {
     if (packet.desired_min_tx.count() == 0) packet.desired_min_tx = state == State::up ? 50ms : 1s;
     if (packet.required_min_rx.count() == 0) packet.required_min_rx = 50ms;
     effects.clear();
-    session.hear(packet, now, effects);
+    session.on_packet(packet, now, effects);
     return said(effects);
   }
   std::string wait(sempervivum::base::Duration time) {
@@ -34,9 +34,9 @@ struct Bench {
   }
   /// Init, then up, and the poll answered.
   void come_up() {
-    hear(State::down);
-    hear(State::init);
-    hear(State::up, {.final = true});
+    on_packet(State::down);
+    on_packet(State::init);
+    on_packet(State::up, {.final = true});
   }
 
   Instant now = start_time;
@@ -49,31 +49,31 @@ struct Bench {
 TEST_CASE("states follow the neighbour's") {
   Bench bench;
   CHECK(said(bench.effects) == "send Down");
-  CHECK(bench.hear(State::up).find('>') == std::string::npos);
-  CHECK(bench.hear(State::down) == "Down>Init; send Init");
-  CHECK(bench.hear(State::init).starts_with("Init>Up; poll; send Up P"));
-  CHECK(bench.hear(State::up, {.poll = true}).starts_with("send Up F"));
-  CHECK(bench.hear(State::down) == "Up>Down; send Down");
+  CHECK(bench.on_packet(State::up).find('>') == std::string::npos);
+  CHECK(bench.on_packet(State::down) == "Down>Init; send Init");
+  CHECK(bench.on_packet(State::init).starts_with("Init>Up; poll; send Up P"));
+  CHECK(bench.on_packet(State::up, {.poll = true}).starts_with("send Up F"));
+  CHECK(bench.on_packet(State::down) == "Up>Down; send Down");
   CHECK(bench.session.diagnostic() == Diagnostic::neighbor_signaled_down);
-  CHECK(bench.hear(State::init).starts_with("Down>Up"));
-  CHECK(bench.hear(State::admin_down) == "Up>Down; send Down");
+  CHECK(bench.on_packet(State::init).starts_with("Down>Up"));
+  CHECK(bench.on_packet(State::admin_down) == "Up>Down; send Down");
 }
 
 TEST_CASE("who is silent for the detection time is gone") {
   Bench bench;
   bench.come_up();
   CHECK(bench.session.detection_time() == 150ms);
-  bench.hear(State::up);
+  bench.on_packet(State::up);
   CHECK(bench.wait(149ms).find("expired") == std::string::npos);
   CHECK(bench.wait(1ms).starts_with("expired; Up>Down; send Down"));
   CHECK(bench.session.diagnostic() == Diagnostic::detection_time_expired);
-  CHECK_FALSE(bench.session.hears_neighbor());
+  CHECK_FALSE(bench.session.has_neighbor());
 }
 
 TEST_CASE("who has slept listens once more before it gives a neighbour up") {
   Bench bench;
   bench.come_up();
-  bench.hear(State::up);
+  bench.on_packet(State::up);
   CHECK(bench.wait(400ms) == "overslept; send Up");
   CHECK(bench.wait(150ms).starts_with("expired"));
 }
@@ -81,8 +81,8 @@ TEST_CASE("who has slept listens once more before it gives a neighbour up") {
 TEST_CASE("a slower neighbour is expected to be slow at once, with or without a poll (RFC 5880 section 6.8.4)") {
   Bench bench;
   bench.come_up();
-  CHECK(bench.hear(State::up, {.desired_min_tx = 300ms}) == "detection 900");
-  CHECK(bench.hear(State::up, {.poll = true, .desired_min_tx = 400ms}) == "send Up F; detection 1200");
+  CHECK(bench.on_packet(State::up, {.desired_min_tx = 300ms}) == "detection 900");
+  CHECK(bench.on_packet(State::up, {.poll = true, .desired_min_tx = 400ms}) == "send Up F; detection 1200");
 }
 
 TEST_CASE("a cut is noticed as fast right after the intervals are agreed on as later") {
@@ -103,15 +103,15 @@ TEST_CASE("a cut is noticed as fast right after the intervals are agreed on as l
 
 TEST_CASE("a neighbour that does not know yet that it may be faster has to answer meanwhile") {
   Bench bench;
-  bench.hear(State::down);
-  bench.hear(State::init);
-  CHECK(bench.hear(State::up, {.poll = true}) == "send Up F; detection 150");
+  bench.on_packet(State::down);
+  bench.on_packet(State::init);
+  CHECK(bench.on_packet(State::up, {.poll = true}) == "send Up F; detection 150");
   // That was lost, so it goes on once a second.
   for (int packet = 0; packet < 20; ++packet) {
-    bench.hear(State::up, {.final = true});
+    bench.on_packet(State::up, {.final = true});
     CHECK(bench.wait(50ms) == "send Up P");
   }
-  bench.hear(State::up, {.poll = true});
+  bench.on_packet(State::up, {.poll = true});
   CHECK(bench.wait(50ms) == "send Up");
   CHECK(bench.wait(100ms).starts_with("expired"));
 }
@@ -119,12 +119,12 @@ TEST_CASE("a neighbour that does not know yet that it may be faster has to answe
 TEST_CASE("intervals are those both can bear, less 10 to 25 %") {
   Bench bench{fast(50ms)};
   bench.come_up();
-  bench.hear(State::up, {.required_min_rx = 200ms});
+  bench.on_packet(State::up, {.required_min_rx = 200ms});
   CHECK(bench.session.interval() == 200ms);
   const auto wait = bench.session.next() - bench.now;
   CHECK(wait >= 150ms);
   CHECK(wait <= 180ms);
-  bench.hear(State::up, {.demand = true});
+  bench.on_packet(State::up, {.demand = true});
   CHECK(bench.session.next() - bench.now == 150ms);  // it only listens now
 }
 
@@ -134,7 +134,7 @@ TEST_CASE("a passive end says nothing before the other one does") {
   Bench bench{timing};
   CHECK(bench.effects.empty());
   CHECK(bench.session.next() == Instant::max());
-  CHECK(bench.hear(State::down) == "Down>Init; send Init");
+  CHECK(bench.on_packet(State::down) == "Down>Init; send Init");
   for (int second = 0; second < 5; ++second) bench.wait(1s);
   CHECK(bench.session.state() == State::down);
   CHECK(bench.session.next() == Instant::max());
@@ -195,7 +195,7 @@ TEST_CASE("a resumed session continues with the discriminator that its neighbour
   bench.session = Session{fast(), 99};
   bench.session.resume(bench.now);
   CHECK(bench.wait(50ms).empty());
-  CHECK(bench.hear(State::up).starts_with("Init>Up; poll; send Up P"));
+  CHECK(bench.on_packet(State::up).starts_with("Init>Up; poll; send Up P"));
   CHECK(bench.session.discriminator() == 11);
 }
 
@@ -204,7 +204,7 @@ TEST_CASE("a resumed session that hears nothing starts anew before its neighbour
   bench.session = Session{fast(), 99};
   bench.session.resume(bench.now);
   CHECK(bench.wait(75ms) == "send Down");
-  bench.hear(State::up);
+  bench.on_packet(State::up);
   CHECK(bench.session.state() == State::down);
   CHECK(bench.session.discriminator() == 99);
 }

@@ -32,8 +32,8 @@ inline std::string said(const Effects &effects) {
     if (const auto *changed = std::get_if<StateChanged>(&effect))
       add(std::string{to_words(changed->from)} + ">" + std::string{to_words(changed->to)});
     if (std::holds_alternative<Expired>(effect)) add("expired");
-    if (std::holds_alternative<PollBegun>(effect)) add("poll");
-    if (std::holds_alternative<Overslept>(effect)) add("overslept");
+    if (std::holds_alternative<PollStarted>(effect)) add("poll");
+    if (std::holds_alternative<SendDelayed>(effect)) add("overslept");
     if (const auto *time = std::get_if<DetectionTimeChanged>(&effect))
       add("detection " + std::to_string(time->to.count() / 1000));
   }
@@ -44,7 +44,7 @@ inline std::string said(const Effects &effects) {
 class Wire {
  public:
   Wire(const Timing &left, const Timing &right, unsigned seed = 1)
-      : ends_{Session{left, 11}, Session{right, 22}}, chance_{seed} {
+      : ends_{Session{left, 11}, Session{right, 22}}, random_{seed} {
     for (std::size_t end = 0; end < ends_.size(); ++end)
       give(end, [&](Effects &effects) { ends_[end].start(now_, effects); });
   }
@@ -91,7 +91,7 @@ class Wire {
 
   void send(std::size_t from, const Packet &packet) {
     ++sent[from];
-    if (std::uniform_int_distribution{0U, 999U}(chance_) < loss_) return;
+    if (std::uniform_int_distribution{0U, 999U}(random_) < loss_) return;
     flying_.push_back({now_ + 500us, 1 - from, packet});
   }
 
@@ -109,7 +109,7 @@ class Wire {
     if (arrived != flying_.end()) {
       const auto [at, to, packet] = *arrived;
       flying_.erase(arrived);
-      give(to, [&](Effects &effects) { ends_[to].hear(packet, now_, effects); });
+      give(to, [&](Effects &effects) { ends_[to].on_packet(packet, now_, effects); });
       return true;
     }
     for (std::size_t which = 0; which < ends_.size(); ++which)
@@ -123,7 +123,7 @@ class Wire {
   std::array<bool, 2> stopped_{};
   std::vector<Flying> flying_;
   unsigned loss_ = 0;
-  std::minstd_rand chance_;
+  std::minstd_rand random_;
 };
 
 }  // namespace sempervivum::bfd::test

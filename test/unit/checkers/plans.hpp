@@ -58,7 +58,7 @@ inline std::string words(const netlink::IpvsDestination &server) {
   return text;
 }
 
-inline std::vector<std::string> words(const netlink::IpvsPicture &picture) {
+inline std::vector<std::string> words(const netlink::IpvsTableState &picture) {
   std::vector<std::string> lines;
   for (const auto &[key, entry] : picture) {
     lines.push_back(words(entry.service));
@@ -73,7 +73,7 @@ inline std::shared_ptr<const ServicePlan> only_service(std::string text) {
 }
 
 inline std::vector<std::string> table_of(const VirtualServer &service) {
-  netlink::IpvsPicture picture;
+  netlink::IpvsTableState picture;
   service.fill(picture);
   return words(picture);
 }

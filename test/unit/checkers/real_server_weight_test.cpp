@@ -72,7 +72,7 @@ TEST_CASE("a drained server that closes its port keeps its connections") {
   VirtualServer service{only_service(plain), {}};
   start(service);
   say(service, 0, AdminState::drain);
-  note(service, 0, false);
+  set_check_state(service, 0, false);
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8081 -m -w 0", " -a 127.0.0.1:8082 -m -w 1"});
   say(service, 0, AdminState::ready);
   say(service, 0, AdminState::drain);
@@ -83,14 +83,14 @@ TEST_CASE("a drained server that fails leaves a persistent service, which would 
   VirtualServer service{only_service(with(with(two_servers, "SORRY", "persistence_timeout 60"), "INHIBIT", "")), {}};
   start(service);
   say(service, 0, AdminState::drain);
-  note(service, 0, false);
+  set_check_state(service, 0, false);
   CHECK(table_of(service).size() == 2);
 }
 
 TEST_CASE("the status has the weight in force") {
   VirtualServer service{only_service(plain), {}};
   start(service);
-  after([&](Effects &to) { service.weigh({0, 0}, {50, true}, to); });
+  after([&](Effects &to) { service.set_contribution({0, 0}, {50, true}, to); });
   CHECK(service.status().servers.front().weight == 50);
 }
 
@@ -110,7 +110,7 @@ TEST_CASE("a server that drains keeps its connections when the sorry server take
   VirtualServer service{only_service(with(with(two_servers, "SORRY", "sorry_server 10.0.0.9 81"), "INHIBIT", "")), {}};
   start(service);
   say(service, 0, AdminState::drain);
-  note(service, 1, false);
+  set_check_state(service, 1, false);
   CHECK(table_of(service) == Lines{service_line, " -a 10.0.0.9:81 -m -w 1", " -a 127.0.0.1:8081 -m -w 0"});
 }
 
@@ -118,18 +118,18 @@ TEST_CASE("what was said is recalled over a reload and by a new process") {
   const auto plan = only_service(with(with(two_servers, "SORRY", "alpha"), "INHIBIT", "inhibit_on_failure"));
   VirtualServer before{plan, {}};
   start(before);
-  note(before, 0, true);
-  note(before, 1, true);
+  set_check_state(before, 0, true);
+  set_check_state(before, 1, true);
   say(before, 0, AdminState::drain);
-  netlink::IpvsPicture table;
+  netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
-  next.recall_state(0, AdminState::drain);
+  next.restore_override(0, AdminState::drain);
   next.adopt(table);
   CHECK(next.alive(0));
   CHECK(table_of(next) == table_of(before));
   VirtualServer reloaded{plan, {}};
-  reloaded.recall_state(0, AdminState::drain);
+  reloaded.restore_override(0, AdminState::drain);
   CHECK(after([&](Effects &to) { reloaded.succeed(before, {}, to); }).empty());
   CHECK(table_of(reloaded) == table_of(before));
 }

@@ -12,7 +12,7 @@ namespace reconcile_test {
 using namespace sempervivum;
 using checkers::reconcile;
 using netlink::IpvsChange;
-using netlink::IpvsPicture;
+using netlink::IpvsTableState;
 using Kind = netlink::IpvsChange::Kind;
 
 namespace {
@@ -32,20 +32,20 @@ netlink::IpvsDestination server(std::uint16_t port, std::uint32_t weight = 1) {
   return destination;
 }
 
-void put(IpvsPicture &picture, const netlink::IpvsService &service, const netlink::IpvsDestination &server) {
+void put(IpvsTableState &picture, const netlink::IpvsService &service, const netlink::IpvsDestination &server) {
   picture[service.key].service = service;
   picture[service.key].put({server});
 }
 
-std::set<netlink::IpvsServiceKey> keys(const IpvsPicture &picture) {
+std::set<netlink::IpvsServiceKey> keys(const IpvsTableState &picture) {
   std::set<netlink::IpvsServiceKey> keys;
   for (const auto &[key, entry] : picture) keys.insert(key);
   return keys;
 }
 
 /// A table of few services and servers, so that two of them have much in common.
-IpvsPicture random_picture(std::mt19937 &random) {
-  IpvsPicture picture;
+IpvsTableState random_picture(std::mt19937 &random) {
+  IpvsTableState picture;
   for (std::uint8_t number = 1; number <= 4; ++number) {
     if (random() % 4 == 0) continue;
     const auto made = service(number, random() % 2 == 0 ? "rr" : "wlc");
@@ -56,13 +56,13 @@ IpvsPicture random_picture(std::mt19937 &random) {
   return picture;
 }
 
-std::size_t servers_of(const IpvsPicture &picture, const netlink::IpvsServiceKey &key) {
+std::size_t servers_of(const IpvsTableState &picture, const netlink::IpvsServiceKey &key) {
   const auto found = picture.find(key);
   return found == picture.end() ? 0 : found->second.destinations.size();
 }
 
 /// What the kernel makes of it.
-void apply(const IpvsChange &change, IpvsPicture &picture) {
+void apply(const IpvsChange &change, IpvsTableState &picture) {
   const auto &key = change.service.key;
   switch (change.kind) {
     case Kind::add_service:
@@ -77,11 +77,11 @@ void apply(const IpvsChange &change, IpvsPicture &picture) {
 }  // namespace
 
 TEST_CASE("additions come before changes, changes before removals") {
-  IpvsPicture actual;
+  IpvsTableState actual;
   put(actual, service(1), server(1));
   put(actual, service(1), server(2));
   put(actual, service(2), server(1));
-  IpvsPicture desired;
+  IpvsTableState desired;
   put(desired, service(1, "sh"), server(2, 5));
   put(desired, service(1, "sh"), server(3));
   put(desired, service(3), server(1));
@@ -92,7 +92,7 @@ TEST_CASE("additions come before changes, changes before removals") {
 }
 
 TEST_CASE("services of others stay") {
-  IpvsPicture actual;
+  IpvsTableState actual;
   put(actual, service(1), server(1));
   CHECK(reconcile({}, actual, {}).empty());
 }

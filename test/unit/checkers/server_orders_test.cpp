@@ -1,7 +1,6 @@
-#include "checkers/server_orders.hpp"
-
 #include "catch.hpp"
 #include "checkers/plan/server_choice.hpp"
+#include "checkers/server_overrides.hpp"
 #include "plans.hpp"
 
 namespace server_orders_test {
@@ -63,19 +62,20 @@ TEST_CASE("who is called by a wrong name or by that of several is told so") {
 }
 
 TEST_CASE("orders survive as text, and damaged lines do not count") {
-  ServerOrders orders;
+  RealServerOverrides orders;
   orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root (login anna)", 12.5});
   orders.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::off, "root", 13});
   const auto text = orders.text();
-  CHECK(ServerOrders{text}.all() == orders.all());
-  CHECK(ServerOrders{"x\n\ndrain\ta\ndrain\ta\tb\tnow\tanna\n" + text.substr(0, text.find('\n'))}.all().size() == 1);
+  CHECK(RealServerOverrides{text}.all() == orders.all());
+  CHECK(RealServerOverrides{"x\n\ndrain\ta\ndrain\ta\tb\tnow\tanna\n" + text.substr(0, text.find('\n'))}.all().size() ==
+        1);
   orders.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::ready, "root", 14});
   CHECK(orders.find("FWM 7", "[10.0.1.1]:none:0") == nullptr);
   CHECK(orders.all().size() == 1);
 }
 
 TEST_CASE("a server that is configured no longer has no order") {
-  ServerOrders orders;
+  RealServerOverrides orders;
   orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root", 1});
   orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.9]:tcp:80", AdminState::drain, "root", 1});
   orders.keep_only(several());

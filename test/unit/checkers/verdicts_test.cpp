@@ -34,7 +34,7 @@ std::optional<int> code_of(std::initializer_list<std::string_view> pieces) {
 
 std::vector<std::string> lines_of(const ProbeReport &report, const CheckPlan &check) {
   Effects effects;
-  tell_report(report, {check, "[192.0.2.10]:tcp:80", "[192.0.2.1]:tcp:80"}, effects);
+  log_probe_report(report, {check, "[192.0.2.10]:tcp:80", "[192.0.2.1]:tcp:80"}, effects);
   std::vector<std::string> lines;
   for (const auto &effect : effects) lines.push_back(std::get<WriteLog>(effect).line);
   return lines;
@@ -70,7 +70,7 @@ TEST_CASE("a program's end is judged by its status") {
   };
   for (const auto &row : rows) {
     CAPTURE(row.result.code, row.dynamic);
-    CHECK(judge_misc(row.result, row.dynamic) == row.outcome);
+    CHECK(evaluate_misc(row.result, row.dynamic) == row.outcome);
   }
 }
 
@@ -115,13 +115,13 @@ TEST_CASE("a DNS question is what RFC 1035 says") {
 TEST_CASE("a DNS answer has to be ours and without an error") {
   using Kind = DnsAnswer::Kind;
   const auto judge = [](std::string_view head) {
-    return judge_answer(bytes(std::string{head} + std::string(8, '\0')), 0x1234);
+    return evaluate_dns_answer(bytes(std::string{head} + std::string(8, '\0')), 0x1234);
   };
   CHECK(judge({"\x12\x34\x81\x80", 4}) == DnsAnswer{Kind::good, 0});
   CHECK(judge({"\x12\x34\x81\x83", 4}) == DnsAnswer{Kind::refused, 3});
   CHECK(judge({"\x12\x35\x81\x80", 4}).kind == Kind::foreign);
   CHECK(judge({"\x12\x34\x01\x80", 4}).kind == Kind::foreign);
-  CHECK(judge_answer(bytes("\x12\x34\x81"), 0x1234).kind == Kind::foreign);
+  CHECK(evaluate_dns_answer(bytes("\x12\x34\x81"), 0x1234).kind == Kind::foreign);
 }
 
 TEST_CASE("an echo reply has to be the one to our request") {
@@ -140,15 +140,15 @@ TEST_CASE("a UDP reply has to have the length and the beginning wanted") {
   probe.shortest = 2;
   probe.longest = 4;
   probe.reply = parser::BytePattern{std::string{"\x10\xff"}, std::string{"\xf0\x00", 2}};
-  CHECK(judge_reply(probe, bytes("\x1f-")) == good());
-  CHECK(judge_reply(probe, bytes("\x1f---")) == good());
-  CHECK(judge_reply(probe, bytes("\x1f----")).kind == Outcome::Kind::bad);
-  CHECK(judge_reply(probe, bytes("\x1f")).kind == Outcome::Kind::bad);
-  CHECK(judge_reply(probe, bytes("\x2f--")).kind == Outcome::Kind::bad);
+  CHECK(evaluate_udp_reply(probe, bytes("\x1f-")) == good());
+  CHECK(evaluate_udp_reply(probe, bytes("\x1f---")) == good());
+  CHECK(evaluate_udp_reply(probe, bytes("\x1f----")).kind == Outcome::Kind::bad);
+  CHECK(evaluate_udp_reply(probe, bytes("\x1f")).kind == Outcome::Kind::bad);
+  CHECK(evaluate_udp_reply(probe, bytes("\x2f--")).kind == Outcome::Kind::bad);
 }
 
 TEST_CASE("without a pattern a UDP reply of any length will do") {
-  CHECK(judge_reply(UdpProbe{}, bytes(std::string(600, 'x'))) == good());
+  CHECK(evaluate_udp_reply(UdpProbe{}, bytes(std::string(600, 'x'))) == good());
 }
 
 TEST_CASE("a tracked file's number weighs or fails its server") {

@@ -39,7 +39,7 @@ TEST_CASE("a reload keeps what is known of unchanged checks, and tells of server
   };
   VirtualServer before{only_service(head + server(1) + server(2) + server(3) + "}\n"), {}};
   start(before);
-  note(before, 1, false);
+  set_check_state(before, 1, false);
   VirtualServer after_reload{only_service(head + server(2) + server(3) + server(4) + "}\n"), {}};
   const auto told = after([&](Effects &to) { after_reload.succeed(before, base::Instant{}, to); });
   CHECK(told == Lines{"service [127.0.0.1]:tcp:1 no longer exist",
@@ -60,12 +60,12 @@ TEST_CASE("a server that a reload removes drains for its time, unless it returns
   };
   VirtualServer first{servers({1, 2, 3}), {}};
   start(first);
-  note(first, 2, false);
+  set_check_state(first, 2, false);
   VirtualServer second{servers({1}), {}};
   CHECK(succeed(second, first, begin)[3] == "Draining service [127.0.0.1]:tcp:2 of VS [10.0.0.1]:tcp:80");
   const Lines draining{service_line, " -a 127.0.0.1:1 -m -w 1", " -a 127.0.0.1:2 -m -w 0"};
   CHECK(table_of(second) == draining);
-  CHECK(second.next_forgotten() == begin + std::chrono::seconds{30});
+  CHECK(second.next_drain_expiry() == begin + std::chrono::seconds{30});
 
   VirtualServer third{servers({1}), {}};
   CHECK(succeed(third, second, begin + std::chrono::seconds{10}).empty());
@@ -73,7 +73,7 @@ TEST_CASE("a server that a reload removes drains for its time, unless it returns
   VirtualServer returned{servers({1, 2}), {}};
   succeed(returned, third, begin + std::chrono::seconds{20});
   CHECK(table_of(returned) == Lines{service_line, " -a 127.0.0.1:1 -m -w 1", " -a 127.0.0.1:2 -m -w 1"});
-  CHECK_FALSE(returned.next_forgotten());
+  CHECK_FALSE(returned.next_drain_expiry());
 
   const auto forget = [&](base::Duration later) {
     return after([&](Effects &to) { third.forget(begin + later, to); });
@@ -88,7 +88,7 @@ TEST_CASE("a reload of the same tells and changes nothing") {
   for (int round = 0; round < 200; ++round) {
     VirtualServer before{only_service(with_sorry), {}};
     start(before);
-    for (int step = 0; step < 5; ++step) note(before, random() % 2, random() % 2 == 0);
+    for (int step = 0; step < 5; ++step) set_check_state(before, random() % 2, random() % 2 == 0);
     VirtualServer again{only_service(with_sorry), {}};
     CHECK(after([&](Effects &to) { again.succeed(before, base::Instant{}, to); }).empty());
     CHECK(table_of(again) == table_of(before));
@@ -98,7 +98,7 @@ TEST_CASE("a reload of the same tells and changes nothing") {
 TEST_CASE("a server that only a removed check kept out is told to be up") {
   VirtualServer before{service("", tcp(7) + tcp(8)), {}};
   start(before);
-  after([&](Effects &to) { before.note({0, 1}, false, to); });
+  after([&](Effects &to) { before.set_check_state({0, 1}, false, to); });
   CHECK_FALSE(before.alive(0));
   VirtualServer next{service("", tcp(7)), {}};
   CHECK(succeed(next, before) == Lines{"Adding service [127.0.0.1]:tcp:1 to VS [10.0.0.1]:tcp:80",
@@ -118,8 +118,8 @@ TEST_CASE("a reload that changes or adds checks leaves every server as it was") 
     CAPTURE(edit);
     VirtualServer before{service(alpha, tcp(7)), {}};
     start(before);
-    note(before, 0, true);
-    note(before, 1, true);
+    set_check_state(before, 0, true);
+    set_check_state(before, 1, true);
     VirtualServer next{service(alpha, edit), {}};
     CHECK(succeed(next, before).empty());
     CHECK(table_of(next) == both);
@@ -131,8 +131,8 @@ TEST_CASE("a changed check knows what the one before it found") {
     CAPTURE(alpha);
     VirtualServer before{service(alpha, tcp(7)), {}};
     start(before);
-    note(before, 0, true);
-    note(before, 1, false);
+    set_check_state(before, 0, true);
+    set_check_state(before, 1, false);
     VirtualServer next{service(alpha, tcp(8)), {}};
     CHECK(succeed(next, before).empty());
     CHECK(table_of(next) == only_first);
@@ -144,7 +144,7 @@ TEST_CASE("a changed check knows what the one before it found") {
 TEST_CASE("without the check that failed a server is up") {
   VirtualServer before{service("", tcp(7)), {}};
   start(before);
-  note(before, 1, false);
+  set_check_state(before, 1, false);
   VirtualServer next{service("", ""), {}};
   succeed(next, before);
   CHECK(table_of(next) == both);
@@ -158,8 +158,8 @@ TEST_CASE("a weight that a program has set outlives a reload") {
   };
   VirtualServer before{with_weight(1, 5), {}};
   start(before);
-  after([&](Effects &to) { before.weigh({0, 0}, {10, true}, to); });
-  after([&](Effects &to) { before.weigh({1, 0}, {}, to); });
+  after([&](Effects &to) { before.set_contribution({0, 0}, {10, true}, to); });
+  after([&](Effects &to) { before.set_contribution({1, 0}, {}, to); });
   for (const int timeout : {5, 6}) {
     VirtualServer next{with_weight(100, timeout), {}};
     succeed(next, before);
@@ -178,8 +178,8 @@ TEST_CASE("two servers that are one for the kernel stay two over a reload") {
 TEST_CASE("a new process takes over what the table has") {
   const auto plan = service(" alpha\n quorum_up \"/n qup\"\n", tcp(7));
   VirtualServer before{plan, {}};
-  note(before, 0, true);
-  netlink::IpvsPicture table;
+  set_check_state(before, 0, true);
+  netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
   next.adopt(table);
@@ -194,9 +194,9 @@ TEST_CASE("a new process does not bring back what had failed") {
   const auto plan = service(" sorry_server 127.0.0.1 9\n", tcp(7));
   VirtualServer before{plan, {}};
   start(before);
-  note(before, 0, false);
-  note(before, 1, false);
-  netlink::IpvsPicture table;
+  set_check_state(before, 0, false);
+  set_check_state(before, 1, false);
+  netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
   next.adopt(table);
@@ -209,9 +209,9 @@ TEST_CASE("a weight of 0 is a failed server's only if it is inhibited") {
   for (const bool inhibit : {false, true}) {
     const auto plan = service(" alpha\n", inhibit ? " inhibit_on_failure\n" + tcp(7) : idle);
     VirtualServer before{plan, {}};
-    note(before, 0, !inhibit);
-    note(before, 1, !inhibit);
-    netlink::IpvsPicture table;
+    set_check_state(before, 0, !inhibit);
+    set_check_state(before, 1, !inhibit);
+    netlink::IpvsTableState table;
     before.fill(table);
     VirtualServer next{plan, {}};
     next.adopt(table);
@@ -223,7 +223,7 @@ TEST_CASE("a weight of 0 is a failed server's only if it is inhibited") {
 TEST_CASE("and only if that is not its own") {
   const auto plan = service("", " weight 0\n inhibit_on_failure\n" + tcp(7));
   VirtualServer before{plan, {}};
-  netlink::IpvsPicture table;
+  netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
   next.adopt(table);
@@ -233,8 +233,8 @@ TEST_CASE("and only if that is not its own") {
 TEST_CASE("a weight that a program has set outlives the process") {
   const auto plan = service("", " MISC_CHECK {\n misc_path \"/n x\"\n misc_dynamic\n }\n");
   VirtualServer before{plan, {}};
-  after([&](Effects &to) { before.weigh({0, 0}, {10, true}, to); });
-  netlink::IpvsPicture table;
+  after([&](Effects &to) { before.set_contribution({0, 0}, {10, true}, to); });
+  netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
   next.adopt(table);

@@ -17,9 +17,9 @@ TEST_CASE("a service with a sorry server lives as keepalived's") {
                                 "Enabling sorry server [10.0.0.9]:tcp:81 to VS [10.0.0.1]:tcp:80",
                                 "Removing alive servers from the pool for VS [10.0.0.1]:tcp:80", "run qdown",
                                 "> VS [10.0.0.1]:tcp:80 DOWN"});
-  CHECK(note(service, 1, true) == Lines{"Enabling service [127.0.0.1]:tcp:8082 of VS [10.0.0.1]:tcp:80", "run up2",
-                                        "> RS [127.0.0.1]:tcp:8082 [10.0.0.1]:tcp:80 UP"});
-  CHECK(note(service, 0, true) ==
+  CHECK(set_check_state(service, 1, true) == Lines{"Enabling service [127.0.0.1]:tcp:8082 of VS [10.0.0.1]:tcp:80",
+                                                   "run up2", "> RS [127.0.0.1]:tcp:8082 [10.0.0.1]:tcp:80 UP"});
+  CHECK(set_check_state(service, 0, true) ==
         Lines{"Adding service [127.0.0.1]:tcp:8081 to VS [10.0.0.1]:tcp:80", "run up1",
               "> RS [127.0.0.1]:tcp:8081 [10.0.0.1]:tcp:80 UP", "Gained quorum 2+1=3 <= 3 for VS [10.0.0.1]:tcp:80",
               "Disabling sorry server [10.0.0.9]:tcp:81 from VS [10.0.0.1]:tcp:80",
@@ -42,15 +42,15 @@ TEST_CASE("a first failure that alpha had assumed is told, and changes nothing")
 TEST_CASE("quorum has its hysteresis, and a lost one brings the sorry server") {
   VirtualServer service{only_service(with_sorry), {}};
   start(service);
-  note(service, 0, true);
-  note(service, 1, true);
-  CHECK(note(service, 1, false).front() == "Disabling service [127.0.0.1]:tcp:8082 of VS [10.0.0.1]:tcp:80");
+  set_check_state(service, 0, true);
+  set_check_state(service, 1, true);
+  CHECK(set_check_state(service, 1, false).front() == "Disabling service [127.0.0.1]:tcp:8082 of VS [10.0.0.1]:tcp:80");
   CHECK(service.has_quorum());
   CHECK(table_of(service) ==
         Lines{service_line, " -a 10.0.0.9:81 -m -w 0", " -a 127.0.0.1:8081 -m -w 1", " -a 127.0.0.1:8082 -m -w 0"});
-  CHECK(note(service, 0, false).at(3) == "Lost quorum 2-1=1 > 0 for VS [10.0.0.1]:tcp:80");
+  CHECK(set_check_state(service, 0, false).at(3) == "Lost quorum 2-1=1 > 0 for VS [10.0.0.1]:tcp:80");
   CHECK(table_of(service) == Lines{service_line, " -a 10.0.0.9:81 -m -w 1", " -a 127.0.0.1:8082 -m -w 0"});
-  note(service, 0, true);
+  set_check_state(service, 0, true);
   CHECK_FALSE(service.has_quorum());
   CHECK(table_of(service) == Lines{service_line, " -a 10.0.0.9:81 -m -w 1", " -a 127.0.0.1:8082 -m -w 0"});
 }
@@ -61,7 +61,7 @@ TEST_CASE("without a sorry server those alive stay when quorum is lost") {
                                      " TCP_CHECK {\n }\n }\n}\n"),
                         {}};
   start(service);
-  note(service, 0, false);
+  set_check_state(service, 0, false);
   CHECK_FALSE(service.has_quorum());
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:2 -m -w 1"});
 }
@@ -69,9 +69,9 @@ TEST_CASE("without a sorry server those alive stay when quorum is lost") {
 TEST_CASE("a dynamic weight changes in place and counts for quorum") {
   VirtualServer service{only_service(with_sorry), {}};
   start(service);
-  note(service, 0, true);
+  set_check_state(service, 0, true);
   CHECK(after([&](Effects &to) {
-          service.weigh({0, 0}, {4}, to);
+          service.set_contribution({0, 0}, {4}, to);
         }).front() == "Changing weight from 1 to 5 for active service [127.0.0.1]:tcp:8081 of VS [10.0.0.1]:tcp:80");
   CHECK(service.has_quorum());
 }
@@ -85,7 +85,7 @@ TEST_CASE("a start without a sorry server tells nobody that something is down") 
   service.start(effects);
   CHECK(effects.empty());
   CHECK_FALSE(service.has_quorum());
-  CHECK(note(service, 0, true).at(2) == "Gained quorum 1+0=1 <= 1 for VS [10.0.0.1]:tcp:80");
+  CHECK(set_check_state(service, 0, true).at(2) == "Gained quorum 1+0=1 <= 1 for VS [10.0.0.1]:tcp:80");
 }
 
 TEST_CASE("a real server may be the sorry server too") {
@@ -99,8 +99,8 @@ TEST_CASE("a real server may be the sorry server too") {
     VirtualServer service{only_service(both(inhibit)), {}};
     start(service);
     CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:1 -m -w 5", " -a 127.0.0.1:2 -m -w 5"});
-    note(service, 0, false);
-    note(service, 1, false);
+    set_check_state(service, 0, false);
+    set_check_state(service, 1, false);
     CHECK(table_of(service).back() == " -a 127.0.0.1:2 -m -w 1");
   }
 }
@@ -113,7 +113,7 @@ TEST_CASE("of two services with the same address the first has the say") {
         algorithm, second, weight);
   };
   const auto plan = std::make_shared<const Plan>(plan_of(block("rr", 2, 1) + block("wrr", 3, 5)));
-  netlink::IpvsPicture picture;
+  netlink::IpvsTableState picture;
   for (const auto &service : plan->services) VirtualServer{{plan, &service}, {}}.fill(picture);
   CHECK(words(picture) ==
         Lines{service_line, " -a 127.0.0.1:1 -m -w 1", " -a 127.0.0.1:2 -m -w 1", " -a 127.0.0.1:3 -m -w 5"});
@@ -125,7 +125,7 @@ TEST_CASE("mails tell of checks and of quorum") {
                    " TCP_CHECK {\n }\n }\n}\n"),
       {}};
   Effects effects;
-  service.note({0, 0}, false, effects);
+  service.set_check_state({0, 0}, false, effects);
   const auto &server = std::get<SendMail>(effects.front()).mail;
   CHECK(server.subject == "Realserver [127.0.0.1]:tcp:1 of virtual server [10.0.0.1]:tcp:80 - DOWN");
   CHECK(server.body == "=> TCP CHECK failed on service <=");
@@ -146,8 +146,8 @@ TEST_CASE("managers are told of every change, and of the end") {
     return traps_of(effects);
   };
   CHECK(told([&](Effects &to) { service.start(to); }) == Lines{"trap quorum up 2"});
-  CHECK(told([&](Effects &to) { service.note({0, 0}, false, to); }) == Lines{one + "down 1"});
-  CHECK(told([&](Effects &to) { service.note({0, 0}, true, to); }) == Lines{one + "up 2"});
+  CHECK(told([&](Effects &to) { service.set_check_state({0, 0}, false, to); }) == Lines{one + "down 1"});
+  CHECK(told([&](Effects &to) { service.set_check_state({0, 0}, true, to); }) == Lines{one + "up 2"});
   CHECK(told([&](Effects &to) { service.stop(false, to); }) ==
         Lines{one + "down 1 stopping", two + "down 0 stopping", "trap quorum down 0 stopping"});
 }
@@ -183,7 +183,7 @@ TEST_CASE("however servers come and go, the table is what quorum says") {
   for (int step = 0; step < 5000; ++step) {
     const bool had = service.has_quorum();
     const bool first = random() % 2 == 0;
-    const auto told = note(service, first ? 0 : 1, random() % 2 == 0);
+    const auto told = set_check_state(service, first ? 0 : 1, random() % 2 == 0);
     const auto weight = service.live_weight();
     REQUIRE(service.has_quorum() == (weight >= 3 || (had && weight >= 1)));
     REQUIRE((had != service.has_quorum()) ==

@@ -47,7 +47,7 @@ struct ToText {
   std::string operator()(const RunScript &effect) const { return "run " + effect.command.argv.back(); }
   std::string operator()(const WriteLine &effect) const { return "> " + effect.line; }
   std::string operator()(const SendMail &effect) const { return "mail " + effect.mail.subject; }
-  std::string operator()(const TellManagers &effect) const {
+  std::string operator()(const ReportStateChange &effect) const {
     const auto who = effect.server ? effect.service->servers[*effect.server].name() : "quorum";
     return "trap " + who + (effect.up ? " up " : " down ") + std::to_string(effect.servers_up) +
            (effect.stopping ? " stopping" : "");
@@ -57,7 +57,7 @@ struct ToText {
 inline Lines text_of(const Effects &effects, bool mails = false) {
   Lines lines;
   for (const auto &effect : effects)
-    if ((mails || !std::holds_alternative<SendMail>(effect)) && !std::holds_alternative<TellManagers>(effect))
+    if ((mails || !std::holds_alternative<SendMail>(effect)) && !std::holds_alternative<ReportStateChange>(effect))
       lines.push_back(std::visit(ToText{}, effect));
   return lines;
 }
@@ -65,7 +65,7 @@ inline Lines text_of(const Effects &effects, bool mails = false) {
 inline Lines traps_of(const Effects &effects) {
   Lines lines;
   for (const auto &effect : effects)
-    if (std::holds_alternative<TellManagers>(effect)) lines.push_back(std::visit(ToText{}, effect));
+    if (std::holds_alternative<ReportStateChange>(effect)) lines.push_back(std::visit(ToText{}, effect));
   return lines;
 }
 
@@ -79,8 +79,8 @@ Lines after(Change &&change) {
 inline Lines start(VirtualServer &service) {
   return after([&](Effects &to) { service.start(to); });
 }
-inline Lines note(VirtualServer &service, std::size_t server, bool up) {
-  return after([&](Effects &to) { service.note({server, 0}, up, to); });
+inline Lines set_check_state(VirtualServer &service, std::size_t server, bool up) {
+  return after([&](Effects &to) { service.set_check_state({server, 0}, up, to); });
 }
 
 inline const std::string service_line = "-A -t 10.0.0.1:80 -s rr";

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace {
 
 asio::awaitable<void> hang(tcp::socket &socket) {
-  for (;;) co_await hear(socket);
+  for (;;) co_await on_result(socket);
 }
 
 std::shared_ptr<const CheckPlan> plan_for(std::uint16_t port, unsigned retry) {
@@ -26,7 +26,7 @@ std::shared_ptr<const CheckPlan> plan_for(std::uint16_t port, unsigned retry) {
 
 struct Notes final : CheckListener {
   explicit Notes(std::function<void(const ProbeReport &)> taken) : take{std::move(taken)} {}
-  void hear(CheckId, const ProbeReport &report) override { take(report); }
+  void on_result(CheckId, const ProbeReport &report) override { take(report); }
   std::function<void(const ProbeReport &)> take;
 };
 

@@ -33,14 +33,14 @@ HttpProbe web(std::uint16_t port, base::Duration timeout = 5s) {
 
 Manner answer(const std::string &text) {
   return [text](tcp::socket &socket) -> asio::awaitable<void> {
-    co_await hear(socket);
+    co_await on_result(socket);
     co_await say(socket, text);
   };
 }
 
 /// Says nothing until the client goes.
 asio::awaitable<void> hang(tcp::socket &socket) {
-  for (;;) co_await hear(socket);
+  for (;;) co_await on_result(socket);
 }
 
 asio::awaitable<void> trickle(tcp::socket &socket) {
@@ -73,9 +73,9 @@ asio::awaitable<void> close_at_once(tcp::socket &socket) {
 Manner mail_server(const std::string &greeting, const std::string &helo) {
   return [greeting, helo](tcp::socket &socket) -> asio::awaitable<void> {
     co_await say(socket, greeting);
-    co_await hear(socket);
+    co_await on_result(socket);
     co_await say(socket, helo);
-    co_await hear(socket);
+    co_await on_result(socket);
     co_await say(socket, "221 bye\r\n");
   };
 }
@@ -210,7 +210,7 @@ TEST_CASE("whatever a web server does, there is a verdict in time") {
       {answer("HTTP/1.0 200"), "no complete HTTP header"},
       {answer("\x16\x03\x01\x02"), "no complete HTTP header"},
       {answer(std::string(2000, 'x')), "no complete HTTP header"},
-      {answer(std::string(HttpReply::longest_header + 1000, 'x')), "no HTTP"},
+      {answer(std::string(HttpReply::max_header_size + 1000, 'x')), "no HTTP"},
   };
   for (const auto &row : rows) {
     CAPTURE(row.why);

@@ -60,7 +60,7 @@ inline asio::awaitable<void> say(tcp::socket &socket, std::string text) {
   co_await asio::async_write(socket, asio::buffer(text), asio::use_awaitable);
 }
 
-inline asio::awaitable<std::string> hear(tcp::socket &socket) {
+inline asio::awaitable<std::string> on_result(tcp::socket &socket) {
   std::string text(1024, '\0');
   text.resize(co_await socket.async_read_some(asio::buffer(text), asio::use_awaitable));
   co_return text;
@@ -73,8 +73,8 @@ class NoScripts final : public base::ScriptRunner {
 };
 
 /// Remembers what came of a probe.
-struct Listener final : Asker {
-  void hear(Outcome outcome, base::Instant) override { heard = std::move(outcome); }
+struct Listener final : ProbeListener {
+  void on_result(Outcome outcome, base::Instant) override { heard = std::move(outcome); }
   std::optional<Outcome> heard;
 };
 
@@ -86,7 +86,7 @@ struct Laboratory {
 
   ProbeTools tools{loop, scripts, tls};
 
-  std::unique_ptr<RunningProbe> begin(Probe probe, Asker &asker) {
+  std::unique_ptr<RunningProbe> begin(Probe probe, ProbeListener &asker) {
     auto plan = std::make_shared<CheckPlan>();
     plan->probe = std::move(probe);
     plan->verdict.delay_loop = std::chrono::milliseconds{900};

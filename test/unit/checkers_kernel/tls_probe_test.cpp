@@ -111,7 +111,7 @@ TEST_CASE("garbage instead of TLS is bad, whatever it is and however it ends") {
   for (const auto &piece : pieces) {
     Laboratory lab;
     Server server{lab.loop, [piece](tcp::socket &socket) -> asio::awaitable<void> {
-                    co_await hear(socket);
+                    co_await on_result(socket);
                     co_await say(socket, piece);
                   }};
     const auto outcome = lab.run(secret_web(server.port(), 300ms));

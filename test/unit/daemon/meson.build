@@ -18,7 +18,7 @@ unit_tests += {'daemon': {
     'options/options_test.cpp',
     'parent/child_supervision_test.cpp',
     'parent/config_reading_test.cpp',
-    'parent/reload_course_test.cpp',
+    'parent/reload_progress_test.cpp',
     'parent/reload_time_test.cpp',
     'scripts/script_runner_test.cpp',
     'scripts/script_security_test.cpp',

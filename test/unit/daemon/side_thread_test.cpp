@@ -73,7 +73,7 @@ TEST_CASE("a side thread has a small stack, does its work and ends") {
   event::use_side_stacks();
   std::size_t stack = 0;
   event::SideThread thread;
-  CHECK(thread.ended_within(0ms));
+  CHECK(thread.join_within(0ms));
   REQUIRE(thread.begin([&stack] {
     pthread_attr_t attributes;
     pthread_getattr_np(pthread_self(), &attributes);
@@ -81,8 +81,8 @@ TEST_CASE("a side thread has a small stack, does its work and ends") {
     pthread_attr_destroy(&attributes);
   }));
   CHECK(thread.begun());
-  REQUIRE(thread.ended_within(10s));
-  CHECK(stack <= event::side_stack);
+  REQUIRE(thread.join_within(10s));
+  CHECK(stack <= event::side_stack_size);
 }
 
 TEST_CASE("without a thread D-Bus says so, and is none") {

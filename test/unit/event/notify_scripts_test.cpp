@@ -92,10 +92,10 @@ TEST_CASE("the scripts of one event stay together") {
 
 TEST_CASE("of many events that wait the oldest are skipped, the last one never") {
   Site site;
-  const auto events = site.limits.most_waiting + 10;
+  const auto events = site.limits.max_waiting + 10;
   for (std::size_t event = 0; event <= events; ++event) site.submit("VI_1", "/" + std::to_string(event));
   while (site.runner.running() > 0) site.runner.end();
-  CHECK(site.runner.started.size() == site.limits.most_waiting + 1);
+  CHECK(site.runner.started.size() == site.limits.max_waiting + 1);
   CHECK(site.runner.started[1] == "/11");
   CHECK(site.runner.started.back() == "/" + std::to_string(events));
   CHECK(site.book.lines.size() == 1);
@@ -103,7 +103,7 @@ TEST_CASE("of many events that wait the oldest are skipped, the last one never")
 
 TEST_CASE("a later event waits for a script that stays only as long as the patience lasts") {
   const bool limited = GENERATE(true, false);
-  Site site{{.patience = limited ? std::optional{0s} : std::nullopt}};
+  Site site{{.max_wait = limited ? std::optional{0s} : std::nullopt}};
   site.submit("VI_1", "/stays");
   site.submit("VI_1", "/later");
   site.io.run();

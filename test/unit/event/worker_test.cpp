@@ -37,10 +37,10 @@ TEST_CASE("a worker's end waits for its jobs, of which a later one replaces that
 TEST_CASE("of too many jobs the oldest are lost") {
   std::vector<std::size_t> done;
   Worker worker;
-  for (std::size_t number = 0; number < Worker::most_waiting + 3; ++number) worker.put({noting(done, number)});
+  for (std::size_t number = 0; number < Worker::default_capacity + 3; ++number) worker.put({noting(done, number)});
   REQUIRE(worker.begin());
   REQUIRE(worker.drain(10s));
-  REQUIRE(done.size() == Worker::most_waiting);
+  REQUIRE(done.size() == Worker::default_capacity);
   CHECK(done.front() == 3);
 }
 

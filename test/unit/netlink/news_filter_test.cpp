@@ -27,7 +27,7 @@ Buffer news(std::uint16_t type, std::uint8_t protocol, std::uint16_t flags = 0) 
 }  // namespace
 
 TEST_CASE("of route news only our own, replacements and dumps pass") {
-  Sieve sieve{route_news_filter(18)};
+  Sieve sieve{route_notification_filter(18)};
   for (const auto type : {RTM_NEWROUTE, RTM_DELROUTE}) {
     INFO(type);
     CHECK(sieve.passes(news(static_cast<std::uint16_t>(type), 18)));
@@ -39,7 +39,7 @@ TEST_CASE("of route news only our own, replacements and dumps pass") {
 }
 
 TEST_CASE("news of other things passes whatever it says") {
-  Sieve sieve{route_news_filter(18)};
+  Sieve sieve{route_notification_filter(18)};
   for (const std::uint16_t type : {RTM_NEWLINK, RTM_DELADDR, RTM_NEWRULE, RTM_DELRULE, RTM_GETROUTE})
     CHECK(sieve.passes(news(type, 186)));
   CHECK(sieve.passes(message_of(16, NLMSG_DONE, {})));

@@ -1,5 +1,3 @@
-#include "netlink/picture.hpp"
-
 #include <linux/if_link.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -7,6 +5,7 @@
 #include <string>
 
 #include "catch.hpp"
+#include "netlink/link_cache.hpp"
 
 namespace picture_test {
 
@@ -21,7 +20,7 @@ IpAddress ip(std::string_view text) { return IpAddress::parse(text).value(); }
 /// Feeds messages to a picture and writes the changes as short words:
 /// "+link eth0, ~addr 10.0.0.1, -link eth0".
 struct Scene {
-  Picture picture;
+  LinkCache picture;
 
   /// What comes is part of a dump.
   bool dumping = false;

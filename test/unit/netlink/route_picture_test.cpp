@@ -1,5 +1,3 @@
-#include "netlink/route_picture.hpp"
-
 #include <fmt/format.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -9,6 +7,7 @@
 
 #include "bytes.hpp"
 #include "catch.hpp"
+#include "netlink/route_cache.hpp"
 #include "routes.hpp"
 
 namespace route_picture_test {
@@ -76,7 +75,7 @@ class World {
     return words(changes);
   }
 
-  RoutePicture routes;
+  RouteCache routes;
 
  private:
   static std::string words(const RouteChanges &changes) {
@@ -105,12 +104,12 @@ class World {
     Changes changes;
     RouteChanges route_changes;
     picture_.apply(message, changes);
-    for (const auto &change : changes) routes.note(change, picture_, route_changes);
+    for (const auto &change : changes) routes.infer_removals(change, picture_, route_changes);
     routes.apply(message, route_changes);
     return words(route_changes);
   }
 
-  Picture picture_;
+  LinkCache picture_;
 };
 
 Route foreign(Route route) {

@@ -379,9 +379,9 @@ TEST_CASE("an IPv6 route without a metric has the kernel's") {
 }
 
 TEST_CASE("only unicast routes are put before others unasked") {
-  CHECK(usual_insert(RouteType::unicast) == RouteInsert::prepend);
-  CHECK(usual_insert(RouteType::local) == RouteInsert::add);
-  CHECK(usual_insert(RouteType::blackhole) == RouteInsert::add);
+  CHECK(default_insert(RouteType::unicast) == RouteInsert::prepend);
+  CHECK(default_insert(RouteType::local) == RouteInsert::add);
+  CHECK(default_insert(RouteType::blackhole) == RouteInsert::add);
 }
 
 TEST_CASE("a metric keeps its value and its lock") {

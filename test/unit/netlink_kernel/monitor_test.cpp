@@ -187,7 +187,7 @@ TEST_CASE("a destroyed monitor leaves nothing behind in the loop") {
 TEST_CASE("a monitor at rest is told nothing and keeps no loop going") {
   IN_NETWORK_NAMESPACE
   Watch watch;
-  watch.monitor.rest();
+  watch.monitor.stop_notifications();
   ip("addr add 127.0.0.2/32 dev lo");
   watch.loop.run();
   CHECK(watch.tally.addresses_added == 0);

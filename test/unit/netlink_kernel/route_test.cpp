@@ -40,7 +40,7 @@ std::vector<Rule> rules() {
 
 Batch addition(const Route &route) {
   Batch batch;
-  add_route(batch, route, usual_insert(route.type));
+  add_route(batch, route, default_insert(route.type));
   return batch;
 }
 

@@ -324,7 +324,7 @@ TEST_CASE("nodes are named by their files, by folders where those are alike, or 
 TEST_CASE("what nodes read from one file is told once") {
   std::vector<parse::Loaded> loaded;
   for (const auto *id : {"lb1", "lb2"}) loaded.push_back(parse::text(node(100, " nonsense\n @lb2 more"), id));
-  parse::tell_once(loaded);
+  parse::hide_shared_findings(loaded);
   CHECK(parse::findings(loaded[0]) == Names{"unknown-keyword"});
   CHECK(parse::findings(loaded[1]) == Names{"unknown-keyword"});
   CHECK(parse::rendered(loaded[1]).find("`more`") != std::string::npos);

@@ -19,13 +19,13 @@ class SomeHost final : public HostFacts {
  public:
   bool user_exists(const std::string &name) const override { return name == "root"; }
   bool group_exists(const std::string &name) const override { return name == "root"; }
-  bool routing_name_exists(const FileSettings &, RoutingWord, std::string_view text) const override {
+  bool routing_name_exists(const FileSettings &, RoutingNameKind, std::string_view text) const override {
     return text != "nowhere";
   }
   bool namespace_exists(const std::string &name) const override { return name == "closed"; }
   const HostFacts *within(const std::string &) const override { return nullptr; }
   bool interface_exists(const std::string &name) const override { return name == "eth0" || name == "eth1"; }
-  std::string interface_behind(const std::string &name) const override { return name == "eth0:1" ? "eth0" : ""; }
+  std::string primary_interface_name(const std::string &name) const override { return name == "eth0:1" ? "eth0" : ""; }
   bool has_address(const sempervivum::base::IpAddress &address) const override {
     return address == sempervivum::base::IpAddress::parse("192.0.2.1");
   }

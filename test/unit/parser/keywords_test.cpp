@@ -67,7 +67,7 @@ std::string example(const Keyword &row) {
   return special_examples.at(row.takes.shown);
 }
 
-std::string positionals(const Place &place) {
+std::string positionals(const KeywordTable &place) {
   std::string text;
   for (const auto &row : place.rows)
     if (row.positional && !row.takes.optional) text += " " + example(row);
@@ -76,20 +76,20 @@ std::string positionals(const Place &place) {
 
 /// How a place is reached: the row that leads to it, and the place that row is in.
 struct Way {
-  const Place *outer = nullptr;
+  const KeywordTable *outer = nullptr;
   const Keyword *row = nullptr;
 };
 
-std::map<const Place *, Way> ways() {
-  std::map<const Place *, Way> all;
-  for (const auto *place : all_places())
+std::map<const KeywordTable *, Way> ways() {
+  std::map<const KeywordTable *, Way> all;
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows)
       if (row.inside) all.emplace(row.inside, Way{place, &row});
   return all;
 }
 
 /// An option without which a line is not whole.
-std::string what_it_lacks(const Place &place) {
+std::string what_it_lacks(const KeywordTable &place) {
   if (!place.lacks) return {};
   if (place.path == "global_defs/lvs_timeouts (line)") return "udp 5";
   if (place.path == "virtual_routes/encap (line)") return "id 5";
@@ -105,9 +105,9 @@ bool is_action(const std::string &statement) {
 }
 
 /// `statement` where it belongs, with all blocks around it.
-std::string within(const Place &place, std::string statement) {
+std::string within(const KeywordTable &place, std::string statement) {
   static const auto all = ways();
-  if (&place == &root_place) return statement + "\n";
+  if (&place == &root_table) return statement + "\n";
   const auto &way = all.at(&place);
   const std::string name{way.row->fallback ? std::string_view{} : way.row->name};
   switch (way.row->shape) {
@@ -122,7 +122,7 @@ std::string within(const Place &place, std::string statement) {
   }
 }
 
-std::string statement_of(const Place &, const Keyword &row, const std::string &value) {
+std::string statement_of(const KeywordTable &, const Keyword &row, const std::string &value) {
   if (row.positional) return "";
   if (row.fallback) return row.inside ? positionals(*row.inside) : value;
   const std::string name{row.name};
@@ -148,7 +148,7 @@ std::vector<std::string> statement_errors(const Loaded &loaded) {
 }  // namespace
 
 TEST_CASE("every keyword is accepted with a value it can take, and reads back from a dump") {
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       const auto value = row.shape == Shape::value || row.shape == Shape::words ? example(row) : std::string{};
       const auto conf = within(*place, statement_of(*place, row, value));
@@ -165,7 +165,7 @@ TEST_CASE("every keyword is accepted with a value it can take, and reads back fr
 }
 
 TEST_CASE("every keyword with limits refuses what is beyond them") {
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       if (row.shape != Shape::value || row.positional || describe_range(row.takes).empty()) continue;
       const bool any_number = row.takes.max == INT64_MAX;
@@ -178,7 +178,7 @@ TEST_CASE("every keyword with limits refuses what is beyond them") {
 }
 
 TEST_CASE("every keyword that needs a value is reported without one, most fatally") {
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       const bool needs = row.shape == Shape::value && !row.positional && !row.fallback && !row.takes.optional &&
                          row.takes.kind != Argument::Kind::none;
@@ -187,9 +187,10 @@ TEST_CASE("every keyword that needs a value is reported without one, most fatall
       CAPTURE(place->path, row.name, parse::rendered(loaded));
       // On a line of options only that option is lost.
       const bool silent = row.silent || row.name == "status_code";
-      const bool mild = silent || row.mild || (place->path.ends_with("(line)") && !place->strict);
-      CHECK(parse::found(loaded, silent ? "ignored-value" : mild ? "missing-value" : "missing-parameter"));
-      CHECK((mild || !loaded.runnable()));
+      const bool missing_not_fatal =
+          silent || row.missing_not_fatal || (place->path.ends_with("(line)") && !place->strict);
+      CHECK(parse::found(loaded, silent ? "ignored-value" : missing_not_fatal ? "missing-value" : "missing-parameter"));
+      CHECK((missing_not_fatal || !loaded.runnable()));
     }
 }
 

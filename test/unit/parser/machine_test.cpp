@@ -91,7 +91,7 @@ TEST_CASE("a dump says everything, defaults too") {
 
 TEST_CASE("the schema dump names every keyword") {
   const auto schema = schema_json();
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
       CHECK(schema.find("\"name\": \"" + std::string{row.name} + "\"") != std::string::npos);

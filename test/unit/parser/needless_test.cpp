@@ -15,7 +15,7 @@ using Names = std::set<std::string>;
 
 Names rows_that(bool (*wanted)(const Keyword &)) {
   Names names;
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows)
       if (wanted(row)) names.insert(std::string{place->path} + "/" + std::string{row.name});
   return names;

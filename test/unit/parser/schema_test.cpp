@@ -11,7 +11,7 @@ namespace schema_test {
 using namespace sempervivum::parser;
 
 TEST_CASE("every row has a help line, a sentence") {
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
       CHECK(row.help.size() > 5);
@@ -20,7 +20,7 @@ TEST_CASE("every row has a help line, a sentence") {
 }
 
 TEST_CASE("a name stands once in its place, and aliases name a row of it") {
-  for (const auto *place : all_places()) {
+  for (const auto *place : all_keyword_tables()) {
     std::set<std::string_view> names;
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
@@ -31,7 +31,7 @@ TEST_CASE("a name stands once in its place, and aliases name a row of it") {
 }
 
 TEST_CASE("every row can be read, and blocks lead somewhere") {
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
       const bool value = row.shape == Shape::value || row.shape == Shape::words;
@@ -43,7 +43,7 @@ TEST_CASE("every row can be read, and blocks lead somewhere") {
 }
 
 TEST_CASE("positional rows come first in their place") {
-  for (const auto *place : all_places()) {
+  for (const auto *place : all_keyword_tables()) {
     bool options = false;
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);

@@ -165,7 +165,7 @@ constexpr auto mistakes = std::to_array<std::string_view>({
 }  // namespace
 
 TEST_CASE("no finding shows a secret, whatever keyword holds it and whatever is wrong with its line") {
-  const std::string padding(incumbent_line, ' ');
+  const std::string padding(keepalived_max_line, ' ');
   for (const auto &[keyword, values, before, behind] : planted_lines())
     for (const auto mistake : mistakes) {
       const auto line = fmt::format(fmt::runtime(mistake), keyword, values, padding);
@@ -218,7 +218,7 @@ TEST_CASE("what is no secret stays visible") {
 }
 
 TEST_CASE("no secret is told, whatever keyword holds it") {
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows)
       if (is_secret(row) && !row.positional) {
         INFO(place->path << "/" << row.name);
@@ -248,7 +248,7 @@ TEST_CASE("equal secrets are seen to be equal, and all else is left") {
 
 TEST_CASE("what sounds like a secret is declared as one") {
   constexpr std::array<std::string_view, 5> words{"The password", "Password", "secret", "credential", "The key:"};
-  for (const auto *place : all_places())
+  for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows)
       for (const auto word : words)
         if (row.help.find(word) != std::string_view::npos && row.inside == nullptr) {

@@ -8,14 +8,14 @@ namespace cluster_plan_test {
 
 using namespace sempervivum;
 using simulation::are_alike;
-using simulation::Place;
+using simulation::InstanceRef;
 
 namespace {
 
 bool hear_each_other(const std::string &left, const std::string &right) {
   const Files files{{instance(left), instance(right)}};
   const auto receivers = files.plans().at(0).receivers;
-  return receivers[0][0] == std::vector{Place{1, 0}} && receivers[1][0] == std::vector{Place{0, 0}};
+  return receivers[0][0] == std::vector{InstanceRef{1, 0}} && receivers[1][0] == std::vector{InstanceRef{0, 0}};
 }
 
 }  // namespace

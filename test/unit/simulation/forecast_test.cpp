@@ -17,11 +17,11 @@ namespace {
 
 constexpr auto tolerance = 5ms;
 
-Forecast foresee(const simulation::ClusterPlan &plan, const std::string &event) {
+Forecast forecast_scenario(const simulation::ClusterPlan &plan, const std::string &event) {
   const auto all = simulation::scenarios(plan);
   const auto found = std::ranges::find(all, event, &simulation::Scenario::name);
   REQUIRE(found != all.end());
-  return simulation::foresee(plan, *found);
+  return simulation::forecast_scenario(plan, *found);
 }
 
 bool is_about(const simulation::Range &range, base::Duration least, base::Duration most) {
@@ -59,7 +59,7 @@ TEST_CASE("an interface that is an instance's own and tracked as well fails once
 
 TEST_CASE("a master that dies is replaced when its adverts have been missed") {
   // Three intervals and (256 - 90)/256 s, less what has passed since the last advert.
-  const auto dies = foresee(pair().plans()[0], "lb1 dies");
+  const auto dies = forecast_scenario(pair().plans()[0], "lb1 dies");
   CHECK(dies.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*dies.after, 2648ms, 3648ms));
   CHECK(is_about(dies.nobody, 2648ms, 3648ms));
@@ -67,14 +67,14 @@ TEST_CASE("a master that dies is replaced when its adverts have been missed") {
 }
 
 TEST_CASE("a planned stop leaves nobody without an answer") {
-  const auto stopped = foresee(pair().plans()[0], "lb1 is stopped");
+  const auto stopped = forecast_scenario(pair().plans()[0], "lb1 is stopped");
   CHECK(is_about(*stopped.after, 648ms, 648ms));
   CHECK(stopped.nobody.most == 0s);
   CHECK(stopped.two.most < 10ms);
 }
 
 TEST_CASE("a move by order leaves nobody without an answer, and is for good") {
-  const auto moved = foresee(pair().plans()[0], "lb1 gives way by order");
+  const auto moved = forecast_scenario(pair().plans()[0], "lb1 gives way by order");
   CHECK(moved.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*moved.after, 648ms, 648ms));
   CHECK(moved.nobody.most == 0s);
@@ -94,23 +94,24 @@ TEST_CASE("a sync group gives way as a whole") {
            "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
   };
   const Files files{{node("100"), node("90")}};
-  const auto moved = foresee(files.plans()[0], "lb1 gives way by order");
+  const auto moved = forecast_scenario(files.plans()[0], "lb1 gives way by order");
   CHECK(moved.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(moved.nobody.most == 0s);
 }
 
 TEST_CASE("a check that fails moves the address when others have waited for a better advert") {
-  const auto fails = foresee(pair().plans()[0], "chk fails on lb1");
+  const auto fails = forecast_scenario(pair().plans()[0], "chk fails on lb1");
   CHECK(fails.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*fails.after, 2648ms, 5648ms));
   CHECK(fails.nobody.most == 0s);
-  CHECK(foresee(pair().plans()[0], "chk fails on lb2 as well").masters == std::vector<Succession>{{Holders{0}}});
+  CHECK(forecast_scenario(pair().plans()[0], "chk fails on lb2 as well").masters ==
+        std::vector<Succession>{{Holders{0}}});
 }
 
 TEST_CASE("a weight that is too small moves nothing") {
   const Files files{{script("weight 2") + instance("priority 200\n track_script { chk }"),
                      script("weight 2") + instance("priority 100\n track_script { chk }")}};
-  const auto fails = foresee(files.plans()[0], "chk fails on lb1");
+  const auto fails = forecast_scenario(files.plans()[0], "chk fails on lb1");
   CHECK_FALSE(fails.moves());
   CHECK_FALSE(fails.after.has_value());
 }
@@ -118,18 +119,19 @@ TEST_CASE("a weight that is too small moves nothing") {
 TEST_CASE("a check without weight that fails everywhere leaves nobody") {
   const Files files{{script("") + instance("priority 100\n track_script { chk }"),
                      script("") + instance("priority 90\n track_script { chk }")}};
-  CHECK(foresee(files.plans()[0], "chk fails on lb2 as well").masters == std::vector<Succession>{{Holders{}}});
+  CHECK(forecast_scenario(files.plans()[0], "chk fails on lb2 as well").masters ==
+        std::vector<Succession>{{Holders{}}});
 }
 
 TEST_CASE("a network that falls apart has two masters until it is whole again") {
-  const auto apart = foresee(pair().plans()[0], "nothing passes between them");
+  const auto apart = forecast_scenario(pair().plans()[0], "nothing passes between them");
   CHECK(apart.masters == std::vector<Succession>{{Holders{0, 1}}});
   // The backup's adverts leave 648 ms after the master's: that is the longest time without any.
   CHECK(is_about(apart.two, 0ms, 648ms));
 }
 
 TEST_CASE("a machine that stands still takes its addresses back") {
-  const auto still = foresee(pair().plans()[0], "lb1 stands still for 10 s");
+  const auto still = forecast_scenario(pair().plans()[0], "lb1 stands still for 10 s");
   CHECK(still.masters == std::vector<Succession>{{Holders{1}, Holders{0}}});
 }
 
@@ -137,26 +139,26 @@ TEST_CASE("who stays master with nopreempt has lines of its own") {
   const Files files{
       {instance("state BACKUP\n nopreempt\n priority 100"), instance("state BACKUP\n nopreempt\n priority 90")}};
   const auto plan = files.plans()[0];
-  CHECK_FALSE(foresee(plan, "lb1 comes back").moves());
-  CHECK(foresee(plan, "lb2 dies").masters == std::vector<Succession>{{Holders{0}}});
+  CHECK_FALSE(forecast_scenario(plan, "lb1 comes back").moves());
+  CHECK(forecast_scenario(plan, "lb2 dies").masters == std::vector<Succession>{{Holders{0}}});
 }
 
 TEST_CASE("of two nodes with one source address the second never takes over") {
   const std::string own = "unicast_src_ip 10.0.0.1\n unicast_peer { 10.0.0.2 }\n priority ";
   const Files files{{instance(own + "100"), instance(own + "90")}};
   const auto plan = files.plans()[0];
-  CHECK(foresee(plan, "lb1 dies").masters == std::vector<Succession>{{Holders{}}});
-  CHECK(foresee(plan, "lb1 gives way by order").masters == std::vector<Succession>{{Holders{0}}});
+  CHECK(forecast_scenario(plan, "lb1 dies").masters == std::vector<Succession>{{Holders{}}});
+  CHECK(forecast_scenario(plan, "lb1 gives way by order").masters == std::vector<Succession>{{Holders{0}}});
 }
 
 TEST_CASE("with three nodes two fail at once") {
   const Files files{{instance("priority 100"), instance("priority 90"), instance("priority 80")}};
-  CHECK(foresee(files.plans()[0], "lb1 and lb2 die").masters == std::vector<Succession>{{Holders{2}}});
+  CHECK(forecast_scenario(files.plans()[0], "lb1 and lb2 die").masters == std::vector<Succession>{{Holders{2}}});
 }
 
 TEST_CASE("either of two backups with one priority may take over") {
   const Files files{{instance("priority 100"), instance("priority 90"), instance("priority 90")}};
-  CHECK(foresee(files.plans()[0], "lb1 dies").masters == std::vector<Succession>{{Holders{1}}, {Holders{2}}});
+  CHECK(forecast_scenario(files.plans()[0], "lb1 dies").masters == std::vector<Succession>{{Holders{1}}, {Holders{2}}});
 }
 
 TEST_CASE("a tracker with reverse is bad while the node is healthy") {
@@ -169,7 +171,7 @@ TEST_CASE("a tracker with reverse is bad while the node is healthy") {
   }));
   const auto lines = track + " weight " + weight + " reverse }\n priority ";
   const Files files{{definition + instance(lines + "150"), definition + instance(lines + "100")}};
-  const auto forecast = foresee(files.plans()[0], event);
+  const auto forecast = forecast_scenario(files.plans()[0], event);
   CHECK(forecast.before == Holders{0});
   CHECK(forecast.masters == std::vector<Succession>{{Holders{1}}});
 }
@@ -182,7 +184,7 @@ TEST_CASE("BFD makes a take-over fast") {
                     " }\n track_bfd { link weight -1 }");
   };
   const Files files{{node("10.0.0.1", "10.0.0.2", "250"), node("10.0.0.2", "10.0.0.1", "240")}};
-  const auto dies = foresee(files.plans()[0], "lb1 dies");
+  const auto dies = forecast_scenario(files.plans()[0], "lb1 dies");
   // The skew time, and three packets of which the first may have been due.
   CHECK(is_about(*dies.after, 162ms, 212ms));
 }

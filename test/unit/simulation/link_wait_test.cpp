@@ -11,7 +11,7 @@ namespace link_wait_test {
 
 using namespace sempervivum;
 using namespace std::chrono_literals;
-using Kind = simulation::Mishap::Kind;
+using Kind = simulation::NodeEvent::Kind;
 using vrrp::AwaitLink;
 using vrrp::State;
 
@@ -42,7 +42,7 @@ class Bench final : private Scratch, public vrrp::InstanceDriver {
     vrrp::Health healthy;
     healthy.priority = plan().router.priority;
     healthy.ready = true;
-    get_ready(healthy, now);
+    set_initial_health(healthy, now);
     start(now);
     waiter.begin(*this, now);
   }
@@ -154,11 +154,11 @@ TEST_CASE("a sync group waits for the link of its last member") {
                                 "vrrp_sync_group G { group { VI_1\n VI_2 } }"},
                                AwaitLink::nopreempt);
   simulation::Cluster cluster{plan};
-  cluster.befall({Kind::cut_off, 0});
-  cluster.befall({Kind::starts, 0});
+  cluster.inject({Kind::cut_off, 0});
+  cluster.inject({Kind::starts, 0});
   cluster.run_for(30s);
   CHECK(cluster.node(0).state(1) == State::backup);
-  cluster.befall({Kind::joined, 0});
+  cluster.inject({Kind::joined, 0});
   cluster.run_for(5s);
   CHECK(cluster.node(0).state(1) == State::master);
 }
@@ -171,11 +171,11 @@ TEST_CASE("the forecast shows that a node behind a late port leaves the VIP wher
   const auto late =
       std::ranges::find(all, "lb1 comes back behind a port that forwards after 30 s", &simulation::Scenario::name);
   REQUIRE(late != all.end());
-  CHECK_FALSE(simulation::foresee(plan, *late).moves());
+  CHECK_FALSE(simulation::forecast_scenario(plan, *late).moves());
 }
 
 TEST_CASE("after any events there is one master, and a node behind a late port does not displace it") {
-  constexpr std::array kinds{Kind::starts,     Kind::starts,       Kind::dies,    Kind::stops, Kind::gives_way,
+  constexpr std::array kinds{Kind::starts,     Kind::starts,       Kind::dies,    Kind::stops, Kind::manual_failover,
                              Kind::link_fails, Kind::link_returns, Kind::cut_off, Kind::joined};
   const auto plan = cluster_of(
       {instance("state BACKUP\n nopreempt\n priority 150"), instance("state BACKUP\n nopreempt")}, AwaitLink::always);
@@ -184,11 +184,11 @@ TEST_CASE("after any events there is one master, and a node behind a late port d
     std::minstd_rand random{seed};
     simulation::Cluster cluster{plan};
     for (int step = 0; step < 12; ++step) {
-      cluster.befall({kinds[random() % kinds.size()], random() % 2, "eth0"});
+      cluster.inject({kinds[random() % kinds.size()], random() % 2, "eth0"});
       cluster.run_for(std::chrono::milliseconds{random() % 6000});
     }
     for (const auto kind : {Kind::joined, Kind::link_returns, Kind::starts})
-      for (std::size_t node = 0; node < 2; ++node) cluster.befall({kind, node, "eth0"});
+      for (std::size_t node = 0; node < 2; ++node) cluster.inject({kind, node, "eth0"});
     cluster.run_for(12s);
     const auto master = simulation::master_of(cluster);
     REQUIRE(master);
@@ -196,10 +196,10 @@ TEST_CASE("after any events there is one master, and a node behind a late port d
     const bool reboots = random() % 2 == 0;
     for (const auto kind :
          {reboots ? Kind::dies : Kind::link_fails, Kind::cut_off, reboots ? Kind::starts : Kind::link_returns})
-      cluster.befall({kind, other, "eth0"});
+      cluster.inject({kind, other, "eth0"});
     cluster.run_for(std::chrono::milliseconds{random() % 59000});
     CHECK(cluster.node(other).state(0) == State::backup);
-    cluster.befall({Kind::joined, other});
+    cluster.inject({Kind::joined, other});
     cluster.run_for(12s);
     CHECK(simulation::master_of(cluster) == master);
   }

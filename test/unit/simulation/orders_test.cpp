@@ -11,8 +11,8 @@ namespace orders_test {
 
 using namespace sempervivum;
 using namespace std::chrono_literals;
-using Failure = simulation::Mishap::Kind;
-using Command = vrrp::Order::Kind;
+using Failure = simulation::NodeEvent::Kind;
+using Command = vrrp::OperatorCommand::Kind;
 using vrrp::State;
 
 namespace {
@@ -30,7 +30,7 @@ struct Site {
   }
 
   /// Runs until the command is answered.
-  vrrp::Outcome execute(std::size_t node, const vrrp::Order &order) {
+  vrrp::Outcome execute(std::size_t node, const vrrp::OperatorCommand &order) {
     std::optional<vrrp::Outcome> outcome;
     const auto done = [&](const std::vector<vrrp::Outcome> &outcomes) { outcome = outcomes.at(0); };
     cluster.act(node, [&](simulation::Node &it, base::Instant now) { it.execute(order, done, now); });
@@ -45,7 +45,7 @@ struct Site {
   }
 
   std::optional<std::size_t> master_after(Failure failure, std::size_t node) {
-    cluster.befall({failure, node, "chk"});
+    cluster.inject({failure, node, "chk"});
     return master_at_rest();
   }
 
@@ -107,7 +107,7 @@ TEST_CASE("a held node takes over only if no ordinary backup does") {
   REQUIRE(site.master_at_rest() == 1U);
   SECTION("after failover") { CHECK(site.execute(1, {}).done); }
   SECTION("after maintenance on") { CHECK(site.execute(1, {.kind = Command::maintenance}).done); }
-  SECTION("after a crash") { site.cluster.befall({Failure::dies, 1}); }
+  SECTION("after a crash") { site.cluster.inject({Failure::dies, 1}); }
   CHECK(site.master_at_rest() == 2U);
   CHECK(site.master_after(Failure::dies, 2) == 0U);
 }
@@ -121,8 +121,8 @@ TEST_CASE("failover returns the VIP to the held node of a pair") {
 
 TEST_CASE("a named maintenance outlasts a timed one of the whole node, in either order") {
   Site site{{plain(150), plain(100)}};
-  std::vector<vrrp::Order> orders{{.kind = Command::maintenance, .names = {"VI_1"}},
-                                  {.kind = Command::maintenance, .until = site.time_of_day() + 5}};
+  std::vector<vrrp::OperatorCommand> orders{{.kind = Command::maintenance, .names = {"VI_1"}},
+                                            {.kind = Command::maintenance, .until = site.time_of_day() + 5}};
   if (GENERATE(false, true)) std::swap(orders[0], orders[1]);
   for (const auto &order : orders) REQUIRE(site.execute(0, order).done);
   CHECK(site.master_at_rest() == 1U);
@@ -132,7 +132,7 @@ TEST_CASE("a named maintenance outlasts a timed one of the whole node, in either
 
 TEST_CASE("maintenance is refused on a backup whose master has just died") {
   Site site{{plain(150), plain(100)}};
-  site.cluster.befall({Failure::dies, 0});
+  site.cluster.inject({Failure::dies, 0});
   site.cluster.run_for(1s);
   const auto outcome = site.execute(1, {.kind = Command::maintenance});
   CHECK_FALSE(outcome.done);
@@ -148,10 +148,10 @@ TEST_CASE("maintenance names the successor, and the node then forgets it") {
 
 TEST_CASE("a timed maintenance ends even if its timer fires early") {
   double time_of_day = 1000;
-  vrrp::OrderExecutor executor{{.instances = [] { return vrrp::OrderExecutor::Instances{}; },
-                                .time_of_day = [&](base::Instant) { return time_of_day; },
-                                .refresh = [](base::Instant) {},
-                                .keep = [](const vrrp::StandingOrders &) {}}};
+  vrrp::CommandExecutor executor{{.instances = [] { return vrrp::CommandExecutor::Instances{}; },
+                                  .time_of_day = [&](base::Instant) { return time_of_day; },
+                                  .refresh = [](base::Instant) {},
+                                  .keep = [](const vrrp::InstanceOverrides &) {}}};
   const base::Instant start{1h};
   executor.execute(
       {.kind = Command::maintenance, .until = 1002}, [](const auto &) {}, start);

@@ -11,7 +11,7 @@ using namespace sempervivum;
 
 namespace {
 
-std::vector<simulation::Outlook> outlooks(const std::string &first, const std::string &second) {
+std::vector<simulation::ClusterForecast> outlooks(const std::string &first, const std::string &second) {
   return simulation::outlooks(Files{{first, second}}.plans());
 }
 
@@ -61,7 +61,7 @@ TEST_CASE("a sync group with crossed priorities elects the node that is first") 
            "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
   };
   const auto all = outlooks(node("150", "100"), node("100", "150"));
-  CHECK(ctl::order_of(all[0]) == "lb1, then lb2; or lb2, then lb1 (a tie: timing or the higher address decides)");
+  CHECK(ctl::failover_order(all[0]) == "lb1, then lb2; or lb2, then lb1 (a tie: timing or the higher address decides)");
 }
 
 TEST_CASE("members of a sync group that behave identically are simulated once") {
@@ -78,7 +78,7 @@ TEST_CASE("members of a sync group that behave identically are simulated once") 
 }
 
 TEST_CASE("the picture needs no CSS variables, and has any name as text") {
-  const auto picture = ctl::simulated_picture(outlooks(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
+  const auto picture = ctl::simulated_svg(outlooks(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
   CHECK(picture.find("var(") == std::string::npos);
   CHECK(picture.find("(a]]&gt;&#xfffd;)") != std::string::npos);
 }
@@ -110,7 +110,7 @@ TEST_CASE("machines are told what happens, and what has before") {
 TEST_CASE("a course has the spans and the reasons") {
   const auto all = outlooks(instance("priority 100"), instance("priority 90"));
   const auto &dies = all[0].forecasts[0];
-  const auto course = ctl::simulated_course(all[0], dies);
+  const auto course = ctl::simulated_timeline(all[0], dies);
   CHECK(course.find("lb1  MMMMM") != std::string::npos);
   CHECK(course.find(" s  lb2  master is silent: taking over with priority 90") != std::string::npos);
   const auto spans = ctl::spans_of(all[0].plan, dies.worst);

@@ -75,7 +75,7 @@ TEST_CASE("who does not answer within a second is silent, and is heard again as 
   parent.child_answers = false;
   const auto begun = base::Clock::now();
   CHECK(parent.collect().processes.at("vrrp").silent);
-  CHECK(base::Clock::now() - begun >= Collector::patience);
+  CHECK(base::Clock::now() - begun >= Collector::reply_timeout);
   parent.child_answers = true;
   const auto deadline = base::Clock::now() + 20s;
   bool silent = true;

@@ -24,8 +24,8 @@ TEST_CASE("the pid file is read from a command line in each of its spellings") {
 
 TEST_CASE("-p with the default path does not move the sockets") {
   daemon::Options options;
-  options.parent_pid_file = daemon::usual_pid_path();
-  CHECK(daemon::status_socket_path(options, {}) == daemon::usual_sockets().status);
+  options.parent_pid_file = daemon::system_pid_path();
+  CHECK(daemon::status_socket_path(options, {}) == daemon::system_sockets().status);
   options.parent_pid_file = "/run/x/lb.pid";
   CHECK(daemon::control_socket_path(options, {}) == "/run/x/lb.control.sock");
 }
@@ -45,7 +45,7 @@ TEST_CASE("the name of a sync group or of one member means all members") {
 TEST_CASE("a child drops a command that it gets to too late") {
   const auto now = base::Clock::now();
   const auto order =
-      daemon::order_of(daemon::to_message(daemon::NumberedOrder{7, {"/v1/failover", "{}", "root"}, now}));
+      daemon::decode_command(daemon::to_message(daemon::NumberedCommand{7, {"/v1/failover", "{}", "root"}, now}));
   REQUIRE(order);
   CHECK_FALSE(daemon::is_abandoned(*order, now));
   CHECK(daemon::is_abandoned(*order, now + std::chrono::milliseconds{1}));

@@ -17,7 +17,7 @@ constexpr const char *hears_a_master = R"("since":1999990,"master":{"address":"1
 
 /// "live ready OK", and the first problem.
 std::string verdict(const daemon::StatusPage &page) {
-  const auto health = daemon::judge_health(page, test::now);
+  const auto health = daemon::evaluate_health(page, test::now);
   std::string words = health.live ? "live " : "hangs ";
   words += health.ready ? "ready " : "unready ";
   words += to_words(health.level());
@@ -89,7 +89,7 @@ TEST_CASE("maintenance is a warning, said once, whatever else is wrong") {
       R"-("maintenance":{"by":"root (login anna)","since":1000000000},"faults":["interface down (eth0)"])-";
   const auto page = status_with(R"("instances":[{"name":"A","state":"FAULT",)" + order +
                                 R"(},{"name":"B","state":"FAULT",)" + order + "}]");
-  const auto health = daemon::judge_health(page, test::now);
+  const auto health = daemon::evaluate_health(page, test::now);
   CHECK((health.live && !health.ready));
   REQUIRE(health.problems.size() == 1);
   CHECK(health.level() == HealthLevel::warning);
@@ -107,7 +107,7 @@ TEST_CASE("the worst comes first, and a check of many instances is told once") {
     {"name":"A","state":"MASTER","tracked":[{"name":"chk","ok":false}]},
     {"name":"B","state":"MASTER","tracked":[{"name":"chk","ok":false}]},
     {"name":"C","state":"FAULT"}])");
-  const auto health = daemon::judge_health(page, test::now);
+  const auto health = daemon::evaluate_health(page, test::now);
   REQUIRE(health.problems.size() == 2);
   CHECK(health.problems[0].text == "C is in fault");
   CHECK(health.problems[1].text == "chk fails");

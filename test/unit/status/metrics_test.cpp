@@ -36,7 +36,7 @@ TEST_CASE("metrics have the names and labels that dashboards know") {
 }
 
 TEST_CASE("a daemon that is not there is down") {
-  CHECK(daemon::metrics_of_nobody() == "# TYPE keepalived_up gauge\nkeepalived_up 0\n");
+  CHECK(daemon::metrics_when_down() == "# TYPE keepalived_up gauge\nkeepalived_up 0\n");
 }
 
 }  // namespace metrics_test

@@ -11,13 +11,13 @@ namespace order_record_test {
 
 using namespace sempervivum;
 using daemon::load_orders;
-using vrrp::Order;
-using vrrp::StandingOrders;
+using vrrp::InstanceOverrides;
+using vrrp::OperatorCommand;
 
 namespace {
 
-StandingOrders some_orders() {
-  StandingOrders orders;
+InstanceOverrides some_orders() {
+  InstanceOverrides orders;
   orders.hold({.instance = "VI 1",
                .by = "root (login \"anna\")",
                .since = 1797565331.25,
@@ -39,7 +39,7 @@ struct Bad {
 TEST_CASE("what was ordered is read as it was written, and leaves no file when it is over") {
   const test::TemporaryDirectory folder;
   const daemon::OrderFiles files{folder.path("run/held"), folder.path("var/lib/maintenance")};
-  CHECK(load_orders(files).orders == StandingOrders{});
+  CHECK(load_orders(files).orders == InstanceOverrides{});
   REQUIRE(daemon::save_orders(files, some_orders()));
   CHECK(load_orders(files).orders == some_orders());
   CHECK(load_orders(files).damaged.empty());
@@ -61,7 +61,7 @@ TEST_CASE("a damaged file costs what it said, and no more") {
 }
 
 TEST_CASE("a file of another version is read as far as it is understood") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   CHECK(
       daemon::read_orders(R"({"version":7,"new":[1],"held":[7,{"instance":"VI_1","by":9}],"maintenance":{}})", orders));
   REQUIRE(orders.held().size() == 1);
@@ -70,9 +70,9 @@ TEST_CASE("a file of another version is read as far as it is understood") {
 }
 
 TEST_CASE("an order for an instance whose name is not UTF-8 is kept") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   orders.hold({.instance = "B\xfcro", .by = "root"});
-  StandingOrders read;
+  InstanceOverrides read;
   CHECK(daemon::read_orders(daemon::to_json(orders), read));
   CHECK(read == orders);
 }
@@ -87,14 +87,14 @@ TEST_CASE("each daemon has files of its own") {
 }
 
 TEST_CASE("an order says what it means") {
-  const auto all = daemon::read_order({"/v1/failover", "", "root"});
+  const auto all = daemon::parse_vrrp_command({"/v1/failover", "", "root"});
   REQUIRE(all);
-  CHECK(all->kind == Order::Kind::failover);
+  CHECK(all->kind == OperatorCommand::Kind::failover);
   CHECK(all->names.empty());
-  const auto some =
-      daemon::read_order({"/v1/maintenance", R"({"on":true,"names":["A","B"],"force":true,"until":7})", "anna"});
+  const auto some = daemon::parse_vrrp_command(
+      {"/v1/maintenance", R"({"on":true,"names":["A","B"],"force":true,"until":7})", "anna"});
   REQUIRE(some);
-  CHECK(some->kind == Order::Kind::maintenance);
+  CHECK(some->kind == OperatorCommand::Kind::maintenance);
   CHECK(some->names == std::vector<std::string>{"A", "B"});
   CHECK(some->forced);
   CHECK(some->until == 7);
@@ -108,7 +108,7 @@ TEST_CASE("an order that can be misunderstood is refused") {
                             Bad{"/v1/failover", R"({"on":true})", "/v1/failover has no 'on'"},
                             Bad{"/v1/maintenance", R"({"names":["VI_1"]})", "'on' is missing"},
                             Bad{"/v1/maintenance", R"({"on":"yes"})", "'on' cannot be \"yes\""});
-  const auto read = daemon::read_order({bad.path, bad.body, "root"});
+  const auto read = daemon::parse_vrrp_command({bad.path, bad.body, "root"});
   REQUIRE_FALSE(read);
   CHECK(read.error() == bad.why);
 }

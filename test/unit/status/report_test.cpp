@@ -33,7 +33,7 @@ struct Recorder final : vrrp::RouterObserver {
 };
 
 /// Every kind of input, in some order.
-std::vector<vrrp::RecordedLife> full_life() {
+std::vector<vrrp::RecordedRun> full_life() {
   Recorder recorder;
   vrrp::RouterConfig config;
   vrrp::Router router{config, own};
@@ -47,8 +47,8 @@ std::vector<vrrp::RecordedLife> full_life() {
   router.hear({rival, base::Priority{120}, 1s}, next(), effects);
   router.hear({rival, base::Priority{120}, 1s}, next(), effects);
   router.lose_master(next(), effects);
-  router.set_gate(false);
-  router.set_gate(true);
+  router.set_may_become_master(false);
+  router.set_may_become_master(true);
   now += 10s;
   router.expire(vrrp::Timer::master_down, now, effects);
   router.expire(vrrp::Timer::master_down, now += 2s, effects);
@@ -62,7 +62,7 @@ std::vector<vrrp::RecordedLife> full_life() {
   router.set_fault(false, next(), effects);
   router.set_own_address(rival);
   router.join_master(next(), effects);
-  router.retire(vrrp::Event::stop, next(), effects);
+  router.stop_gracefully(vrrp::Event::stop, next(), effects);
   router.stop(vrrp::Event::deleted, next(), effects);
   return recorder.record.lives();
 }
@@ -107,7 +107,7 @@ TEST_CASE("a master that is told to go although nobody comes goes in a replay as
   router.start(true, false, beginning, effects);
   router.join_master(beginning + 1s, effects);
   if (!told_before_the_record) router.set_observer(&recorder);
-  router.make_room({.patience = 7s, .forced = true}, beginning + 1500ms, effects);
+  router.begin_switchover({.patience = 7s, .forced = true}, beginning + 1500ms, effects);
   router.set_observer(&recorder);
   router.expire(vrrp::Timer::advert, router.deadline(vrrp::Timer::advert).value(), effects);
   REQUIRE(router.state() == vrrp::State::backup);

@@ -31,7 +31,7 @@ TEST_CASE("a drain ends with its last connection, or because something else happ
   CHECK(drain(R"({"server":"A","active":17,)" + order + "}") == Drain{Drain::Kind::busy, 17});
   CHECK(drain(R"({"server":"A","active":0,)" + order + "}") == Drain{Drain::Kind::empty, 0});
   CHECK(drain(R"({"server":"A",)" + order + "}").kind == Drain::Kind::uncounted);
-  CHECK(drain(R"({"server":"A","active":0})").kind == Drain::Kind::taken_back);
+  CHECK(drain(R"({"server":"A","active":0})").kind == Drain::Kind::ready_again);
   CHECK(drain(R"({"server":"B","active":0})").kind == Drain::Kind::gone);
   CHECK(drain(R"({"server":"A","active":0})", R"("started":false)").kind == Drain::Kind::unknown);
   CHECK(drain(R"({"server":"A","active":0})", R"("started":true,"silent_for":2)").kind == Drain::Kind::unknown);
@@ -51,12 +51,12 @@ TEST_CASE("a server is not free while persistence or UDP flows lead to it") {
 }
 
 TEST_CASE("times are read as people write them") {
-  CHECK(ctl::time_span("5m") == 5min);
-  CHECK(ctl::time_span("1h30m") == 90min);
-  CHECK(ctl::time_span("90") == 90s);
-  CHECK(ctl::time_span("2d") == 48h);
+  CHECK(ctl::parse_time_span("5m") == 5min);
+  CHECK(ctl::parse_time_span("1h30m") == 90min);
+  CHECK(ctl::parse_time_span("90") == 90s);
+  CHECK(ctl::parse_time_span("2d") == 48h);
   for (const auto *wrong : {"", "m", "5x", "-5s", "5m ", "99999999999999999999s", "400d"})
-    CHECK_FALSE(ctl::time_span(wrong));
+    CHECK_FALSE(ctl::parse_time_span(wrong));
 }
 
 TEST_CASE("either socket of a daemon leads to the other") {

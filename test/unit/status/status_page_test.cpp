@@ -13,7 +13,7 @@ using daemon::status_page;
 namespace {
 
 const base::Instant moment{100s};
-const daemon::PageSite site{.node = "lb1", .now = moment, .time = 5000};
+const daemon::PageContext site{.node = "lb1", .now = moment, .time = 5000};
 
 Reports reports(const daemon::Liveness &vrrp) {
   return {.parent = {.reload = {.ok = true, .succeeded_at = 200}, .processes = {{"vrrp", 813}}},

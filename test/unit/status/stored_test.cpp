@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "catch.hpp"
-#include "checkers/server_orders.hpp"
+#include "checkers/server_overrides.hpp"
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
 #include "daemon/ctl/report.hpp"
@@ -62,7 +62,7 @@ TEST_CASE("the holds and the maintenance of 0b6755f are read, and written as the
 
 TEST_CASE("the server orders of 0b6755f are read, and written as they were") {
   const auto text = data_file("stored/0b6755f.orders");
-  const checkers::ServerOrders orders{text};
+  const checkers::RealServerOverrides orders{text};
   const auto *order = orders.find("[192.0.2.1]:tcp:80", "[127.0.1.2]:tcp:8001");
   REQUIRE(order != nullptr);
   CHECK(order->state == checkers::AdminState::drain);

@@ -6,7 +6,7 @@
 namespace tables_test {
 
 using namespace sempervivum;
-using ctl::duration_in_words;
+using ctl::duration_text;
 using ctl::instance_table;
 using test::status_with;
 
@@ -72,12 +72,12 @@ TEST_CASE("instances are chosen by name and by address") {
 }
 
 TEST_CASE("durations have two units") {
-  CHECK(duration_in_words(0.42) == "0.4s");
-  CHECK(duration_in_words(-3) == "0.0s");
-  CHECK(duration_in_words(59.9) == "59s");
-  CHECK(duration_in_words(192) == "3m12s");
-  CHECK(duration_in_words(12.0 * 86400 + 4 * 3600 + 59) == "12d4h");
-  CHECK(duration_in_words(3600) == "1h");
+  CHECK(duration_text(0.42) == "0.4s");
+  CHECK(duration_text(-3) == "0.0s");
+  CHECK(duration_text(59.9) == "59s");
+  CHECK(duration_text(192) == "3m12s");
+  CHECK(duration_text(12.0 * 86400 + 4 * 3600 + 59) == "12d4h");
+  CHECK(duration_text(3600) == "1h");
 }
 
 TEST_CASE("real servers stand below their service") {

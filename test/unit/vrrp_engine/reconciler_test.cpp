@@ -26,7 +26,8 @@ struct House {
   netlink::Socket socket = netlink::Socket::open(io, {.budget = std::chrono::microseconds{2}, .slice = 1}).value();
   netlink::Monitor monitor = netlink::Monitor::open(io).value();
   vrrp::Reconciler reconciler{io, socket, monitor, base::Log{book, true}};
-  std::unique_ptr<vrrp::Claim> claim = std::make_unique<vrrp::Claim>(reconciler, [](base::Instant) {});
+  std::unique_ptr<vrrp::OwnedResources> claim =
+      std::make_unique<vrrp::OwnedResources>(reconciler, [](base::Instant) {});
   std::vector<int> told;
 
   void hold() { claim->hold(wanted(), "VI_1"); }

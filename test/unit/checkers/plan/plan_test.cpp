@@ -17,7 +17,7 @@ using Lines = std::vector<std::string>;
 
 /// What the kernel's table is at start, when nothing has failed.
 Lines table(const std::string &text) {
-  netlink::IpvsPicture picture;
+  netlink::IpvsTableState picture;
   const auto plan = plan_of(text);
   for (const auto &service : plan.services)
     VirtualServer{std::shared_ptr<const ServicePlan>{std::shared_ptr<void>{}, &service}, {}}.fill(picture);

@@ -31,7 +31,7 @@ Outcome judged(const HttpPage &page, std::string_view answer, std::size_t piece 
   HttpReply reply{page};
   for (std::size_t at = 0; at < answer.size(); at += piece)
     if (reply.feed(answer.substr(at, piece)) != HttpReply::State::more) break;
-  return reply.judge();
+  return reply.evaluate();
 }
 
 const std::string hello = "HTTP/1.1 200 OK\r\nServer: x\r\n\r\nhello";
@@ -94,7 +94,7 @@ TEST_CASE("status, digest and pattern all have to be right") {
 
 TEST_CASE("what is no HTTP is told so") {
   CHECK(judged(page(), "SSH-2.0-OpenSSH\r\n\r\n").why.starts_with("no HTTP"));
-  CHECK(judged(page(), std::string(HttpReply::longest_header + 1000, 'x')).why.starts_with("no HTTP"));
+  CHECK(judged(page(), std::string(HttpReply::max_header_size + 1000, 'x')).why.starts_with("no HTTP"));
 }
 
 TEST_CASE("a digest covers at most what Content-Length says") {
@@ -102,7 +102,7 @@ TEST_CASE("a digest covers at most what Content-Length says") {
   HttpReply reply{wanted};
   CHECK(reply.feed("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhel") == HttpReply::State::more);
   CHECK(reply.feed("lo and more") == HttpReply::State::complete);
-  CHECK(reply.judge() == good());
+  CHECK(reply.evaluate() == good());
 }
 
 TEST_CASE("a body shorter than promised counts as it is") {

@@ -21,7 +21,7 @@ PagePattern pattern(std::string text, std::vector<std::string> options = {}) {
 Outcome judged(const PagePattern &pattern, std::string_view page, std::size_t piece = 100'000) {
   PageSearch search{pattern};
   for (std::size_t at = 0; at < page.size(); at += piece) search.add(page.substr(at, piece));
-  return search.judge();
+  return search.evaluate();
 }
 
 std::string far(std::size_t before, std::string_view text) {

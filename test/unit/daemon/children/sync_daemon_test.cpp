@@ -34,7 +34,7 @@ TEST_CASE("a synchronisation daemon is what lvs_sync_daemon says, by default wit
       sync_plan(config_of("lvs_sync_daemon eth1 inst VI id 33 maxlen 1400 port 8900 ttl 3 group 224.0.0.99"));
   REQUIRE(whole);
   daemon.id = 33;
-  daemon.longest = 1400;
+  daemon.max_length = 1400;
   daemon.port = 8900;
   daemon.ttl = 3;
   daemon.group = base::IpAddress::parse("224.0.0.99");

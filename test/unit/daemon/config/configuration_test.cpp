@@ -11,12 +11,12 @@ using namespace daemon;
 
 namespace {
 
-std::string refusal(std::vector<std::string> mistakes_before, std::vector<std::string> mistakes) {
+std::string refusal(std::vector<std::string> mistakes_before, std::vector<std::string> errors) {
   Configuration running;
-  running.mistakes = std::move(mistakes_before);
+  running.errors = std::move(mistakes_before);
   LoadedConfiguration loaded;
   loaded.configuration = std::make_shared<Configuration>();
-  loaded.configuration->mistakes = std::move(mistakes);
+  loaded.configuration->errors = std::move(errors);
   return reason_to_refuse(running, loaded, ReloadRule::strict);
 }
 
@@ -32,21 +32,21 @@ TEST_CASE("only mistakes that were not there before count against a reload") {
 
 TEST_CASE("name servers are asked for names only, and their answers outlive silence") {
   parser::GlobalDefs global;
-  CHECK(name_question(global).empty());
+  CHECK(needed_dns_lookups(global).empty());
   global.smtp_server = "192.0.2.25";
   global.router_id = "one";
   global.smtp_helo_name = "one.example.net";
   global.notification_email_from = "one@example.net";
-  CHECK(name_question(global).empty());
+  CHECK(needed_dns_lookups(global).empty());
   global.smtp_server = "mail.example.net";
-  CHECK(name_question(global).mail_server == "mail.example.net");
+  CHECK(needed_dns_lookups(global).mail_server == "mail.example.net");
   ResolvedNames book;
   book.host = "one";
   const auto answer =
-      FoundNames::deserialise(FoundNames{base::IpAddress::parse("192.0.2.25"), "one.example"}.serialise());
+      DnsResults::deserialise(DnsResults{base::IpAddress::parse("192.0.2.25"), "one.example"}.serialise());
   REQUIRE(answer);
-  book.learn(*answer);
-  book.learn(FoundNames{});
+  book.merge(*answer);
+  book.merge(DnsResults{});
   CHECK(book.mail_server == base::IpAddress::parse("192.0.2.25"));
   CHECK(book.host == "one.example");
 }

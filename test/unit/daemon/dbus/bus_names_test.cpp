@@ -31,7 +31,7 @@ TEST_CASE("an instance without interface has a word in its place") {
 TEST_CASE("states are told by number and word") {
   const std::vector<std::pair<std::uint32_t, std::string_view>> rows{{0, "Init"},  {1, "Backup"},   {2, "Master"},
                                                                      {3, "Fault"}, {97, "Deleted"}, {98, "Stop"}};
-  for (const auto &[number, word] : rows) CHECK(bus_words(number) == word);
+  for (const auto &[number, word] : rows) CHECK(bus_status_name(number) == word);
 }
 
 }  // namespace bus_names_test

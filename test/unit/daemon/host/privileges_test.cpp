@@ -15,7 +15,7 @@ TEST_CASE("each privilege of a child is named once and for something") {
     for (const auto &privilege : privileges(child.kind)) {
       CHECK(seen.insert(privilege.capability).second);
       CHECK(privilege.name.starts_with("CAP_"));
-      CHECK_FALSE(privilege.what_for.empty());
+      CHECK_FALSE(privilege.purpose.empty());
     }
   }
 }

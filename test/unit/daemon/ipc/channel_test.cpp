@@ -103,7 +103,7 @@ TEST_CASE("a reader that does not read blocks nobody") {
 }
 
 TEST_CASE("signals arrive through the loop") {
-  event::hold_signals();
+  event::block_signals();
   boost::asio::io_context io{1};
   std::vector<int> seen;
   constexpr std::array numbers{SIGUSR1, SIGHUP};

@@ -45,9 +45,10 @@ TEST_CASE("events are the same in the other process") {
 TEST_CASE("the book keeps the last thousand and tells what is new") {
   daemon::EventHistory book;
   CHECK(book.last() == 0);
-  for (std::size_t count = 0; count < daemon::EventHistory::most + 5; ++count) book.add(fault(std::to_string(count)));
+  for (std::size_t count = 0; count < daemon::EventHistory::max_events + 5; ++count)
+    book.add(fault(std::to_string(count)));
   const auto all = book.after(0);
-  CHECK(all.size() == daemon::EventHistory::most);
+  CHECK(all.size() == daemon::EventHistory::max_events);
   CHECK(all.front().text == "5");
   const auto known = book.last();
   CHECK(book.after(known).empty());

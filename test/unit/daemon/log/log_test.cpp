@@ -151,7 +151,7 @@ TEST_CASE("of lines that wait the oldest are lost in the end, and that is told")
   FakeLogDaemon log_daemon{directory.path("log")};
   daemon::SyslogSink sink{"K", LOG_DAEMON, directory.path("log")};
   while (sink.lost() < 3) sink.write(Severity::info, "line");
-  CHECK(sink.waiting() == daemon::SyslogSink::most_waiting);
+  CHECK(sink.waiting() == daemon::SyslogSink::max_queued);
   while (sink.waiting() > 0) {
     while (!log_daemon.next().empty()) {
     }

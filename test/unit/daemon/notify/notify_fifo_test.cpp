@@ -60,7 +60,7 @@ TEST_CASE("while the FIFO is full lines wait, and the newest survive") {
   Office office;
   auto fifo = office.make();
   const std::string padding(1000, 'x');
-  const auto count = NotifyFifo::most_waiting + 200;
+  const auto count = NotifyFifo::max_queued + 200;
   for (std::size_t line = 0; line < count; ++line) fifo.write(std::to_string(line) + padding);
   CHECK(office.book.lines.size() == 1);
   const auto reader = open_reader(office.path);

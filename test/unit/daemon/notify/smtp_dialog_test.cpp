@@ -9,14 +9,14 @@ using Outcome = SmtpDialog::Outcome;
 
 namespace {
 
-Letter letter() {
+OutgoingMail letter() {
   return {.host = "a.example", .from = "Us <us@example>", .to = {"one@example", "two@example"}, .message = "M\r\n"};
 }
 
 /// Lets the server say all of it; returns what we said.
 std::string converse(SmtpDialog &dialog, std::initializer_list<std::string_view> lines) {
   std::string said;
-  for (const auto line : lines) said += dialog.hear(line);
+  for (const auto line : lines) said += dialog.handle_reply_line(line);
   return said;
 }
 
@@ -32,8 +32,8 @@ TEST_CASE("a mail takes one command an answer") {
 
 TEST_CASE("an answer of several lines is one answer") {
   SmtpDialog dialog{letter()};
-  CHECK(dialog.hear("220-welcome\r").empty());
-  CHECK(dialog.hear("220 go\r") == "HELO a.example\r\n");
+  CHECK(dialog.handle_reply_line("220-welcome\r").empty());
+  CHECK(dialog.handle_reply_line("220 go\r") == "HELO a.example\r\n");
 }
 
 TEST_CASE("a refused recipient is left out, and all of them refused is a failure") {
@@ -49,10 +49,10 @@ TEST_CASE("whatever the server refuses ends it, and what it says later is not he
   const std::vector<std::string_view> good{"220 x", "250 x", "250 x", "250 x", "250 x", "354 x", "250 x"};
   for (const std::size_t step : {0U, 1U, 2U, 5U, 6U}) {
     SmtpDialog dialog{letter()};
-    for (std::size_t at = 0; at < step; ++at) dialog.hear(good[at]);
-    CHECK(dialog.hear("garbage") == "QUIT\r\n");
+    for (std::size_t at = 0; at < step; ++at) dialog.handle_reply_line(good[at]);
+    CHECK(dialog.handle_reply_line("garbage") == "QUIT\r\n");
     CHECK(dialog.outcome() == Outcome::failed);
-    CHECK(dialog.hear("250 x").empty());
+    CHECK(dialog.handle_reply_line("250 x").empty());
   }
 }
 

@@ -52,11 +52,11 @@ TEST_CASE("a program under a prefix of its own looks there first for its configu
   for (const auto *program : {"/usr/sbin/keepalived", "/usr/bin/keepalived", "/sbin/keepalived",
                               "/home/me/build/daemon/keepalived", "/opt/cabin/keepalived", ""}) {
     CAPTURE(program);
-    CHECK(usual_config_files(program) == Files{usual, "/usr/local" + usual});
+    CHECK(default_config_files(program) == Files{usual, "/usr/local" + usual});
   }
-  CHECK(usual_config_files("/usr/local/sbin/keepalived") == Files{"/usr/local" + usual, usual});
-  CHECK(usual_config_files("/usr/local/bin/keepalived") == Files{"/usr/local" + usual, usual});
-  CHECK(usual_config_files("/opt/ha/sbin/keepalived") == Files{"/opt/ha" + usual, usual});
+  CHECK(default_config_files("/usr/local/sbin/keepalived") == Files{"/usr/local" + usual, usual});
+  CHECK(default_config_files("/usr/local/bin/keepalived") == Files{"/usr/local" + usual, usual});
+  CHECK(default_config_files("/opt/ha/sbin/keepalived") == Files{"/opt/ha" + usual, usual});
 }
 
 TEST_CASE("a file on the command line is taken as given, even if it is the usual one") {

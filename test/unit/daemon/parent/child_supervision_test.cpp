@@ -46,7 +46,7 @@ TEST_CASE("deaths are told in keepalived's words, and some are final") {
       {killed_by(SIGSEGV), "pid 42 exited due to signal 11 (Segmentation fault)", 0},
   };
   for (const auto &death : deaths) {
-    const auto judged = judge_death(42, death.wait_status);
+    const auto judged = classify_exit(42, death.wait_status);
     CHECK(judged.text == death.text);
     CHECK(judged.permanent == death.permanent);
   }
@@ -88,7 +88,7 @@ TEST_CASE("a child that answers is asked again at the next beat") {
   Heartbeat heartbeat;
   base::Instant now{};
   for (int beat = 0; beat < 5; ++beat) {
-    CHECK(heartbeat.beat(now += 10s, 30s) == Heartbeat::Need::question);
+    CHECK(heartbeat.beat(now += 10s, 30s) == Heartbeat::Action::send_request);
     heartbeat.answered();
   }
 }
@@ -96,10 +96,10 @@ TEST_CASE("a child that answers is asked again at the next beat") {
 TEST_CASE("one that does not answer has the whole time for it") {
   Heartbeat heartbeat;
   const base::Instant begin{};
-  CHECK(heartbeat.beat(begin, 30s) == Heartbeat::Need::question);
-  CHECK(heartbeat.beat(begin + 10s, 30s) == Heartbeat::Need::nothing);
-  CHECK(heartbeat.beat(begin + 29s, 30s) == Heartbeat::Need::nothing);
-  CHECK(heartbeat.beat(begin + 30s, 30s) == Heartbeat::Need::end);
+  CHECK(heartbeat.beat(begin, 30s) == Heartbeat::Action::send_request);
+  CHECK(heartbeat.beat(begin + 10s, 30s) == Heartbeat::Action::nothing);
+  CHECK(heartbeat.beat(begin + 29s, 30s) == Heartbeat::Action::nothing);
+  CHECK(heartbeat.beat(begin + 30s, 30s) == Heartbeat::Action::end);
 }
 
 }  // namespace child_supervision_test

@@ -40,8 +40,8 @@ TEST_CASE("A configuration arrives from the side process with its log lines and 
   REQUIRE(found);
   REQUIRE(found->configuration);
   CHECK(found->configuration->config.instances.at(0).name == "VI_1");
-  CHECK_FALSE(found->configuration->mistakes.empty());
-  CHECK(found->configuration->mistakes == direct.configuration->mistakes);
+  CHECK_FALSE(found->configuration->errors.empty());
+  CHECK(found->configuration->errors == direct.configuration->errors);
   REQUIRE(found->lines.size() == direct.lines.size());
   CHECK(found->lines.back().text == direct.lines.back().text);
   CHECK(found->lines.back().severity == direct.lines.back().severity);

@@ -21,7 +21,7 @@ using namespace sempervivum;
 using namespace std::chrono_literals;
 using base::RunResult;
 using Kind = RunResult::Kind;
-using Notice = daemon::ScriptRunner::Notice;
+using ExitDetection = daemon::ScriptRunner::ExitDetection;
 
 namespace {
 
@@ -32,7 +32,7 @@ struct Loop {
   boost::asio::io_context io{1};
   daemon::ScriptRunner runner;
 
-  explicit Loop(Notice notice = Notice::pidfd) : runner{io, notice} {}
+  explicit Loop(ExitDetection notice = ExitDetection::pidfd) : runner{io, notice} {}
 
   RunResult run(const base::Command &command, base::Duration timeout) {
     std::optional<RunResult> result;
@@ -89,8 +89,8 @@ TEST_CASE("a hundred scripts run at once") {
 }
 
 TEST_CASE("without pidfds SIGCHLD tells that a script has ended") {
-  event::hold_signals();
-  Loop loop{Notice::sigchld};
+  event::block_signals();
+  Loop loop{ExitDetection::sigchld};
   CHECK(loop.run(shell("exit 0"), 5s) == RunResult{Kind::exited, 0});
   CHECK(loop.run(shell("sleep 0.1; exit 4"), 5s) == RunResult{Kind::exited, 4});
   CHECK(loop.run(shell("sleep 60 & wait"), 50ms) == RunResult{Kind::timed_out, SIGTERM});

@@ -281,7 +281,7 @@ TEST_CASE("a survey tells of every script and of the missing security once") {
   config.scripts = {missing};
   config.instances = {instance};
   ScriptSecurity security{test.system, config.global};
-  const auto survey = survey_commands(config, security);
+  const auto survey = resolve_commands(config, security);
   CHECK(survey.lines == Lines{"Script /opt/nothing cannot be accessed - No such file or directory",
                               "Disabling track script gone since not found/accessible",
                               "SECURITY VIOLATION - scripts are being executed but script_security not enabled."});
@@ -289,7 +289,7 @@ TEST_CASE("a survey tells of every script and of the missing security once") {
   CHECK_FALSE(survey.resolved.find(*missing.script, {}));
   config.global.enable_script_security = true;
   ScriptSecurity strict{test.system, config.global};
-  CHECK(survey_commands(config, strict).lines.size() == 2);
+  CHECK(resolve_commands(config, strict).lines.size() == 2);
 }
 
 }  // namespace script_security_test

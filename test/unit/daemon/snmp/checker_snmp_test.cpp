@@ -3,7 +3,7 @@
 #include "catch.hpp"
 #include "daemon/snmp/checker_traps.hpp"
 #include "daemon/snmp/checker_view.hpp"
-#include "daemon/snmp/snmp_pages.hpp"
+#include "daemon/snmp/snmp_table_cache.hpp"
 #include "parser/load.hpp"
 
 namespace checker_snmp_test {
@@ -51,10 +51,10 @@ CheckerView view() {
   parser::MemoryFiles files{{{"main.conf", text}}};
   parser::LoadOptions options;
   options.source.file = "main.conf";
-  CheckerSite site;
+  CheckerSnmpData site;
   site.config = parser::load(options, files).config;
   const auto none = [](const auto &, const auto &) { return std::optional<base::Command>{}; };
-  CheckerView view{std::make_shared<const CheckerSite>(site), {}, nullptr};
+  CheckerView view{std::make_shared<const CheckerSnmpData>(site), {}, nullptr};
   view.status.plan = std::make_shared<const checkers::Plan>(checkers::make_plan(site.config, none));
   for (const auto &service : view.status.plan->services)
     view.status.services.push_back({true, {{true, service.servers.front().weight(), 0}}});
@@ -77,7 +77,7 @@ std::string value(const SnmpRows &rows, std::string_view name) {
   return number != nullptr ? std::to_string(*number) : std::get<std::string>(found->second.value);
 }
 
-checkers::TellManagers change(std::size_t service, std::optional<std::size_t> server) {
+checkers::ReportStateChange change(std::size_t service, std::optional<std::size_t> server) {
   const auto plan = view().status.plan;
   return {{plan, &plan->services[service]}, server, false, true, 0};
 }
@@ -136,7 +136,9 @@ TEST_CASE("no table of load balancing is within another, and all are in order") 
 
 TEST_CASE("only the weight of a real server that is there has a place") {
   const auto status = view().status;
-  const auto at = [&](std::string_view name) { return weight_place(oid(snmp_roots::check) + oid(name), status); };
+  const auto at = [&](std::string_view name) {
+    return server_of_weight_oid(oid(snmp_roots::check) + oid(name), status);
+  };
   REQUIRE(at("4.1.7.1.2"));
   CHECK(at("4.1.7.1.2")->service == 0);
   CHECK(at("4.1.7.1.2")->server == 0);

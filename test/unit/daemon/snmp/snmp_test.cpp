@@ -1,5 +1,5 @@
 #include "catch.hpp"
-#include "daemon/snmp/snmp_pages.hpp"
+#include "daemon/snmp/snmp_table_cache.hpp"
 #include "daemon/snmp/vrrp_traps.hpp"
 #include "daemon/snmp/vrrp_view.hpp"
 
@@ -13,9 +13,9 @@ namespace {
 SnmpValue number(std::int64_t value) { return {SnmpType::integer, value}; }
 
 /// Table 0 has 1.2.1 and 1.2.5, table 1 nothing, table 2 has 1.9.3; `reads` counts what is filled.
-SnmpPages pages(unsigned &reads) {
-  SnmpPages pages{{{1, 2}, {1, 4}, {1, 9}}};
-  pages.turn([&reads](std::size_t table, SnmpRows &rows) {
+SnmpTableCache pages(unsigned &reads) {
+  SnmpTableCache pages{{{1, 2}, {1, 4}, {1, 9}}};
+  pages.set_snapshot([&reads](std::size_t table, SnmpRows &rows) {
     ++reads;
     if (table == 0) rows = {{{1, 2, 1}, number(21)}, {{1, 2, 5}, number(25)}};
     if (table == 2) rows = {{{1, 9, 3}, number(93)}};
@@ -37,10 +37,10 @@ vrrp::InstancePlan instance(std::string name, std::uint8_t vrid, vrrp::Version v
 
 /// VI_1 of version 3, master, and VI_2 of version 2, backup, on eth0 (7).
 VrrpView view() {
-  VrrpSite site;
+  VrrpSnmpData site;
   site.plan.instances = {instance("VI_1", 51, vrrp::Version::v3), instance("VI_2", 52, vrrp::Version::v2)};
   site.product = "us";
-  VrrpView view{std::make_shared<const VrrpSite>(std::move(site)), {}, {}, {}};
+  VrrpView view{std::make_shared<const VrrpSnmpData>(std::move(site)), {}, {}, {}};
   view.status.instances.resize(2);
   view.status.instances[0].state = vrrp::State::master;
   view.status.instances[0].priority.effective = base::Priority{130};

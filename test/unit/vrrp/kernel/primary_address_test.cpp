@@ -41,7 +41,7 @@ class Street {
   bool is_own(const netlink::AddressKey &key) const { return is_hosts_own(*picture.address(key), picture); }
 
   base::InterfaceIndex link{7};
-  netlink::Picture picture = sempervivum::test::Painter{}.link(7, "eth0").picture();
+  netlink::LinkCache picture = sempervivum::test::Painter{}.link(7, "eth0").picture();
 };
 
 }  // namespace
@@ -52,7 +52,7 @@ TEST_CASE("a virtual address before the host's own one usurps its network") {
   street.add_behind("192.0.2.1");
   const auto other = street.add("198.51.100.100", 24, marked);
   street.add_behind("198.51.100.101", marked);
-  CHECK(usurped_networks(street.link, {first, other}, street.picture) ==
+  CHECK(networks_with_primary_vip(street.link, {first, other}, street.picture) ==
         std::set{netlink::Prefix{sempervivum::test::ip_address("192.0.2.0"), 24}});
 }
 
@@ -61,7 +61,7 @@ TEST_CASE("behind the host's own address nothing is usurped") {
   street.add("192.0.2.1", 24);
   const auto behind = street.add_behind("192.0.2.100", marked);
   const auto single = street.add("192.0.2.101", 32, marked);
-  CHECK(usurped_networks(street.link, {behind, single}, street.picture).empty());
+  CHECK(networks_with_primary_vip(street.link, {behind, single}, street.picture).empty());
 }
 
 TEST_CASE("the owner's address is the host's own unless a daemon has set it") {

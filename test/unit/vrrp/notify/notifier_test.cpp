@@ -59,10 +59,10 @@ TEST_CASE("an instance and a group of one name do not wait for each other") {
 TEST_CASE("priorities are told to those who asked") {
   Office office;
   NotifyPlan plan;
-  office.notifier.tell_priority("A", State::master, Priority{90}, plan);
+  office.notifier.notify_priority("A", State::master, Priority{90}, plan);
   CHECK(office.record.lines.empty());
-  plan.tells_priority = true;
-  office.notifier.tell_priority("A", State::master, Priority{90}, plan);
+  plan.notifies_priority = true;
+  office.notifier.notify_priority("A", State::master, Priority{90}, plan);
   CHECK(office.record.lines.size() == 1);
 }
 

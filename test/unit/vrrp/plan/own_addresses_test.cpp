@@ -78,7 +78,7 @@ TEST_CASE("what we have set ourselves is no source, whoever it was for") {
   Painter painter;
   painter.link(2, "eth0");
   netlink::Changes changes;
-  netlink::Picture picture = painter.picture();
+  netlink::LinkCache picture = painter.picture();
   auto address = netlink::plain_address(eth0, test::ip_address("192.0.2.1"), 24);
   address.protocol = netlink::keepalived_protocol;
   netlink::Batch batch;

@@ -55,7 +55,8 @@ const std::vector<Row> rows{
     {"v3_checksum_as_v2", "v3_checksum_as_v2", [](auto &plan) { return plan.checksum == ChecksumScope::message_only; }},
     {"vrrp_mcast_group4 224.0.0.99", "mcast_dst_ip 224.0.0.99",
      [](auto &plan) { return plan.multicast_group == ip_address("224.0.0.99"); }},
-    {"vrrp_notify_priority_changes", "notify_priority_changes", [](auto &plan) { return plan.notify.tells_priority; }},
+    {"vrrp_notify_priority_changes", "notify_priority_changes",
+     [](auto &plan) { return plan.notify.notifies_priority; }},
     {"vrrp_rx_bufs_policy 5000", "kernel_rx_buf_size 5000",
      [](auto &plan) {
        return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::bytes, 5000};

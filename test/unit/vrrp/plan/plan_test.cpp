@@ -142,7 +142,7 @@ TEST_CASE("announcements are spaced by group, else by the global interval") {
       "garp_group {\n garp_interval 0.05\n interfaces {\n eth1 eth2\n}\n}\n"
       "vrrp_instance A {\n interface eth0\n virtual_router_id 1\n" +
       one_address + "}\n");
-  CHECK(plan.paces == std::vector<Pace>{{50ms, 0ms, {"eth1", "eth2"}}, {100ms, 200ms, {}}});
+  CHECK(plan.paces == std::vector<GarpIntervals>{{50ms, 0ms, {"eth1", "eth2"}}, {100ms, 200ms, {}}});
 }
 
 TEST_CASE("a password fills the authentication data from the left") {

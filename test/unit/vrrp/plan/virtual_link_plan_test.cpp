@@ -51,7 +51,7 @@ TEST_CASE("without use_vmac there is no virtual link") {
 TEST_CASE("a virtual link has another name than its interface") {
   const auto plan = plan_of(instance("VI_1", 51, "use_vmac eth0\n vmac_xmit_base"));
   CHECK(names(plan) == Words{"vrrp.51@eth0"});
-  CHECK(plan.links[0].wished == "eth0");
+  CHECK(plan.links[0].configured_name == "eth0");
   CHECK(plan.instances[0].interface == "eth0");
   CHECK(places(plan) == Words{"vrrp.51"});
 }
@@ -75,7 +75,7 @@ TEST_CASE("the name of a real interface is not for the taking, and what is said 
   const auto plan = make_plan(
       loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, no_key_files, host);
   CHECK(names(plan) == Words{"vrrp.51@eth0"});
-  CHECK(plan.links[0].wished == "eth1");
+  CHECK(plan.links[0].configured_name == "eth1");
   CHECK(std::ranges::find(plan.instances[0].interfaces, TrackedInterface{"eth1", -60, false}) !=
         plan.instances[0].interfaces.end());
 }
@@ -114,7 +114,7 @@ TEST_CASE("names that are taken get a number, those of IPv6 a 6 first") {
 TEST_CASE("a name that two instances ask for is the first one's") {
   const auto plan = plan_of(instance("A", 51, "use_vmac one") + instance("B", 52, "use_vmac one"));
   CHECK(names(plan) == Words{"one@eth0", "vrrp.52@eth0"});
-  CHECK(plan.links[1].wished == "one");
+  CHECK(plan.links[1].configured_name == "one");
   CHECK(plan.instances[1].interface == "vrrp.52");
 }
 
@@ -210,7 +210,7 @@ TEST_CASE("a link that cannot be beside those of another file has to go first") 
                Row{"use_vmac other 02:00:00:00:00:07", false}, Row{"use_vmac vrrp.51 02:00:00:00:00:07", true},
                Row{"use_ipvlan", true}, Row{"use_ipvlan other", true});
   CAPTURE(row.lines);
-  CHECK(stands_in_the_way(held, links(row.lines)) == row.in_the_way);
+  CHECK(conflicts_with(held, links(row.lines)) == row.in_the_way);
 }
 
 TEST_CASE("extra announcements are for interfaces that send no adverts, virtual ones unless all are meant") {

@@ -124,7 +124,7 @@ TEST_CASE("an advert has room for as many addresses as keepalived counts") {
                                                            {578, Version::v2, ipv4, 24, 126},
                                                            {68, Version::v2, ipv4, 24, 0}})));
   INFO("MTU " << row.mtu);
-  CHECK(address_room(row.mtu, row.version, row.family, row.around) == row.addresses);
+  CHECK(max_addresses_for_mtu(row.mtu, row.version, row.family, row.around) == row.addresses);
 }
 
 TEST_CASE("a version 3 advert without addresses is only a header") {

@@ -41,7 +41,7 @@ struct Recorded final : RouterObserver {
   std::vector<ReplayedDecision> decisions;
 };
 
-void check_again(const Recorded &lived, const RecordedLife &life) {
+void check_again(const Recorded &lived, const RecordedRun &life) {
   const auto again = replay(life);
   REQUIRE(again.size() == lived.decisions.size());
   for (std::size_t at = 0; at < again.size(); ++at) {
@@ -86,14 +86,14 @@ TEST_CASE("a full record keeps the last of all lives") {
   Recorded busy{record, "busy"};
   Recorded calm{record, "calm"};
   for (auto *one : {&busy, &calm}) one->router.start(true, false, beginning, one->effects);
-  for (std::size_t second = 1; second <= 5 * InputRecord::most_inputs; ++second)
+  for (std::size_t second = 1; second <= 5 * InputRecord::max_inputs; ++second)
     busy.hear(second % 2 == 0 ? 200 : 201, std::chrono::seconds{second});
   calm.hear(200, 9000s);
   const auto lives = record.lives();
   REQUIRE(lives.size() == 2);
   CHECK(lives[0].name == "busy");
-  CHECK(lives[0].inputs.size() > InputRecord::most_inputs);
-  CHECK(lives[0].inputs.size() <= 2 * InputRecord::most_inputs);
+  CHECK(lives[0].inputs.size() > InputRecord::max_inputs);
+  CHECK(lives[0].inputs.size() <= 2 * InputRecord::max_inputs);
   REQUIRE(lives[1].inputs.size() == 1);
   CHECK(replay(lives[1]).front().at == calm.decisions.back().at);
 }

@@ -21,7 +21,7 @@ struct Row {
   std::string_view expected;
 };
 
-constexpr auto making_room = "start; expire master_down; room; wait 100";
+constexpr auto switching_over = "start; expire master_down; room; wait 100";
 constexpr auto forced = "start; expire master_down; room forced; wait 100";
 constexpr auto reserve = "start; expire master_down; room; wait 100; hear 10.0.0.8 90; wait 500";
 constexpr auto gone = "start; expire master_down; room forced; expire advert";
@@ -30,13 +30,13 @@ const std::vector<Row> router_rows{
     {"a master resigns once, and keeps its addresses for an interval and a second",
      "start; expire master_down; wait 100", "room",
      "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
-    {"until it hears who is master now, whose reserve it is", making_room, "hear 10.0.0.8 90",
+    {"until it hears who is master now, whose reserve it is", switching_over, "hear 10.0.0.8 90",
      "-addresses; -advert; master_down@7728.42; relieved MASTER>BACKUP; notify backup"},
     {"or in whose shade it has a fault", "start; expire master_down; room faulted; wait 100", "hear 10.0.0.8 90",
      "-addresses; -advert; relieved MASTER>FAULT; notify fault"},
-    {"nobody has come: it is master as before, and says so", making_room, "expire advert",
+    {"nobody has come: it is master as before, and says so", switching_over, "expire advert",
      "send 100; announce 5; advert@6609.38; announce_again@10609.4; heard_nobody MASTER>MASTER"},
-    {"but who wakes up late listens first", making_room, "expire advert 1500",
+    {"but who wakes up late listens first", switching_over, "expire advert 1500",
      "advert@10718.8; stalled_alone MASTER>MASTER"},
     {"forced, it goes all the same", forced, "expire advert",
      "-addresses; master_down@9628.42; unrelieved MASTER>BACKUP; notify backup"},
@@ -45,13 +45,14 @@ const std::vector<Row> router_rows{
      "start; expire master_down; room forced; expire advert; hear 10.0.0.8 90", "expire master_down",
      "send 100; +addresses; announce 5; advert@10628.4; announce_again@14628.4; master_silent BACKUP>MASTER; notify "
      "master"},
-    {"one that resigns as well is no successor", making_room, "hear 10.0.0.8 0", ""},
-    {"saying it twice changes nothing", making_room, "room", ""},
-    {"a fault ends it without another resignation", making_room, "fault",
+    {"one that resigns as well is no successor", switching_over, "hear 10.0.0.8 0", ""},
+    {"saying it twice changes nothing", switching_over, "room", ""},
+    {"a fault ends it without another resignation", switching_over, "fault",
      "-addresses; -advert; faulted MASTER>FAULT; notify fault"},
-    {"so does a stop", making_room, "stop", "-addresses; -advert; stopped MASTER>INIT; notify stop"},
-    {"unless that waits for a successor too", making_room, "retire", "-advert; advert@4759.38; retiring MASTER>MASTER"},
-    {"called back meanwhile, it stays", making_room, "back",
+    {"so does a stop", switching_over, "stop", "-addresses; -advert; stopped MASTER>INIT; notify stop"},
+    {"unless that waits for a successor too", switching_over, "retire",
+     "-advert; advert@4759.38; retiring MASTER>MASTER"},
+    {"called back meanwhile, it stays", switching_over, "back",
      "send 100; announce 5; advert@4709.38; announce_again@8709.38; heard_nobody MASTER>MASTER"},
     {"a reserve follows a master of lower priority", reserve, "hear 10.0.0.8 90", "master_down@8228.42"},
     {"takes over from one that resigns, but later than any other backup", reserve, "hear 10.0.0.8 0",
@@ -162,9 +163,9 @@ TEST_CASE("a router in fault forgets its master") {
 TEST_CASE("who becomes an owner is nobody's reserve") {
   Bench bench;
   bench.run(reserve);
-  CHECK(bench.router().is_reserve());
+  CHECK(bench.router().is_held_backup());
   bench.reconfigure([](RouterConfig &config) { config.priority = base::owner_priority; });
-  CHECK(!bench.router().is_reserve());
+  CHECK(!bench.router().is_held_backup());
 }
 
 }  // namespace reserve_test

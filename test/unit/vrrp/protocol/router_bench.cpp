@@ -161,17 +161,18 @@ void Bench::input(std::string_view line) {
       {"lose", [&] { router_.lose_master(now_, effects_); }},
       {"yield", [&] { router_.yield(now_, effects_); }},
       {"stop", [&] { router_.stop(Event::stop, now_, effects_); }},
-      {"retire", [&] { router_.retire(Event::stop, now_, effects_); }},
-      {"room", [&] { make_room(words); }},
-      {"back", [&] { router_.end_reserve(now_, effects_); }},
+      {"retire", [&] { router_.stop_gracefully(Event::stop, now_, effects_); }},
+      {"room", [&] { begin_switchover(words); }},
+      {"back", [&] { router_.release_hold(now_, effects_); }},
       {"preempt", [&] { router_.preempt(now_, effects_); }},
       {"delete", [&] { router_.stop(Event::deleted, now_, effects_); }},
   };
   commands.at(words.at(0))();
 }
 
-void Bench::make_room(const std::vector<std::string> &words) {
-  router_.make_room({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_, effects_);
+void Bench::begin_switchover(const std::vector<std::string> &words) {
+  router_.begin_switchover({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_,
+                           effects_);
 }
 
 void Bench::expire(const std::vector<std::string> &words) {

@@ -51,7 +51,7 @@ class Bench {
  private:
   void input(std::string_view line);
   void expire(const std::vector<std::string> &words);
-  void make_room(const std::vector<std::string> &words);
+  void begin_switchover(const std::vector<std::string> &words);
   /// Sends the adverts due until then, each in its time.
   void serve_until(base::Instant end);
   void hear(const std::vector<std::string> &words);

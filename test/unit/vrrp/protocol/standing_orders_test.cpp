@@ -8,14 +8,14 @@ using namespace sempervivum::vrrp;
 
 namespace {
 
-StandingOrder order(const char *instance, double until = 0) {
+InstanceOverride order(const char *instance, double until = 0) {
   return {.instance = instance, .by = "root", .since = 1000, .until = until};
 }
 
 }  // namespace
 
 TEST_CASE("the node's maintenance is that of every instance, whenever it comes") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   orders.maintain(order("VI_1"));
   CHECK(orders.maintenance_of("VI_1") != nullptr);
   CHECK(orders.maintenance_of("VI_2") == nullptr);
@@ -29,7 +29,7 @@ TEST_CASE("the node's maintenance is that of every instance, whenever it comes")
 }
 
 TEST_CASE("the maintenance of an instance and that of the node each keep their end") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   orders.maintain(order("VI_1"));
   orders.maintain(order("", 4000));
   orders.maintain(order("VI_2", 3000));
@@ -41,7 +41,7 @@ TEST_CASE("the maintenance of an instance and that of the node each keep their e
 }
 
 TEST_CASE("the last word on an instance counts") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   orders.hold(order("VI_1"));
   orders.hold({.instance = "VI_1", .by = "anna", .since = 2000});
   REQUIRE(orders.held().size() == 1);
@@ -51,7 +51,7 @@ TEST_CASE("the last word on an instance counts") {
 }
 
 TEST_CASE("what is removed loses its orders, and the node's stay") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   orders.hold(order("VI_1"));
   orders.hold(order("VI_2"));
   orders.maintain(order(""));
@@ -63,7 +63,7 @@ TEST_CASE("what is removed loses its orders, and the node's stay") {
 }
 
 TEST_CASE("maintenance ends in its time") {
-  StandingOrders orders;
+  InstanceOverrides orders;
   orders.maintain(order("VI_1", 5000));
   orders.maintain(order("VI_2", 4000));
   orders.maintain(order("VI_3"));

@@ -68,11 +68,11 @@ void GroupBench::input(const std::vector<std::string> &words) {
   const auto health = member < health_.size() ? health_[member] : MemberHealth{};
   if (verb == "start") return start(words);
   if (verb == "stop") return group_.stop(Event::stop, now_, effects_);
-  if (verb == "retire") return group_.retire(Event::stop, now_, effects_);
+  if (verb == "retire") return group_.stop_gracefully(Event::stop, now_, effects_);
   if (verb == "room")
-    return group_.make_room({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_,
-                            effects_);
-  if (verb == "back") return group_.call_back(now_, effects_);
+    return group_.begin_switchover({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_,
+                                   effects_);
+  if (verb == "back") return group_.fail_back(now_, effects_);
   if (verb == "wait") return void(now_ += milliseconds(words.at(1)));
   if (verb == "expire") return expire(member, words);
   if (verb == "yield") return group_.yield(member, now_, effects_);

@@ -20,7 +20,7 @@ const TrackerResults all_good{.script = [](const std::string &) { return Verdict
                               .bfd = [](const std::string &) { return Verdict::good; }};
 
 /// Where the instance stands if it is the only one.
-Health judge(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results,
+Health judge(const InstancePlan &plan, const netlink::LinkCache &picture, const TrackerResults &results,
              const std::string &socket_trouble = {}) {
   test::Own own{picture, {plan}};
   return vrrp::judge(plan, {.picture = picture, .own = own.addresses}, results, {.socket = socket_trouble});
@@ -98,9 +98,9 @@ TEST_CASE("an instance without an interface sits where its unicast source is, an
   plan.peers = {{test::ip_address("192.0.2.2")}};
   const auto painter = healthy();
   const test::Own own{painter.picture(), {plan}};
-  CHECK(find_place(plan, painter.picture(), own.addresses).link == nullptr);
+  CHECK(find_binding(plan, painter.picture(), own.addresses).link == nullptr);
   plan.source = test::ip_address("192.0.2.1");
-  const auto place = find_place(plan, painter.picture(), own.addresses);
+  const auto place = find_binding(plan, painter.picture(), own.addresses);
   REQUIRE(place.link != nullptr);
   CHECK(place.link->name == "eth0");
   CHECK_FALSE(place.bound);
@@ -114,7 +114,7 @@ TEST_CASE("an instance in a VRF is nowhere while that is missing") {
   plan.vrf = base::InterfaceName{"red"};
   auto painter = healthy();
   const test::Own own{painter.picture(), {plan}};
-  const auto place = [&] { return find_place(plan, painter.picture(), own.addresses); };
+  const auto place = [&] { return find_binding(plan, painter.picture(), own.addresses); };
   CHECK((place().bound && place().link == nullptr));
   const auto health = judge(plan, painter.picture(), all_good);
   REQUIRE(health.faults.size() == 1);

@@ -11,7 +11,7 @@
 
 namespace sempervivum::checkers {
 
-struct ServerOrder {
+struct RealServerOverride {
   /// The names used in the plan.
   std::string service;
   std::string server;
@@ -21,21 +21,21 @@ struct ServerOrder {
   /// Seconds since 1970.
   double at = 0;
 
-  bool operator==(const ServerOrder &) const = default;
+  bool operator==(const RealServerOverride &) const = default;
 };
 
-class ServerOrders {
+class RealServerOverrides {
  public:
-  ServerOrders() = default;
+  RealServerOverrides() = default;
   /// Parses the output of text(). Damaged lines are skipped.
-  explicit ServerOrders(std::string_view text);
+  explicit RealServerOverrides(std::string_view text);
 
   /// Returns nullptr if the server has no override.
-  const ServerOrder *find(std::string_view service, std::string_view server) const;
-  const std::vector<ServerOrder> &all() const { return orders_; }
+  const RealServerOverride *find(std::string_view service, std::string_view server) const;
+  const std::vector<RealServerOverride> &all() const { return orders_; }
 
   /// Replaces the override of that server; the state `ready` removes it.
-  void take(ServerOrder order);
+  void take(RealServerOverride order);
   /// Drops the overrides of servers that are no longer configured.
   void keep_only(const Plan &plan);
 
@@ -43,7 +43,7 @@ class ServerOrders {
   std::string text() const;
 
  private:
-  std::vector<ServerOrder> orders_;
+  std::vector<RealServerOverride> orders_;
 };
 
 }  // namespace sempervivum::checkers

@@ -1,4 +1,4 @@
-#include "netlink/route_picture.hpp"
+#include "netlink/route_cache.hpp"
 
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -26,12 +26,12 @@ bool has_hop(const Route &route, const NextHop &hop) {
                              [&hop](const NextHop &own) { return own.gateway == hop.gateway && own.link == hop.link; });
 }
 
-bool is_up(const Picture &picture, base::InterfaceIndex index) {
+bool is_up(const LinkCache &picture, base::InterfaceIndex index) {
   const auto *link = picture.link(index);
   return link != nullptr && link->has(LinkFlag::up);
 }
 
-bool has_ipv4(const Picture &picture, base::InterfaceIndex link) {
+bool has_ipv4(const LinkCache &picture, base::InterfaceIndex link) {
   bool found = false;
   picture.for_each_address(
       link, [&found](const Address &address) { found |= address.address.family() == base::Family::ipv4; });
@@ -39,14 +39,14 @@ bool has_ipv4(const Picture &picture, base::InterfaceIndex link) {
 }
 
 // The kernel removes an IPv4 route when all its hops are dead, or when the link of any hop is deleted.
-bool is_lost(const Route &route, base::InterfaceIndex link, const Picture &picture) {
+bool is_lost(const Route &route, base::InterfaceIndex link, const LinkCache &picture) {
   if (!is_ipv4(route) || !uses_link(route, link)) return false;
   if (picture.link(link) == nullptr) return true;
   return std::ranges::all_of(
       route.hops, [&](const NextHop &hop) { return !is_up(picture, hop.link) || !has_ipv4(picture, hop.link); });
 }
 
-bool is_local(const base::IpAddress &wanted, const Picture &picture) {
+bool is_local(const base::IpAddress &wanted, const LinkCache &picture) {
   bool found = false;
   picture.for_each_link([&](const Link &link) {
     picture.for_each_address(link.index, [&](const Address &address) { found |= address.address == wanted; });
@@ -60,7 +60,7 @@ bool is_replacement(const Message &message) {
 
 }  // namespace
 
-void RoutePicture::apply(const Message &message, RouteChanges &changes) {
+void RouteCache::apply(const Message &message, RouteChanges &changes) {
   switch (message.type) {
     case RTM_NEWROUTE:
     case RTM_DELROUTE: return apply_route(message, changes);
@@ -70,7 +70,7 @@ void RoutePicture::apply(const Message &message, RouteChanges &changes) {
   }
 }
 
-void RoutePicture::apply_route(const Message &message, RouteChanges &changes) {
+void RouteCache::apply_route(const Message &message, RouteChanges &changes) {
   Bytes front = message.payload;
   const auto header = take<rtmsg>(front);
   const bool replaces = is_replacement(message);
@@ -86,7 +86,7 @@ void RoutePicture::apply_route(const Message &message, RouteChanges &changes) {
   remove(*route, changes);
 }
 
-void RoutePicture::apply_rule(const Message &message, RouteChanges &changes) {
+void RouteCache::apply_rule(const Message &message, RouteChanges &changes) {
   auto rule = parse_rule(message);
   if (!rule && rule.error() != ParseError::wrong_type) ++unreadable_;
   if (!rule || rule->protocol != protocol_) return;
@@ -98,7 +98,7 @@ void RoutePicture::apply_rule(const Message &message, RouteChanges &changes) {
   if (added) changes.emplace_back(RuleAdded{std::move(*rule)});
 }
 
-RoutePicture::Routes::iterator RoutePicture::find_same(const Route &route) {
+RouteCache::Routes::iterator RouteCache::find_same(const Route &route) {
   const auto [first, last] = routes_.equal_range(route.key());
   const auto at =
       std::find_if(first, last, [&](const auto &entry) { return is_same_route(entry.second.route, route); });
@@ -107,7 +107,7 @@ RoutePicture::Routes::iterator RoutePicture::find_same(const Route &route) {
 
 // IPv6 routes with the same key form one multipath route. The kernel reports the whole route when a hop is added, but
 // only the hop when one is removed.
-RoutePicture::Routes::iterator RoutePicture::find_overlap(const Route &route) {
+RouteCache::Routes::iterator RouteCache::find_overlap(const Route &route) {
   if (is_ipv4(route)) return routes_.end();
   const auto [first, last] = routes_.equal_range(route.key());
   const auto at = std::find_if(first, last, [&route](const auto &entry) {
@@ -116,13 +116,13 @@ RoutePicture::Routes::iterator RoutePicture::find_overlap(const Route &route) {
   return at == last ? routes_.end() : at;
 }
 
-void RoutePicture::update(Known &known, Route route, RouteChanges &changes) const {
+void RouteCache::update(Known &known, Route route, RouteChanges &changes) const {
   known.dump = dump_;
   auto before = std::exchange(known.route, std::move(route));
   if (!same_but_for_lifetime(before, known.route)) changes.emplace_back(RouteChanged{std::move(before), known.route});
 }
 
-void RoutePicture::set(Route route, RouteChanges &changes) {
+void RouteCache::set(Route route, RouteChanges &changes) {
   auto at = find_same(route);
   if (at == routes_.end()) at = find_overlap(route);
   if (at != routes_.end()) return update(at->second, std::move(route), changes);
@@ -130,7 +130,7 @@ void RoutePicture::set(Route route, RouteChanges &changes) {
   changes.emplace_back(RouteAdded{std::move(route)});
 }
 
-void RoutePicture::remove(const Route &route, RouteChanges &changes) {
+void RouteCache::remove(const Route &route, RouteChanges &changes) {
   if (const auto same = find_same(route); same != routes_.end()) {
     changes.emplace_back(RouteRemoved{std::move(same->second.route)});
     routes_.erase(same);
@@ -147,7 +147,7 @@ void RoutePicture::remove(const Route &route, RouteChanges &changes) {
 }
 
 template <class Condition>
-void RoutePicture::remove_if(RouteChanges &changes, Condition &&condition) {
+void RouteCache::remove_if(RouteChanges &changes, Condition &&condition) {
   std::erase_if(routes_, [&](auto &entry) {
     if (!condition(entry.second)) return false;
     changes.emplace_back(RouteRemoved{std::move(entry.second.route)});
@@ -155,25 +155,25 @@ void RoutePicture::remove_if(RouteChanges &changes, Condition &&condition) {
   });
 }
 
-void RoutePicture::remove_others(const Route &route, RouteChanges &changes) {
+void RouteCache::remove_others(const Route &route, RouteChanges &changes) {
   const bool ours = route.protocol == protocol_;
   remove_if(changes, [&, key = route.key()](const Known &known) {
     return known.route.key() == key && !(ours && is_same_route(known.route, route));
   });
 }
 
-void RoutePicture::lose_routes_over(base::InterfaceIndex link, const Picture &picture, RouteChanges &changes) {
+void RouteCache::lose_routes_over(base::InterfaceIndex link, const LinkCache &picture, RouteChanges &changes) {
   remove_if(changes, [&](const Known &known) { return is_lost(known.route, link, picture); });
 }
 
-void RoutePicture::lose_address(const Address &address, const Picture &picture, RouteChanges &changes) {
+void RouteCache::lose_address(const Address &address, const LinkCache &picture, RouteChanges &changes) {
   if (address.address.family() != base::Family::ipv4) return;
   if (!has_ipv4(picture, address.link)) lose_routes_over(address.link, picture, changes);
   if (is_local(address.address, picture)) return;
   remove_if(changes, [&](const Known &known) { return known.route.preferred_source == address.address; });
 }
 
-void RoutePicture::note(const Change &change, const Picture &picture, RouteChanges &changes) {
+void RouteCache::infer_removals(const Change &change, const LinkCache &picture, RouteChanges &changes) {
   if (routes_.empty()) return;
   if (const auto *removed = std::get_if<LinkRemoved>(&change))
     return lose_routes_over(removed->link.index, picture, changes);
@@ -184,7 +184,7 @@ void RoutePicture::note(const Change &change, const Picture &picture, RouteChang
     lose_routes_over(changed->after.index, picture, changes);
 }
 
-void RoutePicture::end_dump(RouteChanges &changes) {
+void RouteCache::end_dump(RouteChanges &changes) {
   remove_if(changes, [this](const Known &known) { return known.dump != dump_; });
   std::erase_if(rules_, [&](const auto &entry) {
     if (entry.second == dump_) return false;
@@ -193,7 +193,7 @@ void RoutePicture::end_dump(RouteChanges &changes) {
   });
 }
 
-const Route *RoutePicture::find(const Route &wanted) const {
+const Route *RouteCache::find(const Route &wanted) const {
   const auto [first, last] = routes_.equal_range(wanted.key());
   const auto at =
       std::find_if(first, last, [&wanted](const auto &entry) { return is_same_route(entry.second.route, wanted); });

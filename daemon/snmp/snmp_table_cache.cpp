@@ -1,4 +1,4 @@
-#include "daemon/snmp/snmp_pages.hpp"
+#include "daemon/snmp/snmp_table_cache.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -9,21 +9,21 @@ bool is_below(const Oid &name, const Oid &root) {
   return name.size() >= root.size() && std::equal(root.begin(), root.end(), name.begin());
 }
 
-void SnmpPages::turn(SnmpPage page) {
-  page_ = std::move(page);
+void SnmpTableCache::set_snapshot(SnmpSnapshot snapshot) {
+  snapshot_ = std::move(snapshot);
   for (auto &rows : rows_) rows.reset();
 }
 
-const SnmpRows &SnmpPages::rows(std::size_t table) {
+const SnmpRows &SnmpTableCache::rows(std::size_t table) {
   auto &rows = rows_[table];
   if (!rows) {
     rows.emplace();
-    if (page_) page_(table, *rows);
+    if (snapshot_) snapshot_(table, *rows);
   }
   return *rows;
 }
 
-SnmpPages::Found SnmpPages::find(const Oid &name) {
+SnmpTableCache::Found SnmpTableCache::find(const Oid &name) {
   for (std::size_t at = 0; at < tables_.size(); ++at) {
     if (!is_below(name, tables_[at])) continue;
     const auto found = rows(at).find(name);
@@ -32,7 +32,7 @@ SnmpPages::Found SnmpPages::find(const Oid &name) {
   return nullptr;
 }
 
-SnmpPages::Found SnmpPages::next(const Oid &name, const Oid &root) {
+SnmpTableCache::Found SnmpTableCache::next(const Oid &name, const Oid &root) {
   for (std::size_t at = 0; at < tables_.size(); ++at) {
     const bool is_past = tables_[at] < name && !is_below(name, tables_[at]);
     if (is_past || !is_below(tables_[at], root)) continue;

@@ -1,13 +1,13 @@
 /// A cache of the routes and rules of one protocol that reports changes. Pure.
 ///
-/// It takes messages as `Picture` does. A routing daemon may have a million routes in a table; each costs one
+/// It takes messages as `LinkCache` does. A routing daemon may have a million routes in a table; each costs one
 /// comparison, because only the few of `protocol` are parsed.
 ///
 /// The kernel removes IPv4 routes without a notification when a link is set down or deleted, when an interface loses
-/// its last IPv4 address, and (before Linux 6.5) when their preferred source is removed. note() infers these removals
-/// from the changes of links and addresses. When a route is replaced, the kernel reports only the new one. An inference
-/// may be wrong; restoring the route then fails harmlessly with EEXIST. A removal may be reported twice. For IPv6 the
-/// kernel sends notifications, unless net.ipv6.route.skip_notify_on_dev_down is set.
+/// its last IPv4 address, and (before Linux 6.5) when their preferred source is removed. infer_removals() infers these
+/// removals from the changes of links and addresses. When a route is replaced, the kernel reports only the new one. An
+/// inference may be wrong; restoring the route then fails harmlessly with EEXIST. A removal may be reported twice. For
+/// IPv6 the kernel sends notifications, unless net.ipv6.route.skip_notify_on_dev_down is set.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/route.hpp"
 #include "netlink/rule.hpp"
 
@@ -43,17 +43,17 @@ using RouteChange = std::variant<RouteAdded, RouteChanged, RouteRemoved, RuleAdd
 /// In the order in which they happened.
 using RouteChanges = std::vector<RouteChange>;
 
-class RoutePicture {
+class RouteCache {
  public:
-  explicit RoutePicture(std::uint8_t protocol = keepalived_protocol) : protocol_{protocol} {}
+  explicit RouteCache(std::uint8_t protocol = keepalived_protocol) : protocol_{protocol} {}
 
   /// Applies `message` and appends the resulting changes. Messages about neither routes nor rules are ignored.
   void apply(const Message &message, RouteChanges &changes);
 
   /// Removes and reports the routes that were lost with a link or address. `picture` must already have the change.
-  void note(const Change &change, const Picture &picture, RouteChanges &changes);
+  void infer_removals(const Change &change, const LinkCache &picture, RouteChanges &changes);
 
-  /// See the functions of the same name in `Picture`.
+  /// See the functions of the same name in `LinkCache`.
   void begin_dump() { ++dump_; }
   void end_dump(RouteChanges &changes);
 
@@ -83,8 +83,8 @@ class RoutePicture {
   void remove_others(const Route &route, RouteChanges &changes);
   template <class Condition>
   void remove_if(RouteChanges &changes, Condition &&condition);
-  void lose_routes_over(base::InterfaceIndex link, const Picture &picture, RouteChanges &changes);
-  void lose_address(const Address &address, const Picture &picture, RouteChanges &changes);
+  void lose_routes_over(base::InterfaceIndex link, const LinkCache &picture, RouteChanges &changes);
+  void lose_address(const Address &address, const LinkCache &picture, RouteChanges &changes);
 
   std::uint8_t protocol_;
   Routes routes_;

@@ -17,11 +17,11 @@
 
 namespace sempervivum::daemon {
 
-class ReloadCourse {
+class ReloadProgress {
  public:
   enum class Verdict : std::uint8_t { open, taken, refused };
   /// This many deaths in one reload are blamed on the configuration, whatever their cause.
-  static constexpr unsigned most_deaths = 3;
+  static constexpr unsigned max_deaths = 3;
 
   void begin();
   /// The child has been sent the new configuration, or has been started with it.
@@ -58,11 +58,11 @@ class ReloadTranscript final : public base::LogSink {
 
   void write(base::Severity severity, std::string_view line) noexcept override {
     log_.write(severity, "{}", line);
-    if (open_ && severity <= base::Severity::warning && lines_.size() < most) lines_.emplace_back(line);
+    if (open_ && severity <= base::Severity::warning && lines_.size() < max_lines) lines_.emplace_back(line);
   }
 
  private:
-  static constexpr std::size_t most = 1000;
+  static constexpr std::size_t max_lines = 1000;
 
   base::Log log_;
   std::vector<std::string> lines_;

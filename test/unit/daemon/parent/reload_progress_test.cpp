@@ -1,17 +1,17 @@
-#include "daemon/parent/reload_course.hpp"
+#include "daemon/parent/reload_progress.hpp"
 
 #include "catch.hpp"
 
 namespace reload_course_test {
 
 using namespace sempervivum::daemon;
-using Verdict = ReloadCourse::Verdict;
+using Verdict = ReloadProgress::Verdict;
 
 namespace {
 
 /// Both children have been asked.
-ReloadCourse under_way() {
-  ReloadCourse course;
+ReloadProgress under_way() {
+  ReloadProgress course;
   course.begin();
   course.ask(ChildKind::checkers);
   course.ask(ChildKind::vrrp);
@@ -58,7 +58,7 @@ TEST_CASE("a configuration that ends a child is refused: by its status at once, 
 
   course = under_way();
   course.answer(ChildKind::checkers, true);
-  for (unsigned death = 1; death < ReloadCourse::most_deaths; ++death) CHECK(course.survives(ChildKind::vrrp, false));
+  for (unsigned death = 1; death < ReloadProgress::max_deaths; ++death) CHECK(course.survives(ChildKind::vrrp, false));
   CHECK(course.verdict() == Verdict::open);
   CHECK_FALSE(course.survives(ChildKind::vrrp, false));
   CHECK(course.verdict() == Verdict::refused);

@@ -1,4 +1,4 @@
-#include "checkers/server_orders.hpp"
+#include "checkers/server_overrides.hpp"
 
 #include <fmt/format.h>
 
@@ -20,13 +20,13 @@ std::string_view cut(std::string_view &rest, char separator) {
   return part;
 }
 
-std::optional<ServerOrder> order_of(std::string_view line) {
+std::optional<RealServerOverride> order_of(std::string_view line) {
   std::array<std::string_view, 5> fields;
   for (auto &field : fields) field = cut(line, '\t');
   const auto [state, service, server, at, by] = fields;
   const auto parsed_state = admin_state(state);
-  ServerOrder order{std::string{service}, std::string{server}, parsed_state.value_or(AdminState::ready),
-                    std::string{by}};
+  RealServerOverride order{std::string{service}, std::string{server}, parsed_state.value_or(AdminState::ready),
+                           std::string{by}};
   const auto read = std::from_chars(at.data(), at.data() + at.size(), order.at);
   const bool valid = parsed_state && *parsed_state != AdminState::ready && !server.empty() && read.ec == std::errc{};
   return valid ? std::optional{std::move(order)} : std::nullopt;
@@ -34,32 +34,35 @@ std::optional<ServerOrder> order_of(std::string_view line) {
 
 }  // namespace
 
-ServerOrders::ServerOrders(std::string_view text) {
+RealServerOverrides::RealServerOverrides(std::string_view text) {
   while (!text.empty())
     if (auto order = order_of(cut(text, '\n'))) take(std::move(*order));
 }
 
-const ServerOrder *ServerOrders::find(std::string_view service, std::string_view server) const {
+const RealServerOverride *RealServerOverrides::find(std::string_view service, std::string_view server) const {
   const auto found = std::ranges::find_if(
-      orders_, [&](const ServerOrder &order) { return order.service == service && order.server == server; });
+      orders_, [&](const RealServerOverride &order) { return order.service == service && order.server == server; });
   return found == orders_.end() ? nullptr : &*found;
 }
 
-void ServerOrders::take(ServerOrder order) {
-  std::erase_if(orders_,
-                [&](const ServerOrder &old) { return old.service == order.service && old.server == order.server; });
+void RealServerOverrides::take(RealServerOverride order) {
+  std::erase_if(orders_, [&](const RealServerOverride &old) {
+    return old.service == order.service && old.server == order.server;
+  });
   if (order.state != AdminState::ready) orders_.push_back(std::move(order));
 }
 
-void ServerOrders::keep_only(const Plan &plan) {
+void RealServerOverrides::keep_only(const Plan &plan) {
   if (orders_.empty()) return;
   std::set<std::pair<std::string, std::string>> configured;
   for (const auto &service : plan.services)
     for (const auto &server : service.servers) configured.emplace(service.name, server.name());
-  std::erase_if(orders_, [&](const ServerOrder &order) { return !configured.contains({order.service, order.server}); });
+  std::erase_if(orders_, [&](const RealServerOverride &order) {
+    return !configured.contains({order.service, order.server});
+  });
 }
 
-std::string ServerOrders::text() const {
+std::string RealServerOverrides::text() const {
   std::string text;
   for (const auto &order : orders_)
     text +=

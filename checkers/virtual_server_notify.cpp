@@ -14,28 +14,28 @@ constexpr std::string_view up_word(bool up) { return up ? "UP" : "DOWN"; }
 
 }  // namespace
 
-void VirtualServer::tell_removed(const ServerPlan &server, bool alive, Effects &effects) const {
+void VirtualServer::report_server_removed(const ServerPlan &server, bool alive, Effects &effects) const {
   log(effects, messages::server_gone, server.name());
   log(effects, messages::removing_service, server.name(), plan_->name);
-  if (alive) tell_server(server, false, effects);
+  if (alive) notify_server(server, false, effects);
 }
 
 void VirtualServer::confirm(CheckId id, Effects &effects) const {
-  tell_server(plan_->servers[id.server], servers_[id.server].alive, effects);
+  notify_server(plan_->servers[id.server], servers_[id.server].alive, effects);
 }
 
-void VirtualServer::tell_change(std::size_t index, Effects &effects) const {
+void VirtualServer::report_server_change(std::size_t index, Effects &effects) const {
   const auto &server = plan_->servers[index];
   const bool alive = servers_[index].alive;
   const auto coming = server.inhibit ? messages::enabling_service : messages::adding_service;
   const auto going = server.inhibit ? messages::disabling_service : messages::removing_service;
   log(effects, fmt::runtime(alive ? coming : going), server.name(), plan_->name);
-  tell_server(server, alive, effects);
+  notify_server(server, alive, effects);
 }
 
-void VirtualServer::tell_server(const ServerPlan &server, bool up, Effects &effects) const {
+void VirtualServer::notify_server(const ServerPlan &server, bool up, Effects &effects) const {
   announce_server(server, up, effects);
-  tell_managers(static_cast<std::size_t>(&server - plan_->servers.data()), up, false, effects);
+  report_state_change(static_cast<std::size_t>(&server - plan_->servers.data()), up, false, effects);
 }
 
 void VirtualServer::announce_server(const ServerPlan &server, bool up, Effects &effects) const {
@@ -44,7 +44,7 @@ void VirtualServer::announce_server(const ServerPlan &server, bool up, Effects &
   effects.emplace_back(WriteLine{fmt::format("RS {} {} {}", name, plan_->name, up_word(up))});
 }
 
-void VirtualServer::tell_check(CheckId id, bool up, Effects &effects) const {
+void VirtualServer::mail_check_change(CheckId id, bool up, Effects &effects) const {
   const auto &server = plan_->servers[id.server];
   const bool last = failed_checks(id.server) == (up ? 0 : 1);
   if (!server.smtp_alert || (settings_.no_checker_mails && !last)) return;
@@ -54,27 +54,28 @@ void VirtualServer::tell_check(CheckId id, bool up, Effects &effects) const {
                 fmt::format(fmt::runtime(up ? messages::check_body_up : messages::check_body_down), name)}});
 }
 
-void VirtualServer::tell_managers(std::optional<std::size_t> server, bool up, bool stopping, Effects &effects) const {
-  effects.emplace_back(TellManagers{plan_, server, up, stopping, servers_up_});
+void VirtualServer::report_state_change(std::optional<std::size_t> server, bool up, bool stopping,
+                                        Effects &effects) const {
+  effects.emplace_back(ReportStateChange{plan_, server, up, stopping, servers_up_});
 }
 
-void VirtualServer::bring_sorry(Effects &effects) const {
+void VirtualServer::log_sorry_added(Effects &effects) const {
   const auto &sorry = *plan_->sorry;
   log(effects, fmt::runtime(sorry.inhibit ? messages::enabling_sorry : messages::adding_sorry), sorry.name,
       plan_->name);
   log(effects, messages::removing_alive, plan_->name);
 }
 
-void VirtualServer::put_sorry_away(Effects &effects) const {
+void VirtualServer::log_sorry_removed(Effects &effects) const {
   const auto &sorry = *plan_->sorry;
   log(effects, fmt::runtime(sorry.inhibit ? messages::disabling_sorry : messages::removing_sorry), sorry.name,
       plan_->name);
   log(effects, messages::adding_alive, plan_->name);
 }
 
-void VirtualServer::tell_quorum(bool up, Effects &effects) const {
+void VirtualServer::notify_quorum(bool up, Effects &effects) const {
   announce_quorum(up, effects);
-  tell_managers(std::nullopt, up, false, effects);
+  report_state_change(std::nullopt, up, false, effects);
 }
 
 void VirtualServer::announce_quorum(bool up, Effects &effects) const {
@@ -100,20 +101,20 @@ void VirtualServer::stop(bool keeps_table, Effects &effects) {
     if (!alive) continue;
     set_alive(servers_[index], false);
     if (announces) announce_server(server, false, effects);
-    tell_managers(index, false, true, effects);
+    report_state_change(index, false, true, effects);
   }
   if (!quorum_) return;
   if (announces) announce_quorum(false, effects);
-  tell_managers(std::nullopt, false, true, effects);
+  report_state_change(std::nullopt, false, true, effects);
 }
 
 void VirtualServer::remove(Effects &effects) {
   for (std::size_t index = 0; index < servers_.size(); ++index) {
     const auto &server = plan_->servers[index];
     log(effects, messages::removing_service, server.name(), plan_->name);
-    if (servers_[index].alive) tell_server(server, false, effects);
+    if (servers_[index].alive) notify_server(server, false, effects);
   }
-  if (quorum_) tell_quorum(false, effects);
+  if (quorum_) notify_quorum(false, effects);
   log(effects, messages::removing_virtual_server, plan_->name);
 }
 

@@ -1,4 +1,4 @@
-#include "daemon/parent/reload_clock.hpp"
+#include "daemon/parent/reload_scheduler.hpp"
 
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -22,14 +22,14 @@ std::string last_errno_text() { return base::errno_text(errno); }
 
 }  // namespace
 
-ReloadClock::ReloadClock(boost::asio::io_context &io, base::Log log, std::function<void()> due)
+ReloadScheduler::ReloadScheduler(boost::asio::io_context &io, base::Log log, std::function<void()> due)
     : log_{log}, due_{std::move(due)}, timer_{io}, file_{io, [this](const std::string &path, const std::string &lost) {
                                                            if (!lost.empty())
                                                              log_.error(messages::reload_time_unwatched, path, lost);
-                                                           look();
+                                                           read_file();
                                                          }} {}
 
-void ReloadClock::follow(const parser::FileSettings &files) {
+void ReloadScheduler::follow(const parser::FileSettings &files) {
   repeat_ = files.reload_repeat;
   const auto wanted = files.reload_time_file.value_or("");
   if (wanted != path_) {
@@ -37,14 +37,14 @@ void ReloadClock::follow(const parser::FileSettings &files) {
     timer_.close();
     path_ = watch(wanted) ? wanted : std::string{};
   }
-  look();
+  read_file();
 }
 
-bool ReloadClock::watch(const std::string &path) {
+bool ReloadScheduler::watch(const std::string &path) {
   if (path.empty()) return false;
   base::UniqueFd clock{timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
   const auto followed =
-      clock ? file_.follow(path) : base::unexpected(event::FileWatch::Refusal{.why = last_errno_text()});
+      clock ? file_.follow(path) : base::unexpected(event::FileWatch::WatchError{.why = last_errno_text()});
   if (!followed) {
     log_.error(messages::reload_time_unwatched, path, followed.error().why);
     return false;
@@ -55,21 +55,21 @@ bool ReloadClock::watch(const std::string &path) {
 }
 
 /// Reads the file and schedules the reload accordingly.
-void ReloadClock::look() {
-  const auto text = path_.empty() ? std::string{} : event::beginning_of(path_);
+void ReloadScheduler::read_file() {
+  const auto text = path_.empty() ? std::string{} : event::read_file_start(path_);
   const auto time = parse_reload_time(text);
   if (!time && !text.empty()) log_.error(messages::reload_time_bad, event::printable(text));
   schedule(time);
 }
 
-void ReloadClock::schedule(const std::optional<ReloadTime> &time) {
+void ReloadScheduler::schedule(const std::optional<ReloadTime> &time) {
   const auto moment = time ? next_moment(*time, now()) : std::nullopt;
   if (time && !moment) log_.warning(messages::reload_time_past);
   time_ = time;
   arm(moment);
 }
 
-void ReloadClock::arm(std::optional<WallTime> moment) {
+void ReloadScheduler::arm(std::optional<WallTime> moment) {
   const auto before = std::exchange(moment_, moment);
   if (before == moment) return;
   if (!before)
@@ -82,30 +82,30 @@ void ReloadClock::arm(std::optional<WallTime> moment) {
 }
 
 /// The timer also becomes readable when the system clock is set.
-void ReloadClock::set_timer() {
+void ReloadScheduler::set_timer() {
   itimerspec when{};
   if (moment_) when.it_value.tv_sec = static_cast<std::time_t>(moment_->time_since_epoch().count());
   timerfd_settime(timer_.native_handle(), TFD_TIMER_ABSTIME | base::kernel::timer_cancel_on_set, &when, nullptr);
 }
 
-void ReloadClock::wait_for_time() {
+void ReloadScheduler::wait_for_time() {
   lifeline_.when_readable(timer_, [this] {
     if (!timer_.is_open()) return;
     wait_for_time();
-    take_time();
+    on_timer();
   });
 }
 
-void ReloadClock::take_time() {
+void ReloadScheduler::on_timer() {
   std::uint64_t times = 0;
   const bool reached = read(timer_.native_handle(), &times, sizeof times) == sizeof times;
   // The system clock has been set.
-  if (!reached) return look();
+  if (!reached) return read_file();
   moment_.reset();
   if (repeat_ && time_ && !time_->date)
     schedule(time_);
   else if (unlink(path_.c_str()) != 0 && errno != ENOENT)
-    log_.error(messages::reload_time_stays, path_, last_errno_text());
+    log_.error(messages::reload_time_not_removed, path_, last_errno_text());
   due_();
 }
 

@@ -20,42 +20,42 @@
 
 namespace sempervivum::daemon {
 
-class NameFinder {
+class HostNameResolver {
  public:
-  /// `news` is called from the loop when known() has changed.
-  NameFinder(boost::asio::io_context &io, base::Log log, std::function<void()> news)
-      : io_{io}, log_{log}, news_{std::move(news)}, retry_{io} {}
+  /// `on_change` is called from the loop when known() has changed.
+  HostNameResolver(boost::asio::io_context &io, base::Log log, std::function<void()> on_change)
+      : io_{io}, log_{log}, on_change_{std::move(on_change)}, retry_{io} {}
 
   /// Starts the lookups that this configuration needs, and abandons earlier ones.
   void follow(const parser::GlobalDefs &global);
   /// Returns the latest results for the names that a configuration needs.
-  FoundNames known(const parser::GlobalDefs &global) const;
+  DnsResults known(const parser::GlobalDefs &global) const;
 
  private:
-  void ask_all();
-  void ask(NameQuestion question);
-  void take(const FoundNames &found);
-  void take_server(const FoundNames &found);
-  void take_name(const FoundNames &found);
-  void ask_later();
+  void look_up_all();
+  void look_up(DnsLookups question);
+  void on_result(const DnsResults &found);
+  void on_server_result(const DnsResults &found);
+  void on_own_name_result(const DnsResults &found);
+  void retry_later();
 
   boost::asio::io_context &io_;
   base::Log log_;
-  std::function<void()> news_;
-  NameQuestion question_;
+  std::function<void()> on_change_;
+  DnsLookups question_;
   /// The lookup in progress. Names are resolved one at a time, so that a slow lookup does not withhold an earlier
   /// result.
-  NameQuestion asked_;
+  DnsLookups asked_;
   bool missing_ = false;
   /// The addresses of mail servers by name. Entries are never removed.
   std::map<std::string, base::IpAddress> servers_;
   std::string host_;
   /// The smtp_server for which a failed lookup has already been logged.
-  std::string complained_;
+  std::string logged_server_;
   std::unique_ptr<SideProcess> asking_;
   boost::asio::steady_timer retry_;
   /// The delay before the next retry, which doubles each time.
-  std::chrono::seconds patience_{};
+  std::chrono::seconds retry_delay_{};
   base::Lifeline lifeline_;
 };
 

@@ -1,4 +1,4 @@
-#include "daemon/snmp/ipvs_figures.hpp"
+#include "daemon/snmp/ipvs_statistics_cache.hpp"
 
 #include <array>
 
@@ -20,7 +20,7 @@ void add(IpvsStatistics &sum, const IpvsStatistics &one) {
   sum.byte_rate_out += one.byte_rate_out;
 }
 
-void add(DestinationFigures &sum, const DestinationFigures &one) {
+void add(DestinationStatistics &sum, const DestinationStatistics &one) {
   add(sum.statistics, one.statistics);
   sum.active += one.active;
   sum.inactive += one.inactive;
@@ -44,7 +44,7 @@ constexpr std::array<StatisticsMember, 5> rates{&IpvsStatistics::connection_rate
 
 }  // namespace
 
-void IpvsFigures::refresh(base::Instant now, base::Duration services, base::Duration destinations) {
+void IpvsStatisticsCache::refresh(base::Instant now, base::Duration services, base::Duration destinations) {
   const bool services_expired = is_old(services_read_, now, services);
   if (services_expired) {
     read_services();
@@ -57,14 +57,14 @@ void IpvsFigures::refresh(base::Instant now, base::Duration services, base::Dura
 }
 
 // Statistics that cannot be read are shown as zero.
-void IpvsFigures::read_services() {
+void IpvsStatisticsCache::read_services() {
   services_.clear();
   const auto reports = reader_.services();
   if (!reports) return;
   for (const auto &report : *reports) services_[report.service.key] = report.statistics;
 }
 
-void IpvsFigures::read_destinations() {
+void IpvsStatisticsCache::read_destinations() {
   destinations_.clear();
   for (const auto &[service, statistics] : services_) {
     const auto reports = reader_.destinations(service);
@@ -75,16 +75,16 @@ void IpvsFigures::read_destinations() {
   }
 }
 
-IpvsStatistics IpvsFigures::of(const checkers::ServicePlan &service) const {
+IpvsStatistics IpvsStatisticsCache::of(const checkers::ServicePlan &service) const {
   IpvsStatistics sum;
   for (const auto &entry : service.entries)
     if (const auto found = services_.find(entry.key); found != services_.end()) add(sum, found->second);
   return sum;
 }
 
-DestinationFigures IpvsFigures::of(const checkers::ServicePlan &service,
-                                   const netlink::IpvsDestination &destination) const {
-  DestinationFigures sum;
+DestinationStatistics IpvsStatisticsCache::of(const checkers::ServicePlan &service,
+                                              const netlink::IpvsDestination &destination) const {
+  DestinationStatistics sum;
   for (const auto &entry : service.entries) {
     const auto found = destinations_.find({entry.key, checkers::destination_for(destination, entry.key).key});
     if (found != destinations_.end()) add(sum, found->second);
@@ -92,21 +92,21 @@ DestinationFigures IpvsFigures::of(const checkers::ServicePlan &service,
   return sum;
 }
 
-void put_figures(SnmpRows &rows, const Oid &entry, const FigureColumns &columns, const Oid &index,
-                 const IpvsStatistics &figures) {
+void put_statistics(SnmpRows &rows, const Oid &entry, const StatisticsColumns &columns, const Oid &index,
+                    const IpvsStatistics &stats) {
   const auto put = [&](std::uint32_t column, SnmpType type, std::uint64_t value) {
     rows[entry + Oid{column} + index] = {type, static_cast<std::int64_t>(value)};
   };
-  put(columns.connections, gauge, figures.connections);
-  put(columns.packets, counter32, figures.packets_in);
-  put(columns.packets + 1, counter32, figures.packets_out);
-  for (std::uint32_t at = 0; at < bytes.size(); ++at) put(columns.packets + 2 + at, counter64, figures.*bytes[at]);
-  for (std::uint32_t at = 0; at < counts.size(); ++at) put(columns.wide_counts + at, counter64, figures.*counts[at]);
+  put(columns.connections, gauge, stats.connections);
+  put(columns.packets, counter32, stats.packets_in);
+  put(columns.packets + 1, counter32, stats.packets_out);
+  for (std::uint32_t at = 0; at < bytes.size(); ++at) put(columns.packets + 2 + at, counter64, stats.*bytes[at]);
+  for (std::uint32_t at = 0; at < counts.size(); ++at) put(columns.wide_counts + at, counter64, stats.*counts[at]);
   for (std::uint32_t at = 0; at < rates.size(); ++at) {
-    const auto rate = figures.*rates[at];
+    const auto rate = stats.*rates[at];
     put(columns.rates + at, gauge, rate);
-    put(columns.halved_rates + 2 * at, gauge, rate & 0xffffffff);
-    put(columns.halved_rates + 2 * at + 1, gauge, rate >> 32);
+    put(columns.split_rates + 2 * at, gauge, rate & 0xffffffff);
+    put(columns.split_rates + 2 * at + 1, gauge, rate >> 32);
   }
 }
 

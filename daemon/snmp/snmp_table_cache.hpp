@@ -8,12 +8,12 @@
 
 namespace sempervivum::daemon {
 
-class SnmpPages {
+class SnmpTableCache {
  public:
-  explicit SnmpPages(std::vector<Oid> tables) : tables_{std::move(tables)}, rows_(tables_.size()) {}
+  explicit SnmpTableCache(std::vector<Oid> tables) : tables_{std::move(tables)}, rows_(tables_.size()) {}
 
   /// Replaces the snapshot and discards the filled tables.
-  void turn(SnmpPage page);
+  void set_snapshot(SnmpSnapshot snapshot);
 
   using Found = const SnmpRows::value_type *;
   /// Returns null if the object does not exist.
@@ -25,7 +25,7 @@ class SnmpPages {
   const SnmpRows &rows(std::size_t table);
 
   std::vector<Oid> tables_;
-  SnmpPage page_;
+  SnmpSnapshot snapshot_;
   /// The tables that have been filled from the current snapshot.
   std::vector<std::optional<SnmpRows>> rows_;
 };

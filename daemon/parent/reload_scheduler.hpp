@@ -20,11 +20,11 @@
 
 namespace sempervivum::daemon {
 
-class ReloadClock {
+class ReloadScheduler {
  public:
-  ReloadClock(boost::asio::io_context &io, base::Log log, std::function<void()> due);
-  ReloadClock(const ReloadClock &) = delete;
-  ReloadClock &operator=(const ReloadClock &) = delete;
+  ReloadScheduler(boost::asio::io_context &io, base::Log log, std::function<void()> due);
+  ReloadScheduler(const ReloadScheduler &) = delete;
+  ReloadScheduler &operator=(const ReloadScheduler &) = delete;
 
   /// Watches the reload_time_file of these settings, if any, in place of the previous one.
   void follow(const parser::FileSettings &files);
@@ -32,8 +32,8 @@ class ReloadClock {
  private:
   bool watch(const std::string &path);
   void wait_for_time();
-  void take_time();
-  void look();
+  void on_timer();
+  void read_file();
   void schedule(const std::optional<ReloadTime> &time);
   void arm(std::optional<WallTime> moment);
   void set_timer();

@@ -17,7 +17,7 @@
 
 namespace sempervivum::daemon {
 
-struct DestinationFigures {
+struct DestinationStatistics {
   netlink::IpvsStatistics statistics;
   std::uint64_t active = 0;
   std::uint64_t inactive = 0;
@@ -26,9 +26,9 @@ struct DestinationFigures {
   bool in_table = false;
 };
 
-class IpvsFigures {
+class IpvsStatisticsCache {
  public:
-  explicit IpvsFigures(netlink::IpvsReader reader) : reader_{std::move(reader)} {}
+  explicit IpvsStatisticsCache(netlink::IpvsReader reader) : reader_{std::move(reader)} {}
 
   /// Reads the statistics again if they have reached the given ages. If `destinations` is 0, the destinations are read
   /// whenever the services are.
@@ -36,7 +36,7 @@ class IpvsFigures {
 
   /// Returns the sum over all IPVS entries of the service. An entry that the kernel lacks counts as zero.
   netlink::IpvsStatistics of(const checkers::ServicePlan &service) const;
-  DestinationFigures of(const checkers::ServicePlan &service, const netlink::IpvsDestination &destination) const;
+  DestinationStatistics of(const checkers::ServicePlan &service, const netlink::IpvsDestination &destination) const;
 
  private:
   void read_services();
@@ -46,12 +46,12 @@ class IpvsFigures {
   std::optional<base::Instant> services_read_;
   std::optional<base::Instant> destinations_read_;
   std::map<netlink::IpvsServiceKey, netlink::IpvsStatistics> services_;
-  std::map<std::pair<netlink::IpvsServiceKey, netlink::IpvsDestinationKey>, DestinationFigures> destinations_;
+  std::map<std::pair<netlink::IpvsServiceKey, netlink::IpvsDestinationKey>, DestinationStatistics> destinations_;
 };
 
 /// The first column number of each series of statistics. The virtual server table and the real server table have the
 /// same series under different numbers.
-struct FigureColumns {
+struct StatisticsColumns {
   std::uint32_t connections;
   /// Packets in and out, then bytes in and out.
   std::uint32_t packets;
@@ -60,10 +60,10 @@ struct FigureColumns {
   /// The 64-bit counters of connections and of packets in and out.
   std::uint32_t wide_counts;
   /// The same rates, each split into its low and high 32 bits.
-  std::uint32_t halved_rates;
+  std::uint32_t split_rates;
 };
 
-void put_figures(SnmpRows &rows, const Oid &entry, const FigureColumns &columns, const Oid &index,
-                 const netlink::IpvsStatistics &figures);
+void put_statistics(SnmpRows &rows, const Oid &entry, const StatisticsColumns &columns, const Oid &index,
+                    const netlink::IpvsStatistics &stats);
 
 }  // namespace sempervivum::daemon

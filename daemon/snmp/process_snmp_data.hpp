@@ -12,7 +12,7 @@
 namespace sempervivum::daemon {
 
 /// The data that is constant until the next reload.
-struct ProcessSite {
+struct ProcessSnmpData {
   parser::Config config;
   /// "Keepalived v2.2.7 (...)"
   std::string product;
@@ -22,7 +22,7 @@ struct ProcessSite {
   std::optional<base::IpAddress> mail_server;
 };
 
-void fill_process(const ProcessSite &site, const Oid &root, SnmpRows &rows);
+void fill_process(const ProcessSnmpData &site, const Oid &root, SnmpRows &rows);
 
 namespace snmp_roots {
 inline constexpr std::string_view global = "1.3.6.1.4.1.9586.100.5.1";

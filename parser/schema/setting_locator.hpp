@@ -9,9 +9,9 @@
 
 namespace sempervivum::parser {
 
-class Places {
+class SettingLocator {
  public:
-  explicit Places(const Source &source) : source_{source} {}
+  explicit SettingLocator(const Source &source) : source_{source} {}
 
   /// Returns the span of the value of the last `keyword` statement directly inside the block that starts at `block`.
   /// Falls back to the keyword if it has no value, and to `block` if there is no such statement. A path such as

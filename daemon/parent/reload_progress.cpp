@@ -1,15 +1,15 @@
-#include "daemon/parent/reload_course.hpp"
+#include "daemon/parent/reload_progress.hpp"
 
 namespace sempervivum::daemon {
 
-void ReloadCourse::begin() { *this = {}; }
+void ReloadProgress::begin() { *this = {}; }
 
-void ReloadCourse::answer(ChildKind child, bool taken) {
+void ReloadProgress::answer(ChildKind child, bool taken) {
   if (waiting_.erase(child) > 0 && !taken) refused_ = true;
 }
 
-bool ReloadCourse::survives(ChildKind child, bool permanent) {
-  if (permanent || ++deaths_ == most_deaths) refused_ = true;
+bool ReloadProgress::survives(ChildKind child, bool permanent) {
+  if (permanent || ++deaths_ == max_deaths) refused_ = true;
   if (refused_)
     waiting_.erase(child);
   else
@@ -17,7 +17,7 @@ bool ReloadCourse::survives(ChildKind child, bool permanent) {
   return !refused_;
 }
 
-ReloadCourse::Verdict ReloadCourse::verdict() const {
+ReloadProgress::Verdict ReloadProgress::verdict() const {
   if (!waiting_.empty()) return Verdict::open;
   return refused_ ? Verdict::refused : Verdict::taken;
 }

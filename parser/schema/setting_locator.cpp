@@ -1,4 +1,4 @@
-#include "parser/schema/places.hpp"
+#include "parser/schema/setting_locator.hpp"
 
 #include <algorithm>
 #include <span>
@@ -24,7 +24,7 @@ bool begins_same_block(std::span<const Source::Line> lines, std::size_t block, s
 
 }  // namespace
 
-SourceSpan Places::of(SourceSpan block, std::string_view keyword) const {
+SourceSpan SettingLocator::of(SourceSpan block, std::string_view keyword) const {
   const auto slash = keyword.find('/');
   if (slash != std::string_view::npos) {
     const auto inner = find(block, keyword.substr(0, slash));
@@ -34,7 +34,7 @@ SourceSpan Places::of(SourceSpan block, std::string_view keyword) const {
   return found.is_set() ? found : block;
 }
 
-SourceSpan Places::anywhere(std::string_view block, std::string_view keyword) const {
+SourceSpan SettingLocator::anywhere(std::string_view block, std::string_view keyword) const {
   SourceSpan found;
   std::size_t depth = 0;
   for (std::uint32_t at = 0; at < source_.lines().size(); ++at) {
@@ -49,7 +49,7 @@ SourceSpan Places::anywhere(std::string_view block, std::string_view keyword) co
   return found;
 }
 
-std::string_view Places::keyword_at(SourceSpan block, std::uint32_t line) const {
+std::string_view SettingLocator::keyword_at(SourceSpan block, std::uint32_t line) const {
   std::string_view keyword;
   std::size_t depth = 0;
   for (std::size_t at = std::size_t{block.line} + 1; at <= line && at < source_.lines().size(); ++at) {
@@ -65,7 +65,7 @@ std::string_view Places::keyword_at(SourceSpan block, std::uint32_t line) const 
   return keyword;
 }
 
-SourceSpan Places::find(SourceSpan block, std::string_view keyword) const {
+SourceSpan SettingLocator::find(SourceSpan block, std::string_view keyword) const {
   const auto lines = source_.lines();
   SourceSpan found;
   std::size_t depth = 0;
