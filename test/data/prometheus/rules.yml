@@ -1,14 +1,14 @@
-# For `promtool test rules`: every alert once where it has to fire, with what is like it and must not.
+# For `promtool test rules`: each alert has a case that must fire, and similar cases that must not.
 rule_files: [../../../contrib/prometheus/alerts.yml, ../../../contrib/prometheus/other-names.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: a pair at rest, a hand-over, and addresses that many virtual routers have
+  - name: a stable pair, a failover, and addresses that several virtual routers share
     interval: 15s
     input_series:
       - {series: 'up{job="keepalived", instance="lb1"}', values: "1x40"}
       - {series: 'keepalived_up{job="keepalived", instance="lb1"}', values: "1x40"}
-      # lb2 takes over, and is asked 15 s before lb1.
+      # lb2 takes over, and is scraped 15 s before lb1.
       - {series: 'keepalived_vrrp_state{instance="lb1", iname="VI_1", vrid="51", ip_address="10.0.0.100/24"}', values: "2x10 1x30"}
       - {series: 'keepalived_vrrp_state{instance="lb2", iname="VI_1", vrid="51", ip_address="10.0.0.100/24"}', values: "1x9 2x31"}
       - {series: 'keepalived_vrrp_state{instance="lb1", iname="VI_6", vrid="52", ip_address="fe80::1/64"}', values: "2x40"}
@@ -24,7 +24,7 @@ tests:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 3m, exp_samples: []}
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: []}
 
-  - name: all that can be wrong
+  - name: each failure fires its alert
     interval: 15s
     input_series:
       - {series: 'keepalived_up{instance="gone"}', values: "0x40"}

@@ -126,7 +126,7 @@ TEST_CASE("a file on a file system that does not tell of changes is refused") {
   Channel channel;
   channel.files.watch({{.name = "load", .path = "/proc/loadavg"}}, false);
   CHECK_FALSE(channel.files.number("load"));
-  CHECK(channel.book.has("Track file load is not tracked: its file system does not tell of changes"));
+  CHECK(channel.book.has("Track file load is not tracked: its file system does not support inotify"));
 }
 
 TEST_CASE("a number that does not fit changes nothing") {

@@ -62,7 +62,7 @@ TEST_CASE("exactly these keywords need nothing to be done") {
 TEST_CASE("where nothing is to be done is noted, and changes no verdict") {
   const auto loaded = parse::text("global_defs {\n tmp_config_directory /tmp\n}\n");
   CHECK(parse::rendered(loaded) ==
-        "main.conf:2:2: note: nothing is to be done for `tmp_config_directory`: child processes get the configuration "
+        "main.conf:2:2: note: `tmp_config_directory` has no effect: child processes get the configuration "
         "in memory [needless-setting]\n"
         "     tmp_config_directory /tmp\n"
         "     ^~~~~~~~~~~~~~~~~~~~\n"

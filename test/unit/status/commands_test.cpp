@@ -58,15 +58,15 @@ TEST_CASE("each mistake on the command line is named") {
   CHECK(complaint({"master"}) == "keepalivedctl: master needs NAME|ADDRESS");
   CHECK(complaint({"servers", "x"}) == "keepalivedctl: servers does not take 'x'");
   CHECK(complaint({"--jsn=1"}) == "keepalivedctl: there is no option --jsn");
-  CHECK(complaint({"--json=yaml"}) == "keepalivedctl: --json is alone or --json=keepalived, not 'yaml'");
+  CHECK(complaint({"--json=yaml"}) == "keepalivedctl: --json takes no value or 'keepalived', not 'yaml'");
   CHECK(complaint({"-s"}) == "keepalivedctl: -s needs a value");
   CHECK(complaint({"maintenance", "on", "--for=soon"}) ==
-        "keepalivedctl: --for is a time such as 2h or 1d12h, not 'soon'");
+        "keepalivedctl: --for takes a time such as 2h or 1d12h, not 'soon'");
   CHECK(complaint({"--socket="}) == "keepalivedctl: --socket needs a path");
-  CHECK(complaint({"-H", "lb1,"}) == "keepalivedctl: --hosts is HOST,..., not 'lb1,'");
-  CHECK(complaint({"-H", "-oProxyCommand=x"}) == "keepalivedctl: --hosts is HOST,..., not '-oProxyCommand=x'");
+  CHECK(complaint({"-H", "lb1,"}) == "keepalivedctl: --hosts takes HOST,..., not 'lb1,'");
+  CHECK(complaint({"-H", "-oProxyCommand=x"}) == "keepalivedctl: --hosts takes HOST,..., not '-oProxyCommand=x'");
   CHECK(complaint({"-H", "lb1,lb2", "reload"}) ==
-        "keepalivedctl: reload is for one machine: ssh lb1 keepalivedctl reload");
+        "keepalivedctl: reload does not support --hosts; run: ssh lb1 keepalivedctl reload");
 }
 
 TEST_CASE("wrong usage of health is UNKNOWN to monitoring, not CRITICAL") {

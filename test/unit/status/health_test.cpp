@@ -33,7 +33,7 @@ TEST_CASE("a master with its addresses is well, and so is a backup that hears a 
 
 TEST_CASE("who has just begun is not ready, and that is worth a word after half a minute") {
   CHECK(verdict(page_of("INIT", R"("since":1999980)")) == "live unready OK");
-  CHECK(verdict(page_of("INIT", R"("since":1999960)")) == "live unready WARNING: VI_1 has not begun for 40 s");
+  CHECK(verdict(page_of("INIT", R"("since":1999960)")) == "live unready WARNING: VI_1 has been in INIT for 40 s");
   CHECK(verdict(page_of("BACKUP", R"("since":1999990,"master":null)")) == "live unready OK");
   CHECK(verdict(page_of("BACKUP", R"("since":1999900,"master":null)")) ==
         "live unready WARNING: VI_1 has heard no master for 100 s");
@@ -79,7 +79,7 @@ TEST_CASE("who takes a server away is reminded of it") {
   CHECK(
       verdict(status_with(
           R"("services":[{"service":"S","servers":[{"state":"up"},{"state":"drain","order":{"state":"drain"}}]}])")) ==
-      "live ready WARNING: 1 drains in S");
+      "live ready WARNING: 1 server is draining in S");
   CHECK(verdict(status_with(R"("services":[{"service":"S","servers":[{"state":"drain","weight":0}]}])")) ==
         "live ready OK");
 }

@@ -102,7 +102,7 @@ TEST_CASE("an order says what it means") {
 }
 
 TEST_CASE("an order that can be misunderstood is refused") {
-  const auto bad = GENERATE(Bad{"/v1/failover", "VI_1", "an order is a JSON object"},
+  const auto bad = GENERATE(Bad{"/v1/failover", "VI_1", "the request body must be a JSON object"},
                             Bad{"/v1/failover", R"({"name":"VI_1"})", "/v1/failover has no 'name'"},
                             Bad{"/v1/failover", R"({"names":"VI_1"})", "'names' cannot be \"VI_1\""},
                             Bad{"/v1/failover", R"({"on":true})", "/v1/failover has no 'on'"},

@@ -147,8 +147,8 @@ TEST_CASE("every byte of a report may be another") {
 }
 
 TEST_CASE("what is no report, or one that says more than we know, is refused with a reason") {
-  CHECK(read_report("").error() == "this is no report of keepalivedctl");
-  CHECK(read_report("global_defs {\n}\n").error() == "this is no report of keepalivedctl");
+  CHECK(read_report("").error() == "this is not a keepalivedctl report");
+  CHECK(read_report("global_defs {\n}\n").error() == "this is not a keepalivedctl report");
   CHECK(read_report(report_of("", 2)).error().starts_with("this report is of version 2"));
 }
 

@@ -72,8 +72,8 @@ TEST_CASE("an order about a server has to be whole, and in time") {
   const std::string whole = R"({"state":"drain","service":"S","server":"A")";
   CHECK(mistake(whole + "}").empty());
   CHECK(mistake(whole + R"(,"until":101})").empty());
-  CHECK(mistake(whole + R"(,"until":99})") == "it came too late");
-  CHECK(mistake(R"({"state":"drain","service":"S"})") == "which service and which server?");
+  CHECK(mistake(whole + R"(,"until":99})") == "the command expired before it was received");
+  CHECK(mistake(R"({"state":"drain","service":"S"})") == "'service' and 'server' are required");
   CHECK(mistake(R"({"state":7})") == "a server can be ready, drain or off, not ''");
   CHECK(mistake("no JSON") == "a server can be ready, drain or off, not ''");
 }

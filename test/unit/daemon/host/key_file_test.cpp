@@ -17,14 +17,14 @@ TEST_CASE("a key file is read if only its owner can") {
   ::chmod(path.c_str(), 0600);
   CHECK(read_key_file(path).value() == "0123456789abcdef0123456789abcdef\n");
   ::chmod(path.c_str(), 0640);
-  CHECK(read_key_file(path).error() == path + " is accessible to others than its owner");
+  CHECK(read_key_file(path).error() == path + " is accessible to group or others (use chmod 600)");
 }
 
 TEST_CASE("what is no key file says why") {
   const sempervivum::test::TemporaryDirectory directory;
   const auto path = directory.path("key");
   CHECK(read_key_file(path).error() == path + " No such file or directory");
-  CHECK(read_key_file("/dev/null").error() == "/dev/null is no regular file");
+  CHECK(read_key_file("/dev/null").error() == "/dev/null is not a regular file");
   directory.write("key", std::string(100, 'x'));
   ::chmod(path.c_str(), 0600);
   CHECK(read_key_file(path).error() == path + " is too long for a key");
