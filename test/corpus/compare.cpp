@@ -25,9 +25,9 @@ namespace {
 
 using namespace corpus;
 
-/// The share of equal codes that must be reached.
+/// The minimum share of exit codes that must match.
 constexpr double wanted = 0.97;
-/// keepalived itself died or could not go on; its code says nothing.
+/// keepalived crashed or aborted, so its exit code is meaningless.
 constexpr int crashed = 139;
 const std::string no_id = "corphost";
 

@@ -49,7 +49,7 @@ bool shows(const Loaded &loaded, std::string_view name) {
                              [=](const Finding &finding) { return !finding.implied && finding.kind().name == name; });
 }
 
-/// What is wrong with our answers to one case; empty if they are right.
+/// Returns how our results for one case differ from the table; empty if they match.
 std::string judge(const std::string &text, Row row, const std::string &differences) {
   const TableHost host{"eth0,eth1,tun0,nomcast0", false};
   const auto tested = load_case(text, &host, true);

@@ -1,4 +1,4 @@
-/// What the comparisons with keepalived share: tables, and a host that is made up.
+/// Shared by the comparisons with keepalived: table readers and a fake host.
 #pragma once
 
 #include <algorithm>
@@ -73,7 +73,7 @@ inline const std::set<std::string> programs{"/bin/true",
                                             "nft",
                                             "pidof",
                                             "systemctl"};
-/// And one file that is no program.
+/// A file that exists but is not executable.
 inline const std::string no_program = "/etc/passwd";
 
 /// The names of both collections that iproute2's files know.

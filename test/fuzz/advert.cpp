@@ -1,8 +1,8 @@
 // Any bytes as a VRRP message, from any sender: decode() reads nothing outside
 // them, and what it accepts survives being written and read again.
 //
-// Input: one byte of circumstances, then the message. A fuzzer hardly guesses
-// checksums, so one circumstance is that the checksum is made right.
+// Input: one byte of flags, then the message. A fuzzer hardly guesses
+// checksums, so one flag makes the target correct the checksum.
 #include "vrrp/protocol/advert.hpp"
 
 #include <algorithm>
@@ -97,7 +97,7 @@ void require_round_trip(const Advert &advert, const Arrival &arrival, ChecksumSc
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size) {
   if (size == 0) return 0;
   const auto given = read(data[0]);
-  // A block of its own, so that the address sanitizer sees its end.
+  // Keeps the message in a separate allocation, so that the address sanitizer detects overreads.
   Bytes message(size - 1);
   std::transform(data + 1, data + size, message.begin(), [](std::uint8_t octet) { return std::byte{octet}; });
   const auto arrival = arrival_in(given);
@@ -105,7 +105,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   if (given.mend_checksum) mend(message, arrival, scope);
   claimed_vrid(message);
   const auto advert = decode(message, arrival);
-  // What was mended may be refused for any reason but its checksum.
+  // A message with a corrected checksum may be rejected for any other reason.
   require(advert || !given.mend_checksum || advert.error() != RejectReason::checksum);
   if (!advert) return 0;
   require_round_trip(*advert, arrival, scope);

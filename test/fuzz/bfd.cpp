@@ -1,5 +1,5 @@
-// Any packets at any times to a BFD session: it goes on, it is always known when it wants
-// to be called next, and what it sends is a packet.
+// Any packets at any times to a BFD session: it makes progress, its next deadline is always
+// known, and it sends only valid packets.
 //
 // Input: records of one byte, the milliseconds until something happens, and a datagram of
 // 24 bytes; what is left at the end is a datagram as well.

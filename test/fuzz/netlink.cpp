@@ -1,5 +1,5 @@
 // Any bytes as a datagram from the kernel: the parsers read nothing outside them,
-// what the picture takes in it can give out again, and routes and rules that were
+// whatever the picture stores can be read back, and routes and rules that were
 // read can be written.
 #include <algorithm>
 #include <cstdint>
@@ -26,7 +26,7 @@ Message only_request(const Batch &batch) {
   return *message;
 }
 
-// A leg to nowhere, which the kernel never sends, is not written.
+// A next hop without a destination, which the kernel never sends, is not written.
 bool leads_nowhere(const NextHop &hop) { return !hop.gateway && hop.link.value() == 0; }
 
 void write_again(const Route &route) {

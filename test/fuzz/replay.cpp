@@ -1,4 +1,4 @@
-// Runs a fuzz target over the files and folders named on the command line: the
+// Runs a fuzz target over the files and directories named on the command line: the
 // regression test of its corpus, for compilers without libFuzzer.
 #include <cstdint>
 #include <cstdio>
@@ -20,10 +20,16 @@ void replay(const std::filesystem::path &file) {
 }
 
 std::size_t replay_all(const std::filesystem::path &place) {
-  if (!std::filesystem::is_directory(place)) return replay(place), 1;
+  if (!std::filesystem::is_directory(place)) {
+    replay(place);
+    return 1;
+  }
   std::size_t count = 0;
   for (const auto &entry : std::filesystem::recursive_directory_iterator{place})
-    if (entry.is_regular_file()) replay(entry.path()), ++count;
+    if (entry.is_regular_file()) {
+      replay(entry.path());
+      ++count;
+    }
   return count;
 }
 

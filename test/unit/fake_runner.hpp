@@ -21,7 +21,7 @@ class FakeRunner final : public sempervivum::base::ScriptRunner {
     running_.push_back(std::move(done));
   }
 
-  /// Ends the run started first of those still going.
+  /// Ends the oldest run that is still in progress.
   void end(Result result = {}) {
     const auto done = std::move(running_.front());
     running_.erase(running_.begin());

@@ -4,8 +4,8 @@ catch2 = dependency('catch2', include_type: 'system')
 # file has helpers with short names, and a namespace of its own for them, which lets a unity build join it.
 quick = ['optimization=0']
 
-# One runner per folder under test, so that a change rebuilds and reruns little.
-# Each subfolder adds itself: unit_tests += {'name': {'sources': …, 'dependencies': […]}}.
+# One runner per directory under test, so that a change rebuilds and reruns little.
+# Each subdirectory adds itself: unit_tests += {'name': {'sources': …, 'dependencies': […]}}.
 catch_main = static_library('catch_main', 'main.cpp',
   dependencies: catch2,
   override_options: quick)

@@ -1,4 +1,4 @@
-/// A socket filter at work: the kernel runs any socket's, so two ends of a pair do.
+/// Runs a socket filter in the kernel, on one end of a socket pair.
 #pragma once
 
 #include <linux/filter.h>

@@ -9,7 +9,7 @@ namespace lifeline_test {
 
 using sempervivum::base::Lifeline;
 
-TEST_CASE("a guarded callback is called as long as its lifeline lives") {
+TEST_CASE("a guarded callback is called only while its lifeline exists") {
   std::optional<Lifeline> lifeline{std::in_place};
   int sum = 0;
   const std::function<void(int)> guarded = lifeline->guard([&sum](int number) { sum += number; });

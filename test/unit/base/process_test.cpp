@@ -54,7 +54,7 @@ using Kind = RunResult::Kind;
 
 }  // namespace
 
-TEST_CASE("the exit status, the signal or the errno of a program comes back") {
+TEST_CASE("the exit status, signal or errno of a program is returned") {
   Bench bench;
   CHECK(bench.run(shell("exit 0")) == RunResult{Kind::exited, 0});
   CHECK(bench.run(shell("exit 7")) == RunResult{Kind::exited, 7});
@@ -113,7 +113,7 @@ TEST_CASE("a program runs as the user and group asked for, with that one supplem
   CHECK(geteuid() == 0);
 }
 
-TEST_CASE("the kernel ends a program whose life is over") {
+TEST_CASE("the kernel kills a program when its lifetime expires") {
   Bench bench;
   CHECK(bench.run({"/bin/sleep", {"sleep", "60"}, geteuid(), getegid()}, std::chrono::seconds{1}) ==
         RunResult{Kind::signalled, SIGALRM});

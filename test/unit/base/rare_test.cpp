@@ -10,7 +10,7 @@ namespace rare_test {
 using sempervivum::base::Rare;
 using Text = Rare<std::string>;
 
-TEST_CASE("a rare value is there or not, and is reached as an optional one is") {
+TEST_CASE("a Rare value is accessed like std::optional") {
   Text value;
   CHECK_FALSE(value);
   CHECK_FALSE(value.has_value());
@@ -24,7 +24,7 @@ TEST_CASE("a rare value is there or not, and is reached as an optional one is") 
   CHECK_FALSE(value);
 }
 
-TEST_CASE("copies of a rare value are values of their own, and compare by value") {
+TEST_CASE("copies of a Rare value are independent and compare by value") {
   const Text original{std::string{"same"}};
   Text copy = original;
   CHECK(copy == original);
@@ -39,7 +39,7 @@ TEST_CASE("copies of a rare value are values of their own, and compare by value"
   CHECK_FALSE(copy);
 }
 
-TEST_CASE("a rare value is made when it is to be changed, and takes a pointer's size") {
+TEST_CASE("a Rare value is allocated on first modification and has the size of a pointer") {
   Text value;
   value.made() += "s";
   value.made() += "t";

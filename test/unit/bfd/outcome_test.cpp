@@ -43,7 +43,7 @@ const auto switched_off = in_state(State::up, State::admin_down);
 
 }  // namespace
 
-TEST_CASE("the first word is told, and what changes") {
+TEST_CASE("the first result of a session and each change are reported") {
   Outcome outcome{std::nullopt, start_time};
   CHECK(outcome.next_event(silent, start_time) == BfdEvent::signaled);
   CHECK_FALSE(outcome.next_event(down, start_time));
@@ -59,7 +59,7 @@ TEST_CASE("only a neighbour that was heard can expire") {
   CHECK(outcome.next_event(expired(up), start_time) == BfdEvent::expired);
 }
 
-TEST_CASE("after AdminDown the verdict holds until the neighbour speaks again") {
+TEST_CASE("after AdminDown the result is kept until the neighbour sends again") {
   Outcome outcome{std::nullopt, start_time};
   outcome.next_event(up, start_time);
   CHECK(outcome.next_event(switched_off, start_time) == BfdEvent::switched_off);
@@ -75,7 +75,7 @@ TEST_CASE("a restarted process keeps the verdict on a neighbour that has switche
   CHECK(outcome.next_event(expired(up), start_time + 3h) == BfdEvent::expired);
 }
 
-TEST_CASE("a process that comes after another gives sessions time to return") {
+TEST_CASE("a new process gives sessions a grace period to come back up") {
   Outcome outcome{BfdEvent::up, start_time};
   CHECK_FALSE(outcome.next_event(silent, start_time));
   CHECK(outcome.next() == start_time + Outcome::grace_period);
@@ -86,7 +86,7 @@ TEST_CASE("a process that comes after another gives sessions time to return") {
   CHECK(quick.next() == Instant::max());
 }
 
-TEST_CASE("who stood still gives them the same time") {
+TEST_CASE("a stalled process gives sessions the same grace period") {
   Outcome outcome{std::nullopt, start_time};
   outcome.next_event(up, start_time);
   outcome.start_grace_period(start_time + 1min);
@@ -94,7 +94,7 @@ TEST_CASE("who stood still gives them the same time") {
   CHECK(outcome.next_event(down, start_time + 1min + Outcome::grace_period) == BfdEvent::signaled);
 }
 
-TEST_CASE("while nobody listens a session counts as up") {
+TEST_CASE("a session counts as up while its port cannot be opened") {
   Outcome outcome{std::nullopt, start_time};
   outcome.next_event(silent, start_time);
   outcome.watch(false, start_time);

@@ -29,7 +29,7 @@ std::vector<std::byte> bytes_of(const Packet &packet) {
 
 }  // namespace
 
-TEST_CASE("a packet is on the wire as RFC 5880 has it") {
+TEST_CASE("a packet is encoded as RFC 5880 specifies") {
   const std::vector<unsigned> expected{0x23, 0xe2, 3,    24,   0x01, 0x02, 0x03, 0x04, 0xff, 0xfe, 0xfd, 0xfc,
                                        0,    0,    0xc3, 0x50, 0,    1,    0x86, 0xa0, 0,    0,    0,    0};
   std::vector<unsigned> found;
@@ -44,7 +44,7 @@ TEST_CASE("padding after a packet is ignored") {
   CHECK(decode(bytes).value() == sample);
 }
 
-TEST_CASE("each fault of a packet has its reason") {
+TEST_CASE("each kind of invalid packet is rejected with its reason") {
   struct Row {
     const char *words;
     RejectReason reason;
@@ -82,7 +82,7 @@ TEST_CASE("each fault of a packet has its reason") {
   }
 }
 
-TEST_CASE("whatever comes is a packet that can be written again, or has a reason") {
+TEST_CASE("any input is either a packet that can be encoded again or is rejected with a reason") {
   std::mt19937 random{7};
   std::size_t taken = 0;
   for (int round = 0; round < 20000; ++round) {

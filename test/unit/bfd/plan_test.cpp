@@ -29,7 +29,7 @@ TEST_CASE("a session is planned as it is configured") {
   CHECK(plan("neighbor_ip 192.0.2.9\n multihop").port == 4784);
 }
 
-TEST_CASE("how far a packet may have come") {
+TEST_CASE("the plan limits the hops of received packets") {
   CHECK(plan("neighbor_ip 192.0.2.9").min_accepted_ttl == 255);
   CHECK(plan("neighbor_ip 192.0.2.9\n max_hops 2").min_accepted_ttl == 253);
   CHECK(plan("neighbor_ip 192.0.2.9\n max_hops -1").min_accepted_ttl == 0);
@@ -39,20 +39,20 @@ TEST_CASE("how far a packet may have come") {
   CHECK(ipv6.min_accepted_ttl == 64);
 }
 
-TEST_CASE("a link-local neighbour is behind an interface") {
+TEST_CASE("a link-local neighbour is bound to an interface") {
   const auto session = plan("neighbor_ip fe80::9%eth0");
   CHECK(session.neighbor == base::IpAddress::parse("fe80::9"));
   CHECK(session.interface == "eth0");
 }
 
-TEST_CASE("who is told of a session") {
+TEST_CASE("the plan says which processes are notified of a session") {
   CHECK(plan("neighbor_ip 192.0.2.9").for_vrrp);
   CHECK(plan("neighbor_ip 192.0.2.9").for_checkers);
   CHECK_FALSE(plan("neighbor_ip 192.0.2.9\n vrrp").for_checkers);
   CHECK_FALSE(plan("neighbor_ip 192.0.2.9\n checker").for_vrrp);
 }
 
-TEST_CASE("what cannot run is left out") {
+TEST_CASE("a session that cannot run is omitted from the plan") {
   CHECK(plans("bfd_instance a {\n}\n").empty());
   CHECK(plans("bfd_instance a {\n neighbor_ip 192.0.2.9\n source_ip fd00::1\n}\n").empty());
   CHECK(plans("bfd_instance a {\n neighbor_ip 192.0.2.9\n}\nbfd_instance b {\n neighbor_ip 192.0.2.9\n}\n").size() ==

@@ -10,7 +10,7 @@ using namespace sempervivum::bfd::test;
 
 namespace {
 
-/// A session that has just started, and packets of a neighbour that nobody has written code for.
+/// A session that has just started, and hand-made packets from its neighbour.
 struct Bench {
   explicit Bench(const Timing &timing = fast()) : session{timing, 11} { session.start(now, effects); }
 
@@ -59,7 +59,7 @@ TEST_CASE("states follow the neighbour's") {
   CHECK(bench.on_packet(State::admin_down) == "Up>Down; send Down");
 }
 
-TEST_CASE("who is silent for the detection time is gone") {
+TEST_CASE("a neighbour that is silent for the detection time is down") {
   Bench bench;
   bench.come_up();
   CHECK(bench.session.detection_time() == 150ms);
@@ -70,7 +70,7 @@ TEST_CASE("who is silent for the detection time is gone") {
   CHECK_FALSE(bench.session.has_neighbor());
 }
 
-TEST_CASE("who has slept listens once more before it gives a neighbour up") {
+TEST_CASE("a stalled session listens once more before it declares the neighbour down") {
   Bench bench;
   bench.come_up();
   bench.on_packet(State::up);
@@ -85,7 +85,7 @@ TEST_CASE("a slower neighbour is expected to be slow at once, with or without a 
   CHECK(bench.on_packet(State::up, {.poll = true, .desired_min_tx = 400ms}) == "send Up F; detection 1200");
 }
 
-TEST_CASE("a cut is noticed as fast right after the intervals are agreed on as later") {
+TEST_CASE("a link failure is detected as fast right after interval negotiation as later") {
   auto waiting = fast(10ms);
   waiting.passive = true;
   for (const auto &other : {fast(10ms), waiting})
@@ -116,7 +116,7 @@ TEST_CASE("a neighbour that does not know yet that it may be faster has to answe
   CHECK(bench.wait(100ms).starts_with("expired"));
 }
 
-TEST_CASE("intervals are those both can bear, less 10 to 25 %") {
+TEST_CASE("the interval is the slower of both ends, minus 10 to 25 % jitter") {
   Bench bench{fast(50ms)};
   bench.come_up();
   bench.on_packet(State::up, {.required_min_rx = 200ms});
@@ -128,7 +128,7 @@ TEST_CASE("intervals are those both can bear, less 10 to 25 %") {
   CHECK(bench.session.next() - bench.now == 150ms);  // it only listens now
 }
 
-TEST_CASE("a passive end says nothing before the other one does") {
+TEST_CASE("a passive end sends nothing until it receives a packet") {
   auto timing = fast();
   timing.passive = true;
   Bench bench{timing};
@@ -140,7 +140,7 @@ TEST_CASE("a passive end says nothing before the other one does") {
   CHECK(bench.session.next() == Instant::max());
 }
 
-TEST_CASE("two ends find each other, whatever their times") {
+TEST_CASE("a session comes up with any combination of intervals") {
   for (const auto &[left, right] : {std::pair{fast(10ms), fast(10ms)}, std::pair{fast(10ms, 5), fast(300ms, 3)},
                                     std::pair{fast(1s, 1), fast(50ms, 3)}, std::pair{fast(2s), fast(50ms)}}) {
     Wire wire{left, right};
@@ -151,7 +151,7 @@ TEST_CASE("two ends find each other, whatever their times") {
   }
 }
 
-TEST_CASE("new times are agreed on without a fall") {
+TEST_CASE("new intervals are negotiated without the session going down") {
   Wire wire{fast(50ms), fast(50ms)};
   wire.run(5s);
   for (const auto interval : {300ms, 10ms, 50ms, 2000ms, 50ms}) {
@@ -164,7 +164,7 @@ TEST_CASE("new times are agreed on without a fall") {
   CHECK(wire.falls == std::array{0, 0});
 }
 
-TEST_CASE("lost packets are borne, a cut is not") {
+TEST_CASE("a session survives packet loss but not a link failure") {
   for (unsigned seed = 1; seed <= 50; ++seed) {
     INFO("seed " << seed);
     Wire wire{fast(50ms, 5), fast(50ms, 5), seed};
@@ -179,7 +179,7 @@ TEST_CASE("lost packets are borne, a cut is not") {
   }
 }
 
-TEST_CASE("an end that stood still finds the other again, and blames nobody") {
+TEST_CASE("a stalled end re-establishes the session without blaming its neighbour") {
   Wire wire{fast(50ms), fast(50ms)};
   wire.run(5s);
   wire.stop(0);

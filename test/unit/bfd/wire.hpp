@@ -21,7 +21,7 @@ inline Timing fast(std::chrono::microseconds interval = 50ms, std::uint8_t multi
   return {.min_rx = interval, .min_tx = interval, .idle_tx = 1s, .multiplier = multiplier};
 }
 
-/// What an input led to, in short words.
+/// A short description of the result of an input.
 inline std::string said(const Effects &effects) {
   std::string words;
   const auto add = [&](std::string_view word) { (words += words.empty() ? "" : "; ") += word; };

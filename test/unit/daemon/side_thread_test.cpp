@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// While it lives no thread can be made: none has room for such a stack.
+/// Makes thread creation fail while it exists, by requesting an oversized stack.
 class NoThreads {
  public:
   NoThreads() {
@@ -85,7 +85,7 @@ TEST_CASE("a side thread has a small stack, does its work and ends") {
   CHECK(stack <= event::side_stack_size);
 }
 
-TEST_CASE("without a thread D-Bus says so, and is none") {
+TEST_CASE("without a thread D-Bus logs the failure and is disabled") {
   Office office;
   {
     const NoThreads none;
@@ -97,7 +97,7 @@ TEST_CASE("without a thread D-Bus says so, and is none") {
   CHECK(office.said("is not available: cannot start a thread (a limit of tasks"));
 }
 
-TEST_CASE("without a thread SNMP says so, and is none") {
+TEST_CASE("without a thread SNMP logs the failure and is disabled") {
   Office office;
   {
     const NoThreads none;

@@ -97,7 +97,10 @@ TEST_CASE("whatever is armed, moved and cancelled, the queue agrees with a sorte
     if (step % 50 != 49) continue;
     Keys expected;
     for (const auto &[deadline, armed] : sorted)
-      if (deadline <= 50) expected.push_back(armed), model.erase(armed);
+      if (deadline <= 50) {
+        expected.push_back(armed);
+        model.erase(armed);
+      }
     REQUIRE(due(queue, 50) == expected);
   }
 }

@@ -36,7 +36,7 @@ TEST_CASE("an inbox is readable while messages wait, and gives them in their ord
   CHECK(message_queue.take().empty());
 }
 
-TEST_CASE("what several threads put into an inbox at once arrives whole, each one's in its order") {
+TEST_CASE("messages from concurrent threads all arrive, in each thread's order") {
   constexpr int senders = 4;
   constexpr int letters = 5000;
   event::MessageQueue<Letter> message_queue;
@@ -57,7 +57,7 @@ TEST_CASE("what several threads put into an inbox at once arrives whole, each on
   CHECK_FALSE(readable(message_queue.descriptor()));
 }
 
-TEST_CASE("messages nobody has taken go with the inbox") {
+TEST_CASE("unread messages are destroyed with the inbox") {
   const auto message = std::make_shared<int>(1);
   {
     event::MessageQueue<std::shared_ptr<int>> message_queue;
@@ -68,7 +68,7 @@ TEST_CASE("messages nobody has taken go with the inbox") {
   CHECK(message.use_count() == 1);
 }
 
-TEST_CASE("an inbox that goes leaves the wake-up to whoever shares its descriptor, as after a fork") {
+TEST_CASE("a destroyed inbox leaves the wake-up pending on a shared descriptor, as after a fork") {
   auto message_queue = std::make_unique<event::MessageQueue<int>>();
   const base::UniqueFd shared{fcntl(message_queue->descriptor().number(), F_DUPFD_CLOEXEC, 0)};
   message_queue->put(1);

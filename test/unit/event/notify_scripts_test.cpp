@@ -47,7 +47,7 @@ TEST_CASE("instances do not wait for each other") {
   CHECK(site.runner.running() == 2);
 }
 
-TEST_CASE("idle is told once the last script has ended") {
+TEST_CASE("idle is reported once the last script has ended") {
   Site site;
   int told = 0;
   site.notify_scripts.when_idle([&] { ++told; });
@@ -59,7 +59,7 @@ TEST_CASE("idle is told once the last script has ended") {
   CHECK(told == 1);
 }
 
-TEST_CASE("a result that comes after the notifier's end reaches nobody") {
+TEST_CASE("a result that arrives after the notifier is destroyed is discarded") {
   test::FakeRunner runner;
   {
     boost::asio::io_context io;
@@ -90,7 +90,7 @@ TEST_CASE("the scripts of one event stay together") {
   CHECK(site.runner.started == Started{"/master", "/any", "/backup"});
 }
 
-TEST_CASE("of many events that wait the oldest are skipped, the last one never") {
+TEST_CASE("when many events are queued the oldest are skipped, but never the last") {
   Site site;
   const auto events = site.limits.max_waiting + 10;
   for (std::size_t event = 0; event <= events; ++event) site.submit("VI_1", "/" + std::to_string(event));
@@ -101,7 +101,7 @@ TEST_CASE("of many events that wait the oldest are skipped, the last one never")
   CHECK(site.book.lines.size() == 1);
 }
 
-TEST_CASE("a later event waits for a script that stays only as long as the patience lasts") {
+TEST_CASE("a later event waits for a long-running script only until the timeout") {
   const bool limited = GENERATE(true, false);
   Site site{{.max_wait = limited ? std::optional{0s} : std::nullopt}};
   site.submit("VI_1", "/stays");
@@ -110,7 +110,7 @@ TEST_CASE("a later event waits for a script that stays only as long as the patie
   CHECK(site.runner.started.back() == (limited ? "/later" : "/stays"));
 }
 
-TEST_CASE("at the end all scripts that wait are started, each once") {
+TEST_CASE("at shutdown each queued script is started once") {
   Site site;
   site.notify_scripts.submit("server", {command("/up"), command("/any")});
   site.submit("server", "/down");

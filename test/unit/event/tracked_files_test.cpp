@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-/// A folder of its own, gone with it, and one tracked file two folders below.
+/// A temporary directory with one tracked file two levels below it.
 struct Channel {
   Channel() {
     std::string pattern = (fs::temp_directory_path() / "tracked_files.XXXXXX").string();
@@ -81,18 +81,18 @@ TEST_CASE("numbers are read as C reads them") {
   }
 }
 
-TEST_CASE("a tracked file is followed through the end of its folder") {
+TEST_CASE("a file is still tracked after its directory is removed") {
   Channel channel;
   channel.watch();
   channel.put("1");
   REQUIRE(channel.becomes(1));
-  SECTION("removed and made again, as a service's folder in /run is at each restart") {
+  SECTION("removed and recreated, as a service's directory in /run is at each restart") {
     fs::remove_all(channel.folder());
     REQUIRE(channel.becomes(0));
     channel.put("2");
     CHECK(channel.becomes(2));
   }
-  SECTION("with the folder above it") {
+  SECTION("with its parent directory") {
     fs::remove_all(channel.root / "app");
     REQUIRE(channel.becomes(0));
     channel.put("2");
@@ -105,7 +105,7 @@ TEST_CASE("a tracked file is followed through the end of its folder") {
     channel.put("2");
     CHECK(channel.becomes(2));
   }
-  SECTION("away while the configuration is read again") {
+  SECTION("missing during a reload") {
     fs::remove_all(channel.folder());
     REQUIRE(channel.becomes(0));
     channel.watch();
@@ -114,7 +114,7 @@ TEST_CASE("a tracked file is followed through the end of its folder") {
   }
 }
 
-TEST_CASE("a file whose folder is not there at the beginning is not tracked") {
+TEST_CASE("a file whose directory is missing at the start is not tracked") {
   Channel channel;
   fs::remove_all(channel.folder());
   channel.watch();
@@ -122,14 +122,14 @@ TEST_CASE("a file whose folder is not there at the beginning is not tracked") {
   CHECK(channel.book.has("Track file directory for flag does not exist - removing"));
 }
 
-TEST_CASE("a file on a file system that does not tell of changes is refused") {
+TEST_CASE("a file on a file system without inotify support is refused") {
   Channel channel;
   channel.files.watch({{.name = "load", .path = "/proc/loadavg"}}, false);
   CHECK_FALSE(channel.files.number("load"));
   CHECK(channel.book.has("Track file load is not tracked: its file system does not support inotify"));
 }
 
-TEST_CASE("a number that does not fit changes nothing") {
+TEST_CASE("an out-of-range number is ignored") {
   Channel channel;
   channel.watch();
   channel.put("3");
@@ -140,7 +140,7 @@ TEST_CASE("a number that does not fit changes nothing") {
   CHECK(channel.becomes(3));
 }
 
-TEST_CASE("a link that is made where the file should be counts at once") {
+TEST_CASE("a link created at the tracked path takes effect at once") {
   Channel channel;
   channel.watch();
   std::ofstream{channel.folder() / "five"} << 5;
@@ -150,18 +150,18 @@ TEST_CASE("a link that is made where the file should be counts at once") {
   CHECK(channel.becomes(5));
 }
 
-TEST_CASE("a change whose event was lost among too many is found") {
+TEST_CASE("a change is detected after the inotify queue overflows") {
   Channel channel;
   channel.watch();
   std::size_t most = 0;
   std::ifstream{"/proc/sys/fs/inotify/max_queued_events"} >> most;
-  // Equal events in a row are one.
+  // The kernel merges identical consecutive events.
   for (std::size_t count = 0; count <= most; ++count) std::ofstream{channel.folder() / (count % 2 == 0 ? "a" : "b")};
   channel.put("4");
   CHECK(channel.becomes(4));
 }
 
-TEST_CASE("at start a file is given its first number, unless it has one") {
+TEST_CASE("at start a file gets its initial value unless it already has one") {
   Channel channel;
   const auto start = [&](bool overwrite) {
     channel.files.watch({{"flag", channel.file().string(), 7, overwrite}}, true);

@@ -22,7 +22,7 @@ auto noting(std::vector<std::size_t> &done, std::size_t number) {
 
 }  // namespace
 
-TEST_CASE("a worker's end waits for its jobs, of which a later one replaces that of its subject") {
+TEST_CASE("a worker finishes its jobs before it ends, and a later job replaces one with the same subject") {
   std::vector<std::size_t> done;
   {
     Worker worker;
@@ -34,7 +34,7 @@ TEST_CASE("a worker's end waits for its jobs, of which a later one replaces that
   CHECK(done == std::vector<std::size_t>{2, 3});
 }
 
-TEST_CASE("of too many jobs the oldest are lost") {
+TEST_CASE("the oldest jobs are dropped when the queue is full") {
   std::vector<std::size_t> done;
   Worker worker;
   for (std::size_t number = 0; number < Worker::default_capacity + 3; ++number) worker.put({noting(done, number)});
@@ -44,7 +44,7 @@ TEST_CASE("of too many jobs the oldest are lost") {
   CHECK(done.front() == 3);
 }
 
-TEST_CASE("what went wrong in a job is told") {
+TEST_CASE("the error of a job is reported") {
   std::string told;
   Worker worker;
   REQUIRE(worker.begin());
@@ -53,7 +53,7 @@ TEST_CASE("what went wrong in a job is told") {
   CHECK(told == "disk full");
 }
 
-TEST_CASE("a job that is stuck is left behind, and tells nobody") {
+TEST_CASE("a stuck job is abandoned and reports nothing") {
   std::promise<std::string> disk;
   const auto next = std::make_shared<std::promise<void>>();
   const auto reached = next->get_future();

@@ -18,13 +18,13 @@ std::string repeated(std::string_view text, std::size_t count) {
   return all;
 }
 
-/// Processor time, far more than any of them takes when sanitized.
+/// The CPU time limit, far more than any case needs with sanitizers.
 constexpr std::clock_t limit = 30 * CLOCKS_PER_SEC;
 
 struct Case {
   std::string name;
   std::string conf;
-  /// What must be among the findings; nothing for what is only long.
+  /// The finding that must be reported; none for input that is only long.
   std::string finding;
 };
 
@@ -92,7 +92,7 @@ std::vector<Case> hostile() {
 
 }  // namespace
 
-TEST_CASE("nothing takes for ever, whatever it is") {
+TEST_CASE("pathological input is parsed in bounded time") {
   for (const auto &[name, conf, finding] : hostile()) {
     const auto begin = std::clock();
     const auto loaded = parse::text(conf);
@@ -128,7 +128,7 @@ TEST_CASE("a limit that ends the reading is named with its number, and is the on
   CHECK(parse::rendered(loaded).find("more than 20000 files are read") != std::string::npos);
 }
 
-TEST_CASE("of a file that includes itself each include is said once") {
+TEST_CASE("each include of a file that includes itself is reported once") {
   const auto loaded = parse::text("include main.conf\ninclude main.conf\n");
   CHECK(parse::findings(loaded) == Lines{"include-too-deep", "include-too-deep"});
 }
@@ -141,7 +141,7 @@ TEST_CASE("an error is not lost behind any number of warnings and notes") {
   CHECK(parse::found(loaded, "out-of-range"));
 }
 
-TEST_CASE("what is fatal is known although it is one of too many errors to keep") {
+TEST_CASE("a fatal error is detected even beyond the limit of stored errors") {
   const auto loaded = parse::text(repeated("nonsense\n", 6000) + parse::instance("priority"));
   CHECK_FALSE(loaded.runnable());
   CHECK(loaded.diagnostics.count(Severity::error) == 6001);
@@ -149,7 +149,7 @@ TEST_CASE("what is fatal is known although it is one of too many errors to keep"
   CHECK(parse::rendered(loaded).ends_with("6001 errors; 1001 of them not shown\n"));
 }
 
-TEST_CASE("what is quoted is short and has no control bytes") {
+TEST_CASE("quoted input is shortened and has no control bytes") {
   const auto loaded = parse::text("\x1b[31m" + std::string(5000, 'x') + "\xc3\xa4\n");
   const auto text = parse::rendered(loaded);
   CHECK(text.find('\x1b') == std::string::npos);

@@ -1,4 +1,4 @@
-// The files of a cluster's nodes compared: what is said, where, and what is better left unsaid.
+// Compares the files of a cluster's nodes: what is reported, where, and what must not be reported.
 #include "parser/cluster/cluster.hpp"
 
 #include "catch.hpp"
@@ -51,7 +51,7 @@ struct Case {
   const char *what;
   std::vector<std::string> nodes;
   Names found;
-  /// Part of what is said.
+  /// A fragment of the expected output.
   const char *said = "";
 };
 
@@ -269,7 +269,7 @@ TEST_CASE("a finding names both places, and what to write instead") {
         "1 error\n");
 }
 
-TEST_CASE("the weight that is advised moves the address") {
+TEST_CASE("the suggested weight causes a failover") {
   for (const auto &[high, low] : {std::pair{200, 100}, std::pair{254, 2}, std::pair{100, 98}, std::pair{101, 99}}) {
     const Nodes before{{with_check(high, " weight 1"), with_check(low, " weight 1")}};
     const auto text = before.rendered();
@@ -306,7 +306,7 @@ TEST_CASE("several clusters are compared at once") {
   CHECK(nodes.findings() == Names{"priorities-equal", "priorities-equal"});
 }
 
-TEST_CASE("a check that many instances track is told once") {
+TEST_CASE("a check that many instances track is reported once") {
   const auto both = [](const std::string &one, int priority) {
     return changed(changed(one, " weight -20", " weight 2") + second, "VI_2 {",
                    "VI_2 {\n priority " + std::to_string(priority));
@@ -314,7 +314,7 @@ TEST_CASE("a check that many instances track is told once") {
   CHECK(Nodes{{both(node(200), 100), both(node(100), 200)}}.findings() == Names{"check-without-failover"});
 }
 
-TEST_CASE("nodes are named by their files, by folders where those are alike, or by their config ids") {
+TEST_CASE("nodes are named by file, by directory if the file names are equal, or by config id") {
   const auto names = [](const Names &files) { return parse::node_names(files); };
   CHECK(names({"a/lb1.conf", "b/lb2.conf"}) == Names{"lb1", "lb2"});
   CHECK(names({"hosts/lb1/keepalived.conf", "hosts/lb2/keepalived.conf"}) == Names{"lb1", "lb2"});
@@ -323,7 +323,7 @@ TEST_CASE("nodes are named by their files, by folders where those are alike, or 
   CHECK(names({"keepalived.conf", "b/keepalived.conf"}) == Names{"keepalived.conf", "b/keepalived.conf"});
 }
 
-TEST_CASE("what nodes read from one file is told once") {
+TEST_CASE("a finding in a file that nodes share is reported once") {
   std::vector<parse::Loaded> loaded;
   for (const auto *id : {"lb1", "lb2"}) loaded.push_back(parse::text(node(100, " nonsense\n @lb2 more"), id));
   parse::hide_shared_findings(loaded);

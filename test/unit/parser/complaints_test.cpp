@@ -30,7 +30,7 @@ struct SameMeaning {
 
 }  // namespace
 
-TEST_CASE("a wrong word costs what it costs with keepalived, and no more") {
+TEST_CASE("an invalid word discards as much of the configuration as in keepalived, and no more") {
   const SameMeaning cases[] = {
       {parse::instance("state MASTER\nstate BACKUP"), parse::instance("state MASTER")},
       {parse::instance("use_vmac a 01:00:00:00:00:01"), parse::instance("use_vmac a")},
@@ -69,7 +69,7 @@ TEST_CASE("a port behind the mail server's address is not taken for a mistyped a
   CHECK(parse::rendered(loaded).find("`smtp_server 127.0.0.1 25`") != std::string::npos);
 }
 
-TEST_CASE("a complaint that costs nothing does not refuse a reload") {
+TEST_CASE("a complaint that discards nothing does not block a reload") {
   const SameMeaning cases[] = {
       {parse::instance("use_vmac a 02:00:00"), parse::instance("use_vmac a")},
       {parse::instance("kernel_rx_buf_size 5000 x"), parse::instance("kernel_rx_buf_size 5000")},

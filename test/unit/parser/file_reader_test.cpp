@@ -1,4 +1,4 @@
-// What is read from a disk, and what is not.
+// Which files are read from disk, and which are refused.
 #include "parser/source/file_reader.hpp"
 
 #include <sys/stat.h>
@@ -20,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A folder of its own, gone at the end.
+/// A temporary directory, removed by the destructor.
 class Folder {
  public:
   Folder() {
@@ -54,7 +54,7 @@ Loaded load_file(const std::string &path) {
 
 }  // namespace
 
-TEST_CASE("only plain files without execute bits are read, and nothing is waited for") {
+TEST_CASE("only regular files without execute bits are read, and reading never blocks") {
   using Kind = FileFailure::Kind;
   const Folder folder;
   DiskFiles files;
@@ -77,7 +77,7 @@ TEST_CASE("only plain files without execute bits are read, and nothing is waited
   if (geteuid() != 0) CHECK(kind(folder.write("secret", "x", 0)) == Kind::unreadable);
 }
 
-TEST_CASE("what cannot be included is passed over or refused, as the statement says") {
+TEST_CASE("an unreadable include is skipped or refused, depending on the statement") {
   const Folder folder;
   REQUIRE(mkfifo(folder.at("fifo").c_str(), 0644) == 0);
   fs::create_directory(folder.at("folder"));
@@ -94,7 +94,7 @@ TEST_CASE("what cannot be included is passed over or refused, as the statement s
   }
 }
 
-TEST_CASE("a file is included once at a time, by whatever name") {
+TEST_CASE("a file cannot include itself under any name") {
   const Folder folder;
   fs::create_directory(folder.at("d"));
   folder.write("d/b.conf", "include ../a.conf\ninclude ./../d/b.conf\n");

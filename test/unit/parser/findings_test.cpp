@@ -14,7 +14,7 @@ using namespace sempervivum::parser;
 
 namespace {
 
-/// eth0 and eth1, root, 192.0.2.1, and what the names of scripts say.
+/// A host with eth0, eth1, root and 192.0.2.1. A script's name determines its verdict.
 class SomeHost final : public HostFacts {
  public:
   bool user_exists(const std::string &name) const override { return name == "root"; }
@@ -45,7 +45,7 @@ class SomeHost final : public HostFacts {
   }
 };
 
-/// Beside the main file a folder, and one that includes itself.
+/// The main file, a directory, and a file that includes itself.
 class SomeFiles final : public FileReader {
  public:
   explicit SomeFiles(std::string conf)
@@ -79,7 +79,7 @@ std::string service(std::string_view more, std::string_view real = "weight 1") {
 }
 const std::string tracking = "track_script {\n s\n}\n";
 
-/// Each by its stable name; what is not here cannot be found.
+/// Examples by finding ID. Every kind of finding needs one.
 const std::multimap<std::string_view, std::string> examples{
     {"include-unreadable", "includem nothing\n"},
     {"include-no-match", "include nothing\n"},
@@ -280,7 +280,7 @@ const std::string no_track = changed(node(100), "track_script {\n  chk\n }", "")
 const std::string fault = changed(node(100), "weight -20", "");
 const std::string gateway = changed(fault, "/x", "\"/bin/ping 10.0.0.1\"");
 
-/// The files of two nodes, for what only both together can tell.
+/// The files of two nodes, for findings that need both.
 const std::multimap<std::string_view, std::array<std::string, 2>> of_two_nodes{
     {"check-without-failover", {node(100), node(50)}},
     {"vrid-differs", {node(100), changed(node(90), "51", "52")}},
@@ -305,7 +305,7 @@ const std::multimap<std::string_view, std::array<std::string, 2>> of_two_nodes{
     {"service-missing", {node(100), node(90) + changed(service(""), "192.0.2.7", "10.0.0.100")}},
 };
 
-/// Configurations that are near an example and right.
+/// Valid configurations that resemble an example.
 const std::multimap<std::string_view, std::string> good{
     {"weight-without-effect", script("weight 5") + parse::instance(tracking + "priority 253")},
     {"weight-without-effect", script("weight -5") + parse::instance(tracking + "priority 254")},
@@ -346,7 +346,7 @@ const std::multimap<std::string_view, std::string> good{
 
 }  // namespace
 
-TEST_CASE("every kind of finding is found where it is due") {
+TEST_CASE("every kind of finding is reported for its example") {
   std::set<std::string_view> found{"file-unreadable", "several-files"};
   CHECK(parse::found(check("", "other.conf"), "file-unreadable"));
   CHECK(parse::found(check("", "*.conf"), "several-files"));
@@ -370,7 +370,7 @@ TEST_CASE("every kind of finding is found where it is due") {
   }
 }
 
-TEST_CASE("what is right is not found") {
+TEST_CASE("similar valid configurations do not cause the finding") {
   for (const auto &[name, conf] : good) {
     const auto loaded = check(conf);
     CAPTURE(name, conf, parse::rendered(loaded));
@@ -378,7 +378,7 @@ TEST_CASE("what is right is not found") {
   }
 }
 
-TEST_CASE("what the issue calls a warning is one and has its own name") {
+TEST_CASE("risky but valid settings are warnings with their own IDs") {
   for (const auto *name :
        {"preempt-with-master", "preempt-delay-ignored", "owner-priority", "strict-unreachable", "long-password",
         "own-address-as-peer", "weight-without-effect", "weight-ignored", "interval-shorter-than-timeout",

@@ -38,7 +38,7 @@ TEST_CASE("words are separated by blanks and grouped by double quotes") {
   CHECK(texts(split) == words);
 }
 
-TEST_CASE("a word knows where it stands, with its quotes") {
+TEST_CASE("a word records its position, including its quotes") {
   Words words;
   split_words("ab  \"c d\" e", 7, words);
   REQUIRE(words.words.size() == 3);
@@ -76,7 +76,7 @@ TEST_CASE("commands are split with both quotes and escapes") {
   CHECK(*split == argv);
 }
 
-TEST_CASE("a command with an open quote is no command") { CHECK_FALSE(split_command("/x 'a")); }
+TEST_CASE("a command with an unterminated quote is rejected") { CHECK_FALSE(split_command("/x 'a")); }
 
 TEST_CASE("a command on its line is split twice: the quotes in its quotes group words") {
   struct Case {
@@ -132,7 +132,7 @@ TEST_CASE("decimals are exact, and rounded half up beyond their places") {
   CHECK(read_decimal("2s", 3).quality == Number::Quality::trailing_text);
 }
 
-TEST_CASE("decimals are written as short as they are") {
+TEST_CASE("decimals are written in their shortest form") {
   CHECK(write_decimal(1'500'000, 6) == "1.5");
   CHECK(write_decimal(10'000, 6) == "0.01");
   CHECK(write_decimal(0, 6) == "0");

@@ -20,7 +20,7 @@ parse::Loaded article() {
 
 }  // namespace
 
-TEST_CASE("the article's configuration is good and says what it says") {
+TEST_CASE("the article's configuration is valid and is parsed to the expected values") {
   const auto loaded = article();
   CAPTURE(parse::rendered(loaded));
   CHECK(loaded.valid());
@@ -87,7 +87,7 @@ TEST_CASE("address options are read") {
   CHECK(instance.virtual_ipaddress_excluded[1].brd->address == base::IpAddress::parse("192.0.2.11"));
 }
 
-TEST_CASE("what is not written is filled in") {
+TEST_CASE("omitted settings get their defaults") {
   const auto loaded = parse::text("global_defs {\n vrrp_garp_master_delay 7\n vrrp_version 3\n vrrp_strict false\n}\n" +
                                   parse::instance(""));
   CHECK(loaded.valid());
@@ -110,7 +110,7 @@ TEST_CASE("MASTER without a priority owns its addresses; IPv6 is version 3") {
   CHECK(loaded.config.instances.front().family == base::Family::ipv6);
 }
 
-TEST_CASE("an address of the other family is no source and no destination") {
+TEST_CASE("an address of the other family is not used as source or destination") {
   const auto loaded =
       parse::text(parse::instance("mcast_src_ip 2001:db8::1\nmcast_dst_ip ff02::12\nunicast_src_ip ::1"));
   const auto &instance = loaded.config.instances.front();
@@ -204,7 +204,7 @@ TEST_CASE("each mistake has its finding") {
   CHECK(parse::findings(loaded) == findings);
 }
 
-TEST_CASE("what cannot run is told from what is only wrong") {
+TEST_CASE("fatal errors are distinguished from other errors") {
   CHECK(parse::text(parse::instance("priority 300")).runnable());
   CHECK_FALSE(parse::text("vrrp_instance A {\n interface eth0\n virtual_ipaddress {\n 192.0.2.1\n }\n}\n").runnable());
   CHECK_FALSE(

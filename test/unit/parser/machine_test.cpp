@@ -11,7 +11,7 @@ namespace machine_test {
 
 using namespace sempervivum::parser;
 
-TEST_CASE("JSON is escaped, and bytes that are no UTF-8 are replaced") {
+TEST_CASE("JSON is escaped, and invalid UTF-8 is replaced") {
   JsonWriter json;
   json.begin_object()
       .member("a\"\\\n", "\xc3\xa4\xff\xe2\x82")
@@ -24,7 +24,7 @@ TEST_CASE("JSON is escaped, and bytes that are no UTF-8 are replaced") {
         "{\n  \"a\\\"\\\\\\u000a\": \"\xc3\xa4\\ufffd\\ufffd\\ufffd\",\n  \"n\": [\n    -1,\n    true\n  ]\n}\n");
 }
 
-TEST_CASE("findings as JSON say where, what and what was meant") {
+TEST_CASE("findings as JSON have the location, the message and the suggestion") {
   const auto loaded = parse::files({{"main.conf", "$X=stat\ninclude a"},
                                     {"a",
                                      "vrrp_instance A {\ninterface e\n"
@@ -78,7 +78,7 @@ TEST_CASE("SARIF has the version, the rule, the level and the region") {
     CHECK(text.find(part) != std::string::npos);
 }
 
-TEST_CASE("a dump says everything, defaults too") {
+TEST_CASE("a dump includes default values") {
   const auto loaded = parse::text(parse::instance("priority 50"));
   const auto text = dump_text(loaded.config);
   for (const auto *line : {"vrrp_instance VI_1 {\n", "  priority 50\n", "  state BACKUP\n", "  advert_int 1\n",

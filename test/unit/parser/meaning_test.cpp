@@ -1,4 +1,4 @@
-// What a file means is what it meant to keepalived 2.2.7, also where it is wrong.
+// A file is interpreted as keepalived 2.2.7 interprets it, even if it has errors.
 #include "catch.hpp"
 #include "parse.hpp"
 #include "parser/output/dump.hpp"
@@ -39,7 +39,7 @@ std::string with_returns(std::string text) {
 
 }  // namespace
 
-TEST_CASE("a file means what it meant to keepalived") {
+TEST_CASE("a file is interpreted as keepalived interprets it") {
   const auto [conf, line] = GENERATE(values<Meaning>({
       // Refused values.
       {parse::instance("state MASTER\npriority 300"), "priority 100"},
@@ -64,7 +64,7 @@ TEST_CASE("a file means what it meant to keepalived") {
       {script(R"("/bin/sh -c \"test -e /x\"")"), "script \"/bin/sh -c 'test -e /x'\""},
       {url("regex \"database: up\""), "regex \"database: up\""},
       {url("regex \"it's up\""), "regex \"it\\x27s up\""},
-      // What is defined only below is not tracked.
+      // An object that is defined later is not tracked.
       {parse::instance(tracking) + script("/x"), "not track_script {"},
       {script("/x") + parse::instance(tracking), "track_script {"},
       {"interface_up_down_delays {\n eth0\n}\n" + parse::instance(""), "virtual_router_id 51"},

@@ -1,5 +1,5 @@
-// Common mistakes, as --check tells them: one finding each, at the right place and
-// with advice. test/data/mistakes has each mistake and what is said about it.
+// Common mistakes as --check reports them: one finding each, at the right place and
+// with advice. test/data/mistakes has each mistake and its expected output.
 #include <filesystem>
 #include <fstream>
 #include <iterator>

@@ -1,4 +1,4 @@
-// Keywords without effect: all of them, so that none is passed over in silence.
+// Lists all keywords without effect, so that none is silently ignored.
 #include <set>
 
 #include "catch.hpp"
@@ -55,11 +55,11 @@ const Names needless{
 
 }  // namespace
 
-TEST_CASE("exactly these keywords need nothing to be done") {
+TEST_CASE("exactly these keywords are marked as having no effect") {
   CHECK(rows_that([](const Keyword &row) { return !row.needless.empty(); }) == needless);
 }
 
-TEST_CASE("where nothing is to be done is noted, and changes no verdict") {
+TEST_CASE("a keyword without effect gets a note and leaves the configuration valid") {
   const auto loaded = parse::text("global_defs {\n tmp_config_directory /tmp\n}\n");
   CHECK(parse::rendered(loaded) ==
         "main.conf:2:2: note: `tmp_config_directory` has no effect: child processes get the configuration "

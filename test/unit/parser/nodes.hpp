@@ -28,7 +28,7 @@ class Nodes {
   bool are_cluster() const { return comparison_.has_value(); }
   const Comparison &comparison() const { return *comparison_; }
 
-  /// The names of all that is told, notes too, in order.
+  /// Returns the IDs of all findings in order, including notes.
   std::vector<std::string> findings() const {
     std::vector<std::string> names;
     for (const auto &finding : comparison_->diagnostics.findings())
@@ -50,7 +50,7 @@ inline std::string node(int priority, std::string_view more = "", std::string_vi
          "\n track_script {\n  chk\n }\n virtual_ipaddress {\n  10.0.0.100/24\n }\n" + std::string{more} + "\n}\n";
 }
 
-/// With one text in place of another, which must be there.
+/// Replaces `from`, which must occur in `text`, with `to`.
 inline std::string changed(std::string text, std::string_view from, std::string_view to) {
   return text.replace(text.find(from), from.size(), to);
 }

@@ -76,7 +76,7 @@ TEST_CASE("an error in something new, a route or a rule is no loss") {
   CHECK(loss_of(running, edited(running, from, to)).empty());
 }
 
-TEST_CASE("an error that takes away what runs is a loss") {
+TEST_CASE("an error that removes part of the running configuration is a loss") {
   const auto [from, to, loss] = GENERATE(table<const char *, const char *, const char *>({
       {"priority 100", "priority much", "`priority` of `vrrp_instance VI_1`"},
       {"nopreempt", "nopremept", "`nopreempt` of `vrrp_instance VI_1`"},
@@ -97,7 +97,7 @@ TEST_CASE("an error that takes away what runs is a loss") {
   CHECK(found.find("sesame") == std::string::npos);
 }
 
-TEST_CASE("a wrong line that runs already does not stand for what is removed later") {
+TEST_CASE("an existing invalid line is not blamed for a later removal") {
   const auto before = edited(running, "10.9.0.101/24\n", "10.9.0.101/24\n    10.9.0.1000/24\n");
   CHECK(loss_of(before, edited(before, "    10.9.0.101/24\n", "")).empty());
 }

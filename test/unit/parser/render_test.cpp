@@ -25,7 +25,7 @@ int test_code(std::string conf, const parse::HostFacts *host = nullptr) {
 
 }  // namespace
 
-TEST_CASE("nothing to say is an empty text") { CHECK(parse::rendered(parse::text(parse::instance(""))).empty()); }
+TEST_CASE("no findings give empty output") { CHECK(parse::rendered(parse::text(parse::instance(""))).empty()); }
 
 TEST_CASE("a finding shows its line, its caret, its help and its relations") {
   const auto loaded = parse::text(parse::instance("") +
@@ -53,7 +53,7 @@ TEST_CASE("colours frame the severity and nothing else changes") {
   CHECK(text == parse::rendered(loaded));
 }
 
-TEST_CASE("the caret stands under its word, also behind other alphabets and in long lines") {
+TEST_CASE("the caret is under its word, also after non-ASCII text and in long lines") {
   const auto loaded = parse::text("\xe4\xb8\xad\xe6\x96\x87 x\n");
   CHECK(parse::rendered(loaded).find("    \xe4\xb8\xad\xe6\x96\x87 x\n    ^~\n") != std::string::npos);
   const auto wide = parse::text("vrrp_instance " + std::string(300, ' ') + "A { priority }\n");
@@ -73,7 +73,7 @@ TEST_CASE("the host's facts become findings") {
   CHECK_FALSE(loaded.runnable());
 }
 
-TEST_CASE("-t's exit codes follow the incumbent's classes") {
+TEST_CASE("the exit codes of -t follow keepalived's classes") {
   const Host host;
   CHECK(test_code("") == 0);
   CHECK(test_code(parse::instance("")) == 0);
@@ -86,7 +86,7 @@ TEST_CASE("-t's exit codes follow the incumbent's classes") {
   CHECK(test_code(parse::instance("notify /x\nfoo"), &host) == 6);
 }
 
-TEST_CASE("-t's lines have the incumbent's shape and only what it would say") {
+TEST_CASE("-t prints only keepalived's complaints, in keepalived's format") {
   const auto loaded = parse::text("\n foo\n" + parse::instance("debug 1 2"));
   const auto verdict = parse::render_test(loaded.diagnostics, loaded.source);
   CHECK(verdict.text == "(main.conf: Line 2) unknown keyword `foo` here\n");

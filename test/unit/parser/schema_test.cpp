@@ -19,7 +19,7 @@ TEST_CASE("every row has a help line, a sentence") {
     }
 }
 
-TEST_CASE("a name stands once in its place, and aliases name a row of it") {
+TEST_CASE("a keyword is unique in its table, and aliases refer to a row of that table") {
   for (const auto *place : all_keyword_tables()) {
     std::set<std::string_view> names;
     for (const auto &row : place->rows) {
@@ -30,7 +30,7 @@ TEST_CASE("a name stands once in its place, and aliases name a row of it") {
   }
 }
 
-TEST_CASE("every row can be read, and blocks lead somewhere") {
+TEST_CASE("every row has a reader, and every block has a table") {
   for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
@@ -58,7 +58,7 @@ TEST_CASE("every kind of finding has a name of its own") {
   for (const auto &kind : all_finding_kinds()) CHECK(names.insert(kind.name).second);
 }
 
-TEST_CASE("limits are told as they are written") {
+TEST_CASE("limits are shown in configuration syntax") {
   CHECK(describe(seconds(10'000, 255'000'000)) == "SECONDS within 0.01..255");
   CHECK(describe(integer(1, 255, "VRID")) == "VRID within 1..255");
   CHECK(describe(word("NAME")) == "NAME");

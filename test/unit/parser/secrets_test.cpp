@@ -202,7 +202,7 @@ TEST_CASE("messages do not quote a secret, in any form of output") {
   }
 }
 
-TEST_CASE("what is no secret stays visible") {
+TEST_CASE("values that are not secret stay visible") {
   CHECK(masked_line("  auth_pass sesame") == "  auth_pass ******");
   CHECK(masked_line("authentication { auth_pass sesame }") == "authentication { auth_pass ****** }");
   CHECK(masked_line("key 12 sesame") == "key 12 ******");
@@ -217,7 +217,7 @@ TEST_CASE("what is no secret stays visible") {
         std::string::npos);
 }
 
-TEST_CASE("no secret is told, whatever keyword holds it") {
+TEST_CASE("the dump shows no secret, whatever keyword holds it") {
   for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows)
       if (is_secret(row) && !row.positional) {
@@ -233,7 +233,7 @@ TEST_CASE("no secret is told, whatever keyword holds it") {
   CHECK(text.find("7365") == std::string::npos);
 }
 
-TEST_CASE("equal secrets are seen to be equal, and all else is left") {
+TEST_CASE("equal secrets are masked equally, and other values are unchanged") {
   const auto text = told(everything);
   INFO(text);
   CHECK(text.find("password mark") != std::string::npos);
@@ -246,7 +246,7 @@ TEST_CASE("equal secrets are seen to be equal, and all else is left") {
   CHECK(text.find("@host/health") != std::string::npos);
 }
 
-TEST_CASE("what sounds like a secret is declared as one") {
+TEST_CASE("keywords whose names suggest a secret are declared secret") {
   constexpr std::array<std::string_view, 5> words{"The password", "Password", "secret", "credential", "The key:"};
   for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows)

@@ -10,7 +10,7 @@ namespace source_test {
 using namespace sempervivum::parser;
 using Lines = std::vector<std::string>;
 
-TEST_CASE("comments go, quotes and escapes protect their signs") {
+TEST_CASE("comments are removed, and quotes and escapes protect comment characters") {
   struct Case {
     std::string text;
     Lines lines;
@@ -89,7 +89,7 @@ TEST_CASE("routers that start one after the other draw different numbers") {
   CHECK(drawn.size() > 15);
 }
 
-TEST_CASE("repetitions repeat") {
+TEST_CASE("repetitions are expanded") {
   struct Case {
     std::string text;
     Lines lines;
@@ -122,7 +122,7 @@ TEST_CASE("files are included relative to the including one, sorted, and only wh
   CHECK(parse::render_test(must.diagnostics, must.source).exit_code == 6);
 }
 
-TEST_CASE("nothing expands without end") {
+TEST_CASE("every expansion is bounded") {
   const auto id = GENERATE(values<std::pair<std::string, std::string>>({
       {"recursive-parameter", "$X=$X\na $X"},
       {"expansion-too-large",

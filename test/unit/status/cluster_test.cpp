@@ -28,14 +28,14 @@ ctl::SharedAddress only_one(const std::vector<NodeAnswer> &nodes) {
 
 }  // namespace
 
-TEST_CASE("one master and a reserve are well") {
+TEST_CASE("one master and one backup are healthy") {
   const auto found = only_one({node("lb1", "MASTER"), node("lb2", "BACKUP")});
   CHECK(found.level == HealthLevel::ok);
   CHECK(found.verdict.empty());
   CHECK(found.vrid == "51");
 }
 
-TEST_CASE("two masters are told with the reason that one of them gives") {
+TEST_CASE("a split brain is reported with the cause that one node gives") {
   const auto found = only_one(
       {node("lb1", "MASTER", R"("source":"10.0.0.7","heard":[{"address":"10.0.0.8","rejected":null}])"),
        node("lb2", "MASTER", R"("source":"10.0.0.8","heard":[{"address":"10.0.0.7","rejected":"wrong password"}])")});
@@ -55,7 +55,7 @@ TEST_CASE("two masters with another virtual_router_id") {
   CHECK(found.vrid == "51/52");
 }
 
-TEST_CASE("no master, and why") {
+TEST_CASE("a missing master is reported with the cause") {
   const auto found = only_one({node("lb1", "FAULT", R"x("faults":["interface down (eth0)"])x"), node("lb2", "BACKUP")});
   CHECK(found.level == HealthLevel::critical);
   CHECK(found.verdict == "no master, lb1: interface down (eth0), lb2: BACKUP");

@@ -47,7 +47,7 @@ struct Parent {
     channel->send({Kind::report, name, std::move(*file)});
   }
 
-  /// What is known when an answer is due.
+  /// The data collected by the time the reply is due.
   Reports collect() {
     std::optional<Reports> found;
     collector->collect([&](const Reports &reports) { found = reports; });
@@ -58,7 +58,7 @@ struct Parent {
 
 }  // namespace
 
-TEST_CASE("everybody's report is waited for, and asked for once however many want it") {
+TEST_CASE("concurrent requests share one query and wait for every process's report") {
   Parent parent;
   for (int count = 0; count < 10; ++count) {
     const auto reports = parent.collect();
@@ -70,7 +70,7 @@ TEST_CASE("everybody's report is waited for, and asked for once however many wan
   CHECK(parent.questions < 10);
 }
 
-TEST_CASE("who does not answer within a second is silent, and is heard again as soon as it does") {
+TEST_CASE("a process that does not answer within a second counts as silent until it answers") {
   Parent parent;
   parent.child_answers = false;
   const auto begun = base::Clock::now();
@@ -83,7 +83,7 @@ TEST_CASE("who does not answer within a second is silent, and is heard again as 
   CHECK_FALSE(silent);
 }
 
-TEST_CASE("a dump comes as it is, and not at all from a process that is silent") {
+TEST_CASE("a dump is passed on unchanged, and a silent process gives none") {
   Parent parent;
   std::optional<std::string> text;
   parent.collector->collect_dump([&](const std::optional<std::string> &dump) { text = dump; });

@@ -27,7 +27,7 @@ std::string complaint(std::vector<std::string> words) {
 
 }  // namespace
 
-TEST_CASE("without a command it shows") {
+TEST_CASE("the default command is show") {
   REQUIRE(parse({}).command != nullptr);
   CHECK(parse({}).command->name == "show");
   CHECK(parse({"--json"}).command->name == "show");

@@ -42,7 +42,7 @@ TEST_CASE("the name of a sync group or of one member means all members") {
   CHECK(ctl::instances_named(config, {"C", "D"}).error() == "D");
 }
 
-TEST_CASE("a child drops a command that it gets to too late") {
+TEST_CASE("a child drops an expired command") {
   const auto now = base::Clock::now();
   const auto order =
       daemon::decode_command(daemon::to_message(daemon::NumberedCommand{7, {"/v1/failover", "{}", "root"}, now}));

@@ -26,12 +26,12 @@ std::string verdict(const daemon::StatusPage &page) {
 
 }  // namespace
 
-TEST_CASE("a master with its addresses is well, and so is a backup that hears a master") {
+TEST_CASE("a master with its VIPs is healthy, and so is a backup that receives adverts") {
   CHECK(verdict(page_of("MASTER", R"("addresses":[{"address":"10.0.0.100/24","present":true}])")) == "live ready OK");
   CHECK(verdict(page_of("BACKUP", hears_a_master)) == "live ready OK");
 }
 
-TEST_CASE("who has just begun is not ready, and that is worth a word after half a minute") {
+TEST_CASE("a starting instance is not ready, and causes a warning after 30 seconds") {
   CHECK(verdict(page_of("INIT", R"("since":1999980)")) == "live unready OK");
   CHECK(verdict(page_of("INIT", R"("since":1999960)")) == "live unready WARNING: VI_1 has been in INIT for 40 s");
   CHECK(verdict(page_of("BACKUP", R"("since":1999990,"master":null)")) == "live unready OK");
@@ -41,7 +41,7 @@ TEST_CASE("who has just begun is not ready, and that is worth a word after half 
         "live unready OK");
 }
 
-TEST_CASE("what weakens a node without stopping it is a warning") {
+TEST_CASE("a degraded node is a warning") {
   const std::string heard = hears_a_master;
   CHECK(verdict(page_of("BACKUP", heard + R"(,"tracked":[{"name":"chk","ok":false,"weight":-20}])")) ==
         "live ready WARNING: chk fails");
@@ -64,7 +64,7 @@ TEST_CASE("a finding of the doctor is the cause that health names") {
         "live ready WARNING: VI_1: a host answers");
 }
 
-TEST_CASE("who cannot serve is critical, and stays alive: a restart would not help") {
+TEST_CASE("a node that cannot serve is critical but live, because a restart would not help") {
   CHECK(verdict(page_of("FAULT", R"x("faults":["interface down (eth0)"])x")) ==
         "live unready CRITICAL: VI_1 is in fault: interface down (eth0)");
   CHECK(verdict(page_of("MASTER", R"("addresses":[{"address":"10.0.0.100/24","present":false}])")) ==
@@ -75,7 +75,7 @@ TEST_CASE("who cannot serve is critical, and stays alive: a restart would not he
         "live unready CRITICAL: [10.0.0.1]:tcp:80 has lost its quorum");
 }
 
-TEST_CASE("who takes a server away is reminded of it") {
+TEST_CASE("an override of a real server is a warning") {
   CHECK(
       verdict(status_with(
           R"("services":[{"service":"S","servers":[{"state":"up"},{"state":"drain","order":{"state":"drain"}}]}])")) ==
@@ -84,7 +84,7 @@ TEST_CASE("who takes a server away is reminded of it") {
         "live ready OK");
 }
 
-TEST_CASE("maintenance is a warning, said once, whatever else is wrong") {
+TEST_CASE("maintenance is reported as one warning, whatever else is wrong") {
   const std::string order =
       R"-("maintenance":{"by":"root (login anna)","since":1000000000},"faults":["interface down (eth0)"])-";
   const auto page = status_with(R"("instances":[{"name":"A","state":"FAULT",)" + order +
@@ -102,7 +102,7 @@ TEST_CASE("a process that hangs is not alive") {
         "hangs unready CRITICAL: the vrrp process (813) has not answered for 12 s");
 }
 
-TEST_CASE("the worst comes first, and a check of many instances is told once") {
+TEST_CASE("the worst problem comes first, and a shared check is reported once") {
   const auto page = status_with(R"("instances":[
     {"name":"A","state":"MASTER","tracked":[{"name":"chk","ok":false}]},
     {"name":"B","state":"MASTER","tracked":[{"name":"chk","ok":false}]},

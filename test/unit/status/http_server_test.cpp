@@ -29,7 +29,7 @@ using daemon::HttpServer;
 
 namespace {
 
-/// A server that says what it was asked, and a way to talk to it.
+/// A server that echoes the request, and a client for it.
 struct Site {
   test::TemporaryDirectory directory;
   boost::asio::io_context io{1};
@@ -90,14 +90,14 @@ TEST_CASE("a request gets its answer, and the connection ends") {
   CHECK(answer.ends_with("\r\n\r\nGET /livez"));
 }
 
-TEST_CASE("what is no request, or too large a one, is told so") {
+TEST_CASE("an invalid or oversized request gets an error response") {
   Site site;
   CHECK(status_line(site.answer("how are you?\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
   CHECK(status_line(site.answer("GET /" + std::string(1'000'000, 'x'))).starts_with("HTTP/1.1 431"));
   CHECK(status_line(site.answer("POST / HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n")).starts_with("HTTP/1.1 413"));
 }
 
-TEST_CASE("half a request costs its connection for a while, and no longer") {
+TEST_CASE("an incomplete request times out") {
   Site site{{.time = 50ms}};
   CHECK(site.answer("GET /livez HTT").empty());
   CHECK(site.server->connections() == 0);
@@ -113,7 +113,7 @@ TEST_CASE("a client that goes before its answer leaves nothing behind") {
   CHECK(test::run_until(site.io, [&] { return site.server->connections() == 0; }));
 }
 
-TEST_CASE("a thousand clients that ask for nothing take only their user's share") {
+TEST_CASE("a thousand idle clients use only their user's share of connections") {
   Site site;
   std::vector<base::UniqueFd> clients;
   for (int count = 0; count < 1000; ++count) {
@@ -144,7 +144,7 @@ TEST_CASE("a path that is too long for a socket is refused, with the reason") {
   CHECK(failed.error().code == ENAMETOOLONG);
 }
 
-TEST_CASE("a socket's file goes with its owner, unless it is another's by then") {
+TEST_CASE("a socket file is removed by its owner unless it has been replaced") {
   test::TemporaryDirectory directory;
   const auto path = directory.path("status.sock");
   const auto exists = [&] { return std::filesystem::exists(path); };

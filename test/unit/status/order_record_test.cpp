@@ -36,7 +36,7 @@ struct Bad {
 
 }  // namespace
 
-TEST_CASE("what was ordered is read as it was written, and leaves no file when it is over") {
+TEST_CASE("stored commands are read back unchanged, and the file is removed when none is left") {
   const test::TemporaryDirectory folder;
   const daemon::OrderFiles files{folder.path("run/held"), folder.path("var/lib/maintenance")};
   CHECK(load_orders(files).orders == InstanceOverrides{});
@@ -48,7 +48,7 @@ TEST_CASE("what was ordered is read as it was written, and leaves no file when i
   CHECK_FALSE(std::filesystem::exists(files.maintenance));
 }
 
-TEST_CASE("a damaged file costs what it said, and no more") {
+TEST_CASE("a damaged file loses only its own contents") {
   const test::TemporaryDirectory folder;
   const daemon::OrderFiles files{folder.path("held"), folder.path("maintenance")};
   REQUIRE(daemon::save_orders(files, some_orders()));
@@ -86,7 +86,7 @@ TEST_CASE("each daemon has files of its own") {
   CHECK(other.maintenance == "/var/lib/keepalived/run/x/lb1.maintenance");
 }
 
-TEST_CASE("an order says what it means") {
+TEST_CASE("a command is parsed to its fields") {
   const auto all = daemon::parse_vrrp_command({"/v1/failover", "", "root"});
   REQUIRE(all);
   CHECK(all->kind == OperatorCommand::Kind::failover);
@@ -101,11 +101,11 @@ TEST_CASE("an order says what it means") {
   CHECK(some->by == "anna");
 }
 
-TEST_CASE("an order that can be misunderstood is refused") {
+TEST_CASE("an ambiguous command is rejected") {
   const auto bad = GENERATE(Bad{"/v1/failover", "VI_1", "the request body must be a JSON object"},
-                            Bad{"/v1/failover", R"({"name":"VI_1"})", "/v1/failover has no 'name'"},
+                            Bad{"/v1/failover", R"({"name":"VI_1"})", "/v1/failover does not accept the key 'name'"},
                             Bad{"/v1/failover", R"({"names":"VI_1"})", "'names' cannot be \"VI_1\""},
-                            Bad{"/v1/failover", R"({"on":true})", "/v1/failover has no 'on'"},
+                            Bad{"/v1/failover", R"({"on":true})", "/v1/failover does not accept the key 'on'"},
                             Bad{"/v1/maintenance", R"({"names":["VI_1"]})", "'on' is missing"},
                             Bad{"/v1/maintenance", R"({"on":"yes"})", "'on' cannot be \"yes\""});
   const auto read = daemon::parse_vrrp_command({bad.path, bad.body, "root"});

@@ -1,4 +1,4 @@
-/// Status pages to judge and to print, from as little JSON as a test has to say.
+/// Builds status pages for tests from minimal JSON.
 #pragma once
 
 #include <boost/json.hpp>

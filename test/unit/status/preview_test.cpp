@@ -30,7 +30,7 @@ const std::string backup =
 
 }  // namespace
 
-TEST_CASE("who is master after another priority is told as far as it is known") {
+TEST_CASE("a priority change predicts the master as far as it is known") {
   const std::string more = R"("change":"changed","preempts":true,"priority":[100,110])";
   CHECK(instance(more, master) == "VI_1  priority 100 -> 110: stays master, nothing is sent");
   CHECK(instance(more, backup) == "VI_1  priority 100 -> 110: stays backup");
@@ -49,7 +49,7 @@ TEST_CASE("only a master's addresses move") {
   CHECK(instance(R"("change":"changed","new_addresses":["10.0.0.2/24"])", backup) == "VI_1  10.0.0.2/24 is added");
 }
 
-TEST_CASE("nothing is said in two words") {
+TEST_CASE("a preview without changes says that nothing changes") {
   CHECK(ctl::preview_text({.changes = 0}, {}) == "nothing changes\n");
   CHECK(ctl::preview_text({}, {}) == "nothing changes\n");
 }
@@ -78,7 +78,7 @@ TEST_CASE("blocks are known by their names") {
   CHECK(daemon::changed_blocks(before, before, {}).empty());
 }
 
-TEST_CASE("what is tried is shown without what may be a password") {
+TEST_CASE("the trial output hides possible passwords") {
   checkers::CheckPlan plan;
   plan.probe = checkers::HttpProbe{};
   plan.verdict.retry = 0;

@@ -1,4 +1,4 @@
-// What a report says of routers, written and read again.
+// Writes the recorded instances of a report and reads them back.
 #include "daemon/ctl/report.hpp"
 
 #include <sstream>
@@ -84,7 +84,7 @@ std::string words(const std::vector<vrrp::ReplayedDecision> &all, base::Instant 
 
 }  // namespace
 
-TEST_CASE("a life is the same after it was written and read") {
+TEST_CASE("a recorded history is read back unchanged") {
   const auto lives = full_life();
   const auto report = read_report(report_of(daemon::to_lines(lives, epoch)));
   REQUIRE(report);
@@ -99,7 +99,7 @@ TEST_CASE("a life is the same after it was written and read") {
   CHECK(words(replay(read), base::Instant{}) == words(first, epoch));
 }
 
-TEST_CASE("a master that is told to go although nobody comes goes in a replay as well") {
+TEST_CASE("a forced failover without a successor is reproduced in a replay") {
   const bool told_before_the_record = GENERATE(false, true);
   Recorder recorder;
   vrrp::Router router{vrrp::RouterConfig{}, own};
@@ -121,7 +121,7 @@ TEST_CASE("a master that is told to go although nobody comes goes in a replay as
   CHECK(words(decisions, base::Instant{}) == words(replay(lives.at(0)), epoch));
 }
 
-TEST_CASE("a report that is cut off or damaged loses no more than that") {
+TEST_CASE("a truncated or damaged report loses only the affected part") {
   const auto lines = daemon::to_lines(full_life(), epoch);
   const auto cut = read_report(report_of(lines.substr(0, lines.size() - 20)));
   REQUIRE(cut);
@@ -133,7 +133,7 @@ TEST_CASE("a report that is cut off or damaged loses no more than that") {
   CHECK(strange->lives.size() == 1);
 }
 
-TEST_CASE("every byte of a report may be another") {
+TEST_CASE("a report with any byte changed is handled safely") {
   const auto whole = report_of(daemon::to_lines(full_life(), epoch));
   for (std::size_t at = 0; at < whole.size(); at += 7)
     for (const char other : {'9', '-', '"'}) {
@@ -146,7 +146,7 @@ TEST_CASE("every byte of a report may be another") {
   SUCCEED();
 }
 
-TEST_CASE("what is no report, or one that says more than we know, is refused with a reason") {
+TEST_CASE("an invalid report, or one with unknown content, is refused with a reason") {
   CHECK(read_report("").error() == "this is not a keepalivedctl report");
   CHECK(read_report("global_defs {\n}\n").error() == "this is not a keepalivedctl report");
   CHECK(read_report(report_of("", 2)).error().starts_with("this report is of version 2"));

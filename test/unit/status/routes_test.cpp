@@ -20,7 +20,7 @@ daemon::StatusPage node(const std::string &health, bool live, bool ready) {
 
 }  // namespace
 
-TEST_CASE("probes answer by their status alone, and say why") {
+TEST_CASE("probes answer with an HTTP status and give the reason") {
   CHECK(answer(node("ok", true, true), "/livez").status == 200);
   CHECK(answer(node("ok", true, true), "/readyz?verbose").body == "OK, 1 of 2 instances is master\n");
   CHECK(answer(node("critical", true, false), "/livez").status == 200);
@@ -37,11 +37,11 @@ TEST_CASE("only the master answers for an instance or an address") {
   CHECK(answer(page, "/master/10.0.0.100/24").status == 200);
   CHECK(answer(page, "/master/fd00::1").status == 503);
   CHECK(answer(page, "/master/VI_3").status == 404);
-  // Of a process that hangs nobody knows what it is.
+  // The state of a hung process is unknown.
   CHECK(answer(node("critical", false, false), "/master/VI_1").status == 503);
 }
 
-TEST_CASE("what there is not is said") {
+TEST_CASE("a request for something that does not exist gets an error") {
   CHECK(answer({}, "/").status == 404);
   CHECK(answer({}, "/master/").status == 404);
   CHECK(answer({}, "/v1/status/").status == 404);

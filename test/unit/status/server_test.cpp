@@ -26,7 +26,7 @@ std::string mistake(const std::string &body) {
 
 }  // namespace
 
-TEST_CASE("a drain ends with its last connection, or because something else happened") {
+TEST_CASE("a drain ends with the last connection or when it is interrupted") {
   const std::string order = R"("order":{"state":"drain"})";
   CHECK(drain(R"({"server":"A","active":17,)" + order + "}") == Drain{Drain::Kind::busy, 17});
   CHECK(drain(R"({"server":"A","active":0,)" + order + "}") == Drain{Drain::Kind::empty, 0});
@@ -59,7 +59,7 @@ TEST_CASE("times are read as people write them") {
     CHECK_FALSE(ctl::parse_time_span(wrong));
 }
 
-TEST_CASE("either socket of a daemon leads to the other") {
+TEST_CASE("either socket path of a daemon gives the other") {
   CHECK(ctl::control_socket("/run/x/status.sock") == "/run/x/control.sock");
   CHECK(ctl::control_socket("/run/other.sock") == "/run/other.control.sock");
   CHECK(ctl::control_socket("/run/other.control.sock") == "/run/other.control.sock");
@@ -68,7 +68,7 @@ TEST_CASE("either socket of a daemon leads to the other") {
   CHECK(ctl::status_socket("/run/other.sock") == "/run/other.sock");
 }
 
-TEST_CASE("an order about a server has to be whole, and in time") {
+TEST_CASE("a server command must be complete and not expired") {
   const std::string whole = R"({"state":"drain","service":"S","server":"A")";
   CHECK(mistake(whole + "}").empty());
   CHECK(mistake(whole + R"(,"until":101})").empty());

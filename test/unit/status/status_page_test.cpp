@@ -30,7 +30,7 @@ TEST_CASE("a page has the instances and the age of their report") {
   CHECK(page.instances.size() == 1);
 }
 
-TEST_CASE("of a process that is silent no old state is shown") {
+TEST_CASE("no stale state is shown for a silent process") {
   const auto page = status_page(reports({moment - 12s, true}), site);
   CHECK(page.instances.empty());
   CHECK(page.answered_ago == 12);
@@ -38,7 +38,7 @@ TEST_CASE("of a process that is silent no old state is shown") {
   CHECK(page.live == false);
 }
 
-TEST_CASE("a parent that is silent is told of as well") {
+TEST_CASE("a silent parent is reported too") {
   const auto page = status_page({.processes = {{"parent", {.silent = true}}}}, site);
   CHECK(page.live == false);
   CHECK(page.health == HealthLevel::critical);

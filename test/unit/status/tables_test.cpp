@@ -30,7 +30,7 @@ std::string many(std::size_t masters) {
 
 }  // namespace
 
-TEST_CASE("a row says who is master, and below it what is wrong") {
+TEST_CASE("a row shows the master, with the problems below it") {
   CHECK(instance_table(backup, {}) ==
         "NAME  INTERFACE  VRID  STATE   PRIORITY    SINCE  MASTER          ADDRESSES\n"
         "VI_1  eth0       51    BACKUP  70 (90-20)  3m12s  10.0.0.7 (100)  10.0.0.100/24\n"
@@ -39,7 +39,7 @@ TEST_CASE("a row says who is master, and below it what is wrong") {
         "      drops the adverts of 10.0.0.5: wrong password, 10s ago\n");
 }
 
-TEST_CASE("of one that is asked for it also says from where we speak, and whom we hear") {
+TEST_CASE("a selected instance also shows its source address and its peers") {
   CHECK(instance_table(backup, {.all = true}) == instance_table(backup, {.only = {"VI_1"}}));
   CHECK(instance_table(backup, {.all = true}) ==
         "NAME  INTERFACE  VRID  STATE   PRIORITY    SINCE  MASTER          ADDRESSES      SOURCE    HEARD\n"
@@ -50,13 +50,13 @@ TEST_CASE("of one that is asked for it also says from where we speak, and whom w
         "      drops the adverts of 10.0.0.5: wrong password, 10s ago\n");
 }
 
-TEST_CASE("for programs there are no headings, no notes, and moments instead of durations") {
+TEST_CASE("CSV has no headings or notes, and has timestamps instead of durations") {
   const auto text = instance_table(backup, {.csv = true});
   CHECK(text.starts_with("VI_1,eth0,51,BACKUP,70,1999808.000,10.0.0.7,10.0.0.100/24,10.0.0.8,\""));
   CHECK(ctl::csv({{{"a,b", "say \"x\"", "c"}}}) == "\"a,b\",\"say \"\"x\"\"\",c\n");
 }
 
-TEST_CASE("of many instances those that are as most are counted") {
+TEST_CASE("with many instances, those in the most common state are only counted") {
   const auto brief = instance_table(status_with(many(39)), {});
   CHECK(brief.find("odd") != std::string::npos);
   CHECK(brief.find("VI ") == std::string::npos);

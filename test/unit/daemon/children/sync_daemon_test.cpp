@@ -21,7 +21,7 @@ parser::Config config_of(const std::string &global, const std::string &instance 
 
 }  // namespace
 
-TEST_CASE("a synchronisation daemon is what lvs_sync_daemon says, by default with the instance's number") {
+TEST_CASE("the sync daemon follows lvs_sync_daemon, and its ID defaults to the VRID") {
   CHECK_FALSE(sync_plan(config_of("")));
   const auto plain = sync_plan(config_of("lvs_sync_daemon eth1 VI"));
   REQUIRE(plain);
@@ -53,7 +53,7 @@ TEST_CASE("without an instance the checkers' process runs the daemons, with id 0
   CHECK_FALSE(sync_owner(alone, options));
 }
 
-TEST_CASE("the old place of the setting still counts") {
+TEST_CASE("the legacy location of the sync daemon setting still works") {
   const auto plan = sync_plan(config_of("", " lvs_sync_daemon_interface eth2"));
   REQUIRE(plan);
   CHECK(plan->instance == "VI");

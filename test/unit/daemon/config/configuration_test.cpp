@@ -22,7 +22,7 @@ std::string refusal(std::vector<std::string> mistakes_before, std::vector<std::s
 
 }  // namespace
 
-TEST_CASE("only mistakes that were not there before count against a reload") {
+TEST_CASE("only new errors count against a reload") {
   CHECK(refusal({}, {}).empty());
   CHECK(refusal({"a", "b"}, {"b", "a"}).empty());
   CHECK(refusal({"a"}, {}).empty());
@@ -30,7 +30,7 @@ TEST_CASE("only mistakes that were not there before count against a reload") {
   CHECK(refusal({"b"}, {"a", "b", "c"}).find("has 2 errors;") != std::string::npos);
 }
 
-TEST_CASE("name servers are asked for names only, and their answers outlive silence") {
+TEST_CASE("only host names are resolved, and the last answer is kept when DNS fails") {
   parser::GlobalDefs global;
   CHECK(needed_dns_lookups(global).empty());
   global.smtp_server = "192.0.2.25";
@@ -51,7 +51,7 @@ TEST_CASE("name servers are asked for names only, and their answers outlive sile
   CHECK(book.host == "one.example");
 }
 
-TEST_CASE("the version says what monitoring asks keepalived's for") {
+TEST_CASE("the version output has what monitoring tools expect from keepalived") {
   const auto text = version_text();
   for (const auto *part :
        {"Keepalived v2.2.7 (", "\nconfigure options: ", "--enable-json", "\nConfig options:  ", " JSON"})

@@ -26,7 +26,7 @@ std::string read_all(const std::string &path) {
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
-/// Somebody who waits for a file to be closed after writing.
+/// Watches for a file to be closed after writing.
 class Watcher {
  public:
   explicit Watcher(const std::string &path) : inotify_{inotify_init1(IN_CLOEXEC | IN_NONBLOCK)} {
@@ -47,7 +47,7 @@ std::size_t files_in(const std::string &directory) {
 
 }  // namespace
 
-TEST_CASE("who watches a dump's file, or its folder, hears of every dump") {
+TEST_CASE("an inotify watch on the dump file or its directory sees every dump") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("keepalived.json");
   Watcher folder{directory.path("")};
@@ -63,7 +63,7 @@ TEST_CASE("who watches a dump's file, or its folder, hears of every dump") {
   }
 }
 
-TEST_CASE("who is reading a dump goes on reading it when the next one comes") {
+TEST_CASE("an open dump stays readable when the next one is written") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("keepalived.data");
   REQUIRE(daemon::write_dump(path, "old and whole"));
@@ -75,7 +75,7 @@ TEST_CASE("who is reading a dump goes on reading it when the next one comes") {
   CHECK(files_in(directory.path("")) == 1);
 }
 
-TEST_CASE("a dump follows no link, and takes its place") {
+TEST_CASE("a dump replaces a link instead of following it") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("keepalived.stats");
   const auto precious = directory.path("precious");

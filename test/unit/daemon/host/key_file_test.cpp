@@ -11,7 +11,7 @@ namespace key_file_test {
 
 using sempervivum::daemon::read_key_file;
 
-TEST_CASE("a key file is read if only its owner can") {
+TEST_CASE("a key file is read only if it is private to its owner") {
   const sempervivum::test::TemporaryDirectory directory;
   const auto path = directory.write("key", "0123456789abcdef0123456789abcdef\n");
   ::chmod(path.c_str(), 0600);
@@ -20,7 +20,7 @@ TEST_CASE("a key file is read if only its owner can") {
   CHECK(read_key_file(path).error() == path + " is accessible to group or others (use chmod 600)");
 }
 
-TEST_CASE("what is no key file says why") {
+TEST_CASE("an unusable key file is rejected with the reason") {
   const sempervivum::test::TemporaryDirectory directory;
   const auto path = directory.path("key");
   CHECK(read_key_file(path).error() == path + " No such file or directory");

@@ -48,7 +48,7 @@ int in_child(Body body) {
 
 }  // namespace
 
-TEST_CASE("a pid file holds the pid, is readable by all, and goes with its owner") {
+TEST_CASE("a pid file holds the pid, is world-readable and is removed by its owner") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("run/keepalived/x.pid");
   const auto before = umask(0177);
@@ -124,7 +124,7 @@ TEST_CASE("only a living keepalived counts as running") {
   CHECK_FALSE(daemon::is_running(path));
 }
 
-TEST_CASE("a predecessor is waited for until it ends, not longer than allowed") {
+TEST_CASE("the wait for the previous process ends at its exit or at the timeout") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("x.pid");
   daemon::wait_for_predecessor(path, 5s);  // nobody holds it: returns at once

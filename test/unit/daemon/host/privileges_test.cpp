@@ -9,7 +9,7 @@ namespace privileges_test {
 using namespace sempervivum;
 using namespace daemon;
 
-TEST_CASE("each privilege of a child is named once and for something") {
+TEST_CASE("each privilege of a child is listed once, with a purpose") {
   for (const auto &child : child_table) {
     std::set<unsigned> seen;
     for (const auto &privilege : privileges(child.kind)) {
@@ -20,7 +20,7 @@ TEST_CASE("each privilege of a child is named once and for something") {
   }
 }
 
-TEST_CASE("only who may have to enter the network namespace of IPVS may do what that takes") {
+TEST_CASE("only a child that may have to enter the IPVS namespace gets the privileges for it") {
   constexpr auto administration = std::uint64_t{1} << CAP_SYS_ADMIN;
   parser::ProcessSettings settings;
   for (const auto kind : {ChildKind::checkers, ChildKind::vrrp}) {

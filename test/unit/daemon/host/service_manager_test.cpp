@@ -22,7 +22,7 @@ base::Duration watchdog(const char *microseconds) {
 
 }  // namespace
 
-TEST_CASE("a watchdog may be as patient as it likes") {
+TEST_CASE("a long watchdog timeout is accepted") {
   CHECK(watchdog("30000000") == 30s);
   CHECK(watchdog("7200000000") == 2h);
   CHECK(watchdog("18446744073709551615") > 24h);

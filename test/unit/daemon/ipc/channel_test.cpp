@@ -28,7 +28,7 @@ using Kind = ControlMessage::Kind;
 
 namespace {
 
-/// Both ends of a channel on one loop; the right one remembers what it hears.
+/// Both ends of a channel on one loop; the right end records what it receives.
 struct Wire {
   boost::asio::io_context io{1};
   std::vector<ControlMessage> heard;
@@ -65,7 +65,7 @@ TEST_CASE("messages arrive whole and in order") {
   CHECK(wire.heard[1].text == "VI_1 MASTER");
 }
 
-TEST_CASE("a memory file travels along and can be read") {
+TEST_CASE("a memory file is passed with a message and can be read") {
   Wire wire;
   const std::string contents(100000, 'x');
   auto file = daemon::memory_file("test", contents);
@@ -76,7 +76,7 @@ TEST_CASE("a memory file travels along and can be read") {
   CHECK(daemon::read_memory_file(wire.heard[0].file.borrow()) == contents);
 }
 
-TEST_CASE("the end of one side is told to the other") {
+TEST_CASE("closing one end of a channel is reported to the other") {
   Wire wire;
   wire.left.reset();
   wire.turn();
@@ -84,7 +84,7 @@ TEST_CASE("the end of one side is told to the other") {
   CHECK_FALSE(wire.right->send({Kind::started, {}, {}}));
 }
 
-TEST_CASE("a destroyed channel calls nobody") {
+TEST_CASE("a destroyed channel runs no callbacks") {
   Wire wire;
   CHECK(wire.left->send({Kind::started, {}, {}}));
   wire.right.reset();
@@ -93,7 +93,7 @@ TEST_CASE("a destroyed channel calls nobody") {
   CHECK_FALSE(wire.closed);
 }
 
-TEST_CASE("a reader that does not read blocks nobody") {
+TEST_CASE("a stalled reader does not block the sender") {
   Wire wire;
   const std::string text(4096, 'x');
   int sent = 0;
@@ -116,7 +116,7 @@ TEST_CASE("signals arrive through the loop") {
   CHECK(seen == std::vector<int>{SIGHUP, SIGUSR1});
 }
 
-TEST_CASE("the service manager hears what happens, and the variable is gone") {
+TEST_CASE("the service manager is notified, and its environment variable is removed") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("notify");
   const base::UniqueFd socket_fd{socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0)};

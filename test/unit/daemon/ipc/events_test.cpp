@@ -1,4 +1,4 @@
-// What happened, from a child to the parent that keeps it.
+// Events on their way from a child process to the parent, which stores them.
 #include "daemon/ipc/events.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -42,7 +42,7 @@ TEST_CASE("events are the same in the other process") {
   CHECK(daemon::read_events(std::string_view{bytes}.substr(0, bytes.size() - 1)).size() == 1);
 }
 
-TEST_CASE("the book keeps the last thousand and tells what is new") {
+TEST_CASE("the event history keeps the last thousand events and reports new ones") {
   daemon::EventHistory book;
   CHECK(book.last() == 0);
   for (std::size_t count = 0; count < daemon::EventHistory::max_events + 5; ++count)
@@ -61,7 +61,7 @@ TEST_CASE("the book keeps the last thousand and tells what is new") {
   CHECK(std::abs(event.at - base::seconds_since_1970()) < 10);
 }
 
-TEST_CASE("a flood leaves slowly, and what is too much is counted") {
+TEST_CASE("a flood of events is rate-limited, and dropped events are counted") {
   boost::asio::io_context io{1};
   daemon::EventSender sender{io};
   std::vector<ChildEvent> come;
@@ -76,7 +76,7 @@ TEST_CASE("a flood leaves slowly, and what is too much is counted") {
   CHECK(come[59].text == "59");
 }
 
-TEST_CASE("a busy parent is told later, and a few events are all told") {
+TEST_CASE("events for a busy parent are sent later, and a small number is never dropped") {
   boost::asio::io_context io{1};
   daemon::EventSender sender{io};
   std::vector<ChildEvent> come;

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// What comes of this work within `limit`; `ended`: whether the loop heard of an end at all.
+/// The result of the work within `limit`. `ended` is whether the loop saw the work end.
 std::optional<std::string> outcome(const daemon::SideProcess::Work &work, base::Duration limit) {
   boost::asio::io_context io;
   std::optional<std::string> found;
@@ -31,12 +31,12 @@ std::optional<std::string> outcome(const daemon::SideProcess::Work &work, base::
 
 }  // namespace
 
-TEST_CASE("a side process finds out what its parent does not wait for") {
+TEST_CASE("a side process delivers its result without blocking the parent") {
   const std::string large(3'000'000, 'x');
   CHECK(outcome([&] { return large + std::to_string(getppid()); }, 10s) == large + std::to_string(getpid()));
 }
 
-TEST_CASE("a side process that dies, throws or takes too long has found nothing") {
+TEST_CASE("a side process that dies, throws or times out has no result") {
   CHECK_FALSE(outcome(
       []() -> std::string {
         raise(SIGKILL);

@@ -62,7 +62,7 @@ std::unique_ptr<daemon::StreamSink> file_stream(const std::string &path) {
   return std::make_unique<daemon::StreamSink>(base::UniqueFd{open(path.c_str(), O_WRONLY | O_CREAT, 0600)});
 }
 
-/// What a line ends with, behind its stamp.
+/// Returns the part of a line after its timestamp.
 bool ends_with(const std::string &text, const std::string &end) { return text.ends_with(end); }
 
 }  // namespace
@@ -86,7 +86,7 @@ TEST_CASE("a syslog line carries priority, time, name and pid") {
   CHECK(ends_with(line, fmt::format(" Keepalived_vrrp[{}]: hello", getpid())));
 }
 
-TEST_CASE("a log daemon that listens to a stream gets whole lines, however slowly it reads") {
+TEST_CASE("a syslog daemon on a stream socket gets whole lines, however slowly it reads") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("log");
   const base::UniqueFd listener{socket(AF_UNIX, SOCK_STREAM, 0)};
@@ -146,7 +146,7 @@ TEST_CASE("lines that do not fit wait, and leave in their order when there is ro
   CHECK(sink.waiting() == 0);
 }
 
-TEST_CASE("of lines that wait the oldest are lost in the end, and that is told") {
+TEST_CASE("the oldest queued lines are dropped on overflow, and the loss is logged") {
   const test::TemporaryDirectory directory;
   FakeLogDaemon log_daemon{directory.path("log")};
   daemon::SyslogSink sink{"K", LOG_DAEMON, directory.path("log")};
@@ -206,7 +206,7 @@ TEST_CASE("queued lines come out in order once drained") {
   CHECK(text.find("line 7\n") < text.find("line 8\n"));
 }
 
-TEST_CASE("a stuck target stops nobody and drain says so") {
+TEST_CASE("a stuck log target does not block the caller, and drain reports it") {
   std::signal(SIGPIPE, SIG_IGN);  // as in the daemon
   std::array<int, 2> ends{};
   REQUIRE(pipe2(ends.data(), O_CLOEXEC) == 0);
@@ -235,7 +235,7 @@ TEST_CASE("the log goes to every target asked for") {
   CHECK(ends_with(text, ": more\n"));
 }
 
-TEST_CASE("a log file that takes no more lines is told of once, where it can be read") {
+TEST_CASE("a write error on the log file is reported once, to another target") {
   daemon::StreamSink full{base::UniqueFd{open("/dev/full", O_WRONLY)}};
   full.write(Severity::info, "one");
   CHECK(full.take_failure() == ENOSPC);

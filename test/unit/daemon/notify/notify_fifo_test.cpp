@@ -43,7 +43,7 @@ base::UniqueFd open_reader(const std::string &path) {
 
 }  // namespace
 
-TEST_CASE("lines go through in order, and the FIFO goes with its maker") {
+TEST_CASE("lines arrive in order, and the FIFO is removed by its creator") {
   Office office;
   {
     auto fifo = office.make();
@@ -75,7 +75,7 @@ TEST_CASE("while the FIFO is full lines wait, and the newest survive") {
   CHECK(office.book.lines.size() == 2);
 }
 
-TEST_CASE("what is not a FIFO of ours is left alone") {
+TEST_CASE("a file that is not our FIFO is left untouched") {
   Office office;
   const base::UniqueFd file{open(office.path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)};
   {
@@ -86,7 +86,7 @@ TEST_CASE("what is not a FIFO of ours is left alone") {
   CHECK(office.book.lines.size() == 1);
 }
 
-TEST_CASE("the script of a FIFO that goes at once is ended as soon as it has begun") {
+TEST_CASE("the reader script is terminated even if its FIFO is closed right after the start") {
   int status = 0;
   while (waitpid(-1, &status, __WALL | WNOHANG) > 0) continue;  // what other tests have left
   {

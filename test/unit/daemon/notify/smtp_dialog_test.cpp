@@ -13,7 +13,7 @@ OutgoingMail letter() {
   return {.host = "a.example", .from = "Us <us@example>", .to = {"one@example", "two@example"}, .message = "M\r\n"};
 }
 
-/// Lets the server say all of it; returns what we said.
+/// Feeds the server's replies to the dialogue and returns our commands.
 std::string converse(SmtpDialog &dialog, std::initializer_list<std::string_view> lines) {
   std::string said;
   for (const auto line : lines) said += dialog.handle_reply_line(line);
@@ -22,7 +22,7 @@ std::string converse(SmtpDialog &dialog, std::initializer_list<std::string_view>
 
 }  // namespace
 
-TEST_CASE("a mail takes one command an answer") {
+TEST_CASE("one SMTP command is sent per reply") {
   SmtpDialog dialog{letter()};
   CHECK(converse(dialog, {"220 x", "250 x", "250 x", "250 x", "250 x", "354 x", "250 x"}) ==
         "HELO a.example\r\nMAIL FROM:<us@example>\r\nRCPT TO:<one@example>\r\nRCPT TO:<two@example>\r\n"
@@ -30,7 +30,7 @@ TEST_CASE("a mail takes one command an answer") {
   CHECK(dialog.outcome() == Outcome::sent);
 }
 
-TEST_CASE("an answer of several lines is one answer") {
+TEST_CASE("a multi-line reply counts as one reply") {
   SmtpDialog dialog{letter()};
   CHECK(dialog.handle_reply_line("220-welcome\r").empty());
   CHECK(dialog.handle_reply_line("220 go\r") == "HELO a.example\r\n");
@@ -45,7 +45,7 @@ TEST_CASE("a refused recipient is left out, and all of them refused is a failure
   CHECK(lonely.reason() == "551 nobody");
 }
 
-TEST_CASE("whatever the server refuses ends it, and what it says later is not heard") {
+TEST_CASE("a refusal by the server ends the dialogue, and later replies are ignored") {
   const std::vector<std::string_view> good{"220 x", "250 x", "250 x", "250 x", "250 x", "354 x", "250 x"};
   for (const std::size_t step : {0U, 1U, 2U, 5U, 6U}) {
     SmtpDialog dialog{letter()};
@@ -70,7 +70,7 @@ TEST_CASE("a message has keepalived's headers in keepalived's order") {
         "\r\none\r\ntwo\r\n\r\n");
 }
 
-TEST_CASE("no line of a message gets too long for mail servers, however many get it") {
+TEST_CASE("no line of a message exceeds the SMTP limit, however many recipients it has") {
   auto many = letter();
   many.to.assign(60, "somebody-with-a-name@department.example.net");
   const auto message = compose(many, "D", "S", "body");

@@ -36,7 +36,7 @@ struct Word {
 
 }  // namespace
 
-TEST_CASE("without options everything is as keepalived has it") {
+TEST_CASE("the default options are keepalived's") {
   const auto options = parse({}).options;
   CHECK(options.action == Action::run);
   CHECK(options.config_file == "/etc/keepalived/keepalived.conf");
@@ -103,7 +103,7 @@ TEST_CASE("wrong options are all reported in keepalived's words") {
 
 TEST_CASE("after a wrong option the rest is still read") { CHECK(parse({"--foo", "-n"}).options.foreground); }
 
-TEST_CASE("a bad facility or mask is remarked and ignored") {
+TEST_CASE("a bad facility or mask is reported and ignored") {
   const auto parsed = parse({"-S", "foo", "-u", "zz", "-u", "01000"});
   CHECK(parsed.errors.empty());
   CHECK(parsed.remarks == std::vector<std::string>{"Invalid log facility 'foo'", "Invalid --umask option zz",
@@ -112,7 +112,7 @@ TEST_CASE("a bad facility or mask is remarked and ignored") {
   CHECK_FALSE(parsed.options.umask);
 }
 
-TEST_CASE("a mask is read as C writes numbers") {
+TEST_CASE("a mask is parsed as a C integer literal") {
   CHECK(parse({"-u", "022"}).options.umask == 022);
   CHECK(parse({"-u", "0x1f"}).options.umask == 0x1f);
   CHECK(parse({"-u", "18"}).options.umask == 18);
@@ -137,7 +137,7 @@ TEST_CASE("signal words name keepalived's signals") {
   }
 }
 
-TEST_CASE("the letter C runs without VRRP, and check validates") {
+TEST_CASE("-C runs without VRRP, and --check validates") {
   CHECK_FALSE(parse({"-C"}).options.run_vrrp);
   CHECK_FALSE(parse({"--checkers-only"}).options.run_vrrp);
   CHECK(parse({"--check"}).options.action == Action::check);
@@ -158,7 +158,7 @@ TEST_CASE("the optional argument of a test is part of its word") {
   CHECK(separate.unexpected == std::vector<std::string>{"out"});
 }
 
-TEST_CASE("version and help are answered where they stand") {
+TEST_CASE("--version and --help take effect at their position on the command line") {
   CHECK(parse({"-v", "--foo"}).errors.empty());
   CHECK(parse({"-h"}).options.action == Action::print_usage);
 }

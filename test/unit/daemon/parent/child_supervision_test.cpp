@@ -35,7 +35,7 @@ TEST_CASE("restarts are delayed more and more, up to a minute") {
   CHECK(delays == std::vector<long>{0, 1, 2, 4, 8, 16, 32, 60, 60, 60});
 }
 
-TEST_CASE("deaths are told in keepalived's words, and some are final") {
+TEST_CASE("a child's exit is logged in keepalived's words, and some exits are fatal") {
   const std::vector<Death> deaths{
       {exited(0), "", 0},
       {exited(1), "pid 42 exited with permanent error FATAL. Terminating", 1},
@@ -75,7 +75,7 @@ TEST_CASE("pid files are where keepalived has them") {
   CHECK(child_pid_path(ChildKind::vrrp, options, settings) == "r");
 }
 
-TEST_CASE("syslog names tell namespace and instance") {
+TEST_CASE("syslog names include namespace and instance") {
   const Options options;
   parser::ProcessSettings settings;
   CHECK(syslog_ident("Keepalived", options, settings) == "Keepalived");
@@ -84,7 +84,7 @@ TEST_CASE("syslog names tell namespace and instance") {
   CHECK(syslog_ident("Keepalived_vrrp", options, settings) == "Keepalived_vrrp_blue_two");
 }
 
-TEST_CASE("a child that answers is asked again at the next beat") {
+TEST_CASE("a child that responds is pinged again at the next interval") {
   Heartbeat heartbeat;
   base::Instant now{};
   for (int beat = 0; beat < 5; ++beat) {
@@ -93,7 +93,7 @@ TEST_CASE("a child that answers is asked again at the next beat") {
   }
 }
 
-TEST_CASE("one that does not answer has the whole time for it") {
+TEST_CASE("a child that does not respond gets the full timeout") {
   Heartbeat heartbeat;
   const base::Instant begin{};
   CHECK(heartbeat.beat(begin, 30s) == Heartbeat::Action::send_request);

@@ -20,7 +20,7 @@ ReloadProgress under_way() {
 
 }  // namespace
 
-TEST_CASE("a reload is over when all children have taken it") {
+TEST_CASE("a reload is complete when all children have accepted it") {
   auto course = under_way();
   course.answer(ChildKind::vrrp, true);
   CHECK(course.verdict() == Verdict::open);
@@ -28,7 +28,7 @@ TEST_CASE("a reload is over when all children have taken it") {
   CHECK(course.verdict() == Verdict::taken);
 }
 
-TEST_CASE("one child that refuses decides, once all have answered") {
+TEST_CASE("a refusal by one child fails the reload once all have answered") {
   auto course = under_way();
   course.answer(ChildKind::vrrp, false);
   CHECK(course.verdict() == Verdict::open);
@@ -50,7 +50,8 @@ TEST_CASE("a child that is killed in a reload is started with the new configurat
   }
 }
 
-TEST_CASE("a configuration that ends a child is refused: by its status at once, else after some deaths") {
+TEST_CASE(
+    "a configuration that makes a child exit is refused: at once by its exit status, else after repeated crashes") {
   auto course = under_way();
   CHECK_FALSE(course.survives(ChildKind::vrrp, true));
   course.answer(ChildKind::checkers, true);
@@ -64,14 +65,14 @@ TEST_CASE("a configuration that ends a child is refused: by its status at once, 
   CHECK(course.verdict() == Verdict::refused);
 }
 
-TEST_CASE("who dies when another has refused is not started with what was refused") {
+TEST_CASE("a child that dies after another has refused is not restarted with the refused configuration") {
   auto course = under_way();
   course.answer(ChildKind::checkers, false);
   CHECK_FALSE(course.survives(ChildKind::vrrp, false));
   CHECK(course.verdict() == Verdict::refused);
 }
 
-TEST_CASE("answers nobody waits for change nothing") {
+TEST_CASE("unexpected answers to a reload are ignored") {
   auto course = under_way();
   course.answer(ChildKind::vrrp, true);
   course.answer(ChildKind::vrrp, false);

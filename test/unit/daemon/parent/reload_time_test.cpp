@@ -39,7 +39,7 @@ std::string next(std::string_view text, WallTime from = now) {
 
 }  // namespace
 
-TEST_CASE("a time to reload is one of the day, or a moment, local or in UTC") {
+TEST_CASE("a reload time is a time of day or a date and time, local or UTC") {
   const InBerlin berlin;
   struct Row {
     const char *text;
@@ -74,7 +74,7 @@ TEST_CASE("a time to reload is one of the day, or a moment, local or in UTC") {
   CHECK(local_text(now) == "2026-11-23 18:22:09");
 }
 
-TEST_CASE("every day is every day, also when summer time ends") {
+TEST_CASE("a daily reload keeps its local time when summer time ends") {
   const InBerlin berlin;
   constexpr WallTime saturday{1792857600s};  // 2026-10-24 18:00 in summer
   CHECK(local_text(saturday) == "2026-10-24 18:00:00");

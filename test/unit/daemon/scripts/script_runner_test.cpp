@@ -64,14 +64,14 @@ TEST_CASE("the result of a script arrives through the loop") {
   CHECK(loop.runner.running() == 0);
 }
 
-TEST_CASE("a script that takes too long is ended with its whole group") {
+TEST_CASE("a script that times out is terminated with its process group") {
   Loop loop;
   const auto before = base::Clock::now();
   CHECK(loop.run(shell("sleep 60 & wait"), 50ms) == RunResult{Kind::timed_out, SIGTERM});
   CHECK(base::Clock::now() - before < 1s);
 }
 
-TEST_CASE("a script deaf to SIGTERM is killed after two seconds") {
+TEST_CASE("a script that ignores SIGTERM is killed after two seconds") {
   Loop loop;
   const auto before = base::Clock::now();
   CHECK(loop.run(shell("trap '' TERM; while :; do sleep 0.1; done"), 50ms) == RunResult{Kind::timed_out, SIGKILL});
@@ -88,7 +88,7 @@ TEST_CASE("a hundred scripts run at once") {
   CHECK(ended == 100);
 }
 
-TEST_CASE("without pidfds SIGCHLD tells that a script has ended") {
+TEST_CASE("without pidfds a script's exit is detected through SIGCHLD") {
   event::block_signals();
   Loop loop{ExitDetection::sigchld};
   CHECK(loop.run(shell("exit 0"), 5s) == RunResult{Kind::exited, 0});

@@ -23,7 +23,7 @@ constexpr mode_t program_mode = S_IFREG | 0755;
 constexpr UserFacts root{0, 0};
 constexpr UserFacts nobody{65534, 65534};
 
-/// A machine that exists only here. Links are given by what they resolve to.
+/// A fake host. Links are specified by their targets.
 class FakeSystem final : public SystemView {
  public:
   std::map<std::string, FileFacts> files{
@@ -122,7 +122,7 @@ TEST_CASE("with use_symlink_paths a link is run as it is, if every link on the w
   CHECK(test.check("/opt/run").command->path == "/opt/check");
 }
 
-TEST_CASE("what does not exist, or cannot be reached by its user, is disabled") {
+TEST_CASE("a script that is missing or inaccessible to its user is disabled") {
   Case test;
   CHECK(test.check("/opt/nothing").lines ==
         Lines{"Script /opt/nothing cannot be accessed - No such file or directory"});
@@ -133,7 +133,7 @@ TEST_CASE("what does not exist, or cannot be reached by its user, is disabled") 
   CHECK(checked.lines == Lines{"Script /opt/check cannot be accessed - Permission denied"});
 }
 
-TEST_CASE("what is not executable for its user is disabled") {
+TEST_CASE("a script that its user cannot execute is disabled") {
   Case test;
   test.system.files["/opt/check"].mode = S_IFREG | 0644;
   CHECK(test.check("/opt/check").problem == ScriptProblem::not_executable);
@@ -184,7 +184,7 @@ TEST_CASE("an unsafe script is disabled only under enable_script_security") {
   CHECK(checked.lines.front() == "Unsafe permissions found for script '/opt/check' - disabling.");
 }
 
-TEST_CASE("only what would run as root has to be safe") {
+TEST_CASE("only scripts that run as root must be safe") {
   Case test;
   test.system.files["/opt/check"].mode = S_IFREG | 0777;
   test.global.script_user = identity("nobody");
@@ -232,7 +232,7 @@ TEST_CASE("without a user there is nothing to run") {
   CHECK(test.check("/opt/check").lines == Lines{"Unable to set default user keepalived_script for script"});
 }
 
-TEST_CASE("a missing default user is said once") {
+TEST_CASE("a missing default user is reported once") {
   Case test;
   test.global.script_user.reset();
   ScriptSecurity security{test.system, test.global};
@@ -246,7 +246,7 @@ TEST_CASE("a redirection is handed to the shell") {
   CHECK(checked.command == base::Command{"/bin/sh", {"sh", "-c", ": < /etc/passwd"}, 0, 0});
 }
 
-TEST_CASE("the book of commands survives its journey") {
+TEST_CASE("the table of commands survives serialization") {
   ResolvedCommands book;
   const auto one = command({"/opt/check", "a b", ""});
   book.add(one, {}, base::Command{"/opt/check", one.argv, 1, 2});
@@ -259,7 +259,7 @@ TEST_CASE("the book of commands survives its journey") {
   CHECK_FALSE(read->find(command({"/other"}), {}));
 }
 
-TEST_CASE("a damaged book is refused, wherever it is cut") {
+TEST_CASE("a truncated table of commands is rejected at any length") {
   ResolvedCommands book;
   book.add(command({"/opt/check"}), {}, base::Command{"/opt/check", {"/opt/check"}, 1, 2});
   const auto bytes = book.serialise();
@@ -268,7 +268,7 @@ TEST_CASE("a damaged book is refused, wherever it is cut") {
     CHECK_FALSE(ResolvedCommands::deserialise(bytes.substr(0, size)));
 }
 
-TEST_CASE("a survey tells of every script and of the missing security once") {
+TEST_CASE("the script survey reports every script, and missing script security once") {
   Case test;
   parser::Config config;
   config.global = test.global;

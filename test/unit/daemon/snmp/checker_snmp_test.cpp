@@ -46,7 +46,7 @@ virtual_server group G {
 }
 )";
 
-/// All as it is before anything failed, but for the second service, which is down.
+/// The initial state without failures, except that the second service is down.
 CheckerView view() {
   parser::MemoryFiles files{{{"main.conf", text}}};
   parser::LoadOptions options;
@@ -69,7 +69,7 @@ SnmpRows all_rows() {
   return rows;
 }
 
-/// What is at a name below KEEPALIVED-MIB's check: "-" if there is no such, a number, or bytes.
+/// The value at an OID below KEEPALIVED-MIB's check: a number, bytes, or "-" if there is none.
 std::string value(const SnmpRows &rows, std::string_view name) {
   const auto found = rows.find(oid(snmp_roots::check) + oid(name));
   if (found == rows.end()) return "-";
@@ -84,7 +84,7 @@ checkers::ReportStateChange change(std::size_t service, std::optional<std::size_
 
 }  // namespace
 
-TEST_CASE("virtual servers of every kind are shown by what they are") {
+TEST_CASE("each kind of virtual server is shown with its type") {
   const auto rows = all_rows();
   CHECK(value(rows, "3.1.2.1") == "2");
   CHECK(value(rows, "3.1.2.2") == "1");
@@ -102,7 +102,7 @@ TEST_CASE("virtual servers of every kind are shown by what they are") {
   CHECK(value(rows, "3.1.71.1") == "web");
 }
 
-TEST_CASE("a sorry server is the first of its service's servers, with less to show") {
+TEST_CASE("a sorry server is the first server of its service and has fewer columns") {
   const auto rows = all_rows();
   CHECK(value(rows, "4.1.2.1.1") == "2");
   CHECK(value(rows, "4.1.5.1.1") == "81");
@@ -126,7 +126,7 @@ TEST_CASE("members of a group have the columns of their kind only, marks first")
   CHECK(value(rows, "2.1.8.1.2") == "80");
 }
 
-TEST_CASE("no table of load balancing is within another, and all are in order") {
+TEST_CASE("the load balancing tables are ordered and do not overlap") {
   const auto tables = checker_tables();
   for (std::size_t at = 1; at < tables.size(); ++at) {
     CHECK(tables[at - 1].root < tables[at].root);
@@ -134,7 +134,7 @@ TEST_CASE("no table of load balancing is within another, and all are in order") 
   }
 }
 
-TEST_CASE("only the weight of a real server that is there has a place") {
+TEST_CASE("only the weight of an existing real server can be addressed") {
   const auto status = view().status;
   const auto at = [&](std::string_view name) {
     return server_of_weight_oid(oid(snmp_roots::check) + oid(name), status);
@@ -148,7 +148,7 @@ TEST_CASE("only the weight of a real server that is there has a place") {
     CHECK_FALSE(at(wrong));
 }
 
-TEST_CASE("a trap carries who it is about in the columns of its kind") {
+TEST_CASE("a trap identifies its subject in the columns for its type") {
   const auto server = traps_of(change(1, 0), "lab");
   REQUIRE(server.size() == 1);
   CHECK(server[0].kind == oid(snmp_roots::check) + Oid{5, 0, 1});

@@ -64,7 +64,7 @@ std::optional<std::int64_t> number_at(const SnmpRows &rows, std::string_view nam
 
 }  // namespace
 
-TEST_CASE("an object identifier is its numbers") {
+TEST_CASE("an object identifier is a sequence of numbers") {
   CHECK(oid("1.3.6.1.4.1.9586") == Oid{1, 3, 6, 1, 4, 1, 9586});
   CHECK(Oid{1, 3} + Oid{6} == Oid{1, 3, 6});
 }
@@ -80,7 +80,7 @@ TEST_CASE("a name is found exactly, and the next one across tables") {
   CHECK(tree.next({1, 9, 3}, {1}) == nullptr);
 }
 
-TEST_CASE("what is next stays below the registered root") {
+TEST_CASE("the next OID stays below the registered root") {
   unsigned reads = 0;
   CHECK(pages(reads).next({1, 2, 5}, {1, 2}) == nullptr);
 }
@@ -93,7 +93,7 @@ TEST_CASE("a table is filled once for each page, and only if it is read") {
   CHECK(reads == 1);
 }
 
-TEST_CASE("an instance is a row, by its place in the configuration") {
+TEST_CASE("instances are rows in configuration order") {
   const auto rows = rows_of(vrrp_tables());
   const std::string entry = "1.3.6.1.4.1.9586.100.5.2.3.1.";
   CHECK(rows.at(oid(entry + "2.1")).value == std::variant<std::int64_t, std::string>{"VI_1"});
@@ -125,14 +125,14 @@ TEST_CASE("RFC 2787 shows version 2 only, RFC 6527 all, both by interface and VR
   CHECK(number_at(three, "1.3.6.1.2.1.207.1.1.1.1.6.7.52.1") == 2);
 }
 
-TEST_CASE("no table is within another, so that a walk is in order") {
+TEST_CASE("tables do not overlap, so that a walk is ordered") {
   auto tables = vrrp_tables();
   for (const auto &part : {rfc2787_tables(), rfc6527_tables()}) tables.insert(tables.end(), part.begin(), part.end());
   for (const auto &one : tables)
     for (const auto &other : tables) CHECK(is_below(one.root, other.root) == (&one == &other));
 }
 
-TEST_CASE("a change of state is a trap of each MIB that is served") {
+TEST_CASE("a state change sends a trap for each enabled MIB") {
   VrrpChange change{.name = "VI_1", .event = vrrp::Event::master, .initial_state = 2, .router_id = "r", .master = {}};
   change.master = NewMaster{"eth0", base::Vrid{51}, true, *base::IpAddress::parse("10.9.0.1"), vrrp::Why::preempted};
   const auto traps = traps_of(change, {true, true, true}, 7);
@@ -145,7 +145,7 @@ TEST_CASE("a change of state is a trap of each MIB that is served") {
   CHECK(traps_of(change, {}, 7).empty());
 }
 
-TEST_CASE("what is no change of state is no trap") {
+TEST_CASE("no trap is sent without a state change") {
   const VrrpChange change{
       .name = "VI_1", .event = vrrp::Event::master_rx_lower_priority, .router_id = "", .master = {}};
   CHECK(traps_of(change, {true, true, true}, 7).empty());

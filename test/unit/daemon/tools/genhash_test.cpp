@@ -48,13 +48,13 @@ TEST_CASE("genhash's options fill a probe") {
   CHECK(parsed.options->verbose);
 }
 
-TEST_CASE("without a virtual host the address stands in its place") {
+TEST_CASE("the virtual host defaults to the address") {
   const auto parsed = parse_genhash(Words{"genhash", "-s", "2001:db8::1", "-p", "80", "-u", "/"}.span());
   REQUIRE(parsed.options);
   CHECK(parsed.options->probe.pages.front().host == "[2001:db8::1]:80");
 }
 
-TEST_CASE("what genhash cannot use is told in keepalived's words") {
+TEST_CASE("invalid genhash options are reported in keepalived's words") {
   const auto lines = [](std::initializer_list<std::string> words) { return parse_genhash(Words{words}.span()).lines; };
   using Lines = std::vector<std::string>;
   CHECK(lines({"genhash", "-s", "foo", "-p", "80", "-u", "/"}) == Lines{"server should be an IP, not foo"});
