@@ -102,7 +102,10 @@ class Wire {
       if (!stopped_[one.to]) next = std::min(next, std::max(one.at, now_));
     for (std::size_t which = 0; which < ends_.size(); ++which)
       if (!stopped_[which]) next = std::min(next, std::max(ends_[which].next(), now_));
-    if (next >= end) return now_ = end, false;
+    if (next >= end) {
+      now_ = end;
+      return false;
+    }
     now_ = next;
     const auto arrived =
         std::ranges::find_if(flying_, [&](const Flying &one) { return one.at <= now_ && !stopped_[one.to]; });
