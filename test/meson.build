@@ -1,5 +1,5 @@
-# What ends a test that loops is the time it takes from a processor, however busy the machine is. The time on the
-# clock ends only what sleeps for good.
+# A CPU time limit ends a test that loops, however busy the machine is. The wall-clock timeout only ends a test that
+# blocks forever.
 add_test_setup('patient', is_default: true,
   exe_wrapper: [find_program('prlimit'), '--cpu=300'],
   timeout_multiplier: 10)

@@ -33,9 +33,9 @@ SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
 UNITY = ("--unity=on",)
 SETUP = {
     RELEASE: UNITY,
-    # A third of the time of -O1 -g, and the traces have their lines all the same. What is checked at
-    # each use of a pointer is left to the fuzzers, and the program has a fixed address: its start took
-    # most of a second for what the sanitizers know of four million places.
+    # This builds in a third of the time of -O1 -g and still gives line numbers in traces. The checks at each use of a
+    # pointer are left to the fuzzers. The program has a fixed address, because relocating the sanitizers' four million
+    # records took most of a second at each start.
     SANITIZED: ("-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
                 "-Dcpp_link_args=-no-pie", *SANITIZERS, *UNITY),
     # File by file, as a developer builds.
@@ -50,14 +50,14 @@ ENVIRONMENT = {
     FUZZ: WITH_CLANG,
     SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
 }
-# Each test a line with its number, which is shown while they run.
+# Prints a numbered line for each test, from which the progress is shown.
 COUNTING = ("-o", "console_output_style=count")
-# System tests side by side, and how many times longer they may take. A sanitized daemon's start keeps a
-# processor busy for a while.
+# How many system tests run in parallel, and the factor for their timeouts. The start of a sanitized daemon keeps a CPU
+# busy for a while.
 WORKERS, SLACK = {RELEASE: "10", SANITIZED: "6"}, {RELEASE: 1, SANITIZED: 3}
 FUZZ_SECONDS = 1800
 SECOND_CHANCES = 4
-# Finds the processes of this run again, whoever is their parent by then.
+# Marks the processes of this run, so that they are found even after reparenting.
 MARK = f"run-{os.getpid()}"
 
 
@@ -66,12 +66,12 @@ def log_of(step):
 
 
 def environment_of(build):
-    # What another checkout has compiled is good for this one too.
+    # Share the compiler cache between checkouts.
     return traces.marked({**os.environ, **ENVIRONMENT.get(build, {}), "PYTHONDONTWRITEBYTECODE": "1", "CCACHE_NOHASHDIR": "1"}, MARK)
 
 
 def run(step, command, build=RELEASE):
-    """Runs a command with its output in the step's log, and says how far it is; returns (exit status, log path)."""
+    """Runs a command with its output in the step's log, and shows progress. Returns (exit status, log path)."""
     LOGS.mkdir(parents=True, exist_ok=True)
     log = log_of(step)
     done = subprocess.run([ROOT / "contrib/progress", log, step, *map(str, command)], stdin=subprocess.DEVNULL,
@@ -115,7 +115,7 @@ def build_command(build, *targets, units=True):
 
 
 def build_step(build, *targets, units=True):
-    """Configures and builds everything, or some; nothing to count unless it fails."""
+    """Configures and builds all or some targets. Only a failure is counted."""
     return step(f"build {build.name}", build_command(build, *targets, units=units), Count, build)
 
 
@@ -165,8 +165,8 @@ def failed_tests(results):
 
 
 def system_step(name, options, build, *which, next_build=None):
-    """What other work on the machine may have made late has a second chance alone: a few
-    tests only, named, and counted as passed only if they pass there."""
+    """Repeats a few failed tests on their own, because other load may have delayed them. They are named, and count as
+    passed only if they pass then."""
     with building_meanwhile(next_build):
         count = pytest_step(name, "system", *which, *options, build=build)
     failed = failed_tests(results_of(name)) if results_of(name).is_file() else []
@@ -202,14 +202,14 @@ def quick_steps(units, next_build):
 
 
 def thorough_steps(*options):
-    """What proves more and takes longer; `options` are those of the sanitized build's system tests."""
+    """Runs the slower, extended tests; `options` are for the sanitized build's system tests."""
     # They run alone already, so they get no second chance but that of test/system/timed.py.
     yield pytest_step(f"{RELEASE.name}: timed system tests", "system", "-m", "alone", *system_options(RELEASE))
     yield from build_steps(SANITIZED, *options)
 
 
 def trace_step(before):
-    """The machine's own network is as it was, and no process is left."""
+    """Checks that the machine's own network is unchanged and that no process is left."""
     name, begin = "nothing outside the namespaces", time.monotonic()
     found = [*traces.difference(before, traces.picture()), *traces.left(MARK)]
     LOGS.mkdir(parents=True, exist_ok=True)
@@ -217,7 +217,7 @@ def trace_step(before):
     return report(name, Count(int(not found), int(bool(found))), log_of(name), begin)
 
 
-# Cases of test/twin that a test run can wait for, and all that are to hold.
+# The twin's cases: a quick selection, and the full set.
 TWIN, TWIN_LONG = 50, 2000
 
 
@@ -231,7 +231,7 @@ IN_MACHINES = (("traffic through IPVS", "traffic"), ("IPVS tables beside keepali
                ("every check beside keepalived's", "checks"), ("VRRP's roles beside keepalived's", "roles"),
                ("SNMP of load balancing beside keepalived's", "snmp"),
                ("the package on a whole machine", "service", "--build", RELEASE))
-# Emulated, all of the last takes longer than there is time for: seven minutes.
+# Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", RELEASE, "--brief")
 
 
@@ -310,11 +310,11 @@ def long_steps():
 
 def main():
     parser = argparse.ArgumentParser(prog="test/run")
-    parser.add_argument("--all", action="store_true", help="also what proves more: sanitizers, timed tests, twin, virtual machine")
-    parser.add_argument("--long", action="store_true", help="all that there is: also Clang, fuzzers and full benches")
+    parser.add_argument("--all", action="store_true", help="also run the extended tests: sanitizers, timed tests, twin, virtual machine")
+    parser.add_argument("--long", action="store_true", help="run everything: also Clang, fuzzers and full benches")
     options = parser.parse_args()
     begin, before = time.monotonic(), traces.picture()
-    # They compile longer than the daemon does: where there is time for one build of them, it is the stricter one.
+    # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
     total = sum(quick_steps(units=not options.all, next_build=SANITIZED if options.all or options.long else None), Count())
     total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())
     total += trace_step(before)

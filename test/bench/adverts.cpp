@@ -144,7 +144,7 @@ class Sender {
     return static_cast<std::size_t>(since * count / Clock::duration{order_.interval});
   }
 
-  /// Up to the end of the round's part that goes by one interface.
+  /// Sends the adverts of this round that go through one interface.
   std::size_t send_some(std::size_t from, std::size_t to) {
     const auto at = from % order_.count;
     const auto interface = at / routers_per_interface;
@@ -242,7 +242,7 @@ struct Record {
   std::uint8_t router;
   std::uint8_t priority;
   bool announcement;
-  /// Sent by this namespace itself.
+  /// Whether this namespace sent the packet.
   bool own;
 };
 static_assert(sizeof(Record) == 16);
@@ -283,7 +283,7 @@ void capture() {
   std::vector<Record> records;
   records.reserve(1 << 20);
   Room<packets_at_once> room;
-  // Nobody sleeps on the socket, for the sender of a packet would pay for waking him.
+  // The socket is polled, because the sender of a packet would pay for waking a blocked reader.
   pollfd end{STDIN_FILENO, POLLIN, 0};
   while (end.revents == 0) {
     poll(&end, 1, 5);

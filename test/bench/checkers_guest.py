@@ -45,7 +45,7 @@ def configuration(kind, size, changed=False):
 
 
 class Run:
-    """One daemon checking so many servers."""
+    """One daemon that checks a given number of servers."""
 
     def __init__(self, space, folder, binary, responder):
         self.space, self.folder, self.binary, self.responder = space, folder, binary, responder
@@ -90,7 +90,7 @@ class Run:
         return int(pathlib.Path(f"/proc/{self.child}/schedstat").read_text().split()[0]) / 1e9
 
     def memory(self):
-        """KiB that are its own and cannot be dropped, as the text of programs can."""
+        """Returns the private dirty memory in KiB. Unlike program text, the kernel cannot drop it."""
         fields = pathlib.Path(f"/proc/{self.child}/smaps_rollup").read_text().splitlines()
         return sum(int(line.split()[1]) for line in fields if line.startswith("Private_Dirty"))
 
@@ -113,7 +113,7 @@ class Run:
         self.tell("end")
         counted = json.loads(self.responder.stdout.readline())
         if counted["p99"] < 0:
-            # Not one server was checked twice: this late at least.
+            # No server was checked twice, so this is a lower bound of the delay.
             counted["p99"] = taken * 1000
         return {**counted, "seconds": taken, "cpu_us": used * 1e6 / max(1, counted["checks"]), "share": used / taken,
                 "memory_kib": self.memory()}
@@ -132,8 +132,8 @@ class Run:
 
 @contextlib.contextmanager
 def running(binary, responder_path):
-    """A daemon yet to start, and its servers, in a network of their own: in a used one the kernel
-    goes through all servers that were removed for each that is added."""
+    """Prepares a daemon and its servers in a fresh network namespace. In a used one, the kernel walks all removed
+    servers for each one that is added."""
     with tempfile.TemporaryDirectory() as folder:
         space = Space(commands=["echo 8192 >/proc/sys/net/core/somaxconn"])
         space.ready()

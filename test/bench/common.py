@@ -15,7 +15,7 @@ BUSY_LIMIT = 0.15
 # In seconds. No operator notices a smaller difference in a start, a reload or the time of an advert.
 NOTICEABLE = 0.005
 KINDS = ("ours", "keepalived")
-# The daemon, or what stands in for it, and those who watch: on one, each would delay the other.
+# The daemon and the observers get a CPU each, so that they do not delay each other.
 DAEMON_PROCESSOR, WATCHING_PROCESSOR = 0, 1
 
 
@@ -39,13 +39,13 @@ def alternately(events):
 
 
 def settle_on(processor):
-    """This process and what it starts stay there, if there is one."""
+    """Pins this process and its children to that CPU, if it exists."""
     if processor < os.cpu_count():
         os.sched_setaffinity(0, {processor})
 
 
 def busy_share(seconds=1.0):
-    """How much of the machine's time others use just now, 0..1."""
+    """Returns the current CPU load of the machine, from 0 to 1."""
     def ticks():
         values = list(map(int, pathlib.Path("/proc/stat").read_text().split("\n")[0].split()[1:9]))
         return sum(values), values[3] + values[4]
@@ -56,7 +56,7 @@ def busy_share(seconds=1.0):
 
 
 def require_quiet(anyway):
-    """Ends the bench on a machine busy with something else; returns the share found."""
+    """Exits if the machine is busy with other work; otherwise returns the load."""
     share = busy_share()
     if share > BUSY_LIMIT and not anyway:
         sys.exit(f"the machine is busy with something else ({share:.0%} of its time): the figures would be "
@@ -82,7 +82,7 @@ def describe(found):
 
 
 def progress(text):
-    """A line that replaces itself, on a terminal only."""
+    """Prints a progress line that overwrites itself, on a terminal only."""
     if sys.stderr.isatty():
         sys.stderr.write(f"\r\033[K{text}")
         sys.stderr.flush()
@@ -97,7 +97,7 @@ def median_ms(values):
 
 
 def calm(values):
-    """The lower quartile: a host that takes the processor away makes everything later, and nothing earlier."""
+    """Returns the lower quartile, because CPU steal time can only increase a measurement."""
     return sorted(values)[len(values) // 4]
 
 
@@ -114,7 +114,7 @@ def write_json(path, name, data):
 
 
 def finish(failures, judged):
-    """The verdict as the last line and the exit status; a short run is only shown."""
+    """Prints the verdict as the last line and returns the exit status. A short run has no verdict."""
     for failure in failures:
         print(f"over the limit: {failure}")
     if not judged:

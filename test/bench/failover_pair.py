@@ -1,8 +1,7 @@
 """A pair with a client, and the ways its master is lost.
 
-Whoever takes over has a processor to itself: the watcher and the client run on that
-of the node to be lost. Beside them on one, the watcher woken by the first advert was
-as often as not what came between it and the first announcement.
+The node that takes over has a CPU to itself; the observer and the client run on the CPU of the failing node. On a
+shared CPU, the first advert wakes the observer, which then often delays the first GARP.
 """
 
 import dataclasses
@@ -18,8 +17,8 @@ PRIORITY = 150
 HEALTHY = "/run/lab/healthy"
 SCRIPT = config.block("vrrp_script chk", f'script "/usr/bin/test -e {HEALTHY}"', "interval 1")
 PATIENCE = 15
-# Seconds after which a daemon has given back what it does not need while nothing happens.
-# Real backups have rested for weeks.
+# Seconds after which an idle daemon has released the memory that it does not need. Real backups have been idle for
+# weeks.
 REST = 2.5
 PROCESSORS = sorted(os.sched_getaffinity(0))
 
@@ -35,7 +34,7 @@ class Figures:
 
 
 class Pair:
-    """Equal priorities and nopreempt: whoever is master stays so until it is lost."""
+    """With equal priorities and nopreempt, the master stays master until it fails."""
 
     def __init__(self, binary):
         self.lab = Laboratory()

@@ -48,7 +48,7 @@ class Movers:
         self.lab = Laboratory()
         self.master, self.successor = self.lab.node("master", master), self.lab.node("successor", successor)
         self.client = self.lab.node("client")
-        # As in failover_pair: nobody is to come between the successor and its first announcement.
+        # As in failover_pair, no other process may delay the successor's first GARP.
         os.sched_setaffinity(0, {PROCESSORS[0]})
         self.successor.start(setup.text(2, LOW))
         self.begin()

@@ -1,8 +1,8 @@
-"""What it costs to be asked for the state of a thousand virtual routers, ten times a second.
+"""Measures the cost of querying the status of a thousand virtual routers ten times a second.
 
-Three daemons in turn: one that has no status socket, one that nobody asks, and one that is
-asked all the time, each with the processor time of its whole process tree, of its VRRP process,
-its memory, and the jitter of its adverts. A question is GET /v1/status, read to its end.
+Three daemons run in turn: one without a status socket, one that is not queried, and one that is queried continuously.
+Measured are the CPU time of the process tree and of the VRRP process, memory and advert jitter. A query is GET
+/v1/status, read to its end.
 """
 
 import dataclasses
@@ -18,8 +18,8 @@ RATE = 10
 SETTLING, WINDOW, JITTER_WINDOW = 1.5, 5, 8
 SOCKET = "/run/keepalived/status.sock"
 NO_SOCKET, UNASKED, ASKED = KINDS = ("no socket", "not asked", f"asked {RATE}/s")
-# Seconds that an advert may be later, the share of a processor that answering may take, and what two
-# runs of the same differ by: of the VRRP process relative, in bytes.
+# The allowed extra delay of an advert in seconds, the CPU share that answering may take, and the noise between two
+# equal runs: relative for the VRRP process, and in bytes.
 LATER, SHARE = 0.0005, 0.05
 NOISE, MEMORY_NOISE = 0.05, 256 * 1024
 
@@ -49,7 +49,7 @@ class Figures:
 
 
 def ask(machine):
-    """A process that asks, after its first answer."""
+    """Starts a querying process and returns it after its first answer."""
     asker = subprocess.Popen([sys.executable, "-c", ASKER, machine.inside.path(SOCKET), str(RATE)], stdout=subprocess.PIPE)
     assert asker.stdout.readline(), "nobody answers"
     return asker
@@ -79,7 +79,7 @@ def measure_one(machine, kind, jitter):
 
 
 def measure(machine, turns, jitter):
-    """{kind: Figures}, medians; of the adverts the calmer seconds count."""
+    """Returns {kind: Figures} as medians. For jitter, the least disturbed seconds count."""
     found = {kind: [] for kind in KINDS}
     for turn in range(turns):
         for kind in KINDS if turn % 2 == 0 else reversed(KINDS):
@@ -98,7 +98,7 @@ def show(found):
 
 
 def requirements(found):
-    """(what must hold, where it does not)"""
+    """Returns (requirement, violations) pairs."""
     if not found:
         return
     without, unasked, asked = (found[kind] for kind in KINDS)

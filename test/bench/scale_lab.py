@@ -3,8 +3,8 @@
 The machine's interfaces v0, v1, … (250 virtual routers each) are veth pairs to
 w0, w1, … of the other end, where the program `adverts` sends, captures or is silent.
 
-The machine has a processor of its own: on one with it, who captures would delay the
-adverts that it stamps, and who reads the log the addresses that it waits for.
+The machine has a CPU of its own. On a shared one, the capture would delay the adverts that it timestamps, and the log
+reader the addresses that it waits for.
 """
 
 import array
@@ -162,7 +162,7 @@ class Machine:
         process.kill()
         process.communicate(timeout=PATIENCE)
 
-    # What can be seen from here.
+    # Observations.
 
     def packets(self, direction):
         """Sent or received by all interfaces of the machine: "tx" or "rx"."""
@@ -171,7 +171,7 @@ class Machine:
         return sum(int(row.split(":")[1].split()[column]) for row in rows if row.strip().startswith("v"))
 
     def wait_sending(self, count, interval):
-        """Until all virtual routers send, or for some time: there may be more than the daemon can do."""
+        """Waits until all virtual routers send, or until a timeout, because the daemon may be overloaded."""
         deadline = time.monotonic() + START
         while time.monotonic() < deadline:
             before = self.packets("tx")

@@ -1,11 +1,11 @@
-"""Addresses by a bare netlink batch, and when the kernel says that addresses came or went.
+"""Sets addresses with a bare netlink batch, and timestamps the kernel's address notifications.
 
-Run as a program it is the one who watches, or the one who sets, inside a node:
+As a program inside a node, it either observes or sets addresses:
 `watch added|removed COUNT` prints the stamps of the first and last message,
 `set added|removed INTERFACE ADDRESS/LENGTH...` sends one batch in slices of 32 KiB.
 
-Who sets and who watches have a processor each: on one, all messages are read when all
-is done, and the kernel, which wakes nobody meanwhile, takes a third of the time.
+The setter and the observer have a CPU each. On a shared one, all messages are read at the end, and the kernel, which
+then has no reader to wake, takes a third of the time.
 """
 
 import ipaddress
@@ -30,8 +30,8 @@ MLD_INTERVAL = 1.1
 
 
 def wait_told(namespace, watch):
-    """Until the kernel has told the network of every IPv6 group joined or left: it walks what is
-    still to be told for each address set. It tells within a second, several times."""
+    """Waits until the kernel has sent its MLD reports, because it walks the pending ones for each address that is set.
+    It sends them within a second, several times."""
     def reports():
         rows = pathlib.Path(f"/proc/{namespace.pid}/net/snmp6").read_text().splitlines()
         return next(row.split()[1] for row in rows if row.startswith("Icmp6OutMLDv2Reports"))
@@ -42,7 +42,7 @@ def wait_told(namespace, watch):
 
 
 class Watcher:
-    """Notes the first and the last of `count` addresses that come or go in a node."""
+    """Records the time of the first and the last of `count` address changes in a node."""
 
     def __init__(self, namespace, added, count):
         self._process = subprocess.Popen(
@@ -59,7 +59,7 @@ class Watcher:
 
 
 class Floor:
-    """The addresses set and removed by nothing but the kernel."""
+    """Sets and removes the addresses without a daemon."""
 
     def __init__(self, namespace, interface, addresses):
         self._namespace, self._interface, self._addresses = namespace, interface, addresses

@@ -21,7 +21,7 @@ BUFFER = 16 << 20  # thousands of addresses come and go at once
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """`added` or removed; `stamp` is when we were told, not when it happened."""
+    """An address was added or removed. `stamp` is the time of the notification, not of the change."""
 
     stamp: float
     address: str
@@ -43,8 +43,8 @@ class Addresses:
         watch.add(self._socket, self._read)
 
     def details(self, interface=None):
-        """`ip -j address`, one dict for each address, with the interface's name as "dev"; whether
-        an address is still being looked for elsewhere is a matter of the moment and left out."""
+        """Returns `ip -j address`, one dict for each address, with the interface's name as "dev". The tentative flag
+        depends on timing and is left out."""
         links = json.loads(self._namespace.run("ip", "-j", "address"))
         steady = lambda entry: {key: value for key, value in entry.items() if key != "tentative"}
         return [{"dev": link["ifname"], **steady(entry)} for link in links for entry in link.get("addr_info", [])

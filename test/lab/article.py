@@ -64,7 +64,7 @@ class Balancer(Machine):
         self.namespace.write(INIT_SCRIPT, init_script.read_text(), mode=0o755)
 
     def words(self):
-        """What its daemon has said so far."""
+        """Returns the daemon's log so far."""
         return [text for _, text in self.syslog.lines]
 
     def service(self, action):

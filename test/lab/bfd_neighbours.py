@@ -1,4 +1,4 @@
-"""Others that speak BFD, told the same things in their own words: keepalived, FRR's bfdd, BIRD.
+"""Other BFD implementations behind one interface: keepalived, FRR's bfdd and BIRD.
 
 `available()` has those whose programs are installed.
 """
@@ -14,7 +14,7 @@ LOG = "/run/log"
 
 @dataclasses.dataclass(frozen=True)
 class Session:
-    """As the neighbour has it; `interval` in milliseconds."""
+    """A session from the neighbour's point of view; `interval` is in milliseconds."""
 
     own: str
     other: str
@@ -25,7 +25,7 @@ class Session:
 class Keepalived:
     BINARY = "/usr/sbin/keepalived"
     UP, DOWN = "Entering Up state", "Entering Down state"
-    # Our diagnostic when it is switched off: it falls silent.
+    # Our diagnostic when this neighbour is switched off and just stops sending.
     FAREWELL = "Control Detection Time Expired"
 
     def __init__(self, lab, name):
@@ -57,7 +57,7 @@ class Keepalived:
 
 
 class RoutingDaemon:
-    """Runs in the background and tells a FIFO what it does."""
+    """Runs in the background and writes its log to a FIFO."""
 
     def __init__(self, lab, name):
         # Where FRR leaves its crash logs.
@@ -82,7 +82,7 @@ class Frr(RoutingDaemon):
     FOLDER = "/run/frr"
     PID = f"{FOLDER}/bfdd.pid"
     UP, DOWN = "-> up", "up -> down"
-    # It says AdminDown, once.
+    # It sends AdminDown once.
     FAREWELL = "Neighbor Signaled Session Down"
 
     def launch(self, session):

@@ -1,4 +1,4 @@
-"""Configuration texts, as small as the question asked of them allows."""
+"""Minimal configuration texts for tests."""
 
 import dataclasses
 import os

@@ -17,7 +17,7 @@ ENTERING = re.compile(r"\((?P<instance>[^)]+)\) Entering (?P<state>MASTER|BACKUP
 
 
 class Daemon:
-    """One run of the daemon; `log` is what it said so far, line by line."""
+    """One run of the daemon; `log` has its log lines so far."""
 
     def __init__(self, node, watch, options=OPTIONS, binary=BINARY, prefix=()):
         self.node = node
@@ -45,7 +45,7 @@ class Daemon:
         return next((line for line in self.log if re.search(pattern, line)), None)
 
     def states(self, instance="VI_1"):
-        """The states entered so far, as the log tells them."""
+        """Returns the states entered so far, according to the log."""
         found = filter(None, map(ENTERING.search, self.log))
         return [match["state"] for match in found if match["instance"] == instance]
 
@@ -56,7 +56,7 @@ class Daemon:
         self._watch.until(lambda: self.states()[-1:] == [state], within, f"{self.node.name}: state {state}")
 
     def wait_states(self, states, within=5):
-        """Until exactly these have been entered; the log may lag a moment behind the wire."""
+        """Waits until exactly these states have been entered. The log may lag behind the wire."""
         self._watch.until(lambda: self.states() == states, within, f"{self.node.name}: states {states}")
 
     def wait_exit(self, within=10):
@@ -66,16 +66,16 @@ class Daemon:
         return self._process.wait(timeout=within)
 
     def wait_parent_exit(self, within=10):
-        """With --handover a child stays, and with it the log goes on."""
+        """With --handover a child keeps running, so the log stays open."""
         return self._process.wait(timeout=within)
 
     def stop_for_good(self, within=15):
-        """With --handover, and nobody to take over."""
+        """Stops a daemon with --handover that has no successor."""
         self.signal(signal.SIGTERM)
         return self.wait_exit(within)
 
     def signal(self, number):
-        """To the parent, if it has not just ended."""
+        """Signals the parent, unless it has just exited."""
         parent = self.pid
         if parent is not None:
             with contextlib.suppress(ProcessLookupError):
@@ -90,10 +90,10 @@ class Daemon:
         return self.wait_exit(within)
 
     def kill(self):
-        """SIGKILL to all of it, as a crashed machine ends: nobody has time to resign."""
+        """Sends SIGKILL to all its processes, as in a machine crash, so that no priority 0 advert is sent."""
         parent = self.pid
         doomed = (*children(parent), parent)
-        # Nobody of them runs in between: a parent alone starts another child, which tidies up.
+        # No process may run in between, because a surviving parent would start a new child, which cleans up.
         with contextlib.suppress(PermissionError):
             os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
         try:
@@ -104,13 +104,13 @@ class Daemon:
         self.wait_exit()
 
     def freeze(self):
-        """All of it stands still, until thaw()."""
+        """Suspends all its processes until thaw()."""
         parent = self.pid
         for process in (parent, *children(parent)):
             os.kill(process, signal.SIGSTOP)
 
     def thaw(self):
-        """`nsenter`, which stands still with its child, as well."""
+        """Also resumes `nsenter`, which is suspended together with its child."""
         parent = self.pid
         for process in (*children(parent), parent, self._process.pid):
             os.kill(process, signal.SIGCONT)

@@ -1,4 +1,4 @@
-"""A client asking once a millisecond: ICMP or ICMPv6 echo requests to one address.
+"""A client that sends an ICMP or ICMPv6 echo request to one address every millisecond.
 
 Run as `echo_client.py ADDRESS PERIOD`, it sends until killed, as a process of its
 own so that the test's work does not disturb its pace; who asks and who answers is
@@ -34,8 +34,8 @@ def outage(echoes, since):
 
 
 def longest_wait(echoes, since):
-    """The longest time from a request sent after `since` until it, or the next one that is answered, is, in
-    seconds. Unlike outage() this leaves out how long the client itself did not ask."""
+    """Returns the longest time in seconds from a request sent after `since` to the next reply. Unlike outage(), this
+    leaves out pauses of the client itself."""
     answers = [echo for echo in echoes if echo.reply]
     waits, at = [0.0], 0
     for request in (echo for echo in echoes if not echo.reply and echo.stamp >= since):

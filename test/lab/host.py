@@ -1,5 +1,4 @@
-"""The host of the virtual machine that the tests may run on: it takes processors away as it
-likes, and then everybody is late."""
+"""CPU steal time. If the tests run in a virtual machine, its host may take a CPU away and delay every process."""
 
 import os
 import pathlib
@@ -9,7 +8,7 @@ TICK = 1 / os.sysconf("SC_CLK_TCK")
 
 
 def stolen_time():
-    """Seconds for which it has kept a processor to itself since the machine began."""
+    """Returns the steal time since boot, in seconds."""
     ticks = pathlib.Path("/proc/stat").read_text().split("\n")[0].split()[8]
     return int(ticks) * TICK
 

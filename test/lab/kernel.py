@@ -1,7 +1,7 @@
 """What a node's kernel has that a daemon may change, as values that can be compared.
 
-`State` is the picture at one moment, interface by name and without what differs
-from run to run; `Events` is every word of the kernel about a change.
+`State` is a snapshot, with interfaces by name and without what differs from run to run. `Events` counts the kernel's
+change notifications.
 """
 
 import json
@@ -38,7 +38,7 @@ def state(node):
 
 
 def wait_state(node, wanted, within=5):
-    """Until the picture is `wanted`; else says where it differs."""
+    """Waits until the snapshot equals `wanted`; on timeout, reports the difference."""
     seen = [None]
 
     def arrived():

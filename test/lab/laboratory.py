@@ -69,7 +69,7 @@ class Node:
 
 
 class Laboratory:
-    """Closed in any case by its `with` block, and with it all that runs in it."""
+    """The end of its `with` block always closes it and stops everything that runs in it."""
 
     def __init__(self):
         self.watch = Watch()
@@ -88,7 +88,7 @@ class Laboratory:
         return self.nodes[name]
 
     def wait_master(self, name, within=10, since=0.0):
-        """Until the last advert heard is one of `name`'s, and no resignation."""
+        """Waits until the last captured advert is from `name` and has a priority above 0."""
         def leads():
             adverts = self.capture.adverts(since=since)
             return bool(adverts) and adverts[-1].node == name and adverts[-1].priority > 0

@@ -1,4 +1,4 @@
-"""A mail server as small as can be: takes every mail, or stops answering at some point."""
+"""A minimal mail server that accepts every mail, or stops answering at some point."""
 
 import dataclasses
 import socket
@@ -13,8 +13,8 @@ class Mail:
 
 
 class MailServer:
-    """Listens in the node's network; `mails` in the order of their end. With `mute` it
-    accepts connections and never says a word; `refused` recipients get a 550."""
+    """Listens in the node's network; `mails` are in order of completion. With `mute` it accepts connections and never
+    answers; `refused` recipients get a 550."""
 
     def __init__(self, namespace, watch, port=2525, mute=False, refused=()):
         self.mails = []

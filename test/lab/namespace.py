@@ -68,7 +68,7 @@ class Namespace:
         fresh.rename(self.path(inside))
 
     def switch_off_ipv6(self):
-        """By a process in here: /proc/sys/net is that of who opens it, whatever path leads there."""
+        """Writes from a process in the namespace, because /proc/sys/net belongs to the namespace of the opener."""
         self.run("sysctl", "-q", "-w", *(f"net.ipv6.conf.{kind}.disable_ipv6=1" for kind in ("all", "default")))
 
     @contextlib.contextmanager

@@ -32,7 +32,7 @@ link add name {port} type veth peer name {interface} netns {node.pid}
 link set {port} master br0
 link set {port} up
 """)
-        # At once there, and not first tentative: nobody else has it.
+        # Skip duplicate address detection, so that the address is usable at once.
         own = (f"addr add {one} dev {interface}" + " nodad" * (":" in one) for one in addresses)
         lines = [f"link set {interface} up", *own]
         self._batch(node, "\n".join(lines))
@@ -46,7 +46,7 @@ link set {port} up
         self._set_flags(f"p-{node.name}", lambda flags: flags | IFF_UP)
 
     def part(self, node):
-        """At once nothing passes between it and the others, though its link is up."""
+        """Blocks all traffic between the node and the others at once, while its link stays up."""
         self._change_bridge(node, SIOCBRDELIF)
 
     def join(self, node):

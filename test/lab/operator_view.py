@@ -1,4 +1,4 @@
-"""What an operator sees: keepalivedctl asking daemons in their nodes from outside."""
+"""Runs keepalivedctl from outside against the daemons in the nodes."""
 
 import os
 import pathlib
@@ -7,7 +7,7 @@ import subprocess
 
 SOCKET = "/run/keepalived/status.sock"
 TIME = re.compile(r"\b\d+(\.\d)?[dhms](\d+[hms])?\b")
-# Stands where ssh does: enters the node that has the host's name.
+# A mock of ssh that enters the node with the host's name.
 STAND_IN = """#!/bin/sh
 PATH=/run/lab/bin:$PATH
 while [ $# -gt 2 ]; do shift; done
@@ -26,11 +26,11 @@ class Operator:
         self._folder = folder
 
     def ask(self, node, *words):
-        """(exit status, standard output) of a question to the node's daemon."""
+        """Returns (exit status, standard output) of a command to the node's daemon."""
         return self._run("-s", node.namespace.path(SOCKET), *words)
 
     def ask_all(self, nodes, *words, also=()):
-        """The same of several nodes at once, by ssh; `also` are hosts that nobody reaches."""
+        """The same for several nodes at once, by ssh; `also` are unreachable hosts."""
         cases = "\n".join(f'{node.name}) exec {" ".join(node.namespace.command("/bin/sh", "-c"))} "$2" ;;' for node in nodes)
         stand_in = self._folder / "ssh"
         stand_in.write_text(STAND_IN.format(cases=cases))

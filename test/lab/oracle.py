@@ -1,4 +1,4 @@
-"""What a capture says about mastership, and what must hold of it."""
+"""Derives the sequence of masters and the timing of their adverts from a capture."""
 
 import dataclasses
 
@@ -15,7 +15,7 @@ class Reign:
 
 
 def reigns(adverts):
-    """Who was master, one after the other, from the first advert to the last."""
+    """Returns the successive masters, from the first advert to the last."""
     found = []
     for advert in adverts:
         if advert.priority == 0:

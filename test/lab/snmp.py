@@ -15,7 +15,7 @@ trap2sink {RECEIVER} public
 KEEPALIVED, RFC2787, RFC6527 = "1.3.6.1.4.1.9586.100.5", "1.3.6.1.2.1.68", "1.3.6.1.2.1.207"
 TRAP_KIND, UP_TIME = ".1.3.6.1.6.3.1.1.4.1.0", ".1.3.6.1.2.1.1.3.0"
 
-# What the master agent tells of itself.
+# The master agent's own traps.
 OWN_TRAP = re.compile(r"OID: \.1\.3\.6\.1\.(6\.3\.1\.1\.5|4\.1\.8072)\.")
 
 
@@ -26,7 +26,7 @@ class Snmp:
         self.node = node
         node.namespace.write("/run/lab/snmpd.conf", MASTER)
         node.namespace.write("/run/lab/trapd.conf", "disableAuthorization yes\n")
-        # One that another run has left would be taken for this one's.
+        # Remove a leftover of an earlier run, which would be mistaken for this run's.
         node.namespace.path("/run/agentx").unlink(missing_ok=True)
         self._processes = [
             self._launch("snmptrapd", "-f", "-Lf", TRAPS, "-m", "", "-On", "-F", "%v\n", "-C", "-c", "/run/lab/trapd.conf",

@@ -6,7 +6,7 @@ import subprocess
 
 MARK = "LABORATORY"
 SETTINGS = pathlib.Path("/proc/sys/net")
-# Counted by the kernel, or drawn anew by it.
+# The kernel counts or regenerates these values.
 MOVING = ("nf_conntrack_count", "stable_secret", "ipv4/tcp_fastopen_key", "ipv4/route/flush", "ipv6/route/flush")
 KERNEL = ("core_pattern", "hostname", "domainname")
 
@@ -39,7 +39,7 @@ def settings():
 
 
 def marked(environment, mark):
-    """An environment whose processes, and theirs, `left` finds."""
+    """Returns an environment with a marker, by which `left` finds its processes and their descendants."""
     return {**environment, MARK: mark}
 
 

@@ -9,7 +9,7 @@ class Overdue(AssertionError):
 
 
 class Watch:
-    """Calls each source's reader when it has something to say."""
+    """Calls each source's reader when the source is readable."""
 
     def __init__(self):
         self._selector = selectors.DefaultSelector()
@@ -32,7 +32,7 @@ class Watch:
             self._dispatch(left)
 
     def look(self, predicate, within, what, pause=0.1):
-        """The same for what makes no event here: looks again after each `pause`."""
+        """Like until(), for conditions that cause no event: polls after each `pause`."""
         deadline = time.monotonic() + within
         while not predicate():
             if time.monotonic() > deadline:
@@ -40,13 +40,13 @@ class Watch:
             self.observe(pause)
 
     def observe(self, seconds):
-        """Lets events come in for a while: for showing that something does not happen."""
+        """Processes events for a while, to show that something does not happen."""
         deadline = time.monotonic() + seconds
         while (left := deadline - time.monotonic()) > 0:
             self._dispatch(left)
 
     def drain(self):
-        """Takes in what has already arrived."""
+        """Processes the events that have already arrived."""
         while self._dispatch(0):
             pass
 

@@ -1,4 +1,4 @@
-"""Each difference to keepalived that PAGE tells has a reason there and tests, which test/lint/differences.tsv names."""
+"""Each difference from keepalived in PAGE has a reason there, and tests that test/lint/differences.tsv names."""
 
 import pathlib
 
@@ -30,9 +30,9 @@ def test_every_difference_has_a_reason():
     assert [row[0] for row in rows() if len(row) != 4 or not row[3].strip(" |")] == []
 
 
-def test_every_difference_has_a_test_and_every_line_of_the_list_its_row():
+def test_the_list_of_tests_covers_exactly_the_documented_differences():
     assert {row[0] for row in rows()} == {difference for difference, _, _ in named()}
 
 
-def test_every_test_of_the_list_is_there():
+def test_every_listed_test_exists():
     assert [(path, name) for _, path, name in named() if not stands(path, name)] == []

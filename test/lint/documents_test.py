@@ -1,4 +1,4 @@
-"""What the documents name is there, and the figures of README.md are those of the benchmarks."""
+"""The files that documents name exist, and the figures of README.md match the benchmarks."""
 
 import re
 
@@ -17,7 +17,7 @@ def links(document):
     return [(tree.ROOT / document).parent / target for target in targets if "://" not in target]
 
 
-def test_every_file_and_folder_that_a_document_names_is_there():
+def test_every_path_in_a_document_exists():
     named = {(document, path.rstrip("./")) for document in DOCUMENTS for line in tree.lines(document)
              for path in NAMED.findall(line)}
     # A module is named without its suffix.
@@ -26,12 +26,12 @@ def test_every_file_and_folder_that_a_document_names_is_there():
     assert named and missing == []
 
 
-def test_every_link_leads_somewhere():
+def test_every_link_target_exists():
     followed = [(document, target) for document in DOCUMENTS for target in links(document)]
     assert followed and [(str(document), str(target)) for document, target in followed if not target.exists()] == []
 
 
-def test_every_page_is_linked_and_installed_and_leads_to_no_file_that_is_not():
+def test_every_page_is_linked_and_installed_and_links_only_to_installed_files():
     pages = {path for path in DOCUMENTS if path.parent.as_posix() == PAGES}
     linked = {target.resolve() for target in links("README.md")}
     build = (tree.ROOT / PAGES / "meson.build").read_text()
@@ -44,7 +44,7 @@ def cells(document):
     return [[cell.strip() for cell in line.strip("|").split(" | ")] for line in tree.lines(document) if line.startswith("| ")]
 
 
-def test_the_first_screen_s_figures_are_those_of_the_benchmarks():
+def test_the_figures_in_the_readme_match_the_benchmarks():
     """Ours and keepalived's, each before its maximum in parentheses."""
     measured = {tuple(cell.partition(" (")[0] for cell in row[1:3]) for row in cells(f"{PAGES}/benchmarks.md")}
     shown = [tuple(row[1:]) for row in cells("README.md") if len(row) == 3 and re.match(r"\d", row[1])]

@@ -38,7 +38,7 @@ def test_no_function_is_long(folder):
     assert not long, "\n".join(long)
 
 
-def test_the_laboratory_follows_the_same_rule():
+def test_no_function_of_the_laboratory_is_long():
     scripts = tree.files(".py", under=("test", "contrib"))
     measured = functions("Python", ["--kinds-Python=fm"], scripts)
     assert not too_long(measured)

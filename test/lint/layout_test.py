@@ -1,4 +1,4 @@
-"""Where things are and what may include what."""
+"""Checks the directory layout and the include rules."""
 
 import pathlib
 import re
@@ -49,7 +49,7 @@ def includes(path):
     return [(f"{path}:{number}", match[1]) for number, match in found if match]
 
 
-def test_the_top_level_is_that_of_the_design():
+def test_the_top_level_has_only_the_expected_entries():
     folders = {path.parts[0] for path in tree.files() if len(path.parts) > 1}
     top_files = {path.parts[0] for path in tree.files() if len(path.parts) == 1}
     assert folders <= TOP_LEVEL_FOLDERS
@@ -81,7 +81,7 @@ def test_no_include_climbs_out_of_its_folder():
     assert not wrong, "\n".join(wrong)
 
 
-def test_every_folder_of_sources_builds_itself():
+def test_every_source_directory_has_a_meson_build():
     sources = {pathlib.Path(folder_of(path)) for path in tree.files(*tree.CPP, under=tree.FOLDERS)}
     without = [str(folder) for folder in sources if not (tree.ROOT / folder / "meson.build").is_file()]
     assert not without
@@ -94,7 +94,7 @@ def test_files_are_short():
     assert not long, "\n".join(long)
 
 
-def test_nothing_is_left_for_later():
+def test_there_are_no_todo_markers():
     kept = [path for path in tree.files() if path.name != "layout_test.py" and path.parts[:2] != ("test", "data")]
     marks = [f"{path}:{number}: {line.strip()}" for path in kept
              for number, line in enumerate(tree.lines(path), 1) if UNFINISHED.search(line)]

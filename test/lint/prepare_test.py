@@ -42,7 +42,7 @@ def prepare(folder, offered, installed=None, apt=True):
     (DEBIAN_12, {"libboost1.81-dev", "catch2", "clang-format-16"}),
     (DEBIAN_13, {"libboost-dev", "libcatch2-dev", "promtool"}),
 ], ids=["Debian 12", "Debian 13"])
-def test_of_alternatives_the_one_is_installed_that_is_offered_and_new_enough(tmp_path, offered, chosen):
+def test_the_alternative_that_is_available_and_new_enough_is_installed(tmp_path, offered, chosen):
     done, words = prepare(tmp_path, offered, installed={"libboost-dev": "1.74.0.3"})
     assert done.returncode == 0, done.stderr
     assert words & {"catch2", "libboost1.81-dev", *DEBIAN_12, *DEBIAN_13} == chosen

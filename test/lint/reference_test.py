@@ -1,4 +1,4 @@
-"""Sources and documents state the fact: what they refer to is there for everybody who has the repository.
+"""Sources and documents refer only to what every reader of the repository can look up.
 
 Refused are codes of lists that are not here ("behaviour E3", "(M10)", "K1 to K7"), numbers of issues, and
 files of notes. RFCs, manuals and files of the repository may be named.
@@ -15,7 +15,7 @@ CODES = (
 )
 FILE = re.compile(r"(?<![\w./*-])([\w-]+\.(?:md|tsv))\b")
 SOURCE = re.compile(r"(?<![\w./*<-])(\w[\w/]*\.[ch]pp)\b")
-# Words of the trade that look like codes.
+# Technical terms that look like codes.
 KNOWN = re.compile(r"\b(?:MD5|SHA1|V[236]|X3)\b")
 COMMENT = re.compile(r"(?:^|\s)(?://+|#)\s(.*)$")
 DOCSTRING = re.compile(r'"""(.*?)"""', re.DOTALL)
@@ -28,7 +28,7 @@ def own(*suffixes):
 
 
 def prose(path):
-    """What a file says to people: a document whole, of a source its comments and docstrings."""
+    """Returns the prose of a file: all of a document, or the comments and docstrings of a source."""
     text = (tree.ROOT / path).read_text(errors="replace")
     if path.suffix == ".md":
         return text.splitlines()
@@ -43,27 +43,27 @@ def refused(line):
     return any(code.search(plain) for code in CODES)
 
 
-def test_nothing_refers_to_codes_that_only_a_lost_list_explains():
+def test_nothing_refers_to_codes_of_external_lists():
     wrong = [f"{path}: {line.strip()}" for path in own(".md", *SOURCES) for line in prose(path) if refused(line)]
     assert not wrong, "\n".join(wrong)
 
 
-def test_tables_and_notes_that_are_named_are_there():
+def test_referenced_tables_and_documents_exist():
     there = {path.name for path in tree.files()}
     wrong = [f"{path}: {name}" for path in own(".md", *SOURCES) for line in prose(path)
              for name in FILE.findall(line) if name not in there]
     assert not wrong, "\n".join(wrong)
 
 
-def test_sources_that_are_named_are_there():
-    """By as much of their path as is given: a move or a new name must not leave comments behind."""
+def test_referenced_sources_exist():
+    """Matches as much of the path as is given, so that a move or a rename leaves no stale comments."""
     there = {"/".join(path.parts[begin:]) for path in tree.files(*tree.CPP) for begin in range(len(path.parts))}
     named = [(path, name) for path in own(".md", *SOURCES) for line in prose(path) for name in SOURCE.findall(line)]
     wrong = [f"{path}: {name}" for path, name in named if name not in there]
     assert named and not wrong, "\n".join(wrong)
 
 
-def test_what_is_refused():
+def test_the_patterns_reject_only_external_references():
     for line in ("as keepalived does (behaviour E3).", "MISC_CHECK: a program's exit status (M10).", "in this order (J1).",
                  "(behaviour facts M1-M15, N1-N6): what", "keepalived's rules (K1 to", "dbus_service_name; behaviour P2).",
                  "counts and says about itself (issue 4, item 8)", "Behaviour fact D8.", "have to be right (M7, M8)."):

@@ -1,4 +1,4 @@
-"""What the usual linters say of the Python and shell programs: nothing."""
+"""The Python and shell programs pass flake8, mypy and shellcheck."""
 
 import os
 import subprocess
@@ -6,10 +6,10 @@ import subprocess
 import tree
 
 PYTHON = tree.scripts(".py", "python3")
-# Of flake8's, without what is a question of taste: short functions have a name and one line.
+# The flake8 checks that are not a matter of taste. One-line functions are allowed.
 TASTE = "E731,W503,W504"
-# Of shellcheck's: files of the system that are read are not here; what another shell is to expand stands in single
-# quotes; in "A && B || C", C is meant for either.
+# Disabled shellcheck checks: sourced system files are absent here; single quotes hold what another shell expands; and
+# in "A && B || C", C is meant to run if either fails.
 MEANT = "SC1091,SC2016,SC2015"
 
 
@@ -23,9 +23,9 @@ def test_python_is_clean():
                                  f"--extend-ignore={TASTE}", *PYTHON) == ""
 
 
-def test_python_outside_the_tests_has_types_that_hold():
+def test_python_outside_the_tests_passes_mypy():
     outside = [path for path in PYTHON if path.parts[0] != "test"]
-    # What they use of the tests' laboratory has none.
+    # The laboratory, which they import, has no type annotations.
     said = complaints("mypy", "--disallow-untyped-defs", "--ignore-missing-imports", "--follow-imports=silent",
                       "--cache-dir=/dev/null", *outside, MYPYPATH="test")
     assert said.startswith("Success"), said

@@ -32,7 +32,7 @@ def mount(source: str, target: str, kind: str, flags: int = 0) -> None:
 
 
 def end_with_parent() -> None:
-    """Whatever ends that."""
+    """Makes this process end with its parent, however the parent ends."""
     LIBC.prctl(DIE_WITH_PARENT, signal.SIGKILL)
 
 
@@ -119,7 +119,7 @@ def settle_in(kept: pathlib.Path | None) -> None:
 
 
 def quiet() -> None:
-    """Addresses are there at once; nobody else has them."""
+    """Disables duplicate address detection, so that addresses are usable at once."""
     for kind in ("all", "default"):
         for name in ("accept_dad", "accept_ra"):
             set_sysctl(f"ipv6/conf/{kind}/{name}", 0)

@@ -1,4 +1,4 @@
-"""Two runs of a case beside one another, and the table of differences that are meant."""
+"""Compares two runs of a case, using the table of intended differences."""
 
 import csv
 import dataclasses
@@ -14,10 +14,10 @@ from rules import broken
 
 TABLE = pathlib.Path(__file__).with_name("differences.tsv")
 OURS, THEIRS, RULE = "ours", "keepalived", "RULE"
-# What is said of a file counts whatever runs.
+# The result of checking a file is compared regardless of which configuration runs.
 TEST = "-t ends with"
 POSSESSIONS = ("virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "virtual_rules")
-# In the table, for `line`: what belongs to instances that are not in the same state, and nothing else.
+# A value for `line` in the table. It matches only the lines of instances whose states differ.
 STATE = "STATE"
 # keepalived's dump marks a route so if it has missed the kernel's message about it: after a reload, if the kernel
 # refused it, or if another instance has it too.
@@ -59,7 +59,7 @@ def explanations() -> list[Explanation]:
 
 def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: list[Checkpoint],
           known: list[Explanation]) -> list[Finding]:
-    """Rules first. Beside keepalived only as long as that keeps the rules itself, and runs by the same file."""
+    """Checks the rules, then compares with keepalived as long as that obeys the rules and runs the same file."""
     found = []
     comparable = True
     called: dict[str, set[str]] = {}
@@ -81,7 +81,7 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
             say(OURS, here.refusal)
         comparable = comparable and here.runs == there.runs and here.configuration == there.configuration
         comparable = comparable and not any("in settings" not in text for text in broken(there, host))
-        # What has its reason keeps it as long as it is there.
+        # An explained difference stays explained for as long as it lasts.
         now = different(here, there, called)
         # A dump repeats every other difference.
         now += [] if any(TEST not in text for _, text in now) else different_dumps(here, there)
@@ -93,8 +93,8 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
 
 
 def different(here: Checkpoint, there: Checkpoint, called: dict[str, set[str]]) -> list[tuple[str, str]]:
-    """The settings of a link that only one has are no news. Of the scripts that keepalived ran last for an
-    instance, at once and in any order, ours may have any as its last."""
+    """Ignores the settings of a link that only one host has. keepalived runs an instance's last scripts concurrently,
+    so any of them may be our last one."""
     links = [{line.split()[0] for line in one.lines["links"]} for one in (here, there)]
     common = links[0] & links[1]
     late = {head(line) for line in here.lines["scripts"] if line in called.get(head(line), ())}
@@ -105,7 +105,7 @@ def different(here: Checkpoint, there: Checkpoint, called: dict[str, set[str]]) 
 
 
 def dump_lines(path: str, text: str) -> list[str]:
-    """Each with its file and the object that it is about."""
+    """Returns the lines of the dumps, each with its file and the object that it is about."""
     found, subject = [], ""
     for line in text.replace(UNRECOGNISED, "").replace(',"', ',\n"').split("\n"):
         if re.match(r' (VRRP [\w ]+|Name) = |VRRP Instance: |-+<|.*"iname"', line):
@@ -125,7 +125,7 @@ def different_dumps(here: Checkpoint, there: Checkpoint) -> list[tuple[str, str]
 
 
 def belongings(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:
-    """What lines say of instances that are in another state here than there."""
+    """Returns a pattern for the lines about instances whose states differ between the hosts."""
     root = parse(here.configuration) if here.configuration else Line("")
     moved = {one.name: one for one in instances(root) if here.states.get(one.name) != there.states.get(one.name)}
     words = [word for one in moved.values() for word in (
@@ -138,11 +138,11 @@ def belongings(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:
 
 
 def network(text: str) -> str:
-    """That an address with its length is in."""
+    """Returns the network of an address with a prefix length."""
     return str(ipaddress.ip_interface(text).network)
 
 
 def explained(whose: str, text: str, run: str, moved: re.Pattern[str] | None, known: list[Explanation]) -> bool:
-    """What holds in any case is explained by a row of its own only."""
+    """A broken rule is explained only by a row that is written for it."""
     is_line = lambda one: moved is not None and moved.search(text) if one.line.pattern == STATE else one.line.search(text)
     return any((one.whose == whose or (one.whose == "any" and whose != RULE)) and is_line(one) and one.run.search(run) for one in known)

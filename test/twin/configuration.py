@@ -48,7 +48,7 @@ def block(words: str, *lines: "str | Line") -> Line:
 
 
 def parse(text: str) -> Line:
-    """Good enough for files that are right."""
+    """A simple parser that handles valid files only."""
     root = Line("file", [])
     path = [root]
     for piece in PIECE.findall(COMMENT.sub("", text)):
@@ -71,7 +71,7 @@ def render(root: Line) -> str:
 
 @dataclasses.dataclass(frozen=True)
 class Instance:
-    """What is to be seen of an instance from outside; `addresses` are (address, interface)."""
+    """The externally visible properties of an instance; `addresses` are (address, interface)."""
 
     name: str
     interface: str

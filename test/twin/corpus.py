@@ -1,4 +1,4 @@
-"""Files that people wrote, and what happens to their hosts, drawn by seed."""
+"""Cases from real-world configuration files, with random events chosen by seed."""
 
 import pathlib
 import random

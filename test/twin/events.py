@@ -1,4 +1,4 @@
-"""What happens to a host: each kind with how often it is drawn, how it is done, and how long it may take to show."""
+"""The events on a host. Each kind has a probability, an action and the time that it may take to have an effect."""
 
 import dataclasses
 import random
@@ -10,7 +10,7 @@ from host import CHILD_PID, INTERFACES, PARENT_PID, ROUTE, Host, balances
 
 # A script runs once a second, and its failure must be seen.
 SCRIPT = 1.4
-# The kernel tells of cables once a second.
+# The kernel reports carrier changes once a second.
 CARRIER = 1.0
 Act = Callable[..., None]
 Draw = Callable[[random.Random, "list[Instance]"], "tuple[object, ...] | None"]
@@ -26,7 +26,7 @@ class Kind:
 
 @dataclasses.dataclass(frozen=True)
 class Event:
-    """`arguments` are strings and numbers only, so that an event can be told and told again."""
+    """`arguments` are strings and numbers only, so that an event can be printed and replayed."""
 
     kind: str
     arguments: tuple[object, ...] = ()
@@ -52,7 +52,7 @@ def nothing(_random: random.Random, _instances: list[Instance]) -> tuple[object,
 
 
 def interface(source: random.Random, found: list[Instance]) -> tuple[object, ...]:
-    """Mostly one that matters."""
+    """Usually picks one that the configuration uses."""
     return (source.choice([*(one.interface for one in found if one.interface in INTERFACES), *INTERFACES]),)
 
 
@@ -89,7 +89,7 @@ def kill_everything_and_start(host: Host) -> None:
 
 @kind(4, extra=0.5)
 def kill_the_child(host: Host) -> None:
-    """The more often, the longer it takes until there is another."""
+    """The restart of a child is delayed more each time that it is killed."""
     host.signal(signal.SIGKILL, CHILD_PID)
     if host.pid is not None:
         host.until_told(6)
@@ -116,7 +116,7 @@ def reload(host: Host, text: str, _edit: str) -> None:
 
 @kind(2, lambda source, _: (source.choice((0.1, 0.6, 1.5)),))
 def stand_still(host: Host, seconds: float) -> None:
-    """All of the daemon, as a machine does that is moved."""
+    """Suspends the whole daemon, as the migration of a virtual machine does."""
     for process in (PARENT_PID, CHILD_PID):
         host.signal(signal.SIGSTOP, process)
     if host.pid is not None:
@@ -134,7 +134,7 @@ def link_down(host: Host, name: str) -> None:
 
 @kind(6, interface)
 def link_up(host: Host, name: str) -> None:
-    """And what the host's own configuration wants there."""
+    """Also restores what the host's own configuration sets on the link."""
     host.ip(*host.own_settings(name))
 
 
@@ -224,7 +224,7 @@ def own_address_renewed(host: Host, name: str, version: int) -> None:
 
 @kind(1, interface)
 def all_addresses_flushed(host: Host, name: str) -> None:
-    """As ifdown, or a network service that begins anew, does."""
+    """As ifdown or a restart of the network service does."""
     host.ip(f"addr flush dev {name} scope global")
 
 
@@ -238,7 +238,7 @@ def virtual_address_removed(host: Host, address: str, name: str) -> None:
 
 
 def length_of(host: Host, address: str) -> str:
-    """As the file has it; without a length the daemon's is that of a host."""
+    """Returns the prefix length from the file; the default is that of a single host."""
     line = next((words for words in host.configuration.splitlines() if words.strip().startswith(address)), "")
     return line.split()[0].partition("/")[2] if "/" in line else ("128" if ":" in address else "32")
 
@@ -255,7 +255,7 @@ def virtual_rules_removed(host: Host) -> None:
 
 @kind(1)
 def network_beside(host: Host) -> None:
-    """A gateway of routes that were refused comes into reach."""
+    """Makes the gateway of rejected routes reachable."""
     host.ip("addr add 10.7.0.1/24 dev eth1")
 
 

@@ -1,4 +1,4 @@
-"""Configurations and sequences of events, drawn by seed.
+"""Generates random configurations and event sequences from a seed.
 
 The schema says which keywords there are and what they take, `keywords.tsv` how often the
 ones that matter are drawn. Any other that takes a choice, a number or nothing comes rarely.
@@ -60,7 +60,7 @@ class Generator:
         return Case(seed, first, tuple(self._events(source, first)))
 
     def _events(self, source: random.Random, first: str) -> list[Event]:
-        """Now and then something is amiss before the start."""
+        """Sometimes a fault precedes the start."""
         found, text = [], first
         if source.random() < 0.25:
             found.append(events.draw(source, text))
@@ -90,7 +90,7 @@ class Generator:
         return [line for keyword in self._places[place] if (line := keyword.draw(source))]
 
     def _instance(self, source: random.Random, number: int) -> Line:
-        """Instance `number`, which is always called the same and speaks for the same router."""
+        """Generates instance `number`, which always has the same name and virtual router."""
         rare = lambda chance: source.random() < chance
         link = "eth1" if rare(0.2) else "eth0"
         family, subnet = (6 if rare(0.2) else 4), (9 if link == "eth0" else 8)
@@ -133,7 +133,7 @@ class Generator:
         return f"instance {one.value}: {self._change(source, one)}", render(root)
 
     def _change(self, source: random.Random, one: Line) -> str:
-        """One keyword becomes what it is in another drawing of the same instance."""
+        """Replaces one keyword by its value in another random version of the same instance."""
         assert one.inside is not None
         other = self._instance(source, NAMES.index(one.value))
         words = sorted({line.keyword for line in [*one.inside, *(other.inside or [])]})
@@ -158,7 +158,7 @@ def table() -> dict[tuple[str, str], tuple[int, str]]:
 
 
 def keywords(place: str, found: list[dict[str, Any]]) -> list[Keyword]:
-    """All that may be drawn there."""
+    """Returns all keywords that may be generated there."""
     made = []
     for entry in found:
         chance, values = table().get((place, entry["name"]), (RARE, "*"))
@@ -170,7 +170,7 @@ def keywords(place: str, found: list[dict[str, Any]]) -> list[Keyword]:
 
 
 def allowed(entry: dict[str, Any]) -> tuple[str, ...]:
-    """Nothing, a truth, one of some words; numbers are for the table, as most mean times."""
+    """Accepts keywords with no value, a boolean or a choice. Numbers come from the table, because most are times."""
     value = entry.get("value", "")
     if value == "" or value == "[true|false]":
         return ("", *(("true", "false") if value else ()))
@@ -201,7 +201,7 @@ def groups(source: random.Random, count: int) -> list[Line]:
 
 
 def without_member(line: Line, name: str) -> Line | None:
-    """The group without that member; no group of one."""
+    """Removes the member from the group, and drops a group with one member."""
     if line.keyword != "vrrp_sync_group":
         return line
     for members in line.all("group"):
@@ -210,12 +210,12 @@ def without_member(line: Line, name: str) -> Line | None:
 
 
 def virtual_link(source: random.Random, number: int) -> list[str | Line]:
-    """Mostly a name of its own; sometimes one that another instance, or somebody else, has."""
+    """Usually a unique name; sometimes one that another instance or another interface has."""
     return [f"use_vmac {source.choice(('', '', f'vrrp{number}', f'vrrp{number}', 'vrrp0', 'eth1'))}".strip()]
 
 
 def unicast(source: random.Random, family: int, subnet: int) -> list[str | Line]:
-    """Rarely the file of the other host."""
+    """Rarely, the address is the other host's, as in a copied file."""
     prefix = f"10.{subnet}.0." if family == 4 else f"fd00:{subnet}::"
     if source.random() < 0.1:
         return [f"unicast_src_ip {prefix}2", block("unicast_peer", f"{prefix}1")]

@@ -1,4 +1,4 @@
-"""One machine with a daemon on it, or without, and all that can be seen of it.
+"""One host, with or without a daemon, and its observable state.
 
 Everything here runs within the machine's namespaces (`capsule`), in one process
 with one loop; the machine's cables end in a second network, where `rival` speaks.
@@ -40,11 +40,11 @@ INTERFACES = {"eth0": 9, "eth1": 8}
 CUT_OFF, CUT_OFF_OF_TWO_MASTERS = 12.0, 3.0
 # A failure is known after a delay_loop, two attempts and the time between them.
 CHECKED = 1.6
-# About others, or about what stays the same.
+# Notifications that are about other routers or that report no change of state.
 REMARK = re.compile("MASTER_RX_LOWER_PRI|SECOND_MASTER|MASTER_PRIORITY|BACKUP_PRIORITY")
 # A BFD session that is not up sends once a second, and one that is up ends after 0.8 s of silence.
 SESSION = 1.3
-# keepalived's file is without them.
+# These are removed from keepalived's file.
 OWN_KEYWORDS = re.compile(r"^ *fast_takeover\n", re.M)
 ROUTE = "route replace 172.20.0.0/16 via 10.9.0.2 dev eth0"
 
@@ -56,11 +56,11 @@ def own_addresses(name: str) -> tuple[str, str]:
 
 @dataclasses.dataclass
 class Checkpoint:
-    """What was there at rest after `event`. `speaking` are the sources of adverts, and `rivals` the
-    masters among other routers, both by (VRID, family); `lonely` are those that cannot hear us, or
-    we them. `states` are those that the daemon tells of its instances; `called` are the scripts since the
-    event, in any order, for keepalived runs them all at once. `again` is how its life went otherwise when
-    it was lived again. `refusal` is the log line of a reload that was refused, and `dumps` are by path."""
+    """The settled state after `event`. `speaking` are the sources of adverts, and `rivals` the masters among other
+    routers, both by (VRID, family); `lonely` are the routers with packet loss in either direction. `states` are the
+    instances' states as the daemon reports them. `called` are the scripts since the event, unordered, because
+    keepalived runs them concurrently. `again` describes how a replay differed from the run. `refusal` is the log line
+    of a refused reload, and `dumps` are by path."""
 
     event: str
     lines: dict[str, list[str]]
@@ -82,7 +82,7 @@ class Host:
         self._is_ours = binary is not None and (pathlib.Path(binary).parent / "ctl/keepalivedctl").exists()
         self._options = [*OPTIONS, *(own_options if self._is_ours else ())]
         self.neighbour: BfdNeighbour | None = None
-        # What the daemon runs by; `file` is what it would read now.
+        # The running configuration; `file` is what the daemon would read now.
         self.configuration = self.file = ""
         self.instances: list[Instance] = []
         self._before_reload: tuple[str, int] | None = None
@@ -159,7 +159,7 @@ class Host:
 
     @staticmethod
     def ip(*lines: str) -> None:
-        """What cannot be done is left: the daemon may have done it, or undone what it needs."""
+        """Ignores failures, because the daemon may have made the change already or removed what it needs."""
         subprocess.run(["ip", "-force", "-batch", "-"], input="\n".join(lines), text=True, check=False,
                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
@@ -187,7 +187,7 @@ class Host:
             self._adopt(text)
 
     def _adopt(self, text: str) -> None:
-        """Other routers follow an edit, unless that takes the instance elsewhere."""
+        """Other routers follow an edit, unless it moves the instance."""
         self.configuration, self.instances = text, instances(parse(text))
         now = {one.vrid: one for one in self.instances}
         self.rivals = [rival for rival in self.rivals if rival.follow(now.get(rival.instance.vrid))]
@@ -198,7 +198,7 @@ class Host:
         self.signal(signal.SIGHUP)
 
     def _note_refusal(self) -> str:
-        """A daemon may keep what runs when the file has mistakes. Returns its line about that."""
+        """A daemon may refuse a reload if the file has errors. Returns its log line about that."""
         before, self._before_reload = self._before_reload, None
         refusal = before and re.search("Reload refused.*", read(LOG)[before[1]:])
         if not before or not refusal:
@@ -217,7 +217,7 @@ class Host:
         return {path: dumps.masked(read(path)) for path in paths}
 
     def test(self) -> None:
-        """The exit status of -t is a word of its own in the next picture."""
+        """The exit status of -t becomes a line of the next checkpoint."""
         if self.binary:
             done = subprocess.run([self.binary, "-t", "-f", FILE], check=False, stdout=subprocess.DEVNULL,
                                   stderr=subprocess.DEVNULL)
@@ -234,12 +234,12 @@ class Host:
         self.until_told(3)
 
     def until_told(self, within: float) -> None:
-        """A new process has spoken of all instances."""
+        """Whether a new process has reported all instances."""
         heard = len(self.told[FIFO])
         self.until(lambda: self.pid is None or len(self.told[FIFO]) >= heard + len(self.instances), within * self.patience)
 
     def signal(self, number: int, to: str = PARENT_PID) -> None:
-        """To the process of that pid file."""
+        """Signals the process of that pid file."""
         if self.pid is None:
             return
         try:
@@ -257,7 +257,7 @@ class Host:
             self.crash()
 
     def crash(self) -> None:
-        """Everything at once, as the machine's reset would; nobody tidies up."""
+        """Kills all processes at once, as a reset would, so that none cleans up."""
         doomed = [int(path.name) for path in pathlib.Path("/proc").glob("[0-9]*")
                   if path.name != "1" and read(f"{path}/cmdline").startswith("/")]
         for number in (signal.SIGSTOP, signal.SIGKILL):
@@ -282,7 +282,7 @@ class Host:
             self._step(min(end, self._touched + quiet * self.patience))
 
     def horizon(self) -> float:
-        """A little longer than anybody waits for a silent master."""
+        """Slightly longer than the longest master down interval."""
         held_back = 1.0 if "vrrp_startup_delay" in self.configuration else 0.0
         silence = max((one.down_interval for one in self.instances), default=0.1) + held_back + 0.15
         return max(silence, CHECKED if self.servers else 0, SESSION if self.neighbour else 0)
@@ -319,7 +319,7 @@ class Host:
         except ChildProcessError:
             return
 
-    # What is heard.
+    # Input.
 
     def _read_with(self, descriptor: int, reader: Callable[[], None]) -> None:
         self._poll.register(descriptor, select.EPOLLIN)
@@ -366,10 +366,10 @@ class Host:
             if rival.instance.family == key[1]:
                 rival.hear(advert, advert.stamp)
 
-    # The picture.
+    # The checkpoint.
 
     def speaking(self) -> dict[tuple[int, int], tuple[Advert, str]]:
-        """Who sends adverts now."""
+        """Returns the current senders of adverts."""
         now = time.monotonic()
         return {key: (advert, sender) for key, (stamp, advert, sender) in self.last.items()
                 if advert.priority and now - stamp < 2.5 * advert.interval * self.patience}
@@ -431,13 +431,13 @@ def states(told: list[str]) -> dict[str, str]:
 
 
 def head(line: str) -> str:
-    """Of whom it speaks."""
+    """Returns the object that a notification is about."""
     found = re.match(r'(?:\S+ )?(?:(?:INSTANCE|GROUP) "?[^" ]+"?|VS \S+|RS \S+ \S+)', line)
     return found[0] if found else line
 
 
 def last_words(lines: Iterable[str]) -> list[str]:
-    """The last state that was told of each instance or group, by each script."""
+    """Returns the last state that each script reported for each instance or group."""
     found: dict[str, str] = {}
     for line in lines:
         if REMARK.search(line):

@@ -1,4 +1,4 @@
-"""The kernel's table of virtual servers, or what stands in for it, as lines of text."""
+"""The kernel's IPVS table, or its mock, as lines of text."""
 
 import errno
 import functools
@@ -23,7 +23,7 @@ ROLES = {1: "master", 2: "backup"}
 
 @functools.cache
 def library() -> bytes:
-    """To be called once before the capsules, which have it from then on."""
+    """Call this once before the capsules are created; they inherit the result."""
     with tempfile.TemporaryDirectory() as folder:
         target = pathlib.Path(folder, LIBRARY)
         subprocess.run(["cc", "-shared", "-fPIC", "-o", target, SOURCE, "-ldl"], check=True)
@@ -73,7 +73,7 @@ class Table:
         return sorted(found)
 
     def change(self, *arguments: str) -> None:
-        """As an administrator's hand would."""
+        """Changes the table as an administrator would with ipvsadm."""
         subprocess.run(["ipvsadm", *arguments], env={**os.environ, **self.environment}, check=False,
                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 

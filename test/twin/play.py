@@ -18,7 +18,7 @@ UNEVENTFUL = ("start", "stop", "restart", "reload", "checks", "tracked file says
 
 
 def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoint], str]:
-    """The picture after each event, and the log. Without a daemon nobody has to be waited for."""
+    """Returns the checkpoint after each event, and the log. Without a daemon there is nothing to wait for."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     host = Host(binary, patience, case.options)
     host.configure(case.configuration)
@@ -36,7 +36,7 @@ def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoi
 
 
 def run(case: Case, binaries: tuple[str, str], known: list[Explanation], patience: float = 1.0) -> tuple[list[Finding], list[str]]:
-    """All three at once; what differs, and the logs."""
+    """Runs all three hosts at once; returns the differences and the logs."""
     capsules = [Capsule(lambda binary=binary: play(case, binary, patience), pathlib.Path(binary).parent if binary else None)
                 for binary in (*binaries, None)]
     (ours, log), (theirs, their_log), (bare, _) = (capsule.result() for capsule in capsules)

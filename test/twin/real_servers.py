@@ -1,4 +1,4 @@
-"""Real servers at the other end of the cables, which answer as they are told to."""
+"""Real servers at the other end of the cables, with configurable responses."""
 
 import contextlib
 import socket
@@ -13,7 +13,7 @@ ADDRESSES = {8001: "10.9.0.11", 8002: "10.9.0.12", 8003: "10.9.0.13"}
 SORRY = "10.9.0.19 8009"
 HEAD = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n"
 WELL = "well"
-# None: nothing is said, and the connection stays.
+# None means no response, with the connection left open.
 ANSWERS: dict[str, bytes | None] = {
     WELL: HEAD + b"\r\nok",
     "with an error": b"HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n",
@@ -71,7 +71,7 @@ class RealServers:
             self._read_with(connection.fileno(), lambda: self._answer(port, connection))
 
     def _answer(self, port: int, connection: socket.socket) -> None:
-        """To the first that is said; to a client that only connects, nothing."""
+        """Responds to the first data received. A client that only connects gets nothing."""
         manner = self._manners[port]
         with contextlib.suppress(OSError):
             asked = connection.recv(1 << 16)

@@ -1,4 +1,4 @@
-"""What our daemon has decided, lived again from its report: the same at the same times."""
+"""Replays our daemon's report and checks that the same decisions are made at the same times."""
 
 import itertools
 import json
@@ -14,13 +14,13 @@ ROUNDING = 0.001
 
 
 def moves(events: list[dict]) -> dict[str, list[dict]]:
-    """By instance, in order."""
+    """Returns the state changes by instance, in order."""
     changed = sorted((one for one in events if one.get("from") != one.get("to")), key=operator.itemgetter("name"))
     return {name: list(some) for name, some in itertools.groupby(changed, operator.itemgetter("name"))}
 
 
 def difference(binary: str) -> str:
-    """Empty: none. A process that was started anew remembers less than its parent has told."""
+    """Describes the first difference, or returns "". A restarted process has fewer events than its parent reported."""
     if not pathlib.Path(SOCKET).exists():  # Debian's, which records nothing
         return ""
     program = pathlib.Path(binary).parent / "ctl/keepalivedctl"

@@ -1,4 +1,4 @@
-"""What somebody reads who is to mend it: configuration, events, what differs."""
+"""Formats a failing case: its configuration, events and differences."""
 
 import difflib
 import itertools
@@ -33,7 +33,7 @@ def changes(old: str, new: str) -> list[str]:
 
 
 def short(lines: list[str]) -> list[str]:
-    """Hundreds of addresses are told by the first and their number."""
+    """Abbreviates long lists of addresses to the first one and their number."""
     found: list[str] = []
     for _, group in itertools.groupby(lines, lambda line: re.sub(r"\d+", "N", line)):
         alike = list(group)

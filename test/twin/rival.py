@@ -1,4 +1,4 @@
-"""Another router for a virtual one: adverts as bytes, and as much of the protocol as makes them believable."""
+"""A simulated VRRP peer: it builds adverts and implements the minimum of the protocol."""
 
 import dataclasses
 import ipaddress
@@ -46,7 +46,7 @@ class Rival:
         self.deadline = now + self.instance.down_interval
 
     def follow(self, instance: Instance | None) -> bool:
-        """After an edit; whether it still is where the instance is."""
+        """Follows an edit; returns whether the peer still belongs to the instance's virtual router."""
         place = lambda one: (one.interface, one.family, one.version, one.peers, one.source)
         if instance is None or place(instance) != place(self.instance):
             return False
@@ -97,7 +97,7 @@ class Rival:
         return head + struct.pack("!BBH", bool(one.password), round(one.interval), 0) + addresses + secret
 
     def _ethernet(self, kind: bytes) -> bytes:
-        """Group addresses have their own; anybody else is reached by a broadcast."""
+        """Multicast addresses have their own MAC; all other destinations are reached by broadcast."""
         target = packed(self.destination)
         if len(target) == 4 and target[0] >= 224:
             return b"\x01\x00\x5e" + bytes([target[1] & 127]) + target[2:] + b"\x02\0\0\0\0\x02" + kind

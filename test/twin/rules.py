@@ -1,4 +1,4 @@
-"""What must hold of a host with our daemon, whatever keepalived does there.
+"""Invariants of a host with our daemon, independent of keepalived's behaviour.
 
 `bare` is the same host at the same moment without any daemon: what is there belongs to
 the host and must stay; everything else is the daemon's, and must go with it.
@@ -13,7 +13,7 @@ from host import INTERFACES, Checkpoint, own_addresses
 
 KERNEL = ("links", "settings", "addresses", "first", "routes", "rules", "table")
 OWN = {address.split("/")[0] for name in INTERFACES for address in own_addresses(name)}
-# What says where an address stands among others is the business of "first".
+# The position of an address among the others is checked by "first".
 PLACE = re.compile(r" secondary| deprecated| flags \S+")
 
 
@@ -38,7 +38,7 @@ def broken(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
 
 
 def without_link_local(one: Checkpoint, links: set[str]) -> Checkpoint:
-    """Whether the kernel gives a link without a cable such an address hangs on the time."""
+    """Whether a link without carrier has a link-local address depends on timing."""
     is_one = lambda line: "fe80:" in line and not links.isdisjoint(line.split())
     keep = {what: [line for line in one.lines[what] if not is_one(line)] for what in ("addresses", "routes")}
     return dataclasses.replace(one, lines={**one.lines, **keep})
@@ -63,7 +63,7 @@ def two_masters(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
 
 
 def answers_for_virtual_links(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
-    """The interface below one with a virtual MAC leaves ARP to it, and only as long as there is one."""
+    """The base interface of a VMAC leaves ARP to the VMAC, and only while one exists."""
     below = {found[1] for line in here.lines["links"] if (found := re.search(r"00:00:5e:00:01:.* over (\S+)", line))}
     before = set(bare.lines["settings"])
     known = {line.split()[0] for line in before}
@@ -78,7 +78,7 @@ def answers_for_virtual_links(here: Checkpoint, bare: Checkpoint) -> Iterator[st
 
 
 def addresses_of(one: Instance, here: Checkpoint, found: list[Instance]) -> Iterator[str]:
-    """All of them while it is master and its link is up, none while it is not, but for those that the host has by itself."""
+    """A master whose link is up has all its VIPs. Any other instance has none, except the host's own addresses."""
     held = {(address_of(line), line.split()[0]) for line in here.lines["addresses"]}
     others = {address for other in found if other != one for address, _ in other.addresses}
     master = here.states.get(one.name) == "MASTER"
@@ -91,14 +91,14 @@ def addresses_of(one: Instance, here: Checkpoint, found: list[Instance]) -> Iter
 
 
 def is_up(one: Instance, here: Checkpoint) -> bool:
-    """Its interface and, if there is one, the virtual link on that."""
+    """Whether the instance's interface is up, and its VMAC or ipvlan if it has one."""
     up = {line.split()[0] for line in here.lines["links"] if " up mtu" in line}
     known = {line.split()[0] for line in here.lines["links"]}
     return one.interface in up and (one.virtual_link not in known or one.virtual_link in up)
 
 
 def source_of(one: Instance, here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
-    """A master speaks, if its cable is in, and from an address that belongs to the host."""
+    """A master with carrier sends adverts, from an address that belongs to the host."""
     source = here.speaking.get((one.vrid, one.family))
     master = here.states.get(one.name) == "MASTER"
     is_heard = not one.peers or (is_whole(here) and all(peer in neighbours(one.interface) for peer in one.peers))
@@ -113,12 +113,12 @@ def source_of(one: Instance, here: Checkpoint, bare: Checkpoint) -> Iterator[str
 
 
 def neighbours(name: str) -> list[str]:
-    """At the other end of its cable."""
+    """Returns the addresses at the other end of the interface's cable."""
     return [address.split("/")[0].removesuffix("1") + "2" for address in own_addresses(name)]
 
 
 def fault_without_reason(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
-    """Everything is there, and it tracks no more than that; nor do those that may share a group with it."""
+    """No instance is in FAULT if the host is intact and neither it nor a member of its group tracks anything else."""
     if is_whole(here) and "unicast_fault_no_peer" not in here.configuration:
         yield from (f"{one.name} is in fault for no reason" for one in found
                     if here.states.get(one.name) == "FAULT" and is_well(here, found if has_group(here) else [one]))
@@ -143,7 +143,7 @@ def is_whole(here: Checkpoint) -> bool:
 
 
 def nobody_answers(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
-    """At rest a backup has a master. A sync group may have to wait for one of its members, if there is a reason."""
+    """In a settled state every backup has a master, unless its sync group has a reason to wait for a member."""
     if has_group(here) and (here.rivals or here.lonely or not is_whole(here) or not is_well(here, found)):
         return
     for one in found:
@@ -153,7 +153,7 @@ def nobody_answers(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
 
 
 def left_behind(here: Checkpoint, bare: Checkpoint, virtual: set[str]) -> Iterator[str]:
-    """The settings of a link that is left are told by the link."""
+    """A leftover link is reported once, without its settings."""
     known = {line.split()[0] for line in bare.lines["links"]}
     if virtual & OWN:  # the daemon may put back what an event has removed
         return

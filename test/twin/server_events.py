@@ -1,4 +1,4 @@
-"""What happens to real servers, to the table and to the process that checks."""
+"""Events for real servers, the IPVS table and the checker process."""
 
 import random
 import signal

@@ -1,4 +1,4 @@
-"""Few events and lines with which a case still shows the same: one look at each, as every look costs seconds."""
+"""Reduces a failing case to few events and lines. Each cut is tried once, because a trial takes seconds."""
 
 import dataclasses
 import functools
@@ -11,19 +11,19 @@ from extras import in_every_file
 from generate import Case
 
 Cut = Callable[[Case], Case]
-# Several cases side by side, as they mostly wait; for each what was found.
+# Runs several cases in parallel, because they mostly wait, and returns the findings of each.
 Trials = Callable[[list[Case]], list[list[Finding]]]
 
 
 def shrink(case: Case, wanted: str, trials: Trials) -> Case:
     """`wanted` is the kind of finding that must stay."""
     def good(case: Case, cuts: list[Cut]) -> list[Cut]:
-        """Those after which it still shows."""
+        """Returns the cuts after which the finding still occurs."""
         found = trials([cut(case) for cut in cuts])
         return [cut for cut, some in zip(cuts, found) if wanted in {one.kind for one in some}]
 
     def together(case: Case, cuts: list[Cut]) -> Case:
-        """What may go alone need not go with others: by halves then."""
+        """Cuts that work alone may not work together; in that case they are bisected."""
         if not cuts:
             return case
         everything: Cut = lambda one: functools.reduce(lambda smaller, cut: cut(smaller), cuts, one)

@@ -28,7 +28,7 @@ OF_A_SERVER = (
 
 
 class BalancerGenerator(Generator):
-    """One instance, as VRRP is not what it is about, and one or two services."""
+    """Generates one or two services and only one instance, because VRRP is not the subject here."""
 
     def _file(self, source: random.Random) -> str:
         head = block("global_defs", "vrrp_version 3", "enable_script_security", "script_user root", f"vrrp_notify_fifo {FIFO}",
@@ -64,7 +64,7 @@ def settings(source: random.Random, table: tuple[tuple[str, int, tuple[str, ...]
 
 
 def check(source: random.Random) -> list[Line]:
-    """Sometimes none: such a server is up."""
+    """A server sometimes has no check, and is then always up."""
     page = block("url", "path /", *source.choice((("status_code 200",), (), ("digest 444bcb3a3fcf8389296c49467f27e1d6",))))
     return [source.choice((block("TCP_CHECK", "connect_timeout 0.4"), block("HTTP_GET", page, "connect_timeout 0.4"),
                            block("HTTP_GET", page), block("MISC_CHECK", f'misc_path "{PLACE}/check"', "misc_timeout 1")))
@@ -72,7 +72,7 @@ def check(source: random.Random) -> list[Line]:
 
 
 def change(source: random.Random, one: Line, other: Line) -> str:
-    """One line, or one line of a real server, becomes what it is in another drawing."""
+    """Replaces one line of a service or real server by its value in another random version."""
     assert one.inside is not None
     name = lambda line: line.words if line.keyword == "real_server" else line.keyword
     text = lambda line, wanted: "".join(same.text() for same in line.inside or [] if name(same) == wanted)

@@ -18,7 +18,7 @@ MODULES = ("ip_vs", "ip_vs_rr")
 DEADLINE = 120
 # A second more than the longest way to a verdict: one retry, a second apart.
 CALM = 4
-# Nobody will come to another verdict after that long.
+# No verdict changes after this time.
 SILENCE = 30
 
 
@@ -63,7 +63,7 @@ class Side:
 
 
 def settle(sides, expected):
-    """Until both have come to these verdicts and nobody says more."""
+    """Waits until both daemons have reached these verdicts and their logs are quiet."""
     begin = changed = time.monotonic()
     size = None
     while time.monotonic() - begin < DEADLINE:

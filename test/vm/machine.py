@@ -43,11 +43,11 @@ EXIT_SKIPPED, EXIT_TIMEOUT, EXIT_BROKEN = 77, 124, 125
 
 
 class Broken(Exception):
-    """The machine could not be made or did not last; its last words are the message."""
+    """The machine could not be created or crashed; the message is its last output."""
 
 
 class Unavailable(Broken):
-    """What the machine is made of cannot be had here."""
+    """The components of the machine are not available here."""
 
 
 def output_of(*command, **options):
@@ -56,7 +56,7 @@ def output_of(*command, **options):
 
 @contextlib.contextmanager
 def obtaining(what):
-    """What fails in it makes the machine unavailable, and says why in one line."""
+    """A failure in this context makes the machine unavailable, with a one-line reason."""
     try:
         yield
     except (subprocess.CalledProcessError, OSError, StopIteration) as error:

@@ -199,7 +199,7 @@ class Site:
         fresh.rename(self.folder / name)
 
     def wait_for(self, name, address, port):
-        """Until it accepts: what fails once more is not what is tested."""
+        """Waits until the server accepts connections, so that no further check fails."""
         end = time.monotonic() + PATIENCE
         while time.monotonic() < end:
             with self.space.network(), socket.socket() as client:

@@ -1,5 +1,5 @@
-"""In the machine: what of load balancing follows VRRP state, namespaces and global settings,
-as a daemon does it. Each scene gives lines that both daemons have to give alike.
+"""Runs in the guest and records how load balancing depends on VRRP state, namespaces and global settings. Each scene
+returns lines that must be equal for both daemons.
 
     roles_guest.py OUTPUT BINARY
 """
@@ -92,7 +92,7 @@ class Scene:
         return self.show("ipvsadm", "-L", "--daemon")
 
     def until(self, look, good):
-        """What `look` shows once it is `good`, or after a while."""
+        """Returns the result of `look` once it is `good`, or after a timeout."""
         end = time.monotonic() + PATIENCE
         while not good(found := look()) and time.monotonic() < end:
             time.sleep(0.3)

@@ -1,5 +1,5 @@
-"""In the machine: what managers read and hear of a daemon's virtual servers, through its
-life: started, two servers gone, back, a weight set, stopped.
+"""Runs in the guest and records the SNMP values and traps of a daemon's virtual servers: at start, after two servers
+fail and recover, after a weight is set, and at stop.
 
     snmp_guest.py OUTPUT BINARY...
 
@@ -168,8 +168,8 @@ virtual_server 192.0.2.3 80 {{
  }}
 }}
 """
-# Who goes and comes back, one after the other, and where it then shows: the second and
-# third server of each service; the first number of a service with a sorry server is that.
+# The servers that fail and recover in turn, and their rows: the second and third server of each service. In a service
+# with a sorry server, that has the first index.
 GONE = {SERVERS[1]: ("1.3", "2.2", "4.2"), SERVERS[2]: ("1.4", "3.2")}
 PLACES = ("1.2", "1.3", "1.4", "2.1", "2.2", "3.1", "3.2", "4.2", "5.1", "5.2", "6.1", "7.1")
 INTERFACES = ("ip link add d0 type dummy", "ip link set d0 multicast on up", "ip addr add 10.0.5.10/24 dev d0",
@@ -180,7 +180,7 @@ UP = f"{KEEPALIVED}.3.3.1.21"
 # Of the first server behind the sorry server.
 WEIGHT = f"{KEEPALIVED}.3.4.1.7.1.2"
 CONNECTIONS = "3.3.1.27.1"
-# What is waited for: walking everything takes long.
+# Only this is polled, because a full walk is slow.
 WATCHED = ("3.4.1.6", "3.4.1.7", "3.3.1.23", "3.3.1.27")
 
 
@@ -226,7 +226,7 @@ class Ticking(Watch):
 
 
 class Servers:
-    """Real servers that accept and say nothing."""
+    """Real servers that accept connections and send nothing."""
 
     def __init__(self):
         self._open = {}
@@ -246,7 +246,7 @@ class Servers:
 
 
 class Life:
-    """One daemon from start to stop, and what is read and heard of it."""
+    """One daemon from start to stop, with its SNMP values and traps."""
 
     def __init__(self, folder, binary):
         self.folder, self.binary = folder, binary
@@ -298,11 +298,11 @@ class Life:
         return self.seen
 
     def told(self, number, values):
-        """What a trap said; while all begin at once, how many are up is chance."""
+        """Returns a trap's values. During the start, the number of servers that are up depends on timing."""
         return [item for item in values.items() if number >= self.begun or not item[0].startswith(UP)]
 
     def calm(self):
-        """Until no trap has come for a while: nobody says which is the last."""
+        """Waits until no trap has arrived for a while, because the last one is not marked."""
         count, since = -1, time.monotonic()
         while time.monotonic() - since < 3:
             if len(self.snmp.traps) != count:
@@ -310,7 +310,7 @@ class Life:
             time.sleep(0.2)
 
     def one_by_one(self, act, state):
-        """A trap says how many are up: nobody's order must be chance."""
+        """A trap has the number of servers that are up, so the servers must change in a fixed order."""
         for address, places in GONE.items():
             act(address)
             self.wait(f"{address} is {state}", lambda seen: {states(seen).get(place) for place in places} == {state})
@@ -338,7 +338,7 @@ class Life:
 
 
 def states(seen):
-    """The real servers' states, by their places; 2 is down."""
+    """Returns the real servers' states by index; 2 is down."""
     return {name.removeprefix(STATUS + "."): value[-1] for name, value in seen.items() if name.startswith(STATUS)}
 
 

@@ -99,8 +99,8 @@ def accept_all(stages):
 
 
 def settle(stages, event, before, expected):
-    """Waits until every table is as it should be; where nobody knows how, until it is
-    another than before and calm. Then reads them whole."""
+    """Waits until every table is as expected or, without an expectation, has changed and settled. Then reads the
+    complete tables."""
     begin = time.monotonic()
     seen = {stage.service.name: (None, begin) for stage in stages}
     waiting = list(stages)

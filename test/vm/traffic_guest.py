@@ -104,7 +104,7 @@ class Client(threading.Thread):
         super().__init__()
         self.space, self.methods, self.ending = space, methods, False
         self.loop = asyncio.new_event_loop()
-        # None twice: IPVS takes a port it knows from a moment ago for the same connection.
+        # No port is used twice, because IPVS treats a recently used port as the same connection.
         self.ports = itertools.count(10000)
         # (begin, end, method, server or None)
         self.requests = []
@@ -299,7 +299,7 @@ def through_all(show, client, since, servers, what):
 
 
 def downloads(client, director):
-    """Slow ones, all of them on their way."""
+    """Starts slow downloads and waits until all are in progress."""
     slow = client.slow_ones(3)
     wait(lambda: sum(active for pairs in director.weights().values() for _, active in pairs) >= len(slow), "downloads")
     return slow
@@ -312,7 +312,7 @@ def show_left_alone(show, client, since):
 
 
 def orders(show, client, director):
-    """What `keepalivedctl server` says of one server, while there are downloads from it."""
+    """Checks the overrides of `keepalivedctl server` on a server with downloads in progress."""
     director.reload(configuration(SERVERS))
     director.wait_servers(*SERVERS)
     ordered_at = time.monotonic()
@@ -325,7 +325,7 @@ def orders(show, client, director):
          f"{ended.count(SERVERS[0])} of {len(ended)} from it")
     show_left_alone(show, client, drained_at)
     switched_off = director.order("off", SERVERS[0])
-    show("an order takes it out of the table", switched_off == [0, 0, 0] and set(director.weights()) == set(SERVERS[1:]))
+    show("a command takes it out of the table", switched_off == [0, 0, 0] and set(director.weights()) == set(SERVERS[1:]))
     given = [director.order(state, server) for state, server in (("drain", SERVERS[1]), ("drain", SERVERS[2]), ("off", SERVERS[2]))]
     show("the last server cannot be drained nor taken out", given == [[0, 0, 0], [1, 1, 1], [1, 1, 1]], str(given))
     show("it keeps its weight", {weight for weight, _ in director.weights()[SERVERS[2]]} == {1})
