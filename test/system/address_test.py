@@ -33,7 +33,7 @@ def with_addresses(addresses, vrid, excluded=()):
 
 
 def virtual(node, own):
-    """What was added to the addresses `own`, without what differs from run to run."""
+    """Returns the addresses added to `own`, without the fields that vary between runs."""
     changing = ("valid_life_time", "dynamic")
     return [{key: value for key, value in entry.items() if key not in changing}
             for entry in node.addresses.details() if entry not in own]
@@ -49,7 +49,7 @@ def installed(node, text):
 
 
 def compare(lab, binaries, addresses, excluded=()):
-    """Both daemons beside each other as masters of two virtual routers."""
+    """Runs both daemons side by side as masters of two virtual routers."""
     nodes = {kind: lab.node(kind, binaries[kind]) for kind in ("ours", "keepalived")}
     found = {}
     for vrid, (kind, node) in enumerate(nodes.items(), 51):
@@ -75,7 +75,7 @@ def test_excluded_addresses_are_set_but_not_advertised(lab, binaries):
     assert {advert.addresses for advert in lab.capture.adverts()} == {("10.9.0.100",)}
 
 
-def test_a_peer_address_is_set_and_taken_away_again(node):
+def test_a_peer_address_is_added_and_removed(node):
     """keepalived 2.2.7 sets it likewise but leaves it behind."""
     own, found = installed(node, with_addresses(("10.9.0.101 peer 10.9.1.2",), 51))
     assert [(entry["local"], entry["address"], entry["prefixlen"]) for entry in found] == [

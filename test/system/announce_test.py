@@ -13,7 +13,7 @@ def start(node, *lines, protocol=config.V3):
 
 
 def bursts(node, address=ADDRESS, apart=0.2):
-    """[(seconds after the first advert, announcements)], closer ones taken together."""
+    """Returns [(seconds after the first advert, announcements)]; close announcements are grouped."""
     first = node.lab.capture.adverts()[0].stamp
     found = []
     for one in node.lab.capture.announcements(address):
@@ -78,7 +78,7 @@ def test_a_group_of_interfaces_shares_its_spacing(node):
     assert all(later - earlier > 0.09 for earlier, later in zip(stamps, stamps[1:])), stamps
 
 
-def test_no_announcement_of_a_former_master_waits(node):
+def test_no_garp_stays_queued_after_leaving_master(node):
     own = config.pair(config.V3, 1, 100, "garp_master_delay 0", "garp_master_repeat 20")
     node.start(own.replace("router_id lab", "router_id lab\n    vrrp_garp_interval 0.1"))
     node.lab.watch.until(lambda: len(node.lab.capture.announcements()) == 2, 10, "the first")
@@ -88,8 +88,8 @@ def test_no_announcement_of_a_former_master_waits(node):
     assert len(node.lab.capture.announcements()) == count < 10
 
 
-def test_interfaces_that_send_no_adverts_are_announced_now_and_then(subject):
-    """One address of each, of virtual MACs unless all are meant."""
+def test_interfaces_without_adverts_get_periodic_garps(subject):
+    """Only one address per interface is announced, and only on VMACs unless all interfaces are selected."""
     excluded = config.block("virtual_ipaddress_excluded", "fd00:9::7/64", "fd00:9::8/64", "10.9.0.102/24")
     start(subject, "use_vmac_addr", "garp_extra_if 1", "garp_master_delay 0", "garp_master_repeat 1", excluded)
     subject.lab.watch.observe(2.5)

@@ -28,7 +28,7 @@ def test_a_node_behind_a_late_port_leaves_the_vip_with_the_master(lab, node, pee
     peer.start(text(protocol, peer, 100, *lines))
     peer.wait_holds(protocol.virtual_address)
     lab.network.part(node)
-    node.start(text(protocol, node, 200, *lines), options=AWAIT).wait_said("eth0 has a carrier, but nobody is heard")
+    node.start(text(protocol, node, 200, *lines), options=AWAIT).wait_said("eth0 has a carrier, but receives nothing")
     lab.network.join(node)
     node.daemon.wait_said("follows")
     assert "MASTER" not in node.daemon.states()
@@ -72,7 +72,7 @@ def test_a_client_ends_the_wait_for_a_dead_gateway(lab, node):
     node.wait_holds(IPV4.virtual_address)
 
 
-def test_without_the_option_a_master_that_came_too_early_names_it(lab, node, peer):
+def test_without_the_option_a_premature_master_suggests_it(lab, node, peer):
     peer.start(text(IPV4, peer, 100))
     lab.network.part(node)
     node.start(text(IPV4, node, 50))

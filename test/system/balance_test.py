@@ -1,5 +1,5 @@
-"""Load balancing of a whole daemon, over a stand-in for the kernel's table: what was up stays
-up, the table is what is configured, and a server is judged by what it answers."""
+"""Load balancing with a stand-in for the IPVS table: healthy servers stay up, the table matches
+the configuration, and a server's state follows its responses."""
 
 import os
 import signal
@@ -81,7 +81,7 @@ def test_a_reload_makes_the_table_what_is_configured(balancer, servers):
     balancer.wait(BOTH)
 
 
-def test_a_service_that_somebody_deleted_comes_back_with_its_next_server(balancer, servers):
+def test_an_externally_deleted_service_is_restored_with_its_next_server(balancer, servers):
     servers[0].shutdown(socket.SHUT_RDWR)
     servers[0].close()
     balancer.start(service("192.0.2.1 80", tcp(), ONE, TWO))
@@ -123,7 +123,7 @@ def secretly(folder):
     return answer
 
 
-def test_a_page_that_ends_with_a_reset_counts_unless_the_server_is_held_to_the_rules(balancer, tmp_path):
+def test_a_page_that_ends_with_a_reset_passes_unless_tls_compliance_is_required(balancer, tmp_path):
     balancer.node.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "/tmp/key", "-out", "/tmp/cert",
                       "-subj", "/CN=a.example", "-days", "2")
     for name in ("key", "cert"):
@@ -138,7 +138,7 @@ def test_a_page_that_ends_with_a_reset_counts_unless_the_server_is_held_to_the_r
     assert balancer.kernel.servers("tcp 192.0.2.2:80") == {}
 
 
-def test_a_mail_server_may_say_more_than_one_line(balancer):
+def test_smtp_check_accepts_multiline_replies(balancer):
     def answer(connection):
         connection.sendall(b"220-mail.example waits\r\n")
         connection.sendall(b"220 mail.example ESMTP\r\n")
@@ -150,7 +150,7 @@ def test_a_mail_server_may_say_more_than_one_line(balancer):
 
 
 @pytest.mark.parametrize("answer", (b"", b"SSH-2.0-x\r\n", b"<html>fine</html>"))
-def test_genhash_has_no_digest_of_a_page_that_did_not_come(balancer, answer):
+def test_genhash_prints_no_digest_without_a_page(balancer, answer):
     balancer.serve("127.0.1.1", answer)
     said = balancer.node.run("sh", "-c", f"{BINARY} --genhash -s 127.0.1.1 -p 8001 -u /; echo $?").split("\n")
     assert said[0].startswith("no ") and said[1] == "0"
@@ -164,7 +164,7 @@ def tracking(path=NUMBER, more=""):
     return f"track_file f {{\n file {path}\n weight 1\n{more}}}\n" + service("192.0.2.1 80", FILE_CHECK, ONE)
 
 
-def test_a_tracked_file_is_followed_when_its_folder_goes_and_comes(balancer):
+def test_a_tracked_file_is_watched_after_its_directory_is_recreated(balancer):
     balancer.node.namespace.write(NUMBER, "4")
     balancer.start(tracking())
     balancer.wait({ONE: 5})
@@ -174,7 +174,7 @@ def test_a_tracked_file_is_followed_when_its_folder_goes_and_comes(balancer):
     balancer.wait({ONE: 8})
 
 
-def test_a_number_that_does_not_fit_leaves_the_weight(balancer):
+def test_an_out_of_range_number_leaves_the_weight(balancer):
     balancer.node.namespace.write(NUMBER, "4")
     balancer.start(tracking())
     balancer.wait({ONE: 5})
@@ -184,15 +184,15 @@ def test_a_number_that_does_not_fit_leaves_the_weight(balancer):
 
 
 @pytest.mark.parametrize("path, words", (
-    ("/proc/loadavg", "Track file f is not tracked: its file system does not tell of changes"),
+    ("/proc/loadavg", "Track file f is not tracked: its file system does not support inotify"),
     ("/run/nowhere/number", "Track file directory for f does not exist - removing")))
-def test_a_file_that_cannot_be_followed_says_nothing_of_its_server(balancer, path, words):
+def test_an_unwatchable_file_does_not_affect_its_server(balancer, path, words):
     balancer.start(tracking(path).replace("weight 1\n", "weight 0 reverse\n"))
     balancer.node.daemon.wait_said(words)
     balancer.stays({ONE: 1}, 1)
 
 
-def test_a_file_is_given_its_first_number_at_start(balancer):
+def test_a_tracked_file_is_initialised_at_start(balancer):
     balancer.node.run("mkdir", "/run/app")
     balancer.start(tracking(more=" init_file 7\n"))
     balancer.wait({ONE: 8})
@@ -221,7 +221,7 @@ def test_a_stop_that_keeps_the_table_runs_no_omega_script(balancer, servers):
     assert not balancer.node.namespace.path("/run/lab/down").exists()
 
 
-def test_a_server_whose_file_says_out_never_counts_at_the_start(balancer):
+def test_a_server_that_its_file_marks_down_never_counts_at_the_start(balancer):
     balancer.node.namespace.write("/run/lab/number", "1\n")
     check = "FILE_CHECK {\n track_file number\n weight 0\n }"
     daemon = balancer.start("track_file number {\n file /run/lab/number\n}\n" + service("192.0.2.1 80", check, ONE))
@@ -232,7 +232,7 @@ def test_a_server_whose_file_says_out_never_counts_at_the_start(balancer):
     balancer.wait({ONE: 1})
 
 
-def test_a_bfd_verdict_that_comes_before_the_checks_is_not_lost(balancer):
+def test_a_bfd_state_that_arrives_before_the_checks_start_is_not_lost(balancer):
     many = [f"127.0.{2 + number // 250}.{1 + number % 250}:80" for number in range(500)]
     text = "bfd_instance dead {\n neighbor_ip 10.9.0.77\n}\n" + service("192.0.2.1 80", "BFD_CHECK {\n name dead\n }", *many)
     balancer.start(text, tuple(option for option in CHECKERS if option != "--checkers-only"))

@@ -1,4 +1,4 @@
-"""A node that balances, over a stand-in for the kernel's table, and the servers behind it."""
+"""A director with a stand-in for the IPVS table, and its real servers."""
 
 import contextlib
 import os
@@ -36,12 +36,12 @@ class Balancer:
         return self.node.start(text, options, prefix=PRELOADED, **how)
 
     def wait(self, expected, service=VIP, within=20):
-        """Until the service has exactly these servers and weights."""
+        """Waits until the service has exactly these servers and weights."""
         self.watch.until(lambda: self.kernel.servers(service) == expected, within,
                          f"{service} has {expected}, not {self.kernel.servers(service)}")
 
     def stays(self, expected, seconds=2, service=VIP):
-        """Looks often: a server must not be gone for a moment either."""
+        """Polls often, because a server must not be missing even briefly."""
         for _ in range(int(seconds * 20)):
             self.watch.observe(0.05)
             assert self.kernel.servers(service) == expected

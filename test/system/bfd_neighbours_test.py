@@ -1,4 +1,4 @@
-"""BFD beside keepalived and, where they are installed, FRR's bfdd and BIRD: what is on the wire is what tshark knows."""
+"""BFD against keepalived and, if installed, FRR's bfdd and BIRD. tshark validates the packets."""
 
 import subprocess
 
@@ -26,7 +26,7 @@ class Wire:
         self._process.communicate(timeout=10)
 
     def judge(self):
-        """For each packet the version tshark has read and what it complains of."""
+        """Returns the version and the warnings that tshark reports for each packet."""
         fields = ("-T", "fields", "-e", "bfd.version", "-e", "_ws.expert.message")
         shown = subprocess.run(["tshark", "-n", "-r", self._namespace.path(FILE), *fields], check=True,
                                stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
@@ -55,7 +55,7 @@ class Meeting:
         return [line for line in log[self._known.get(id(log), 0):] if words in line]
 
     def wait(self, words, theirs=None):
-        """Until ours has said `words` and, if they are given, the neighbour `theirs`."""
+        """Waits until our daemon has logged `words` and the neighbour `theirs`, if given."""
         both = lambda: self.said(self.ours.daemon.log, words) and (not theirs or self.said(self.neighbour.log, theirs))
         self.lab.watch.until(both, 20, f"{words!r} and {theirs!r}; the neighbour: {self.neighbour.log[-5:]}")
 
@@ -74,7 +74,7 @@ def meeting(request, lab, binaries):
     assert set(wire.judge()) == {"1\t"}
 
 
-def test_a_session_lives_and_ends_as_both_say(meeting):
+def test_both_ends_agree_on_session_up_and_down(meeting):
     ours, neighbour = meeting.ours, meeting.neighbour
     ours.start(meeting.text())
     neighbour.start(meeting.session)
@@ -100,7 +100,7 @@ def test_a_session_lives_and_ends_as_both_say(meeting):
 
 
 @pytest.mark.parametrize("passive", ("ours", "theirs"))
-def test_either_may_wait_for_the_other_and_be_switched_off(meeting, passive):
+def test_either_end_may_be_passive_or_shut_down(meeting, passive):
     ours, neighbour = meeting.ours, meeting.neighbour
     session = Session(meeting.other, meeting.own, passive=passive == "theirs")
     ours.start(meeting.text(*["passive"] * (passive == "ours")))
@@ -111,7 +111,7 @@ def test_either_may_wait_for_the_other_and_be_switched_off(meeting, passive):
     meeting.scene()
     neighbour.switch_off(session)
     meeting.wait(f"(b1) Entering Down state (Local diagnostic - {neighbour.FAREWELL}")
-    # Whatever it said last: who is silent then may be gone.
+    # A silent neighbour may be gone, whatever state it sent last.
     meeting.wait("Tracked BFD instance b1 is DOWN")
     neighbour.switch_on(session)
     meeting.wait("(b1) Entering Up state", neighbour.UP)

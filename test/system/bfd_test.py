@@ -1,4 +1,4 @@
-"""BFD sessions with neighbours of both kinds, and who follows them."""
+"""BFD sessions with our daemon and with keepalived, and the instances that track them."""
 
 import signal
 
@@ -92,13 +92,13 @@ def test_a_lost_session_with_the_master_shortens_the_take_over(lab, binaries):
     a.wait_holds("10.9.0.100", within=1)
 
 
-def test_a_port_that_is_in_use_ends_nothing(lab, binaries):
+def test_a_port_in_use_is_not_fatal(lab, binaries):
     a, _ = pair(lab, binaries)
     holder = a.run("sh", "-c", "python3 -c 'import signal,socket; s=socket.socket(socket.AF_INET, socket.SOCK_DGRAM); "
                    "s.bind((\"\", 3784)); print(1, flush=True); signal.pause()' >/dev/null 2>&1 & echo $!")
     lab.watch.until(lambda: ":3784" in a.run("ss", "-lun"), 10, "somebody at the port")
     a.start(config.whole(session("10.9.0.2"), follower("b1")))
-    a.daemon.wait_said("BFD cannot listen at port 3784")
+    a.daemon.wait_said("BFD cannot listen on port 3784")
     a.wait_holds("10.9.0.100")
     a.run("kill", holder.strip())
 
@@ -155,7 +155,7 @@ def test_a_session_that_ends_on_purpose_is_no_failure(lab, binaries, how):
     assert a.daemon.states() == states
 
 
-def test_a_session_keeps_its_verdict_when_a_reload_changes_its_source(lab, binaries):
+def test_a_session_keeps_its_state_when_a_reload_changes_its_source(lab, binaries):
     a, _, states = tracking_pair(lab, binaries)
     a.reload(config.whole(session("10.9.0.2", "source_ip 10.9.0.1"), follower("b1")))
     lab.watch.until(lambda: times_up(a) == 2, 10, "the new session is up")
@@ -172,7 +172,7 @@ def test_a_session_begins_when_a_reload_removes_passive(lab, binaries):
     up(a)
 
 
-def test_a_link_local_session_follows_its_interface_when_that_is_made_anew(lab, binaries):
+def test_a_link_local_session_follows_a_recreated_interface(lab, binaries):
     """Both ends of the link are in one namespace, so the two sessions are each other's neighbours."""
     a, _ = pair(lab, binaries)
 

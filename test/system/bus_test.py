@@ -1,4 +1,4 @@
-"""D-Bus: what clients see and hear of our service is what they see and hear of keepalived's."""
+"""D-Bus: clients get the same properties and signals from our service as from keepalived's."""
 
 import pathlib
 
@@ -52,7 +52,7 @@ def stand(lab, binaries):
 
 
 def live(stand):
-    """A life with everything clients can follow; returns what they saw."""
+    """Runs the daemon through everything that clients can observe, and returns their observations."""
     stand.start()
     seen = {"tree": [path for path in stand.bus.tree() if path.startswith("/org")],
             "members": {path: stand.bus.members(path) for path in (GENERAL, FIRST, SIXTH)},
@@ -73,7 +73,7 @@ def live(stand):
     return seen
 
 
-def test_clients_see_what_they_see_of_keepalived(binaries):
+def test_clients_see_the_same_as_with_keepalived(binaries):
     """Names, types, values and signals on the same configuration."""
     seen = {}
     for kind in ("keepalived", "ours"):
@@ -85,20 +85,20 @@ def test_clients_see_what_they_see_of_keepalived(binaries):
                 stand.bus.close()
     name = (INSTANCE, "property", "Name")
     for path in (FIRST, SIXTH):
-        # 2.2.7 says "s" of the property and sends "(s)"; later versions and ours say what they send.
+        # 2.2.7 declares the property as "s" and sends "(s)"; later versions and ours declare what they send.
         assert seen["keepalived"]["members"][path].pop(name) == ("(s)" if incumbent.is_2_3(binaries) else "s", "read")
         assert seen["ours"]["members"][path].pop(name) == ("(s)", "read")
     assert seen["ours"] == seen["keepalived"]
 
 
-def test_an_announcement_can_be_asked_for(stand):
+def test_a_garp_can_be_requested(stand):
     stand.start()
     before = len(stand.node.lab.capture.announcements("10.9.0.100"))
     stand.bus.call(FIRST, INSTANCE, "SendGarp")
     stand.node.lab.watch.until(lambda: len(stand.node.lab.capture.announcements("10.9.0.100")) > before, 5, "a gratuitous ARP")
 
 
-def test_a_backup_announces_nothing_when_asked(stand, binaries):
+def test_a_backup_sends_no_garp_on_request(stand, binaries):
     lab, path = stand.node.lab, stand.node.namespace.path("/tmp/keepalived.data")
     stand.start()
     rival = lab.node("b", binaries["ours"])
@@ -107,7 +107,7 @@ def test_a_backup_announces_nothing_when_asked(stand, binaries):
     lab.wait_adverts(len(lab.capture.adverts()) + 2)
     since = len(lab.capture.announcements(node=stand.node.name))
     stand.bus.call(FIRST, INSTANCE, "SendGarp")
-    # What is asked for later is done later.
+    # Requests are processed in order.
     stand.bus.call(GENERAL, OURS, "PrintData")
     lab.watch.until(path.exists, 5, "the data")
     lab.wait_adverts(len(lab.capture.adverts()) + 2)
@@ -115,14 +115,14 @@ def test_a_backup_announces_nothing_when_asked(stand, binaries):
 
 
 @pytest.mark.parametrize("method, file", (("PrintData", "data"), ("PrintStats", "stats"), ("PrintStatsClear", "stats")))
-def test_dumps_can_be_asked_for(stand, method, file):
+def test_dumps_can_be_requested(stand, method, file):
     stand.start()
     stand.bus.call(GENERAL, OURS, method)
     path = stand.node.namespace.path(f"/tmp/keepalived.{file}")
     stand.node.lab.watch.until(path.exists, 5, f"{path} written")
 
 
-def test_strangers_may_look_but_not_act(stand):
+def test_unprivileged_users_have_read_only_access(stand):
     stand.start()
     stranger = ("setpriv", "--reuid=65534", "--clear-groups", "busctl")
     shown = stand.node.run(*stranger, "get-property", "org.keepalived.Vrrp1", FIRST, INSTANCE, "State")
@@ -131,7 +131,7 @@ def test_strangers_may_look_but_not_act(stand):
     assert "denied" in refused or "rejected" in refused
 
 
-def test_a_bus_that_comes_late_or_goes_away_costs_nothing(stand):
+def test_a_late_or_lost_bus_does_not_disturb_the_daemon(stand):
     stand.bus.close()
     stand.node.namespace.path("/run/dbus/system_bus_socket").unlink(missing_ok=True)
     stand.node.start(text())

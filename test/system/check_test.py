@@ -28,7 +28,7 @@ def test_the_articles_file_is_good(ours):
     assert done.returncode == 0 and "error" not in done.stdout
 
 
-def test_a_misspelt_keyword_is_placed_and_the_right_one_suggested(ours, tmp_path):
+def test_a_misspelt_keyword_is_located_and_the_right_one_suggested(ours, tmp_path):
     wrong = tmp_path / "keepalived.conf"
     wrong.write_text(ARTICLE.read_text().replace("virtual_router_id", "virtual_router_idd"))
     line, text = next((number, text) for number, text in enumerate(wrong.read_text().splitlines(), 1)
@@ -168,7 +168,7 @@ def shown_on_a_terminal(command, **environment):
         os.close(master)
 
 
-def test_colours_are_for_terminals_and_who_wants_them(binaries, ours, tmp_path):
+def test_colours_are_used_on_terminals_or_on_request(binaries, ours, tmp_path):
     conf = tmp_path / "keepalived.conf"
     conf.write_text("nonsense\n")
     check = [binaries["ours"], "--check", "-f", str(conf)]
@@ -194,13 +194,13 @@ def test_every_dump_is_json_and_reads_back(ours, tmp_path):
                               timeout=60, check=False).stdout
     for conf in sorted((ROOT / "test/corpus/own").glob("*.conf")):
         json.loads(dumped("--dump-config=json", conf), object_pairs_hook=once)
-    # That each reads back as the same is tested with the corpora; here that the command prints it.
+    # The corpus tests cover reading a dump back; this test checks that the command prints it.
     again = tmp_path / "again.conf"
     again.write_bytes(dumped("--dump-config", ARTICLE))
     assert dumped("--dump-config", again) == again.read_bytes() != b""
 
 
-def test_the_schema_is_json_and_says_what_each_keyword_is(ours):
+def test_the_schema_is_json_and_describes_each_keyword(ours):
     schema = json.loads(ours("--dump-schema").stdout, object_pairs_hook=once)
     keywords = {(place["path"], row["name"]): row for place in schema["places"] for row in place["keywords"]}
     assert schema["version"] == 1 and len(keywords) > 500
@@ -218,8 +218,8 @@ def test_an_owner_and_a_peer_are_known_by_this_machines_addresses(node):
     assert "[owner-priority]" not in node.run(*check) and "[own-address-as-peer]" in node.run(*check)
 
 
-def test_the_interfaces_of_the_network_namespace_are_looked_at(node):
-    """As -t of 2.2.7 does; who may not look there is told so."""
+def test_interfaces_are_checked_in_the_configured_network_namespace(node):
+    """This matches -t of 2.2.7. A user who may not enter the namespace gets a message."""
     conf = ("vrrp_instance A {\n interface inner0\n virtual_router_id 5\n virtual_ipaddress {\n  198.51.100.9/24\n"
             " }\n}\n")
     node.run("ip", "netns", "add", "inner")
@@ -237,7 +237,7 @@ def test_the_interfaces_of_the_network_namespace_are_looked_at(node):
     assert unknown not in said and hidden in said
 
 
-def test_names_of_routing_tables_are_those_of_the_configured_folders(ours, tmp_path):
+def test_names_of_routing_tables_come_from_the_configured_directories(ours, tmp_path):
     conf = tmp_path / "keepalived.conf"
     conf.write_text(f"global_defs {{\n iproute_usr_dir {tmp_path}/usr\n iproute_etc_dir {tmp_path}/etc\n}}\n"
                     "static_rules {\n from 192.0.2.0/24 table ours preference 5\n"
@@ -249,7 +249,7 @@ def test_names_of_routing_tables_are_those_of_the_configured_folders(ours, tmp_p
     assert "no routing table" not in ours("--check", "-f", conf).stdout
 
 
-def test_hostile_includes_are_said_and_passed_over(ours, tmp_path):
+def test_hostile_includes_are_reported_and_skipped(ours, tmp_path):
     os.mkfifo(tmp_path / "fifo")
     (tmp_path / "folder").mkdir()
     conf = tmp_path / "keepalived.conf"
@@ -260,12 +260,12 @@ def test_hostile_includes_are_said_and_passed_over(ours, tmp_path):
                                                                                          "unknown-keyword"]
 
 
-def test_pain_strict_an_address_that_will_not_answer_is_said_beforehand(ours, tmp_path):
+def test_pain_strict_a_vip_that_will_not_answer_is_reported_beforehand(ours, tmp_path):
     strict = tmp_path / "keepalived.conf"
     strict.write_text(ARTICLE.read_text().replace("global_defs {", "global_defs {\n vrrp_strict", 1))
     done = ours("--check", "-f", strict)
     assert "192.168.11.100 will not answer: strict mode drops packets to virtual addresses" in done.stdout
-    assert "remove vrrp_strict; or use `version 3` and `accept` on all routers" in done.stdout
+    assert "remove vrrp_strict; or use `version 3` and `accept` on all nodes" in done.stdout
 
 
 def test_files_of_a_clusters_nodes_are_compared(ours, tmp_path):
@@ -281,7 +281,7 @@ def test_files_of_a_clusters_nodes_are_compared(ours, tmp_path):
     assert [len(result["findings"]) for result in results] == [0, 0, 1]
 
 
-def test_files_of_strangers_are_not(ours, tmp_path):
+def test_unrelated_files_are_not_compared(ours, tmp_path):
     for number in (1, 2):
         (tmp_path / f"{number}.conf").write_text(
             "vrrp_instance A {\n interface nowhere0\n virtual_router_id 5\n virtual_ipaddress {\n"

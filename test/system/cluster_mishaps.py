@@ -1,4 +1,4 @@
-"""A real cluster to which happens what `keepalivedctl simulate` tells, in its words; and who answered meanwhile."""
+"""Injects the events of `keepalivedctl simulate` into a real cluster, and records which nodes answer for the VIPs."""
 
 import contextlib
 import dataclasses
@@ -10,12 +10,12 @@ from cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, gate
 
 CTL = "/run/lab/keepalivedctl"
 SERVICE_PID = "/run/lab/service.pid"
-# A master is replaced within it, in all clusters.
+# The upper limit for a failover in any of the clusters.
 PATIENCE = 20
 
 
 class Cable:
-    """A node's second link, for the wire a machine of its own."""
+    """A node's second link, which the lab network treats as a separate machine."""
 
     def __init__(self, node):
         self.name, self.pid = f"{node.name}1", node.namespace.pid
@@ -24,7 +24,7 @@ class Cable:
 
 @dataclasses.dataclass(frozen=True)
 class Absence:
-    """From `stamp` on a machine does not answer, although its kernel may have the addresses; or again."""
+    """From `stamp` on, a machine stops or resumes answering, whether or not its kernel has the VIPs."""
 
     stamp: float
     node: str
@@ -35,13 +35,13 @@ class Absence:
 
 @dataclasses.dataclass
 class Outcome:
-    """How it went for one address, in seconds."""
+    """The timeline of one VIP, in seconds."""
 
     masters: list
     after: float | None
     nobody: float
     two: float
-    # For how long it may have been about to happen.
+    # The uncertainty of the event's start time.
     leeway: float = 0
 
 
@@ -51,7 +51,7 @@ class Cluster:
     def __init__(self, lab, kind, daemon, program, setup, slack):
         self.lab, self.kind, self.setup, self.slack = lab, kind, setup, slack
         self.nodes = {name: lab.node(name, daemon, binds={CTL: program}) for name in setup.nodes}
-        # Two links on one wire answer for each other: none has a second one in vain.
+        # Two links on one network answer ARP for each other, so only nodes that need a second link get one.
         has_second = any(link == "eth1" for _, link in setup.addresses)
         self.cables = {name: Cable(node) for name, node in self.nodes.items() if has_second}
         # Each node's BFD neighbour.
@@ -70,7 +70,7 @@ class Cluster:
         node.namespace.launch("sh", "-c", f"ln -s /usr/bin/sleep {SERVICE}; {SERVICE} 1000 & echo $! >{SERVICE_PID}")
 
     def begin(self):
-        """The first is master, and all are well."""
+        """Starts all nodes healthy, with the first as master."""
         for name, machine in self.gates.items():
             machine.start(gate(self.nodes[name].number))
         first, *others = self.nodes
@@ -89,10 +89,10 @@ class Cluster:
         node = self.nodes[name]
         return node.start(self.setup.file(node.number, self.kind))
 
-    # What happens.
+    # Events.
 
     def strike(self, words):
-        """Makes it happen."""
+        """Injects the event that `words` describes."""
         acts = ((r"(?P<name>\w) dies", self.die),
                 (r"(?P<name>\w) is stopped", lambda name: self.nodes[name].daemon.signal(signal.SIGTERM)),
                 (r"(?P<name>\w) gives way by order", self.order),
@@ -112,7 +112,7 @@ class Cluster:
         raise LookupError(words)
 
     def mend(self, words):
-        """What was for a while only."""
+        """Ends a temporary failure."""
         if words.endswith("stands still"):
             self.wake(words[0])
         else:
@@ -133,7 +133,7 @@ class Cluster:
         self.start(name).wait_said("Entering BACKUP STATE")
 
     def order(self, name):
-        """The command waits for the end of it, and we do not."""
+        """The command blocks until the failover is complete, so it runs in the background."""
         with self.telling(name, "resigned: keeps its addresses"):
             self.nodes[name].namespace.launch("sh", "-c", f"{CTL} failover >/run/lab/said 2>&1 &")
 
@@ -147,7 +147,7 @@ class Cluster:
 
     @contextlib.contextmanager
     def telling(self, name, words):
-        """Until the node knows of it."""
+        """Waits until the node has detected it."""
         log = self.nodes[name].daemon.log
         known = len(log)
         yield
@@ -169,17 +169,17 @@ class Cluster:
         self.lab.network.cut(self.cables[name] if link == "eth1" else self.nodes[name])
 
     def ends(self, name):
-        """Its links, as the wire knows them."""
+        """Returns the node's links by their names in the lab network."""
         return [links[name] for links in (self.nodes, self.cables) if name in links]
 
     def part(self, name):
         for end in self.ends(name):
             self.lab.network.part(end)
 
-    # Who answers.
+    # Which nodes answer.
 
     def spans(self, address, link):
-        """From when on who answers for it: what the kernels told, without who is away."""
+        """Returns which nodes answer for the VIP over time: the kernels' address events, without unreachable nodes."""
         held, away = set(), set()
         notices = [(change.stamp, held, name, change.added) for name, node in self.nodes.items()
                    for change in node.addresses.changes if change.address == address]
@@ -191,25 +191,25 @@ class Cluster:
         return found
 
     def answering(self):
-        """Who does now; for each address."""
+        """Returns the nodes that answer now, for each VIP."""
         return [self.spans(*place)[-1][1] for place in self.setup.addresses]
 
     def wait(self, *choices):
-        """Until one of these sets of nodes answers for all addresses."""
+        """Waits until one of these sets of nodes answers for all VIPs."""
         def come():
             now = self.answering()
             return now[0] in choices and all(names == now[0] for names in now)
         self.lab.watch.until(come, PATIENCE * self.slack, f"{choices} answer")
 
     def settle(self, told):
-        """Until what is foreseen has come, and goes on for as long as a master is waited for."""
+        """Waits until the forecast state is reached and has lasted for a master down interval."""
         ends = [set(way[-1]) for way in told["masters"]]
         self.wait(*ends)
         self.lab.watch.observe(self.setup.protocol.master_down(1))
         self.wait(*ends)
 
     def live_through(self, event, all_told, part):
-        """How it went for each address, when it happens so late in an interval between two adverts."""
+        """Returns the timeline of each VIP for an event at this fraction of the advert interval."""
         told = all_told[event]
         for step in told["before"]:
             self.strike(step)
@@ -234,7 +234,7 @@ class Cluster:
 
 
 def outcome(spans, begun, parted_until=None):
-    """As the forecast counts: what a network that fell apart does counts until it is whole, two masters from then on."""
+    """Counts as the forecast does: the effects of a partition until it heals, and the split brain from then on."""
     before = [names for since, names in spans if since < begun][-1]
     seen = Outcome([], None, 0, 0)
     ends = [since for since, _ in spans[1:]] + [time.time()]
@@ -255,7 +255,7 @@ def outcome(spans, begun, parted_until=None):
 
 
 def lasting(masters, before):
-    """Without nobody and two, which are for a moment only unless it ends so."""
+    """Omits outages and split brains, which are transient unless they are the final state."""
     kept = [names for names in masters[:-1] if len(names) == 1] + masters[-1:]
     kept = [names for at, names in enumerate(kept) if at == 0 or names != kept[at - 1]]
     return kept[1:] if len(kept) > 1 and kept[0] == before else kept

@@ -1,6 +1,6 @@
-"""Clusters whose forecasts have every kind of line between them: their files, and all lines.
+"""Clusters whose forecasts together cover every kind of event: their configurations and events.
 
-What else their nodes have is the same in each: a link that is only watched, a service, a file with a number.
+Every node also has a tracked link, a service and a tracked file.
 """
 
 import dataclasses
@@ -10,11 +10,11 @@ import typing
 from lab import config
 
 PRIORITIES = (200, 150, 100)
-# Their presence makes the check fail; a number that counts.
+# A file whose presence makes the check fail, and the tracked file.
 TROUBLE, NUMBER = "/run/lab/trouble", "/run/lab/number"
 SERVICE = "/run/lab/service-of-ours"
 ADDRESS, OUTER_ADDRESS = "10.9.0.100", "10.9.1.100"
-# Of BFD, in milliseconds: a busy machine ends no session.
+# The BFD interval in milliseconds, long enough for sessions to survive a busy machine.
 PACE = 200
 FAST = dataclasses.replace(config.V3, interval=0.3)
 UNICAST = dataclasses.replace(FAST, unicast=True)
@@ -40,7 +40,7 @@ PROCESS = config.block("vrrp_track_process service", f"process {pathlib.Path(SER
 
 
 def watchful(number, *processes):
-    """Tracks all there is but scripts; its BFD neighbour is a machine of its own."""
+    """Tracks everything except scripts. Its BFD neighbour is a separate machine."""
     objects = (config.block("track_file number", f"file {NUMBER}", "weight -120"),
                config.bfd_session(f"10.9.0.{number + 2}", f"source_ip 10.9.0.{number}", interval=PACE))
     tracks = (config.block("track_interface", "d0"), config.block("track_process", *processes),
@@ -74,7 +74,7 @@ PARTING = ("nothing passes between them",)
 
 @dataclasses.dataclass(frozen=True)
 class Setup:
-    """`text` makes a node's file of its number; `events` are all lines of the forecast."""
+    """`text` builds a node's configuration from its number; `events` are all lines of the forecast."""
 
     text: typing.Callable
     events: tuple
@@ -104,7 +104,7 @@ SETUPS = {
                      addresses=((ADDRESS, "eth0"), (OUTER_ADDRESS, "eth1"))),
     # Ours alone has fast_takeover.
     "swift": Setup(swift, events_of("a", "a's link fails", rest=PARTING), SLOW, kinds=("ours",)),
-    # Whoever is master stays it, so that both have lines.
+    # The current master stays master, so the forecast has events for both nodes.
     "nopreempt": Setup(lambda number: checked(FAST, number, (), "nopreempt"),
                        (*events_of("a", *checks("a", "b"), rest=PARTING), *events_of("b", *checks("b", "a")))),
 }

@@ -1,4 +1,4 @@
-"""What --check says of two nodes' files is what two daemons with these files do."""
+"""The findings of --check for two nodes' files match what two daemons do with these files."""
 
 import re
 import subprocess
@@ -25,7 +25,7 @@ def unicast(own, peer):
 
 @pytest.fixture
 def errors(binaries, tmp_path):
-    """The errors that are found when these texts are compared: what is said, by its name."""
+    """Compares these configurations and returns the error messages by finding id."""
     def check(*texts):
         files = [tmp_path / f"lb{number}.conf" for number, _ in enumerate(texts, 1)]
         for file, one in zip(files, texts):
@@ -129,7 +129,7 @@ def wait_priority(lab, priority, within):
     ("weight 2", (), 202, 200),
     ("weight -150", ("nopreempt",), 200, 50),
 ), ids=("too little", "nopreempt"))
-def test_a_check_that_fails_moves_nothing_until_the_advice_is_taken(nodes, errors, slack, weight, lines, good, bad):
+def test_a_failing_check_causes_no_failover_until_the_advice_is_applied(nodes, errors, slack, weight, lines, good, bad):
     found, said = errors(checked(200, weight, *lines), checked(100, weight, *lines))
     assert list(found) == ["check-without-failover"] and f"{ADDRESS} stays there" in found["check-without-failover"]
     first, second = nodes
@@ -187,7 +187,7 @@ HOLDERS_WITH_2_3 = {"bad-address": "1 ", "extra-open-brace": "1 ", "missing-clos
 
 @pytest.mark.parametrize("kind", ("ours", "keepalived"))
 @pytest.mark.parametrize("name", MISTAKES)
-def test_an_error_in_one_file_changes_who_has_the_addresses(lab, binaries, errors, name, kind, slack):
+def test_an_error_in_one_file_changes_which_node_has_the_vips(lab, binaries, errors, name, kind, slack):
     """But for the last, which ours makes good."""
     *files, holders = MISTAKES[name][:3] if kind == "ours" else (*MISTAKES[name][:2], MISTAKES[name][-1])
     if kind == "keepalived" and incumbent.is_2_3(binaries):

@@ -1,4 +1,4 @@
-"""What every system test is given: a laboratory and the two daemons to put into it."""
+"""Fixtures for every system test: a laboratory and the two daemons that run in it."""
 
 import os
 import pathlib
@@ -16,22 +16,22 @@ from lab.laboratory import Laboratory  # noqa: E402
 
 def pytest_addoption(parser):
     parser.addoption("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="the daemon under test")
-    parser.addoption("--incumbent", default="/usr/sbin/keepalived", help="the keepalived it must get on with")
-    parser.addoption("--slack", type=float, default=1.0, help="how many times longer everything may take")
-    parser.addoption("--first-cases", action="store_true", help="of each test's cases only the first")
+    parser.addoption("--incumbent", default="/usr/sbin/keepalived", help="the keepalived binary for the interoperability tests")
+    parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
+    parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
 
 
 def pytest_configure(config):
     for option in ("--daemon", "--incumbent"):
         path = config.getoption(option)
         if not os.access(path, os.X_OK):
-            pytest.exit(f"{option} {path}: not there; build it or run test/run", returncode=2)
+            pytest.exit(f"{option} {path}: not found; build it or run test/run", returncode=2)
     if os.geteuid() != 0:
         pytest.exit("system tests make network namespaces and need root", returncode=2)
 
 
 def pytest_collection_modifyitems(config, items):
-    """Later cases of a test lead through the same code of ours, or through keepalived's alone."""
+    """With --first-cases, drops later cases: they cover the same code of ours, or only keepalived's."""
     if config.getoption("--first-cases"):
         first = {(item.path, item.originalname): item for item in reversed(items)}
         items[:] = [item for item in items if first[item.path, item.originalname] is item]
@@ -62,7 +62,7 @@ def node(lab, binaries):
 
 @pytest.fixture
 def peer(lab, node, binaries):
-    """A second node, with the incumbent."""
+    """A second node, with keepalived."""
     return lab.node("b", binaries["keepalived"])
 
 
@@ -77,5 +77,5 @@ def mallory(lab, node):
 
 @pytest.fixture(params=("ours", "keepalived"))
 def subject(request, lab, binaries):
-    """One node with each daemon in turn: what is asked of ours must hold of keepalived too."""
+    """One node with each daemon in turn, so that every expectation is also checked against keepalived."""
     return lab.node("a", binaries[request.param])

@@ -1,4 +1,4 @@
-"""What an instance counts and says about itself."""
+"""The counters of an instance and the messages that go with them."""
 
 import os
 import re
@@ -17,7 +17,7 @@ SECOND = 'INSTANCE "VI_1" SECOND_MASTER 100'
 
 
 def counters(node):
-    """What the data dump has of the one instance's."""
+    """Returns the single instance's part of the data dump."""
     file = node.namespace.path(DATA)
     file.unlink(missing_ok=True)
     node.daemon.signal(signal.SIGUSR1)
@@ -35,7 +35,7 @@ def start(node, interval=0.1):
 
 @pytest.mark.parametrize("theirs, how", ((advert3(priority=50), "priority 50"), (advert2(authtype=0), "wrong VRRP version")),
                          ids=("lower priority", "other version"))
-def test_pain_rival_a_second_master_is_said_once_in_the_log_and_the_fifo_and_counted(node, mallory, theirs, how):
+def test_pain_rival_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(node, mallory, theirs, how):
     reader = start(node)
     node.wait_holds(ADDRESS)
     for _ in range(5):
@@ -68,8 +68,8 @@ def test_every_dropped_advert_has_its_reason_counted(node, mallory):
     assert before["Transitions"] == 2 and before["Send errors"] == 0
 
 
-def test_a_backup_that_nearly_took_over_says_so(node, mallory):
-    """Of three adverts it waits for, two were missed."""
+def test_a_backup_reports_a_near_failover(node, mallory):
+    """The backup misses two of the three adverts that it waits for."""
     start(node)
     mallory.send(frame(advert3(adv=100)))
     node.daemon.wait_said("follows 10.9.0.3")

@@ -55,7 +55,7 @@ def pids(node):
 
 
 def reload(node, text):
-    """Until the daemon has answered to it, one way or the other."""
+    """Waits until the daemon has accepted or refused the reload."""
     answers = lambda: sum("Reload complete" in line or "; the running " in line for line in node.daemon.log)
     before = answers()
     node.reload(text)
@@ -157,7 +157,7 @@ def test_crash_pattern_of_a_file_with_nul_bytes(node):
 
 
 def test_crash_pattern_f17ab24b_an_interface_with_another_kind_of_hardware_address(node):
-    """No announcement for what has no Ethernet address, and no byte beyond the one that is there."""
+    """An interface without an Ethernet address gets no GARP, and nothing is read beyond its hardware address."""
     node.run("sh", "-ec", "mkdir -p /dev/net; mknod /dev/net/tun c 10 200; ip tuntap add tun4 mode tun; "
                           "ip link set tun4 up")
     addresses = (ADDRESS + "/24", "10.7.0.100/24 dev tun4 no_track", "fd07::1/64 dev tun4 no_track")
@@ -169,7 +169,7 @@ def test_crash_pattern_f17ab24b_an_interface_with_another_kind_of_hardware_addre
 
 
 def test_crash_pattern_1621_a_loop_of_crashes_leaves_nothing_behind(node):
-    """What is killed leaves all of it behind; the next one takes that over, and removes it in the end."""
+    """A killed process leaves its kernel state behind; the next one takes it over and removes it at the stop."""
     clean = kernel.state(node)
     node.start(whole(instance("use_vmac", "no_accept")))
     node.wait_holds(ADDRESS)
@@ -179,5 +179,5 @@ def test_crash_pattern_1621_a_loop_of_crashes_leaves_nothing_behind(node):
     node.daemon.wait_state("MASTER")
     kernel.wait_state(node, picture)
     assert node.daemon.stop() == 0
-    # Settings of interfaces are as the killed one left them: nobody knows how they were before.
+    # Interface settings stay as the killed process left them, because their original values are unknown.
     assert set(kernel.difference(kernel.state(node), clean)) <= {"settings"}

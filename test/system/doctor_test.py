@@ -183,7 +183,7 @@ def test_a_vip_that_is_the_hosts_own_address_does_not_make_it_a_silent_master(no
     assert doctor(node)[:2] == (0, [])
 
 
-def test_it_says_when_it_cannot_look(node):
+def test_it_reports_when_it_cannot_examine_the_host(node):
     node.namespace.write(CONFIG, config.pair(V4, 1, 200))
     status, text = ctl(node, "doctor", CONFIG, before=("setpriv", "--reuid=1000"))
     assert status == 3 and "CAP_NET_RAW" in text
@@ -193,7 +193,7 @@ def test_it_says_when_it_cannot_look(node):
 
 
 @pytest.mark.parametrize("mode", [case(mode, quick=mode == "ipv6", name=mode) for mode in MODES])
-def test_both_daemons_blame_the_filter_unasked(lab, binaries, mode):
+def test_both_daemons_log_the_packet_filter_as_the_cause(lab, binaries, mode):
     """`b` examines itself because it has taken over, and `a` because `b` has announced its VIP."""
     site = Site(lab, binaries, *MODES[mode])
     site.start(b_is="BACKUP")
@@ -211,7 +211,7 @@ def test_both_daemons_blame_the_filter_unasked(lab, binaries, mode):
 
 
 @pytest.mark.long
-def test_a_host_that_only_answers_is_a_warning_until_it_lets_go(lab, node):
+def test_another_host_with_the_vip_is_a_warning_until_it_releases_it(lab, node):
     stranger = lab.node("b")
     stranger.run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     node.start(config.pair(V4, 1, 200)).wait_said("answers for 10.9.0.100 as well, and no advert of it reaches eth0")

@@ -35,7 +35,7 @@ def wait_file(node, path):
 
 
 def derived_address(node):
-    """The link-local address that the kernel has made of the random hardware address."""
+    """The link-local address that the kernel derives from the random hardware address."""
     return re.search(r"fe80::\S*ff:fe\S+", node.run("ip", "addr", "show", "eth0"))
 
 
@@ -73,7 +73,7 @@ def test_the_dumps_are_keepalived_s_byte_for_byte(binaries, case):
 
 
 def logged_dump(binary, case):
-    """keepalived logs before its instances run, so that what it says of states is left out."""
+    """keepalived logs before its instances run, so the lines about states are omitted."""
     with Laboratory() as lab:
         log = start_case(lab, binary, case, (*OPTIONS, "--dump-conf")).daemon.log
         lab.watch.until(lambda: any("weight" in line for line in log[-200:]) and " Name = eth0" in log, 10, "the dump in the log")
@@ -113,7 +113,7 @@ def test_the_reasons_of_a_fault_follow_keepalived_s_part_of_the_dump(node):
     assert data.split(dumps.COUNTERS)[1].startswith(" VRRP Instance VI_1\n   Fault reasons = ")
 
 
-def test_the_version_is_what_stands_before_the_last_blank(subject):
+def test_the_version_precedes_the_last_space(subject):
     """The Ansible role for keepalived reads it so."""
     line = subject.run("sh", "-c", "/run/lab/keepalived -v 2>&1").splitlines()[0]
     assert re.fullmatch(r"\d+\.\d+\.\d+", re.sub(r"^Keepalived v(.*) .*$", r"\1", line))
@@ -166,7 +166,7 @@ def test_dumps_are_for_root_only_and_follow_no_link(node):
     assert node.namespace.path("/run/lab/precious").read_text() == "precious"
 
 
-def test_files_are_where_they_are_asked_for(node):
+def test_dumps_are_written_to_the_configured_paths(node):
     node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=(
         "state_dump_file /run/lab/state.txt", "stats_dump_file /run/lab/stats", "json_dump_file /run/lab/all.json")))
     node.wait_holds(ADDRESS)

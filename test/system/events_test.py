@@ -1,4 +1,4 @@
-"""keepalivedctl events: what has happened, and why; who reads it, and who does not."""
+"""keepalivedctl events: the events, their reasons, and followers that read or stall."""
 
 import json
 import os
@@ -56,7 +56,7 @@ class Follower:
         self.process.wait()
 
 
-def test_a_take_over_and_its_end_are_told_with_their_reasons(lab, node, peer):
+def test_takeover_and_failback_are_reported_with_their_reasons(lab, node, peer):
     started(node).wait_state("MASTER")
     rival = peer.start(config.pair(config.V3, 2, 250))
     rival.wait_state("MASTER")
@@ -71,7 +71,7 @@ def test_a_take_over_and_its_end_are_told_with_their_reasons(lab, node, peer):
     assert all(earlier["id"] < later["id"] for earlier, later in zip(moved, moved[1:]))
 
 
-def test_followers_hear_of_checks_reloads_and_a_new_child(lab, node):
+def test_followers_receive_events_of_checks_reloads_and_a_new_child(lab, node):
     text = config.whole(CHECK, config.pair_instance(config.V3, 1, 200, config.block("track_script", "chk")))
     daemon = started(node, text)
     follower = Follower(lab, node)
@@ -105,7 +105,7 @@ def test_a_follower_outlives_the_daemon(lab, node):
         follower.end()
 
 
-def test_a_thousand_followers_that_never_read_disturb_nobody(lab, node):
+def test_a_thousand_followers_that_never_read_do_not_disturb_the_daemon(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
     assert ctl(node)[0] == 0
@@ -130,6 +130,6 @@ def test_a_thousand_followers_that_never_read_disturb_nobody(lab, node):
             connection.close()
 
 
-def test_without_a_daemon_that_keeps_events_it_says_so(node, binaries):
+def test_a_missing_event_source_is_reported(node, binaries):
     assert ctl(node, "events") == (3, "", "keepalivedctl: keepalived is not running\n")
     assert ctl(node, "events", "-n", "few")[0] == 2

@@ -19,7 +19,7 @@ PLAIN = dataclasses.replace(config.PROTOCOLS[0], authentication="")
 FAST = config.V3
 ADDRESS = PLAIN.virtual_address
 MAINTENANCE, HELD = "/var/lib/keepalived/maintenance", "/run/keepalived/held"
-# What a client may miss while the successor's address comes and the old one goes.
+# The longest permitted outage while the VIP moves.
 MOMENT = 0.05
 # An interval and a second, and what a command needs.
 BACK = 2.5
@@ -37,7 +37,7 @@ def successor(request, lab, node, binaries):
 
 
 class Command:
-    """keepalivedctl at work, while the laboratory goes on watching."""
+    """A keepalivedctl that runs in the background while the laboratory keeps watching."""
 
     def __init__(self, node, *words):
         self._watch, self._output = node.lab.watch, b""
@@ -46,7 +46,7 @@ class Command:
         self._watch.add(self._process.stdout, self._read)
 
     def result(self):
-        """Exit status, and all that it said."""
+        """Returns the exit status and all output."""
         self._watch.until(lambda: self._process.stdout.closed, 20, "keepalivedctl ends")
         return self._process.wait(timeout=10), self._output.decode()
 
@@ -82,7 +82,7 @@ def page(node):
 
 
 def move_under_probes(lab, node, successor, *words):
-    """The longest time without an answer while the address moves by this command, and what that said."""
+    """Returns the longest outage while this command moves the VIP, and the command's output."""
     prober = EchoClient(lab.node("client").namespace, ADDRESS)
     try:
         lab.watch.until(lambda: len(lab.capture.echoes()) > 100, 10, "answers before the move")
@@ -97,35 +97,35 @@ def move_under_probes(lab, node, successor, *words):
     return outage(lab.capture.echoes(), begun), said
 
 
-def test_nobody_waits_while_another_takes_over_and_back(lab, node, successor, slack):
+def test_a_manual_failover_causes_no_outage_and_failback_works(lab, node, successor, slack):
     begin(lab, node, successor, PLAIN)
     waited, (status, text) = move_under_probes(lab, node, successor, "failover")
     assert waited < MOMENT * slack < PLAIN.skew(100)
     assert status == 0 and re.match(r"VI_1: 10\.9\.0\.2 is master now \(100\), after \d\.\d\d s\n$", text)
-    # Its priority is higher, but it is a reserve now.
+    # The node has the higher priority, but is held as backup now.
     lab.wait_adverts(4, successor.name)
-    assert "held as a reserve" in ctl(node)[1]
+    assert "held as backup" in ctl(node)[1]
     assert ctl(node, "failover", "--back") == (0, "VI_1: this node is master\n")
     successor.wait_lacks(ADDRESS)
 
 
-def test_a_virtual_mac_moves_as_well(lab, node, peer, slack):
+def test_a_vmac_moves_without_an_outage(lab, node, peer, slack):
     begin(lab, node, peer, PLAIN, "use_vmac")
     assert move_under_probes(lab, node, peer, "maintenance", "on")[0] < MOMENT * slack
 
 
-def test_nobody_takes_over_and_the_address_never_goes(lab, node, peer, slack):
+def test_the_master_keeps_the_vip_if_no_peer_takes_over(lab, node, peer, slack):
     begin(lab, node, peer, PLAIN)
     peer.daemon.kill()
     before, resigned = len(node.addresses.changes), lab.capture.adverts()[-1].stamp
     status, text = ctl(node, "failover", "VI_1")
-    assert status == 1 and re.search(r"nobody took over within 2\.\d s: this node is master as before", text)
+    assert status == 1 and re.search(r"nobody took over within 2\.\d s: this node is still master", text)
     lab.wait_master(node.name)
     assert lab.capture.adverts()[-1].stamp - resigned < (BACK + PLAIN.interval) * slack
     assert len(node.addresses.changes) == before
 
 
-def test_two_who_say_it_at_once_are_told_the_same(lab, node, successor):
+def test_two_concurrent_commands_get_the_same_result(lab, node, successor):
     begin(lab, node, successor)
     both = [Command(node, "failover") for _ in range(2)]
     assert all(status == 0 and "10.9.0.2 is master" in text for status, text in (one.result() for one in both))
@@ -146,23 +146,24 @@ def test_a_client_that_dies_and_a_reload_disturb_nothing(node):
     assert node.holds(ADDRESS) and node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_a_reserve_stays_one_over_a_crash_and_until_a_reload_removes_it(lab, node, peer):
+def test_a_hold_survives_a_crash_and_ends_when_a_reload_removes_the_instance(lab, node, peer):
     begin(lab, node, peer)
     assert ctl(node, "failover")[0] == 0
     os.kill(children(node.daemon.pid)[0], signal.SIGKILL)
     node.daemon.wait_said("Respawning")
     lab.watch.until(lambda: len(node.daemon.states()) == 4, 10, "it has begun again")
     lab.wait_adverts(10, peer.name)
-    assert node.daemon.states()[2:] == ["BACKUP", "BACKUP"] and "held as a reserve" in ctl(node)[1]
+    assert node.daemon.states()[2:] == ["BACKUP", "BACKUP"] and "held as backup" in ctl(node)[1]
     node.reload(config.pair(FAST, node.number, 200).replace("VI_1", "VI_2").replace("router_id 51", "router_id 52"))
     node.daemon.wait_said(r"\(VI_2\) Entering MASTER")
     assert not node.namespace.path(HELD).exists()
 
 
-def test_force_leaves_it_to_nobody(lab, node):
+def test_force_releases_the_vip_without_a_successor(lab, node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(ADDRESS)
-    assert ctl(node, "failover", "--force") == (0, "VI_1: nobody has taken over: its addresses are nowhere\n")
+    assert ctl(node, "failover", "--force") == (
+        0, "VI_1: nobody has taken over: the VIPs are released, and no node is known to have them\n")
     assert not node.holds(ADDRESS)
     lab.watch.observe(2 * FAST.master_down(200))
     assert not node.holds(ADDRESS)
@@ -170,21 +171,21 @@ def test_force_leaves_it_to_nobody(lab, node):
     node.wait_holds(ADDRESS)
 
 
-def test_what_cannot_be_is_refused_and_nothing_is_done(node):
+def test_invalid_commands_are_refused_and_change_nothing(node):
     assert ctl(node, "failover") == (3, "keepalivedctl: keepalived is not running\n")
     node.start(config.pair(FAST, node.number, config.OWNER)).wait_state("MASTER")
     status, text = ctl(node, "failover")
-    assert status == 1 and "cannot be a reserve" in text
+    assert status == 1 and "cannot be held as backup" in text
     assert ctl(node, "failover", "VI_1", "VI_9") == (
-        2, "keepalivedctl: no instance and no sync group is called 'VI_9'\n")
-    # An empty variable in somebody's script.
+        2, "keepalivedctl: no such instance or sync group: VI_9\n")
+    # An empty name, as from an unset variable in a script.
     assert ctl(node, "failover", "")[0] == ctl(node, "maintenance", "on", "")[0] == 2
     assert ctl(node, "maintenance", "of")[0] == ctl(node, "maintenance", "on", "--for=2x")[0] == 2
     assert node.holds(ADDRESS)
 
 
 def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
-    assert ctl(node, "maintenance", "on") == (0, "keepalived is not running: it will take no part when it starts\n")
+    assert ctl(node, "maintenance", "on") == (0, "keepalived is not running: it will be in maintenance when it starts\n")
     for _ in range(2):
         node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
         assert node.daemon.said(r"\(VI_1\) fault: maintenance, ordered by root")
@@ -195,7 +196,7 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
         assert page(node)["instances"][0]["maintenance"]["by"] == "root"
         node.daemon.stop()
     node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
-    assert ctl(node, "maintenance", "off") == (0, "VI_1: takes part again\n")
+    assert ctl(node, "maintenance", "off") == (0, "VI_1: back in service\n")
     node.wait_holds(ADDRESS)
     assert not node.namespace.path(MAINTENANCE).exists()
 
@@ -211,7 +212,7 @@ def test_maintenance_moves_the_address_first_and_ends_by_itself(lab, node, succe
     assert not node.namespace.path(MAINTENANCE).exists()
 
 
-def test_maintenance_is_not_begun_when_nobody_takes_over(node):
+def test_maintenance_does_not_begin_if_no_peer_takes_over(node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(ADDRESS)
     assert ctl(node, "maintenance", "on")[0] == 1
@@ -220,7 +221,7 @@ def test_maintenance_is_not_begun_when_nobody_takes_over(node):
     node.wait_lacks(ADDRESS)
 
 
-def test_a_damaged_file_and_a_full_disk_are_said(node):
+def test_a_damaged_file_and_a_full_disk_are_reported(node):
     node.namespace.write(MAINTENANCE, "{")
     node.start(config.pair(FAST, node.number, 200)).wait_state("MASTER")
     assert node.daemon.said(f"{MAINTENANCE} is damaged")

@@ -1,4 +1,4 @@
-"""Notify FIFOs: what stands in them, who may read them, and that nobody waits for them."""
+"""Notify FIFOs: their content and permissions, and that they never block the daemon."""
 
 import os
 import stat
@@ -52,7 +52,7 @@ def test_every_state_is_a_line(subject):
         assert reader.lines == instance("BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER", "STOP")
 
 
-def test_changes_of_priority_are_told_where_they_are_wanted(subject):
+def test_priority_changes_are_written_if_configured(subject):
     track = config.block("track_script", "chk")
     subject.start(telling(f"notify_fifo {FIFO}", "vrrp_notify_priority_changes", lines=(track,), blocks=(CHECK,)))
     reader = read_from(subject)
@@ -62,7 +62,7 @@ def test_changes_of_priority_are_told_where_they_are_wanted(subject):
     assert reader.lines == [*instance("BACKUP", "MASTER"), *instance("MASTER_PRIORITY", priority=120)]
 
 
-def test_a_lower_priority_heard_by_the_master_is_told(subject, lab, binaries):
+def test_a_lower_priority_advert_received_by_the_master_is_written(subject, lab, binaries):
     rival = lab.node("rival", binaries["ours"])
     subject.start(telling(f"notify_fifo {FIFO}", priority=200))
     reader = read_from(subject)
@@ -74,7 +74,7 @@ def test_a_lower_priority_heard_by_the_master_is_told(subject, lab, binaries):
     reader.wait_line('INSTANCE "VI_1" MASTER 200')
 
 
-def test_a_fifo_belongs_to_its_owner_and_goes_when_we_go(subject):
+def test_a_fifo_has_its_configured_owner_and_is_removed_at_stop(subject):
     subject.start(telling(f"notify_fifo {FIFO} daemon", f"vrrp_notify_fifo {OWN_FIFO} daemon mail"))
     subject.wait_holds(ADDRESS)
     made, own = (os.stat(subject.namespace.path(path)) for path in (FIFO, OWN_FIFO))
@@ -84,7 +84,7 @@ def test_a_fifo_belongs_to_its_owner_and_goes_when_we_go(subject):
     assert not exists(subject, FIFO) and not exists(subject, OWN_FIFO)
 
 
-def test_a_fifo_that_was_there_stays(subject):
+def test_an_existing_fifo_is_kept(subject):
     os.mkfifo(subject.namespace.path(FIFO).parent / "early.fifo")
     subject.start(telling("notify_fifo /run/lab/early.fifo"))
     subject.wait_holds(ADDRESS)
@@ -92,7 +92,7 @@ def test_a_fifo_that_was_there_stays(subject):
     assert exists(subject, "/run/lab/early.fifo")
 
 
-def test_what_is_no_fifo_is_not_written_to(node):
+def test_a_file_that_is_not_a_fifo_is_not_written_to(node):
     """keepalived 2.2.7 writes to whatever is there; 2.4.0 and later do not."""
     node.namespace.write("/run/lab/file", "precious")
     node.run("ln", "-s", "/run/lab/file", "/run/lab/link")
@@ -145,7 +145,7 @@ def test_lines_of_a_reload_reach_the_new_script_although_the_old_one_ignores_sig
     assert len({line.split()[0] for line in recorded(node) if "MASTER" in line}) == 2
 
 
-def test_a_reload_tells_unchanged_states_only_if_asked(subject):
+def test_a_reload_writes_unchanged_states_only_if_configured(subject):
     text = telling(f"notify_fifo {FIFO}", "fifo_write_vrrp_states_on_reload")
     subject.start(text)
     subject.wait_holds(ADDRESS)
@@ -154,8 +154,8 @@ def test_a_reload_tells_unchanged_states_only_if_asked(subject):
     reader.wait_line('INSTANCE "VI_1" MASTER 100')
 
 
-def test_a_deleted_instance_says_so(node):
-    """keepalived tells it too, but to a FIFO it has just closed."""
+def test_a_deleted_instance_is_reported(node):
+    """keepalived writes the line too, but to a FIFO that it has just closed."""
     other = config.instance("priority 100", "advert_int 0.1", "notify_deleted", name="VI_2", vrid=52) \
         .replace("}\n", config.block("virtual_ipaddress", "10.9.0.102/24") + "}\n")
     kept = telling(f"notify_fifo {FIFO}", "fifo_write_vrrp_states_on_reload")

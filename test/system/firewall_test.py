@@ -98,7 +98,7 @@ def test_a_reload_replaces_the_rules(node):
     node.lab.watch.until(lambda: ruleset(node) == set(), 3, "no rules")
 
 
-def test_what_a_killed_daemon_left_is_replaced(node):
+def test_rules_left_by_a_killed_daemon_are_replaced(node):
     node.start(config.whole(instance("no_accept")))
     node.wait_holds("10.9.0.100")
     node.lab.watch.until(lambda: "10.9.0.100" in str(ruleset(node)), 3, "the rules")
@@ -136,7 +136,7 @@ def wait_rule(node, text):
 
 
 @pytest.mark.parametrize("name", ["1lb", "ha:vrrp", "drop", "k; add table ip stray"])
-def test_any_name_is_the_name_of_a_table(node, name):
+def test_any_table_name_is_accepted(node, name):
     node.start(config.whole(instance("no_accept"), globals_=(f'nftables "{name}"',)))
     node.wait_holds("10.9.0.100")
     assert tables(node) == [name]
@@ -190,7 +190,7 @@ def test_the_filter_stays_through_a_handover(node):
     assert ruleset(node) == before != set()
 
 
-def test_a_vmac_that_is_made_again_is_filtered_again(node):
+def test_a_recreated_vmac_is_filtered_again(node):
     node.start(config.whole(instance("use_vmac")))
     node.wait_holds("10.9.0.100")
     node.run("ip", "link", "delete", "vrrp.51")

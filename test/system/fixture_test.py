@@ -1,4 +1,4 @@
-"""Addresses, routes and rules that are always there: static_ipaddress, static_routes, static_rules."""
+"""Static entries: static_ipaddress, static_routes and static_rules."""
 
 import json
 
@@ -36,7 +36,7 @@ def only_ours(lists):
     return [[entry for entry in entries if "10.9.0." not in entry and "fd00:9:" not in entry] for entries in lists]
 
 
-def test_fixtures_are_those_of_keepalived(lab, binaries):
+def test_static_entries_match_keepalived(lab, binaries):
     found = {}
     for vrid, kind in enumerate(("ours", "keepalived"), 51):
         node = lab.node(kind, binaries[kind])
@@ -64,7 +64,7 @@ def wait_present(node, wanted):
     node.lab.watch.until(lambda: present(node) == wanted, 3, "everything as it was")
 
 
-def test_what_somebody_removes_comes_back(running):
+def test_externally_removed_entries_are_restored(running):
     before = present(running)
     running.run("ip", "route", "delete", "10.21.0.0/16")
     running.run("ip", "rule", "delete", "preference", "16384")
@@ -76,7 +76,7 @@ def test_what_somebody_removes_comes_back(running):
     assert running.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_what_is_not_tracked_stays_away(running):
+def test_untracked_entries_are_not_restored(running):
     running.run("ip", "route", "delete", "10.23.0.0/16")
     running.run("ip", "address", "delete", "10.34.0.1/24", "dev", "eth0")
     running.lab.wait_adverts(5)
@@ -84,7 +84,7 @@ def test_what_is_not_tracked_stays_away(running):
     assert "10.23.0.0" not in running.run("ip", "route")
 
 
-def test_fixtures_survive_an_interface_that_goes_down_and_up(running):
+def test_static_entries_survive_an_interface_that_goes_down_and_up(running):
     running.run("ip", "link", "set", "eth0", "down")
     running.daemon.wait_state("FAULT")
     running.run("ip", "link", "set", "eth0", "up")
@@ -116,7 +116,7 @@ def test_a_reload_applies_the_difference(running):
     assert "10.2.0.0/16" not in running.run("ip", "rule")
 
 
-def test_an_interface_that_comes_later_gets_its_fixtures(node):
+def test_an_interface_that_appears_later_gets_its_static_entries(node):
     node.start(text(addresses=("10.36.0.1/24 dev lan1",), routes=(), rules=())
                .replace("router_id lab", "router_id lab\n dynamic_interfaces"))
     node.daemon.wait_state("BACKUP")
@@ -125,7 +125,7 @@ def test_an_interface_that_comes_later_gets_its_fixtures(node):
     node.wait_holds("10.36.0.1")
 
 
-def test_fixtures_alone_are_enough_to_run(subject):
+def test_static_entries_alone_are_enough_to_run(subject):
     subject.start(config.whole(config.block("static_ipaddress", "10.30.0.1/24 dev eth0")))
     subject.wait_holds("10.30.0.1")
     subject.daemon.stop()

@@ -21,7 +21,7 @@ read -t 0.02 nothing <> /run/lab/never
 echo "end $*" >> {TOLD}
 """
 FIFO_LINE = re.compile(r'INSTANCE "(\w+)" (\w+) (\d+)')
-# A master that was not scheduled for so long that a peer may be master listens first.
+# A master that was stalled long enough for a peer to take over listens first.
 MAY_FOLLOW = {"BACKUP": ("MASTER", "FAULT"), "MASTER": ("FAULT", "BACKUP"), "FAULT": ("BACKUP",)}
 
 Event = collections.namedtuple("Event", "state priority")
@@ -67,7 +67,7 @@ def is_part_of(some, every):
 
 
 @pytest.mark.alone
-def test_pain_order_a_thousand_flaps_are_told_in_order_and_the_last_one_is_the_truth(node):
+def test_pain_order_a_thousand_flaps_are_notified_in_order_and_end_with_the_current_state(node):
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
     set_turn(node, 0)
@@ -94,7 +94,7 @@ def test_pain_order_a_thousand_flaps_are_told_in_order_and_the_last_one_is_the_t
 
 
 def wait_all(node, reader, states, turns):
-    """Until the last that was heard of each instance is one of these, of one of these turns."""
+    """Waits until the last event of each instance is one of these states, in one of these turns."""
     def arrived():
         last = {name: (now, int(priority) - 1) for name, now, priority in
                 (FIFO_LINE.fullmatch(line).groups() for line in reader.lines[-5 * len(NAMES):])}
@@ -103,6 +103,6 @@ def wait_all(node, reader, states, turns):
 
 
 def wait_silence(node):
-    """Until the last event's scripts have ended."""
+    """Waits until the last event's scripts have ended."""
     last = ("end", Event("MASTER", 1 + FLAPS))
     node.lab.watch.until(lambda: all(steps[-1:] == [last] for steps in told(node).values()), 30, "the last scripts")

@@ -1,4 +1,4 @@
-"""What is somebody else's is left alone, and what an earlier run of ours has left is found again."""
+"""Foreign interfaces, addresses and settings are left alone, and leftovers of an earlier run are found."""
 
 import json
 import re
@@ -44,14 +44,14 @@ def wait_own_first(node):
 
 # Virtual links.
 
-def test_a_name_that_somebody_elses_interface_has_is_not_used(node):
+def test_the_name_of_a_foreign_interface_is_not_used(node):
     node.run("ip", "link", "add", "link", "eth0", "name", "vrrp0", "type", "macvlan", "mode", "bridge")
     node.run("ip", "link", "set", "vrrp0", "up")
     before = virtual_links(node)
     node.start(config.whole(instance("use_vmac vrrp0")))
     node.wait_holds("10.9.0.100")
     assert mac_at(node, "10.9.0.100") == "00:00:5e:00:01:33"
-    node.daemon.wait_said("there is another interface vrrp0: the virtual one is called vrrp.51")
+    node.daemon.wait_said("interface vrrp0 already exists: naming the virtual interface vrrp.51 instead")
     during = virtual_links(node)
     node.daemon.reload()
     node.daemon.wait_said("[Rr]eload")
@@ -68,7 +68,7 @@ def test_two_instances_that_ask_for_one_name_get_a_link_each(node):
     node.wait_holds("10.9.0.100")
     node.wait_holds("10.8.0.100")
     assert [mac_at(node, one) for one in ("10.9.0.100", "10.8.0.100")] == ["00:00:5e:00:01:33", "00:00:5e:00:01:34"]
-    node.daemon.wait_said(r"\(VI_2\) there is another interface vrrp: the virtual one is called vrrp.52")
+    node.daemon.wait_said(r"\(VI_2\) interface vrrp already exists: naming the virtual interface vrrp.52 instead")
 
 
 def test_a_virtual_mac_over_a_macvlan_outlives_a_reload(node):
@@ -99,7 +99,7 @@ def test_a_link_that_a_killed_daemon_left_is_removed(node, change):
     assert virtual_links(node) == {} and not node.holds("10.9.0.100")
 
 
-def test_an_address_that_a_killed_daemon_left_is_removed_if_nobody_names_it_any_more(node):
+def test_an_address_left_by_a_killed_daemon_is_removed_if_no_longer_configured(node):
     text = config.whole(instance())
     node.start(text)
     node.wait_holds("10.9.0.100")
@@ -152,7 +152,7 @@ def test_the_own_address_is_first_again_after_it_was_renewed(node):
     assert own(node) == [False]
 
 
-def test_the_owner_keeps_its_address_whatever_happens(node):
+def test_the_owner_always_keeps_its_address(node):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255)))
     node.daemon.wait_state("MASTER")
     node.lab.wait_adverts(2)
@@ -176,14 +176,14 @@ def test_an_owner_whose_address_was_removed_has_it_again_and_is_master(node):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255)))
     node.daemon.wait_state("MASTER")
     node.run("ip", "address", "del", "10.9.0.1/24", "dev", "eth0")
-    node.daemon.wait_said("removed by somebody else: put back")
+    node.daemon.wait_said("removed by another process: restoring it")
     node.daemon.wait_states(["MASTER", "FAULT", "MASTER"])
     node.daemon.stop()
     assert own(node) == [False]
 
 
-def test_who_stands_in_hears_that_the_owner_is_back(lab, node, binaries):
-    """Its adverts come from the very address that the other one has."""
+def test_the_acting_master_detects_that_the_owner_is_back(lab, node, binaries):
+    """The owner's adverts come from the address that the acting master holds."""
     owner = lab.node("owner", binaries["ours"], addresses=("10.9.0.100/24",))
     node.start(config.whole(instance()))
     node.daemon.wait_state("MASTER")
@@ -205,7 +205,7 @@ def arp(node):
     return node.run("sysctl", "-n", *ARP).split()
 
 
-def test_settings_are_put_back_after_the_process_was_killed(node):
+def test_settings_are_restored_after_the_process_was_killed(node):
     assert arp(node) == ["0", "0"]
     node.start(config.whole(instance("use_vmac")))
     node.wait_holds("10.9.0.100")
@@ -217,7 +217,7 @@ def test_settings_are_put_back_after_the_process_was_killed(node):
     assert arp(node) == ["0", "0"]
 
 
-def test_settings_stay_while_somebody_elses_virtual_mac_needs_them(node):
+def test_settings_stay_while_a_foreign_vmac_needs_them(node):
     node.start(config.whole(instance("use_vmac")))
     node.wait_holds("10.9.0.100")
     node.run("ip", "link", "add", "other", "link", "eth0", "address", "00:00:5e:00:01:07", "type", "macvlan", "mode", "private")

@@ -31,7 +31,7 @@ def group(*lines, name="G"):
 
 
 def text(priority, *lines, group_lines=()):
-    """The second member also stands or falls with d0, and `lines` are its own."""
+    """The second member also tracks d0, and `lines` are added to it."""
     tracking = config.block("track_interface", "d0")
     return config.whole(member(0, priority, GENERAL), member(1, priority, GENERAL, tracking, *lines),
                         group(GENERAL, *group_lines), globals_=("script_user root",))
@@ -72,7 +72,7 @@ class GroupPair:
         self.settle(self.high, self.low)
 
     def settle(self, master, backup, within=10):
-        """Until `master` leads both virtual routers and holds both addresses, alone."""
+        """Waits until `master` alone is master of both virtual routers and holds both VIPs."""
         def settled():
             return holds_all(master) and holds_none(backup) and self.leaders() == [master.name] * 2
         self.lab.watch.until(settled, within * self.slack, f"{master.name} leads both")
@@ -110,7 +110,7 @@ def test_a_stopped_group_hands_over_and_takes_back(pair):
     assert pair.masters() == [["high", "low", "high"]] * 2
 
 
-def test_a_better_router_for_one_member_moves_all(pair):
+def test_a_higher_priority_router_for_one_member_moves_all(pair):
     """A third router takes over one of the two; the master of the other gives way with it."""
     pair.converge()
     pair.low.daemon.stop()
@@ -122,7 +122,7 @@ def test_a_better_router_for_one_member_moves_all(pair):
     pair.settle(pair.high, third)
 
 
-def test_notifications_come_in_the_incumbents_order(subject, slack):
+def test_notifications_come_in_keepaliveds_order(subject, slack):
     """Scripts of different subjects run at once, so each subject's own order is compared."""
     def wait_notified(count):
         subject.lab.watch.until(lambda: len(notified(subject, "")) >= count, 10 * slack, f"{count} scripts")
@@ -141,7 +141,7 @@ def test_notifications_come_in_the_incumbents_order(subject, slack):
         assert notified(subject, f"INSTANCE {name}") == [f"INSTANCE {name} {state} 100" for state in states]
 
 
-def test_the_log_tells_of_the_members_that_follow(subject, slack):
+def test_the_log_names_the_members_that_follow(subject, slack):
     prepare(subject)
     subject.start(text(100))
     subject.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to MASTER state", 10 * slack)
@@ -151,7 +151,7 @@ def test_the_log_tells_of_the_members_that_follow(subject, slack):
     subject.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to BACKUP state", 10 * slack)
 
 
-def test_a_tracker_of_the_group_is_one_of_every_member(pair):
+def test_a_tracker_of_the_group_applies_to_every_member(pair):
     chk = config.block("vrrp_script chk", 'script "/usr/bin/test -e /run/lab/good"', "interval 1", "fall 1", "rise 1",
                        "weight 60")
     weights = (config.block("track_script", "chk"), "sync_group_tracking_weight")

@@ -1,4 +1,4 @@
-"""Restarts with --handover: the successor goes on where its predecessor was, and the network sees nothing."""
+"""Restarts with --handover: the new daemon continues with the old one's state, unnoticed by the network."""
 
 import dataclasses
 import os
@@ -11,7 +11,7 @@ from lab.daemon import OPTIONS
 from lab.echo_client import EchoClient
 
 FAST = dataclasses.replace(config.V3, interval=0.01)
-# Who promises adverts each 10 ms asks to be scheduled in time.
+# Adverts every 10 ms need realtime scheduling.
 PUNCTUAL = ("vrrp_rt_priority 50", "vrrp_rlimit_rttime 1000000")
 ADDRESS = FAST.virtual_address
 HANDOVER = (*OPTIONS, "--handover=3")
@@ -63,7 +63,7 @@ def hand_over_many_times(lab, node, peer, count, slack):
     assert {advert.priority for advert in adverts} == {200}
     assert longest_silence(adverts) < 2.5 * FAST.interval * slack
     assert not node.addresses.changes
-    # The second series, five seconds after the take-over, whoever is at it by then; no more.
+    # Exactly one more series follows five seconds after the takeover, from whichever process runs then.
     assert len(lab.capture.announcements()) in (0, 5)
     assert peer.daemon.states() == ["BACKUP"]
     echoes = lab.capture.echoes()
@@ -73,16 +73,16 @@ def hand_over_many_times(lab, node, peer, count, slack):
 
 
 @pytest.mark.alone
-def test_ten_restarts_under_fast_adverts_are_seen_by_nobody(lab, node, peer, slack):
+def test_ten_restarts_under_fast_adverts_are_invisible_to_peers(lab, node, peer, slack):
     hand_over_many_times(lab, node, peer, 10, slack)
 
 
 @pytest.mark.long
-def test_a_hundred_restarts_under_fast_adverts_are_seen_by_nobody(lab, node, peer, slack):
+def test_a_hundred_restarts_under_fast_adverts_are_invisible_to_peers(lab, node, peer, slack):
     hand_over_many_times(lab, node, peer, 100, slack)
 
 
-def test_a_backup_and_a_group_go_on_as_they_were(lab, node, binaries):
+def test_a_backup_and_a_group_keep_their_states(lab, node, binaries):
     peer = lab.node("b", binaries["ours"])
     group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
     node.start(whole(node, 200, OTHER, group), options=HANDOVER)
@@ -99,7 +99,7 @@ def test_a_backup_and_a_group_go_on_as_they_were(lab, node, binaries):
     assert min(later - earlier for earlier, later in zip(stamps, stamps[1:])) < 0.95, "one out of turn"
 
 
-def test_a_changed_configuration_is_a_reload_first(node):
+def test_a_changed_configuration_is_applied_as_a_reload(node):
     node.start(whole(node, 200, OTHER), options=HANDOVER)
     node.wait_holds("10.9.0.101")
     node.wait_holds(ADDRESS)
@@ -113,13 +113,13 @@ def test_a_changed_configuration_is_a_reload_first(node):
     node.wait_lacks("10.9.0.77")
 
 
-def test_without_a_successor_it_stops_like_any_other(lab, node, peer):
+def test_without_a_successor_the_daemon_stops_normally(lab, node, peer):
     node.start(whole(node, 200), options=(*OPTIONS, "--handover=1"))
     node.wait_holds(ADDRESS)
     peer.start(whole(peer, 100))
     peer.daemon.wait_state("BACKUP")
     node.daemon.signal(15)
-    node.daemon.wait_said("Nobody takes over")
+    node.daemon.wait_said("No new process took over")
     node.wait_lacks(ADDRESS)
     lab.wait_master(peer.name)
     assert lab.capture.adverts(node=node.name)[-1].priority == 0
@@ -127,7 +127,7 @@ def test_without_a_successor_it_stops_like_any_other(lab, node, peer):
 
 
 def test_the_end_of_the_service_ends_the_wait(lab, node):
-    """What systemd does: it keeps our line across a restart, and lets go of it at a stop."""
+    """systemd keeps our socket across a restart and closes it at a stop."""
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     manager.bind(str(node.namespace.path("/run/lab/notify")))
     manager.settimeout(10)
@@ -138,7 +138,7 @@ def test_the_end_of_the_service_ends_the_wait(lab, node):
     node.daemon.wait_parent_exit()
     lab.wait_adverts(20, node.name)
     os.close(line)
-    node.daemon.wait_said("Nobody takes over")
+    node.daemon.wait_said("No new process took over")
     node.wait_lacks(ADDRESS)
     assert node.daemon.wait_exit() == 0
     manager.close()
@@ -151,7 +151,7 @@ def stored_line(manager):
             return files[0]
 
 
-def test_kernel_settings_are_put_back_by_the_last_one(node):
+def test_kernel_settings_are_restored_by_the_last_daemon(node):
     setting = "/proc/sys/net/ipv4/conf/eth0/promote_secondaries"
     before = node.run("cat", setting).strip()
     node.run("sh", "-c", f"echo 0 > {setting}")

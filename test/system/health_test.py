@@ -19,7 +19,7 @@ YES, NO = 0, 1
 
 
 class Patient:
-    """A node whose health is looked at."""
+    """A node whose health is checked."""
 
     def __init__(self, node, binary, folder):
         self.node, self._operator, self._folder = node, Operator(binary, folder), folder
@@ -28,13 +28,13 @@ class Patient:
         check_verdict(self._operator, self.node, kind, self._folder)
 
     def state(self):
-        """Exit status of `health`, `health live` and `health ready`, and what the first of them says."""
+        """Returns the exit status of `health`, `health live` and `health ready`, and the output of the first."""
         level, text = self._operator.ask(self.node, "health")
         live, ready = (self._operator.ask(self.node, "health", which)[0] for which in ("live", "ready"))
         return (level, live, ready), text
 
     def expect(self, level, ready, text="", within=10):
-        """Until it is so; alive it always is."""
+        """Waits for this health. `health live` must always succeed."""
         seen = [None]
 
         def so():
@@ -52,7 +52,7 @@ def patient(lab, node, binaries, tmp_path):
 
 
 @pytest.mark.alone
-def test_what_goes_wrong_and_what_is_remembered_of_it(patient, node, mallory):
+def test_health_reports_current_and_recent_problems(patient, node, mallory):
     node.start(config.pair(config.V3, 1, 100, "advert_int 1")).wait_state("BACKUP")
     master = frame(advert3(adv=100))
     mallory.send(master)
@@ -71,7 +71,7 @@ def test_what_goes_wrong_and_what_is_remembered_of_it(patient, node, mallory):
     patient.expect(WARNING, YES, "the last reload was refused")
 
 
-def test_a_master_that_cannot_have_its_address_and_one_in_fault(patient, node):
+def test_a_master_without_its_vip_and_an_instance_in_fault_are_reported(patient, node):
     node.run("ip", "link", "add", "eth1", "type", "veth", "peer", "name", "far")
     excluded = config.block("virtual_ipaddress_excluded", "fd00:9::200/64 dev eth1")
     node.run("sysctl", "-qw", "net.ipv6.conf.eth1.disable_ipv6=1")
@@ -82,14 +82,14 @@ def test_a_master_that_cannot_have_its_address_and_one_in_fault(patient, node):
     patient.expect(CRITICAL, NO, "VI_1 is in fault: interface down (eth0)")
 
 
-def test_a_backup_that_hears_nobody_is_given_half_a_minute(patient, node):
+def test_a_backup_without_adverts_is_reported_after_half_a_minute(patient, node):
     node.start(config.pair(config.V3, 1, 100).replace("advert_int 0.1", "advert_int 20")).wait_state("BACKUP")
     patient.expect(OK, NO)
     patient.expect(WARNING, NO, "VI_1 has heard no master for 3", 35)
     patient.reports_everywhere("waiting")
 
 
-def test_servers_that_are_down(lab, binaries, tmp_path):
+def test_servers_that_are_down_are_reported(lab, binaries, tmp_path):
     director = Balancer(lab, binaries["ours"], tmp_path)
     try:
         patient = Patient(director.node, binaries["ours"], tmp_path)

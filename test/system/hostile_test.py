@@ -29,7 +29,7 @@ def shows_no_effect(node, protocol):
 
 
 @pytest.mark.parametrize("protocol, good", ((V3, advert3()), (V2, advert2())), ids=("v3", "v2"))
-def test_the_good_packet_they_are_made_from_would_be_used(node, mallory, protocol, good):
+def test_the_unmodified_packet_is_accepted(node, mallory, protocol, good):
     master_of(node, protocol)
     mallory.send(frame(good))
     node.daemon.wait_state("BACKUP")
@@ -78,7 +78,7 @@ def test_a_flood_is_logged_at_a_limited_rate(node, mallory):
     assert len(node.daemon.log) - before < 300
 
 
-def test_a_list_with_other_addresses_is_no_reason_for_two_masters(node, mallory):
+def test_a_different_address_list_causes_no_split_brain(node, mallory):
     """Since 2.3.3 keepalived reports such an advert and yet uses it; 2.2.7 dropped it."""
     master_of(node, V3)
     mallory.send(frame(advert3(addrlist=[f"10.9.7.{number}" for number in range(1, 200)])))

@@ -170,7 +170,7 @@ def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missin
     assert script.read_text().startswith("#!/bin/sh") and script.stat().st_mode & 0o777 == 0o755
 
 
-def test_the_policy_is_in_a_folder_that_the_system_bus_reads(installed):
+def test_the_policy_is_in_a_directory_that_the_system_bus_reads(installed):
     bus = pathlib.Path("/usr/share/dbus-1/system.conf")
     folders = {bus.parent / element.text for element in xml.etree.ElementTree.parse(bus).iter("includedir")}
     (policy,) = installed.root.rglob("org.keepalived.Vrrp1.conf")

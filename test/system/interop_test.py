@@ -27,7 +27,7 @@ def set_interface(node, good):
     node.run("ip", "link", "set", "d1", "up" if good else "down")
 
 
-# What is defined, what the instance says, and how its verdict is changed.
+# The definition, the instance's lines, and how to change the tracker's result.
 TRACKERS = {
     "script": (SCRIPT, config.block("track_script", "chk"), set_script),
     "file": (FILE, config.block("track_file", "tf"), set_file),

@@ -1,4 +1,4 @@
-"""What the kernel refuses at first, or has no interface for yet, comes when the host is ready for it."""
+"""Addresses and routes that the kernel refuses at first, or that lack an interface, are added once the host is ready."""
 
 import signal
 
@@ -38,7 +38,7 @@ def started(node, *blocks, **which):
     return node
 
 
-def test_a_route_comes_when_its_interface_rises(node):
+def test_a_route_is_added_when_its_interface_comes_up(node):
     add_link(node)
     started(node, config.block("virtual_ipaddress_excluded", "10.8.0.7/24 dev lan1 no_track"),
             config.block("virtual_routes", "10.20.0.0/16 via 10.8.0.1 dev lan1 no_track"))
@@ -48,7 +48,7 @@ def test_a_route_comes_when_its_interface_rises(node):
 
 
 @pytest.mark.parametrize("options", ("", "no_track"), ids=("tracked", "no_track"))
-def test_a_route_comes_when_its_gateway_can_be_reached(node, options):
+def test_a_route_is_added_when_its_gateway_becomes_reachable(node, options):
     started(node, config.block("virtual_routes", f"10.20.0.0/16 via 10.8.0.1 {options}"))
     node.daemon.wait_said("cannot set route 10.20.0.0/16")
     node.run("ip", "address", "add", "10.8.0.2/24", "dev", "eth0")
@@ -56,21 +56,21 @@ def test_a_route_comes_when_its_gateway_can_be_reached(node, options):
     assert sum("cannot set route" in line for line in node.daemon.log) == 1, "said once"
 
 
-def test_a_route_comes_by_somebody_elses_route_to_its_gateway(node):
+def test_a_route_is_added_when_a_foreign_route_reaches_its_gateway(node):
     started(node, config.block("virtual_routes", "10.20.0.0/16 via 10.8.0.1"))
     node.daemon.wait_said("cannot set route 10.20.0.0/16")
     node.run("ip", "route", "add", "10.8.0.0/24", "dev", "eth0")
     wait_route(node, "10.20.0.0/16")
 
 
-def test_static_routes_come_late_too(node):
+def test_static_routes_are_added_late_too(node):
     node.start(text() + config.block("static_routes", "10.20.0.0/16 via 10.8.0.1"))
     node.daemon.wait_said("cannot set route 10.20.0.0/16")
     node.run("ip", "address", "add", "10.8.0.2/24", "dev", "eth0")
     wait_route(node, "10.20.0.0/16")
 
 
-def test_an_ipv6_address_comes_when_ipv6_is_switched_on(node):
+def test_an_ipv6_address_is_added_when_ipv6_is_enabled(node):
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.eth0.disable_ipv6=1")
     started(node, config.block("virtual_ipaddress_excluded", "fd00:9::7/64"))
     node.daemon.wait_said("cannot set address fd00:9::7")
@@ -78,7 +78,7 @@ def test_an_ipv6_address_comes_when_ipv6_is_switched_on(node):
     node.wait_holds("fd00:9::7", 5)
 
 
-def test_what_is_on_an_interface_that_comes_later_comes_with_it(node):
+def test_an_interface_that_appears_later_gets_its_entries(node):
     started(node, config.block("virtual_ipaddress_excluded", "10.8.0.7/24 dev lan1 no_track"),
             config.block("virtual_routes", "10.20.0.0/16 via 10.8.0.1 dev lan1 no_track"), globals_=("dynamic_interfaces",))
     add_link(node)
@@ -87,7 +87,7 @@ def test_what_is_on_an_interface_that_comes_later_comes_with_it(node):
     wait_route(node, "10.20.0.0/16")
 
 
-def test_a_reload_sets_what_somebody_has_removed_and_is_not_tracked(node):
+def test_a_reload_restores_untracked_entries_that_were_removed(node):
     started(node, config.block("virtual_ipaddress_excluded", "10.9.0.7/24 no_track"),
             config.block("virtual_routes", "10.20.0.0/16 via 10.9.0.3 no_track"),
             config.block("virtual_rules", "from 10.4.0.0/16 table 9 preference 514 no_track"))
@@ -111,7 +111,7 @@ def test_a_reload_of_the_same_file_asks_the_kernel_for_nothing(node):
     node.daemon.wait_said("[Rr]eload.*(complete|finished)|Reload")
     node.lab.wait_adverts(5)
     assert (len(node.addresses.changes), node.run("ip", "route")) == before
-    assert not node.daemon.said("put back|is set now")
+    assert not node.daemon.said("restoring it|delaying its restore|is set now")
 
 
 def test_an_instance_without_an_interface_waits_for_its_vrf(lab, node):
@@ -122,7 +122,7 @@ def test_an_instance_without_an_interface_waits_for_its_vrf(lab, node):
                                          *unicast, config.block("virtual_ipaddress", f"{ADDRESS} dev red"))))
     node.daemon.wait_state("FAULT")
     add_link(node)
-    # Whoever asks the usual table is sent there.
+    # Lookups in the main table are directed there.
     node.run("sh", "-c", "ip link set lan1 up; ip route add 10.9.0.2 dev lan1")
     node.run("sh", "-c", "ip link set eth0 down; ip link set eth0 name red; ip link set red up")
     node.daemon.wait_state("MASTER")

@@ -1,4 +1,4 @@
-"""The daemon's life: what it refuses to start with, how it ends, how it survives a crash."""
+"""The daemon's life cycle: refused starts, stops and recovery from a crash."""
 
 import os
 import signal
@@ -31,7 +31,7 @@ def test_the_pid_file_names_the_parent(subject):
     assert command == ["keepalived", "0"]
 
 
-def test_a_second_daemon_finds_the_pid_file_busy_and_leaves_with_0(subject):
+def test_a_second_daemon_finds_the_pid_file_busy_and_exits_with_0(subject):
     first = subject.start(CONFIG)
     subject.wait_holds(ADDRESS)
     second = subject.start(CONFIG)
@@ -40,7 +40,7 @@ def test_a_second_daemon_finds_the_pid_file_busy_and_leaves_with_0(subject):
     assert first.exit_code is None and subject.holds(ADDRESS)
 
 
-def test_a_stale_pid_file_is_no_hindrance(subject):
+def test_a_stale_pid_file_does_not_prevent_the_start(subject):
     subject.namespace.write("/run/keepalived.pid", "4000000\n")
     subject.start(CONFIG)
     subject.wait_holds(ADDRESS)
@@ -58,7 +58,7 @@ def test_a_configuration_with_errors_is_refused_with_2(node):
     assert daemon.said("virtual_router_idd")
 
 
-def test_a_missing_configuration_is_said(node):
+def test_a_missing_configuration_is_reported(node):
     daemon = node.start(CONFIG, options=("-f", "/run/lab/none.conf", "-n", "-l"))
     assert daemon.wait_exit() == 6
     assert daemon.said("/run/lab/none.conf")
@@ -86,7 +86,7 @@ def test_a_killed_child_is_replaced_and_cleans_up_after_its_predecessor(subject)
     subject.daemon.wait_states(["BACKUP", "MASTER"] * 2)
 
 
-def test_a_killed_parent_takes_its_child_along(subject):
+def test_the_child_exits_when_the_parent_is_killed(subject):
     subject.start(CONFIG)
     subject.wait_holds(ADDRESS)
     os.kill(subject.daemon.pid, signal.SIGKILL)
@@ -94,7 +94,7 @@ def test_a_killed_parent_takes_its_child_along(subject):
     assert subject.lab.capture.adverts()[-1].priority == 0
 
 
-def test_it_goes_to_the_background_and_its_parent_leaves_with_0(subject):
+def test_it_daemonizes_and_the_starting_process_exits_with_0(subject):
     daemon = subject.start(CONFIG, options=())
     assert daemon.wait_exit() == 0
     subject.wait_holds(ADDRESS)
@@ -105,7 +105,7 @@ def test_it_goes_to_the_background_and_its_parent_leaves_with_0(subject):
 
 
 def test_without_ipvs_there_is_no_synchronisation_and_vrrp_runs(node):
-    """On a kernel that has IPVS, there is."""
+    """The log line is expected only on a kernel without IPVS."""
     text = config.whole(config.pair_instance(config.V3, 1, 100), globals_=("lvs_sync_daemon eth0 VI_1",))
     node.start(text)
     node.wait_holds(ADDRESS)

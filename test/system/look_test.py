@@ -39,7 +39,7 @@ CASES = {
 
 
 class Look:
-    """One daemon's life on node `a`, seen from the kernel."""
+    """One run of a daemon on node `a`, seen from the kernel."""
 
     def __init__(self, lab, node, rival, case, slack):
         self.lab, self.node, self.rival, self.slack = lab, node, rival, slack
@@ -74,7 +74,7 @@ class Look:
         self.node.wait_lacks(self.address, 10 * self.slack)
 
     def live(self, binary):
-        """The pictures of one life, by the name of the moment."""
+        """Returns the kernel snapshots of one run, by the name of the step."""
         before = self.picture()
         self.rule()
         self.node.start(self.text(1, LOW), binary=binary).wait_state("BACKUP", 10 * self.slack)
@@ -105,7 +105,7 @@ def without_mark_of_2_3(picture):
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_the_kernel_looks_as_with_keepalived_in_every_state(lab, binaries, slack, case):
+def test_the_kernel_state_matches_keepalived_in_every_state(lab, binaries, slack, case):
     look = Look(lab, lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"]), case, slack)
     lab.watch.until(lambda: "tentative" not in look.node.run("ip", "address"), 5, "usable addresses")
     theirs, ours = look.live(binaries["keepalived"]), look.live(BINARY)

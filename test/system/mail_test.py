@@ -1,4 +1,4 @@
-"""Mails about changes of state: the same as keepalived's, and nobody waits for them."""
+"""Mails about state changes match keepalived's and never block the daemon."""
 
 import re
 
@@ -62,7 +62,7 @@ def test_mails_are_what_keepalived_sends(request, subject, server, binaries):
     ((), ("smtp_alert", "smtp_alert_vrrp off"), 0),
     ((), (), 0),
 ))
-def test_the_nearest_setting_decides_who_writes(subject, server, lines, globals_, count):
+def test_the_most_specific_setting_decides_whether_mail_is_sent(subject, server, lines, globals_, count):
     post = server(subject)
     subject.start(writing(*lines, globals_=globals_))
     subject.wait_holds(ADDRESS)
@@ -109,10 +109,10 @@ def test_a_server_that_hangs_delays_no_advert(node, server, slack):
     node.wait_holds(ADDRESS)
     node.lab.watch.until(lambda: post.connections >= 2, 10, "a second connection")
     assert oracle.worst_lateness(node.lab.capture.adverts(), 0.1) < 0.005 * slack
-    node.daemon.wait_said(r"Cannot send mail through \[127.0.0.1\]:2525: no answer in time")
+    node.daemon.wait_said(r"Cannot send mail through \[127.0.0.1\]:2525: timeout \(smtp_connect_timeout\)")
 
 
-def test_a_server_that_is_not_there_is_reported(node):
+def test_an_unreachable_server_is_reported(node):
     wire_up(node)
     node.start(writing("smtp_alert"))
     node.daemon.wait_said(r"Cannot send mail through \[127.0.0.1\]:2525: Connection refused")

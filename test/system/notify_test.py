@@ -48,7 +48,7 @@ def test_every_state_has_its_script_and_the_general_one_gets_four_arguments(subj
     assert [set(seen[at:at + 2]) for at in range(0, len(seen), 2)] == expected
 
 
-def test_the_effective_priority_is_told(subject):
+def test_scripts_receive_the_effective_priority(subject):
     subject.namespace.write(SCRIPT, RECORD, mode=0o755)
     chk = config.block("vrrp_script chk", 'script "/usr/bin/true"', "weight 20")
     own = config.pair_instance(config.V3, 1, 100, GENERAL, config.block("track_script", "chk"))

@@ -1,4 +1,4 @@
-"""Options of an instance that change what it sends or takes."""
+"""Options that change what an instance sends or accepts."""
 
 import ctypes
 import os
@@ -37,7 +37,7 @@ def stalled(request, lab, binaries, slack):
     return Pair(lab, binaries, V3, ("ours", request.param), slack)
 
 
-def test_adverts_with_a_trailer_are_taken_from_who_has_the_key(pair):
+def test_adverts_with_a_trailer_are_accepted_from_a_peer_with_the_key(pair):
     pair.converge(hmac(KEYS[0]))
     pair.high.daemon.stop()
     pair.settle(pair.low, pair.high)
@@ -61,7 +61,7 @@ def test_an_advert_without_the_right_trailer_is_dropped(pair, theirs, words):
     assert pair.low.holds(V3.virtual_address)
 
 
-def test_a_permissive_router_takes_adverts_without_trailer(pair):
+def test_a_permissive_router_accepts_adverts_without_trailer(pair):
     pair.start(pair.low, hmac(KEYS[0], "mode permissive"))
     pair.lab.wait_master("low", pair.patience())
     pair.start(pair.high)
@@ -71,7 +71,7 @@ def test_a_permissive_router_takes_adverts_without_trailer(pair):
 def test_a_key_file_others_may_read_is_refused(node):
     node.namespace.write("/run/lab/key", KEYS[0], mode=0o644)
     node.start(config.pair(V3, 1, LOW, hmac("file:/run/lab/key")))
-    node.daemon.wait_said("/run/lab/key is accessible to others than its owner")
+    node.daemon.wait_said("/run/lab/key is accessible to group or others")
 
 
 def test_a_unicast_advert_beyond_its_peers_limits_is_dropped(unicast):
@@ -79,11 +79,11 @@ def test_a_unicast_advert_beyond_its_peers_limits_is_dropped(unicast):
     unicast.low.start(limited)
     unicast.lab.watch.until(lambda: unicast.low.holds(V3.virtual_address), 10 * unicast.slack, "low is master")
     unicast.start(unicast.high, "unicast_ttl 64")
-    unicast.low.daemon.wait_said("TTL or hop limit is not as it must be", 10 * unicast.slack)
+    unicast.low.daemon.wait_said("invalid TTL or hop limit", 10 * unicast.slack)
     assert unicast.low.holds(V3.virtual_address)
 
 
-def test_nobody_is_master_before_the_startup_delay_is_over(subject, slack):
+def test_no_instance_is_master_during_the_startup_delay(subject, slack):
     delay = 1.5
     text = config.whole(config.pair_instance(V3, 1, LOW), globals_=(f"vrrp_startup_delay {delay}",))
     daemon = subject.start(text)
@@ -158,7 +158,7 @@ def test_an_owner_that_ignores_adverts_stays_master(pair):
     assert pair.high.daemon.states() == ["MASTER"] and pair.low.daemon.states() == ["MASTER"]
 
 
-def test_a_virtual_router_nobody_knows_is_logged_once(pair):
+def test_an_unknown_vrid_is_logged_once(pair):
     pair.low.start(config.whole(config.pair_instance(V3, 2, LOW), globals_=("log_unknown_vrids",)))
     pair.high.start(config.whole(config.instance(
         "priority 100", "advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.177/24"), vrid=77)))
@@ -175,8 +175,8 @@ def test_adverts_may_be_ten_milliseconds_apart(pair):
     assert {advert.interval for advert in pair.adverts()} == {0.01}
 
 
-def test_pain_stall_a_master_that_stood_still_listens_before_it_speaks(stalled):
-    """While it stood still the other took over; under nopreempt it must stay master."""
+def test_pain_stall_a_stalled_master_listens_before_it_advertises_again(stalled):
+    """The peer took over during the stall; with nopreempt it must stay master."""
     stalled.converge("nopreempt")
     (child,) = namespace.children(stalled.high.daemon.pid)
     os.kill(child, signal.SIGSTOP)

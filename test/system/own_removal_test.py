@@ -1,4 +1,4 @@
-"""What a reload removes, and what the kernel removes with it, is not taken for somebody else's doing."""
+"""What a reload removes, directly or through the kernel, is not logged as removed by another process."""
 
 from lab import config
 
@@ -12,11 +12,11 @@ def master(addresses, *lines):
 
 def assert_undisturbed(node):
     node.lab.wait_adverts(3)
-    assert not node.daemon.said("somebody else")
+    assert not node.daemon.said("removed by another process")
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_reloads_that_relabel_many_addresses_blame_nobody(node):
+def test_relabelling_many_addresses_is_not_logged_as_external_removal(node):
     def labelled(label):
         return master([f"{address}/32 label {label}" for address in MANY])
     node.start(labelled("eth0:v0"))
@@ -27,7 +27,7 @@ def test_reloads_that_relabel_many_addresses_blame_nobody(node):
     assert_undisturbed(node)
 
 
-def test_a_route_that_goes_with_its_source_address_blames_nobody(node):
+def test_a_route_lost_with_its_source_address_is_not_logged_as_external_removal(node):
     route = config.block("virtual_routes", f"10.7.0.0/24 via 10.9.0.9 dev eth0 src {VIP}")
 
     def is_set(length):

@@ -21,8 +21,8 @@ def master(node, *lines):
     node.lab.capture.clear()
 
 
-def test_pain_announce_addresses_are_announced_again_when_a_rival_has_had_its_last_word(node, mallory):
-    """A rival's own announcements may have come after ours; ours must be the last."""
+def test_pain_announce_garps_are_repeated_after_those_of_a_second_master(node, mallory):
+    """A second master's GARPs may have followed ours; ours must be the last."""
     master(node, "garp_master_delay 0", "garp_lower_prio_delay 1", "garp_lower_prio_repeat 2")
     for _ in range(3):
         mallory.send(frame(advert3(priority=50)))
@@ -36,7 +36,7 @@ def test_pain_announce_addresses_are_announced_again_when_a_rival_has_had_its_la
 
 @pytest.mark.parametrize("tracked", (True, False))
 def test_pain_rival_a_source_address_that_comes_after_the_start(node, tracked):
-    """Without track_src_ip adverts leave from it all the same; with it nobody is master without."""
+    """Without track_src_ip adverts are sent from the missing address; with it the instance cannot be master."""
     lines = ("mcast_src_ip 10.9.0.77", *(("track_src_ip",) if tracked else ()))
     node.start(config.pair(config.V3, 1, 100, *lines))
     if tracked:
@@ -56,7 +56,7 @@ CAUSES = {
 
 
 def test_pain_fault_a_fault_lasts_as_long_as_any_of_its_reasons(node):
-    """Reasons come and go in every order; the state is never left behind."""
+    """Fault reasons are set and cleared in every order, and the state always follows."""
     node.run("sh", "-ec", "ip link add d0 type veth peer name d1; ip link set d0 up; " +
              "; ".join(mend for _, mend in CAUSES.values() if "address" not in mend))
     node.start(config.whole(
@@ -79,7 +79,7 @@ def test_pain_fault_a_fault_lasts_as_long_as_any_of_its_reasons(node):
 
 
 def wait_reasons(node, present):
-    """Until the log's last word about faults names all of these."""
+    """Waits until the last log line about faults names all of these."""
     def named():
         last = next(line for line in reversed(node.daemon.log) if "(VI_1) fault: " in line)
         return all(cause in last for cause in present) and last.count(",") == len(present) - 1
@@ -90,7 +90,7 @@ def wait_reasons(node, present):
     (100, "lost to 10.9.0.3: equal priority 100, higher address"),
     (101, "lost to 10.9.0.3: priority 101 > 100"),
 ))
-def test_pain_why_the_log_says_why_somebody_else_is_master(node, mallory, priority, words):
+def test_pain_why_the_log_explains_why_another_node_is_master(node, mallory, priority, words):
     master(node)
     mallory.send(frame(advert3(priority=priority)))
     node.daemon.wait_said(words)

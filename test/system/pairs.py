@@ -9,7 +9,7 @@ from lab import config, oracle
 HIGH, LOW = 200, 100
 PAIRINGS = (("ours", "keepalived"), ("keepalived", "ours"), ("ours", "ours"))
 CONTROL = ("keepalived", "keepalived")
-# Room for process start, scheduling and the tests' own work beside the protocol's times.
+# Allowance for process start, scheduling and the test's own work, on top of the protocol's times.
 ROOM = 0.25
 
 

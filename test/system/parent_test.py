@@ -1,4 +1,4 @@
-"""The parent when things come at the wrong moment: signals before it has begun, deaths in a reload, silent name servers."""
+"""The parent under bad timing: signals during startup, child deaths during a reload, unresponsive name servers."""
 
 import contextlib
 import os
@@ -15,7 +15,7 @@ from lab.namespace import children
 ADDRESS = config.V3.virtual_address
 CONFIG = config.whole(config.pair_instance(config.V3, 1, config.OWNER))
 
-# Becomes the daemon with a signal that waits, as if it had come right after the start.
+# Executes the daemon with a pending signal, as if it had arrived right after the start.
 HASTY = """
 import os, signal, sys
 number = int(sys.argv[1])
@@ -38,26 +38,26 @@ def with_address(last, *lines, globals_=()):
 
 
 def vrrp_child(node):
-    """Its number outside: beside it may be a process that asks name servers."""
+    """Returns the child's pid outside the namespace. A resolver process may run beside it."""
     (inside,) = [line.rpartition("=")[2] for line in node.daemon.log if line.startswith("Starting VRRP child")][-1:]
     return next(pid for pid in children(node.daemon.pid) if f"\t{inside}\n" in pathlib.Path(f"/proc/{pid}/status").read_text())
 
 
 @pytest.mark.parametrize("number", (signal.SIGHUP, signal.SIGUSR1, signal.SIGUSR2))
-def test_a_signal_to_a_daemon_that_has_just_begun_does_not_end_it(node, number):
+def test_a_signal_right_after_the_start_does_not_end_the_daemon(node, number):
     daemon = node.start(CONFIG, prefix=hasty(number))
     node.wait_holds(ADDRESS)
     assert daemon.stop() == 0
 
 
-def test_a_daemon_that_is_stopped_when_it_has_just_begun_ends_properly(node):
+def test_a_daemon_stopped_right_after_the_start_exits_cleanly(node):
     daemon = node.start(CONFIG, prefix=hasty(signal.SIGTERM))
     assert daemon.wait_exit() == 0
     assert daemon.said("^Stopped Keepalived")
     assert not node.holds(ADDRESS)
 
 
-def test_a_startup_script_keeps_nobody_from_stopping_the_daemon(node):
+def test_a_startup_script_does_not_block_a_stop(node):
     daemon = node.start(config.whole(globals_=("script_user root", 'startup_script "/usr/bin/sleep 9"')))
     node.lab.watch.until(lambda: "sleep" in node.run("ps", "-e", "-o", "comm="), 5, "the script")
     assert daemon.stop(within=3) == 0
@@ -74,7 +74,7 @@ def test_a_child_that_dies_in_a_reload_comes_back_with_the_new_configuration(nod
         node.wait_holds(f"10.9.0.{last}")
 
 
-def test_whoever_dies_while_reloads_come_one_after_the_other_the_last_file_is_what_runs(node):
+def test_the_last_file_runs_when_a_child_dies_during_repeated_reloads(node):
     daemon = node.start(with_address(101))
     node.wait_holds("10.9.0.101")
     for last in range(102, 112):
@@ -100,7 +100,7 @@ def test_a_child_that_is_needed_again_before_it_has_ended_comes_back(node):
     node.wait_holds(ADDRESS)
 
 
-def test_a_mistake_that_the_running_file_has_too_keeps_no_reload_away(node):
+def test_an_error_that_the_running_file_has_too_does_not_block_a_reload(node):
     mistake = "virtual_router_ip 7"
     daemon = node.start(with_address(101, mistake))
     node.wait_holds("10.9.0.101")
@@ -129,7 +129,7 @@ def test_a_process_that_hangs_when_its_parent_was_killed_is_replaced(node):
     assert not os.path.exists(f"/proc/{child}")
 
 
-def test_a_full_disk_ends_nobody(node):
+def test_a_full_disk_ends_no_process(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
     node.run("sh", "-c", "mount -o remount,size=1m /run && ! cat /dev/zero > /run/full")
@@ -138,7 +138,7 @@ def test_a_full_disk_ends_nobody(node):
     node.run("rm", "/run/full")
 
 
-def test_an_interface_that_has_gone_for_a_while_keeps_nothing_else_from_working(node):
+def test_a_temporarily_missing_interface_blocks_nothing_else(node):
     node.run("ip", "link", "add", "eth1", "type", "veth", "peer", "other")
     second = config.instance(config.block("virtual_ipaddress", "10.7.0.100/24"), name="VI_2", vrid=52).replace("eth0", "eth1")
     daemon = node.start(with_address(101) + second)
@@ -154,7 +154,7 @@ def test_an_interface_that_has_gone_for_a_while_keeps_nothing_else_from_working(
 
 
 @pytest.mark.parametrize("name", ("eth0:1", "uplink"))
-def test_what_only_leads_to_an_interface_is_none(node, name):
+def test_an_indirect_name_is_not_accepted_as_an_interface(node, name):
     node.run("ip", "link", "property", "add", "dev", "eth0", "altname", "uplink")
     daemon = node.start(CONFIG.replace("interface eth0", f"interface {name}"))
     assert daemon.wait_exit() == 2
@@ -181,7 +181,7 @@ def test_neither_start_nor_reload_nor_stop_waits_for_name_servers(office):
     assert daemon.stop(within=3) == 0
 
 
-def test_a_mail_server_is_known_by_its_last_address_when_name_servers_fall_silent(office):
+def test_a_mail_server_keeps_its_last_address_when_name_servers_stop_answering(office):
     office.namespace.write("/etc/hosts", "127.0.0.1 localhost mail.lab\n")
     post = MailServer(office.namespace, office.lab.watch)
     try:
@@ -198,7 +198,7 @@ def test_a_mail_server_is_known_by_its_last_address_when_name_servers_fall_silen
         post.close()
 
 
-def test_clients_that_keep_properties_hear_of_changes(node):
+def test_clients_that_cache_properties_are_notified_of_changes(node):
     address = "unix:path=/run/lab/bus"
     node.namespace.write("/run/lab/bus.conf", f"""<busconfig><type>session</type><listen>{address}</listen>
 <auth>EXTERNAL</auth><policy context="default"><allow send_destination="*"/><allow own="*"/>

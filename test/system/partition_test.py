@@ -53,7 +53,7 @@ def test_a_master_that_is_preempted_sends_no_further_advert(lab, node, peer, pro
 
 
 @FAMILIES
-def test_a_stopped_master_lets_go_when_its_successor_announces(lab, node, peer, protocol):
+def test_a_stopped_master_releases_the_vip_when_its_successor_announces_it(lab, node, peer, protocol):
     converge(node, peer, protocol)
     drop_adverts(node, "input")
     assert node.daemon.stop() == 0

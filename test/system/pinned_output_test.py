@@ -53,7 +53,7 @@ def comparable(arguments, output):
             for line in output.splitlines()]
 
 
-def test_every_command_prints_what_it_printed(run):
+def test_every_command_prints_the_recorded_output(run):
     assert CASES
     for arguments, status, output in CASES:
         done = run(arguments)

@@ -1,4 +1,4 @@
-"""A master that is stopped answers until its successor does: nobody waits for the move."""
+"""A stopped master keeps the VIP until its successor has it, so there is no outage."""
 
 import dataclasses
 
@@ -13,9 +13,9 @@ FAST = config.V3
 LATEST = dataclasses.replace(FAST, interval=1)
 VMAC = "use_vmac"
 STOP = 'notify_stop "/usr/bin/true"'
-# Longer than any successor needs, shorter than anybody likes to wait.
+# Longer than any takeover, but short enough not to delay a stop.
 HOLD = 1.05
-# What a client may miss while the successor's address comes and the old one goes.
+# The longest permitted outage while the VIP moves.
 MOMENT = 0.05
 
 
@@ -50,12 +50,12 @@ def stop_under_probes(lab, node, successor, protocol):
 
 
 @pytest.mark.parametrize("protocol", (PLAIN, LATEST), ids=("v2", "v3"))
-def test_nobody_waits_while_the_address_moves(lab, node, successor, protocol, slack):
+def test_a_stop_moves_the_vip_without_an_outage(lab, node, successor, protocol, slack):
     begin(lab, node, successor, protocol)
     assert stop_under_probes(lab, node, successor, protocol) < MOMENT * slack < protocol.skew(100)
 
 
-def test_a_virtual_mac_moves_as_well(lab, node, successor, slack):
+def test_a_vmac_moves_without_an_outage(lab, node, successor, slack):
     begin(lab, node, successor, PLAIN, VMAC)
     assert stop_under_probes(lab, node, successor, PLAIN) < MOMENT * slack
 
@@ -67,12 +67,12 @@ def test_a_stop_script_keeps_its_head_start(lab, node, peer):
     assert not peer.holds(PLAIN.virtual_address)
 
 
-def test_unless_the_addresses_are_to_be_held_always(lab, node, peer, slack):
+def test_hold_addresses_always_overrides_the_stop_script(lab, node, peer, slack):
     begin(lab, node, peer, PLAIN, STOP, options=(*OPTIONS, "--hold-addresses=always"))
     assert stop_under_probes(lab, node, peer, PLAIN) < MOMENT * slack
 
 
-def test_nobody_comes_and_it_ends_all_the_same(lab, node, slack):
+def test_the_daemon_stops_even_if_no_peer_takes_over(lab, node, slack):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(FAST.virtual_address)
     assert node.daemon.stop() == 0
@@ -83,7 +83,7 @@ def test_nobody_comes_and_it_ends_all_the_same(lab, node, slack):
     node.daemon.wait_said("nobody has taken over")
 
 
-def test_who_loses_its_link_meanwhile_does_not_wait(lab, node):
+def test_a_stopping_master_that_loses_its_link_does_not_wait(lab, node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(FAST.virtual_address)
     node.daemon.signal(15)

@@ -27,14 +27,14 @@ def preview(node, text, *words):
     return ctl(node, "reload", "--dry-run", OTHER, *words)
 
 
-def test_what_stays_the_same_is_nothing(node):
+def test_an_unchanged_configuration_shows_no_changes(node):
     started(node).wait_state("MASTER")
     assert ctl(node, "reload", "--dry-run")[:2] == (0, "nothing changes\n")
     status, said, _ = preview(node, MASTER.replace("\n", "\n\n"), "--json")
     assert status == 0 and json.loads(said)["changes"] == 0
 
 
-def test_what_moves_is_said_and_does_not_move(node):
+def test_a_failover_is_predicted_but_not_performed(node):
     script = 'notify "/bin/true secret"\n interface'
     started(node, MASTER.replace("interface", script)).wait_state("MASTER")
     status, said, _ = preview(node, MASTER.replace("priority 200", "priority 210\n debug 1").replace(
@@ -49,7 +49,7 @@ def test_what_moves_is_said_and_does_not_move(node):
     assert node.daemon.states() == ["BACKUP", "MASTER"] and node.daemon.said("Reloading") is None
 
 
-def test_a_backup_that_would_take_over_is_told_so(lab, node, peer):
+def test_a_takeover_by_a_backup_is_predicted(lab, node, peer):
     peer.start(config.pair(config.V3, 2, 150))
     lab.wait_master("b")
     text = config.pair(config.V3, 1, 100)
@@ -69,14 +69,14 @@ def test_what_a_reload_would_refuse_is_refused(node, change, why):
     assert (status, said) == (1, "") and why in error
 
 
-def test_a_file_that_is_not_there_is_named(node):
+def test_a_missing_file_is_named(node):
     started(node)
     status, _, error = ctl(node, "reload", "--dry-run", "/run/lab/none.conf")
     assert status == 1 and "/run/lab/none.conf" in error
     assert ctl(node, "reload", OTHER)[0] == 2
 
 
-def test_servers_that_go_are_named_with_their_connections(lab, binaries, tmp_path):
+def test_removed_servers_are_listed_with_their_connections(lab, binaries, tmp_path):
     balancer = Balancer(lab, binaries["ours"], tmp_path, binds={CTL: ctl_beside(binaries["ours"])})
     for number in (1, 2, 3):
         balancer.serve(f"127.0.1.{number}")
@@ -103,7 +103,7 @@ def test_two_previews_and_a_reload_at_once(node):
     assert said[1] == "reloaded\n" and all("priority 200 -> 210" in one or one == "nothing changes\n" for one in said[::2])
 
 
-def test_who_cannot_answer_is_told_apart(lab, node, binaries):
+def test_a_dry_run_needs_a_running_parent_but_no_child(lab, node, binaries):
     assert ctl(node, "reload", "--dry-run")[::2] == (3, "keepalivedctl: keepalived is not running\n")
     daemon = started(node)
     child = children(daemon.pid)[0]

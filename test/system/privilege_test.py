@@ -1,4 +1,4 @@
-"""What our processes may do, what their scripts may, and how little is enough."""
+"""The privileges of our processes and their scripts, and the minimum that the daemon needs."""
 
 import os
 import re
@@ -47,14 +47,14 @@ def test_each_process_has_what_it_needs_and_no_more(node):
     assert of_process(daemon.pid) == VRRP | {NET_BIND_SERVICE}
 
 
-def test_scripts_of_root_are_as_powerful_as_ever(node):
+def test_root_scripts_keep_their_privileges(node):
     seen = seen_by_script(node)
     bounding = int(re.search(r"CapBnd:\s+(\w+)", node.run("cat", "/proc/self/status"))[1], 16)
     assert effective(seen) == {number for number in range(64) if bounding >> number & 1}
     assert "NoNewPrivs:\t0" in seen
 
 
-def test_scripts_gain_nothing_where_that_is_asked_for(node):
+def test_scripts_gain_no_privileges_if_so_configured(node):
     seen = seen_by_script(node, options=(*OPTIONS, "--no-new-privileges"))
     assert "NoNewPrivs:\t1" in seen
     assert effective(seen) <= VRRP

@@ -1,4 +1,4 @@
-"""How the kernel treats our processes, and the scripts around their life."""
+"""Scheduling and memory settings of our processes, and the startup and shutdown scripts."""
 
 import os
 import resource
@@ -40,12 +40,12 @@ def is_sanitized(pid):
 
 
 def locked(pid):
-    """KiB of memory that must stay there; VmLck counts what may be used as well."""
+    """Returns the KiB of resident locked memory; VmLck also counts pages that are not used yet."""
     with open(f"/proc/{pid}/smaps_rollup") as lines:
         return next(int(line.split()[1]) for line in lines if line.startswith("Locked:"))
 
 
-def test_no_memory_is_locked_but_what_is_used(node):
+def test_only_used_memory_is_locked(node):
     """A thread's stack is 8 MiB otherwise, of which it uses some pages."""
     own = config.pair_instance(config.V3, 1, 100)
     node.start(config.whole(own, globals_=("vrrp_no_swap",)))
@@ -59,7 +59,7 @@ def test_no_memory_is_locked_but_what_is_used(node):
     assert locked(pid) - before < 12 * 1024
 
 
-def test_scripts_inherit_nothing_of_it(node):
+def test_scripts_do_not_inherit_the_process_settings(node):
     node.namespace.write("/run/lab/report.sh", REPORT, mode=0o755)
     globals_ = ("script_user root", *TUNED)
     node.start(config.whole(config.pair_instance(config.V3, 1, 100, 'notify_master "/run/lab/report.sh"'),
@@ -83,7 +83,7 @@ def test_a_process_that_is_scheduled_too_late_raises_its_priority(node):
     assert os.sched_getparam(pid).sched_priority == 1
 
 
-def test_scripts_run_before_everything_and_after_it(subject):
+def test_startup_and_shutdown_scripts_run_first_and_last(subject):
     globals_ = ("script_user root", f'startup_script "{config.SHELL} -c \'ip -o address > /run/lab/before\'"',
                 f'shutdown_script "{config.SHELL} -c \'ip -o address > /run/lab/after\'"')
     subject.start(config.whole(config.pair_instance(config.V3, 1, config.OWNER), globals_=globals_))

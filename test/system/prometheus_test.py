@@ -80,7 +80,7 @@ def test_dashboards_and_alerts(lab, site):
         assert "lvs" in query or "rejected" in query or "ALERTS" in query or prometheus.query(as_grafana_asks(query, ONE)), query
     assert prometheus.firing() == set()
 
-    # lb2 no longer hears lb1.
+    # lb2 no longer receives lb1's adverts.
     other.run("nft", FILTER.format(rule="add rule ip t c ip protocol 112 drop"))
     wait_firing("KeepalivedTwoMasters", "KeepalivedSecondMaster", "KeepalivedUnhealthy")
     other.run("nft", "delete table ip t")

@@ -1,4 +1,4 @@
-"""What is left for others when a configuration has been read: its copy, and that reload_file is gone."""
+"""Files around reading the configuration: the saved copy, reload_file and reload_time_file."""
 
 from lab import config
 from lab.daemon import BINARY, CONFIG
@@ -45,7 +45,7 @@ def soon(node, seconds):
     return node.run("date", "-d", f"+{seconds} seconds", "+%Y-%m-%d %H:%M:%S").strip()
 
 
-def test_a_reload_at_the_time_that_stands_in_a_file(node):
+def test_a_reload_happens_at_the_time_in_reload_time_file(node):
     files = ("reload_time_file /tmp/when",)
     text = config.whole(config.instance(config.block("virtual_ipaddress", "10.9.0.100/24")), globals_=files)
     node.start(text)
@@ -66,7 +66,7 @@ def test_a_reload_at_the_time_that_stands_in_a_file(node):
     node.daemon.wait_said(f"Cancelling reload scheduled for {later}")
 
 
-def test_with_reload_repeat_a_time_of_day_is_one_of_every_day(node):
+def test_with_reload_repeat_a_time_of_day_repeats_daily(node):
     files = ("reload_time_file /tmp/when", "reload_repeat")
     text = config.whole(config.instance(config.block("virtual_ipaddress", "10.9.0.100/24")), globals_=files)
     at = soon(node, 3).split()[1]

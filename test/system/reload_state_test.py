@@ -30,14 +30,14 @@ echo 5 > /run/lab/number
 
 
 def reload(node, text):
-    """Returns when the daemon has taken it."""
+    """Returns when the reload is complete."""
     before = node.daemon.log.count("Reload complete")
     node.reload(text)
     node.lab.watch.until(lambda: node.daemon.log.count("Reload complete") > before, 5, "reload")
 
 
 def wait_settled(node, text):
-    """Until each instance has found its place, and the kernel's picture stays."""
+    """Waits until each instance has its final state and the kernel state is stable."""
     def found():
         entered = {match["instance"]: match["state"] for match in map(ENTERING.search, node.daemon.log) if match}
         return all(entered.get(name) in SETTLED for name in kernel.instances(text))
@@ -53,7 +53,7 @@ def wait_settled(node, text):
 
 
 def next_adverts(node, enough):
-    """What each virtual router sends from now on and whereto, as soon as that is `enough`."""
+    """Returns what each virtual router sends from now on and to where, as soon as `enough` accepts it."""
     node.lab.watch.drain()
     node.lab.capture.clear()
 
@@ -73,7 +73,7 @@ def all_heard(node, text):
 
 
 def reference(node, text):
-    """What there is after a start; and a reload of the same file changes nothing of it and says nothing."""
+    """Returns the state after a start, and checks that a reload of the same file changes nothing and is silent."""
     node.start(text)
     picture = wait_settled(node, text)
     heard = all_heard(node, text)
@@ -98,7 +98,7 @@ def arrive(node, text, wanted):
 
 @pytest.mark.parametrize("subject", WALKS)
 def test_pain_reload_a_reload_ends_where_a_start_would(host, subject):
-    """From the first to each and on to the next, which goes back to the first."""
+    """Reloads from the first configuration to each other one, on to the next, and back to the first."""
     texts = WALKS[subject]
     clean = kernel.state(host)
     after_start = []
@@ -112,6 +112,6 @@ def test_pain_reload_a_reload_ends_where_a_start_would(host, subject):
         for step in (at, (at + 1) % len(texts), 0):
             arrive(host, texts[step], after_start[step])
     assert host.run("pidof", "keepalived") == child, "nothing had to be restarted"
-    assert not host.daemon.said("removed by somebody else|cannot (set|remove)")
+    assert not host.daemon.said("removed by another process|cannot (set|remove)")
     assert host.daemon.stop() == 0
     assert kernel.difference(kernel.state(host), clean) == {}

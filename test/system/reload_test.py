@@ -1,4 +1,4 @@
-"""SIGHUP: the new file is judged first, and then only what differs is done."""
+"""SIGHUP: the new file is validated first, and then only the differences are applied."""
 
 import dataclasses
 
@@ -27,7 +27,7 @@ def master(node):
 
 
 def reload(node, text=None, answer="Reload complete"):
-    """Returns when the daemon has said `answer` to it."""
+    """Returns when the daemon has logged `answer`."""
     said = sum(answer in line for line in node.daemon.log)
     node.reload(text)
     node.lab.watch.until(lambda: sum(answer in line for line in node.daemon.log) > said, 5, answer)
@@ -67,7 +67,7 @@ def test_an_added_address_alone_is_set_and_announced(master):
     assert advertised(master) == (ADDRESS, MORE)
 
 
-def test_a_removed_address_alone_is_taken_away(master):
+def test_a_removed_address_alone_is_deleted(master):
     reload(master, config.whole(instance(addresses=(f"{ADDRESS}/24", f"{MORE}/24"))))
     master.wait_holds(MORE)
     master.addresses.changes.clear()
@@ -132,7 +132,7 @@ def test_a_file_with_errors_leaves_the_running_configuration(master, text):
 
 @pytest.mark.parametrize("line", ("garp_interval 1", config.block("virtual_routes", "2001:db8::/64 via 10.9.0.9")),
                          ids=("misplaced keyword", "route"))
-def test_a_wrong_line_that_costs_nothing_is_skipped(subject, line):
+def test_a_harmless_invalid_line_is_skipped(subject, line):
     """A program that generates the file sends SIGHUP and never learns of a refusal."""
     def text(address, *lines):
         return config.whole(config.instance("advert_int 0.1", config.block("virtual_ipaddress", f"{address}/24"), *lines))

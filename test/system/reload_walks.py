@@ -1,4 +1,4 @@
-"""Configurations that differ in one subject: what reload_state_test.py goes from one to the other of."""
+"""Configurations that differ in one subject, between which reload_state_test.py reloads."""
 
 from lab.config import OWNER, block, instance, whole
 
@@ -54,7 +54,7 @@ FILE = block("track_file tf", "file /run/lab/number", "weight 2")
 STATIC = (block("static_ipaddress", "10.30.0.1/24 dev eth0"), block("static_routes", "10.31.0.0/16 dev eth0"),
           block("static_rules", "from 10.32.0.0/16 table 7 preference 700"))
 
-# The first of each is where the others are gone to and come back from.
+# The first configuration of each list is the base from which the others are reached.
 WALKS = {
     "instances": (
         whole(PAIR), whole(vi(1)), whole(PAIR + vi(3)), whole(vi(2) + vi(1)), whole(vi(3) + vi(4)),

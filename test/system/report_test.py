@@ -25,7 +25,7 @@ def node(lab, binaries):
 
 
 def report(node, file=FILE):
-    """Its lines, by their kind."""
+    """Returns the report's lines by kind."""
     status, _, error = ctl(node, "report", file)
     assert status == 0, error
     first, *rest = map(json.loads, node.namespace.path(file).read_text().splitlines())
@@ -37,7 +37,7 @@ def report(node, file=FILE):
 
 
 def replay(binaries, node, *options):
-    """By somebody who has nothing but the file."""
+    """Replays the report with nothing but the file."""
     file = node.namespace.path(FILE)
     return subprocess.run([ctl_beside(binaries["ours"]), "simulate", f"--replay={file}", *options],
                           capture_output=True, text=True, timeout=60)
@@ -61,7 +61,7 @@ def test_a_report_after_a_handover_replays(lab, binaries, node):
 
 
 @pytest.mark.parametrize("other", ("ours", "keepalived"))
-def test_a_recorded_life_of_a_pair_is_lived_again(lab, binaries, node, other):
+def test_a_recorded_run_of_a_pair_replays(lab, binaries, node, other):
     rival = lab.node("b", binaries[other])
     started(node, config.pair(config.V3, 1, 200)).wait_state("MASTER")
     rival.start(config.pair(config.V3, 2, 250))
@@ -87,7 +87,7 @@ def test_a_recorded_life_of_a_pair_is_lived_again(lab, binaries, node, other):
     assert "VI_1  BACKUP -> MASTER  master is silent: taking over with priority 200\n" in shown
 
 
-def test_a_report_has_everything_but_secrets_and_is_its_owners(lab, node):
+def test_a_report_has_everything_but_secrets_and_is_private(lab, node):
     started(node, config.pair(config.PROTOCOLS[0], 1, 200, NOTIFY).replace("auth_pass 1234", f"auth_pass {SECRET}"))
     lab.watch.until(lambda: ctl(node, "events", "--json", "-n", "1")[1], 10, "the first event is told")
     assert ctl(node, "report", FILE, user=1000)[0] == 1
@@ -102,7 +102,7 @@ def test_a_report_has_everything_but_secrets_and_is_its_owners(lab, node):
     assert found["status"][0]["status"]["instances"][0]["name"] == "VI_1"
 
 
-def test_a_full_disk_leaves_no_half_report(node):
+def test_a_full_disk_leaves_no_partial_report(node):
     started(node)
     node.run("mkdir", "/run/lab/small")
     node.run("mount", "-t", "tmpfs", "-o", "size=4k", "none", "/run/lab/small")
@@ -125,14 +125,14 @@ def test_a_report_of_a_hung_process_says_what_is_missing(lab, node):
         os.kill(child, signal.SIGCONT)
 
 
-def test_a_damaged_report_is_said_to_be_one(binaries, node):
+def test_a_damaged_report_is_rejected(binaries, node):
     file = node.namespace.path(FILE)
     started(node).wait_state("MASTER")
     report(node)
     whole = file.read_bytes()
     node.namespace.write(FILE, "global_defs {\n}\n")
     done = replay(binaries, node)
-    assert done.returncode == 2 and "this is no report of keepalivedctl" in done.stderr
+    assert done.returncode == 2 and "this is not a keepalivedctl report" in done.stderr
     node.namespace.write(FILE, whole.decode().replace('{"report":1,', '{"report":9,', 1))
     done = replay(binaries, node)
     assert done.returncode == 2 and "version 9" in done.stderr

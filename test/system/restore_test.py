@@ -1,4 +1,4 @@
-"""Addresses that somebody else removes, and links that go."""
+"""Addresses that another process removes, and links that go down."""
 
 import itertools
 

@@ -1,4 +1,4 @@
-"""keepalivedctl reaches the daemon that is meant, and does not say yes for one that it has not reached."""
+"""keepalivedctl reaches the intended daemon, and reports no success for one that it has not reached."""
 
 import json
 import os
@@ -49,7 +49,7 @@ def test_the_only_daemon_is_found(node, line, options, pid_file):
     status, text = ctl(node, "maintenance", "on")
     assert status == 1 and "nobody took over" in text and "--force" in text
     status, text = ctl(node, "-s", "/run/lab/typo.sock", "maintenance", "on")
-    assert status == 1 and "has not put them in maintenance:\n  -s /run/" in text
+    assert status == 1 and "were not put in maintenance:\n  -s /run/" in text
     node.namespace.write(CONF, line + MASTER + "}}{{")
     status, text = ctl(node, "reload", "--force", before=("env", f"MAINPID={node.run('cat', pid_file).strip()}"))
     assert status == 1 and "refused" in text
@@ -91,12 +91,12 @@ def test_names_are_looked_up_in_the_configuration_of_a_stopped_daemon(node):
         status, said = ctl(node, "maintenance", "on", *words)
         assert status == 2 and "--config" in said
     assert ctl(node, "maintenance", "on", "G", "--config", CONF) == (
-        0, "keepalived is not running: VI_1 will take no part when it starts\n")
+        0, "keepalived is not running: VI_1 will be in maintenance when it starts\n")
     node.start(text).wait_state("FAULT")
 
 
 @pytest.mark.parametrize("hung", ("parent", "child"))
-def test_a_hung_daemon_is_reported_and_does_not_obey_later(node, hung):
+def test_a_hung_daemon_is_reported_and_does_not_execute_the_command_later(node, hung):
     node.start(MASTER).wait_state("MASTER")
     child = children(node.daemon.pid)[0]
     node.daemon.freeze() if hung == "parent" else os.kill(child, signal.SIGSTOP)
@@ -113,7 +113,7 @@ def test_an_answer_after_a_command_is_never_older_than_the_command(node):
     node.run("sh", "-ec", f"{CTL} master VI_1; {CTL} maintenance on --force; test $({CTL} master VI_1) = FAULT")
 
 
-def test_many_questions_at_once_are_all_answered(node):
+def test_many_concurrent_requests_are_all_answered(node):
     node.start(MASTER).wait_state("MASTER")
     assert ctl(node, "master", "VI_1")[0] == 0
     assert node.run("sh", "-c", f"for n in $(seq 10); do {CTL} master VI_1 2>&1 & done; wait").split() == ["MASTER"] * 10

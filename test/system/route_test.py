@@ -51,7 +51,7 @@ RULES = {
 
 
 def with_lines(block, lines, vrid):
-    """A backup for more than three seconds: time enough to look at it as one, even in a crowd."""
+    """Stays backup for more than three seconds, long enough to inspect it on a busy machine."""
     return config.whole(config.instance("priority 100", "advert_int 1", config.block("virtual_ipaddress", ADDRESS),
                                         config.block(block, *lines), vrid=vrid))
 
@@ -113,7 +113,7 @@ def test_pain_removal_a_removed_route_comes_back_without_an_election(node):
     master(node, config.block("virtual_routes", "10.20.0.0/16 via 10.9.0.3 dev eth0"))
     before = present(node)
     node.run("ip", "route", "delete", "10.20.0.0/16")
-    node.daemon.wait_said("route 10.20.0.0/16 .* put back", 2)
+    node.daemon.wait_said("route 10.20.0.0/16 .* restoring it", 2)
     assert present(node) == before
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
@@ -122,7 +122,7 @@ def test_pain_removal_a_removed_rule_comes_back_without_an_election(node):
     master(node, config.block("virtual_rules", "from 10.4.0.0/16 table 9 preference 514"))
     before = present(node)
     node.run("ip", "rule", "delete", "preference", "514")
-    node.daemon.wait_said("rule 514 .* put back", 2)
+    node.daemon.wait_said("rule 514 .* restoring it", 2)
     assert present(node) == before
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
@@ -167,6 +167,6 @@ def test_promote_secondaries_holds_while_the_daemon_runs(subject):
     assert subject.run("sysctl", "-n", setting) == "0\n"
 
 
-def test_a_line_that_names_nothing_is_said_and_left_out(node):
+def test_a_line_with_an_unknown_name_is_reported_and_skipped(node):
     master(node, config.block("virtual_routes", "10.24.0.0/16 dev eth0 table nonsense"))
     node.daemon.wait_said(r"\(VI_1\) route 10.24.0.0/16 dev eth0: there is no routing table nonsense; left out")

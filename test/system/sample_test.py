@@ -1,4 +1,4 @@
-"""The samples of the package run as they are: whoever copies one has an address that answers."""
+"""The packaged samples run unchanged and provide a VIP that answers."""
 
 import pathlib
 
@@ -25,7 +25,7 @@ def prepared(node):
 
 
 @pytest.mark.parametrize("sample", sorted(path.name for path in SAMPLES.iterdir()))
-def test_a_sample_is_right_and_runs(node, sample):
+def test_a_sample_is_valid_and_runs(node, sample):
     prepared(node)
     path = SAMPLES / sample
     node.namespace.write("/run/lab/keepalived.conf", path.read_text())

@@ -51,14 +51,14 @@ def test_a_weight_changes_the_priority_while_the_script_fails_or_succeeds(subjec
     assert subject.daemon.states()[-1] == "MASTER"
 
 
-def test_an_owner_keeps_its_priority_whatever_its_scripts_say(subject):
+def test_an_owner_keeps_its_priority_whatever_its_scripts_return(subject):
     subject.start(tracking(track="chk weight -20", priority=config.OWNER))
     wait_priority(subject, 255)
     subject.lab.watch.observe(2.5)
     assert {advert.priority for advert in subject.lab.capture.adverts()} == {255}
 
 
-def test_without_a_weight_failure_is_a_fault_and_success_the_way_back(subject):
+def test_without_a_weight_failure_is_a_fault_and_success_clears_it(subject):
     set_health(subject, True)
     subject.start(tracking())
     subject.wait_holds(ADDRESS)
@@ -134,7 +134,7 @@ def test_a_hanging_script_is_ended_with_its_group_and_counts_as_failed(subject):
 
 
 @pytest.mark.alone
-def test_a_script_that_ignores_its_end_is_killed_and_no_advert_is_late(node, slack):
+def test_a_script_that_ignores_sigterm_is_killed_and_no_advert_is_late(node, slack):
     stubborn = '"/bin/sh -c \'trap : TERM; while :; do sleep 1234; done\'"'
     node.start(tracking("timeout 1", "weight -20", command=stubborn))
     wait_priority(node, 80)

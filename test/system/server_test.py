@@ -1,4 +1,4 @@
-"""keepalivedctl server: what an operator says of a real server, and for how long it holds."""
+"""keepalivedctl server: overrides of real servers, and how long they last."""
 
 import json
 import os
@@ -39,7 +39,7 @@ def say(balancer, *words, **how):
 
 
 def waiting(balancer, *words):
-    """The command while it waits; it has said what is done already."""
+    """Returns the waiting command, after it has printed the completed steps."""
     process = subprocess.Popen(balancer.node.namespace.command(CTL, "server", *words), stdout=subprocess.PIPE,
                                stderr=subprocess.PIPE, text=True)
     assert "drain" in process.stdout.readline()
@@ -78,7 +78,7 @@ def test_a_server_that_is_off_is_not_in_the_table_and_still_checked(balancing):
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
-def test_a_reload_that_removes_a_server_forgets_what_was_said_of_it(balancing):
+def test_a_reload_that_removes_a_server_drops_its_override(balancing):
     assert say(balancing, "drain", SERVICE, ONE)[0] == 0
     balancing.reload(service("192.0.2.1 80", tcp(), TWO, more=" alpha"))
     balancing.wait({TWO: 1})
@@ -100,32 +100,32 @@ def test_two_people_cannot_take_both_servers_away(balancing):
 
 
 @pytest.mark.parametrize("words, status, why", (
-    (("drain", "192.0.2.1:81", ONE), 2, "no virtual server is called 192.0.2.1:81: did you mean 192.0.2.1:80?"),
+    (("drain", "192.0.2.1:81", ONE), 2, "no virtual server matches 192.0.2.1:81: did you mean 192.0.2.1:80?"),
     (("drain", SERVICE, "127.0.1.1:8002"), 2, "did you mean 127.0.1.1:8001?"),
-    (("drain", SERVICE, "x"), 2, "no real server of 192.0.2.1:80 is called x: there are 127.0.1.1:8001, 127.0.1.2:8001"),
+    (("drain", SERVICE, "x"), 2, "no real server of 192.0.2.1:80 matches x: there are 127.0.1.1:8001, 127.0.1.2:8001"),
     (("stop", SERVICE, ONE), 2, "a server can be drain, off or ready, not 'stop'"),
     (("drain", SERVICE), 2, "server needs drain|off|ready SERVICE SERVER"),
     (("drain", SERVICE, ONE, "--wait=soon"), 2, "--wait takes a time such as 5m, not 'soon'")))
-def test_what_is_not_understood_changes_nothing(balancing, words, status, why):
+def test_an_invalid_command_changes_nothing(balancing, words, status, why):
     done = say(balancing, *words)
     assert done[0] == status and why in done[2]
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
-def test_who_may_not_or_is_not_there_is_told(balancing):
-    assert say(balancing, "drain", SERVICE, ONE, user=1000)[::2] == (1, "keepalivedctl: only root gives keepalived orders\n")
+def test_missing_permission_and_a_missing_daemon_are_reported(balancing):
+    assert say(balancing, "drain", SERVICE, ONE, user=1000)[::2] == (1, "keepalivedctl: permission denied: this command requires root\n")
     balancing.node.daemon.stop()
     assert say(balancing, "drain", SERVICE, ONE)[::2] == (3, "keepalivedctl: keepalived is not running\n")
 
 
-def test_debians_keepalived_takes_no_orders(lab, binaries):
+def test_debians_keepalived_accepts_no_commands(lab, binaries):
     node = lab.node("a", binaries["keepalived"], binds={CTL: ctl_beside(binaries["ours"])})
     node.start("").wait_said("Starting Keepalived")
     status, _, error = ctl(node, "server", "drain", SERVICE, ONE)
     assert status == 3 and "it is an older one or Debian's" in error
 
 
-def test_what_a_hung_process_did_not_hear_in_time_does_not_happen(balancing):
+def test_a_command_that_expires_in_a_hung_process_is_not_executed(balancing):
     child = children(balancing.node.daemon.pid)[0]
     os.kill(child, signal.SIGSTOP)
     try:
@@ -137,7 +137,7 @@ def test_what_a_hung_process_did_not_hear_in_time_does_not_happen(balancing):
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
-def test_who_waits_is_let_go_when_no_connection_is_active(balancing):
+def test_the_wait_ends_when_no_connection_is_active(balancing):
     balancing.kernel.active[ONE] = 2
     status, _, error = say(balancing, "drain", SERVICE, ONE, "--wait=1s")
     assert (status, error) == (1, "keepalivedctl: 2 connections are still active\n")
@@ -167,11 +167,11 @@ def test_a_client_that_dies_while_it_waits_changes_nothing(balancing):
     balancing.stays(DRAINED, 1)
     other = waiting(balancing, "drain", SERVICE, ONE, "--wait")
     assert say(balancing, "ready", SERVICE, ONE)[0] == 0
-    assert "ready again" in other.communicate(timeout=30)[1]
+    assert "set the server to ready" in other.communicate(timeout=30)[1]
     assert other.returncode == 1
 
 
-def test_json_says_the_same(balancing):
+def test_json_output_has_the_same_result(balancing):
     status, said, _ = say(balancing, "drain", SERVICE, ONE, "--json")
     told = json.loads(said)
     assert status == 0 and (told["service"], told["state"], told["by"], told["changed"]) == (NAME, "drain", "root", True)

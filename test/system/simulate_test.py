@@ -1,4 +1,4 @@
-"""What `keepalivedctl simulate` says of files also happens to real nodes that have them, within its ranges."""
+"""Real nodes behave as `keepalivedctl simulate` forecasts for their files, within its ranges."""
 
 import functools
 import json
@@ -15,7 +15,7 @@ from conftest import ROOT
 
 from lab import config
 
-# What a forecast does not know: a process is scheduled, an address is set, a test reads its clock.
+# Allowance for delays that a forecast omits: scheduling, adding an address, reading the clock.
 ROOM = 0.1
 
 
@@ -25,7 +25,7 @@ def program(daemon):
 
 @functools.cache
 def foreseen(daemon, name):
-    """By event, as the program tells it."""
+    """Returns the forecast by event."""
     setup = SETUPS[name]
     with tempfile.TemporaryDirectory() as folder:
         files = [pathlib.Path(folder) / f"{node}.conf" for node in setup.nodes]
@@ -38,12 +38,12 @@ def foreseen(daemon, name):
 
 
 def can_happen(event, kind):
-    """keepalived has no such order, and in a namespace does not notice that a process ends."""
+    """keepalived has no manual failover, and in a namespace does not notice that a process ends."""
     return kind == "ours" or not any(words in event for words in ("by order", "service ends"))
 
 
 def cases():
-    """Each line with each daemon, and when in an interval it happens; what has happened to another cluster is `long`."""
+    """Yields each event with each daemon and its offset in the advert interval. Repeats in other clusters are `long`."""
     happened = set()
     for name, setup in SETUPS.items():
         for number, event in enumerate(setup.events):
@@ -56,12 +56,12 @@ def cases():
 
 
 def foreseen_of(kind, name, event, told):
-    """keepalived does something else here and there; contrib/docs/differences.md has each."""
+    """Adjusts the forecast where keepalived behaves differently (contrib/docs/differences.md)."""
     if kind == "ours":
         return told
     if "is stopped" in event:  # Its addresses go at once.
         return {**told, "nobody": told["after"]}
-    if (name, event) == ("nopreempt", "a stands still for 10 s"):  # Who was master goes on as one.
+    if (name, event) == ("nopreempt", "a stands still for 10 s"):  # The former master continues as master.
         return {**told, "masters": [[["b"], ["a"]]]}
     if (name, event) == ("watchful", "a stands still for 10 s"):  # A session that was not read in time ends: one more election.
         return {**told, "nobody": [2 * limit for limit in told["nobody"]]}
@@ -69,7 +69,7 @@ def foreseen_of(kind, name, event, told):
 
 
 def compare(seen, told, slack):
-    """Each column of the table with what happened."""
+    """Compares each column of the forecast with the measurement."""
     assert seen.masters in told["masters"]
     for column in ("after", "nobody", "two"):
         took, span = getattr(seen, column), told[column]
@@ -80,12 +80,12 @@ def compare(seen, told, slack):
 
 
 @pytest.mark.parametrize("name", SETUPS)
-def test_no_line_is_left_out(binaries, name):
+def test_the_forecast_has_every_expected_event(binaries, name):
     assert list(foreseen(binaries["ours"], name)) == list(SETUPS[name].events)
 
 
 @pytest.mark.parametrize("name, event, kind, part", cases())
-def test_what_is_foreseen_happens(lab, binaries, name, event, kind, part, slack):
+def test_real_nodes_behave_as_forecast(lab, binaries, name, event, kind, part, slack):
     all_told = foreseen(binaries["ours"], name)
     told = foreseen_of(kind, name, event, all_told[event])
     cluster = Cluster(lab, kind, binaries[kind], program(binaries["ours"]), SETUPS[name], slack)
@@ -96,8 +96,8 @@ def test_what_is_foreseen_happens(lab, binaries, name, event, kind, part, slack)
 
 
 @pytest.mark.alone
-def test_forty_routers_on_three_nodes_are_foreseen_at_once(binaries, slack, tmp_path):
-    """None of them like another one, so that each has a table of its own."""
+def test_forty_routers_on_three_nodes_are_simulated_quickly(binaries, slack, tmp_path):
+    """All routers differ, so each has its own table."""
     check = config.block("vrrp_script chk", 'script "/usr/bin/true"', "interval 2", "weight -60")
     files = [tmp_path / f"{name}.conf" for name in "abc"]
     for file, highest in zip(files, (250, 200, 150)):
@@ -112,7 +112,7 @@ def test_forty_routers_on_three_nodes_are_foreseen_at_once(binaries, slack, tmp_
     assert told.count("NEW MASTER") == 40
 
 
-def test_the_picture_in_the_documents_is_the_one_that_is_drawn(binaries, tmp_path):
+def test_the_picture_in_the_documents_is_up_to_date(binaries, tmp_path):
     """If not: build/daemon/ctl/keepalivedctl simulate --svg=contrib/docs/simulate.svg contrib/docs/simulate/*.conf"""
     documents = ROOT / "contrib/docs"
     subprocess.run([program(binaries["ours"]), "simulate", f"--svg={tmp_path / 'drawn.svg'}",

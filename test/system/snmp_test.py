@@ -1,4 +1,4 @@
-"""SNMP: what managers read and hear of us is what they read and hear of keepalived."""
+"""SNMP: managers get the same values and traps from us as from keepalived."""
 
 import re
 import select
@@ -44,7 +44,7 @@ ROUTE_IS_SET = {"2.7.1.14.1.2": "INTEGER: 1"}
 
 
 def live(lab, binary, text, addresses):
-    """What is read while all are masters, and the traps of a life."""
+    """Returns the values while all instances are master, and the traps of a whole run."""
     node = lab.node("a", binary, layers=("/var/lib",))
     node.run("ip", "link", "set", "lo", "up")
     snmp = Snmp(node)
@@ -68,7 +68,7 @@ def live(lab, binary, text, addresses):
 
 @pytest.mark.parametrize("text, addresses", ((WHOLE, ("10.9.0.100", "10.9.0.110", "10.9.0.124")),
                                              (ROUTES, ("10.9.0.110",))), ids=("everything", "routes"))
-def test_managers_read_and_hear_what_they_do_of_keepalived(binaries, text, addresses):
+def test_values_and_traps_match_keepalived(binaries, text, addresses):
     """Names, types and values on the same configuration, and all traps."""
     seen = {}
     for kind in ("keepalived", "ours"):
@@ -95,13 +95,13 @@ def test_a_master_agent_that_comes_late_is_found(node):
         snmp.close()
 
 
-def test_a_missing_master_agent_is_said_in_our_log_without_a_word_of_mibs(node):
+def test_a_missing_master_agent_is_logged_without_mib_messages(node):
     node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=ENABLE))
     node.daemon.wait_said("Failed to connect to the agentx master agent")
     assert not [line for line in node.daemon.log if "MIB" in line]
 
 
-def test_options_ask_for_snmp_where_the_configuration_does_not(lab, binaries):
+def test_options_enable_snmp_where_the_configuration_does_not(lab, binaries):
     node = lab.node("a", binaries["ours"], layers=("/var/lib",))
     snmp = Snmp(node)
     try:
@@ -113,7 +113,7 @@ def test_options_ask_for_snmp_where_the_configuration_does_not(lab, binaries):
         snmp.close()
 
 
-def test_a_reload_can_end_it_but_not_change_it(node):
+def test_a_reload_can_disable_snmp_but_not_change_it(node):
     text = config.whole(config.pair_instance(config.V3, 1, 100), globals_=("enable_snmp_vrrp", f"snmp_socket {SOCKET}"))
     snmp = Snmp(node)
     try:
@@ -121,7 +121,7 @@ def test_a_reload_can_end_it_but_not_change_it(node):
         snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
         assert snmp.walk(RFC6527) == {}
         node.reload(text.replace("enable_snmp_vrrp", "enable_snmp_rfc").replace("priority 100", "priority 101"))
-        node.daemon.wait_said("SNMP: what is served, and where, can only be changed by a restart")
+        node.daemon.wait_said("SNMP: the enabled MIBs and the socket can only be changed by a restart")
         snmp.wait_for("2.3.1.7.1", "INTEGER: 101")
         node.reload(text.replace("enable_snmp_vrrp", ""))
         node.lab.watch.until(lambda: snmp.walk(KEEPALIVED) == {}, 20, "SNMP is silent")
@@ -129,7 +129,7 @@ def test_a_reload_can_end_it_but_not_change_it(node):
         snmp.close()
 
 
-def test_managers_change_nothing(node):
+def test_managers_have_read_only_access(node):
     snmp = Snmp(node)
     try:
         node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=("enable_snmp_vrrp", f"snmp_socket {SOCKET}")))
@@ -140,8 +140,8 @@ def test_managers_change_nothing(node):
         snmp.close()
 
 
-def test_a_master_agent_that_never_answers_holds_up_neither_adverts_nor_the_end(node):
-    """Its thread is left behind, stuck in the library, and must not meet that library's clean-up."""
+def test_a_master_agent_that_never_answers_delays_neither_adverts_nor_the_stop(node):
+    """The stuck thread is abandoned inside the library, so the library's clean-up must not run."""
     with socket.socket(socket.AF_UNIX) as silent:
         silent.bind(str(node.namespace.path("/run/agentx")))
         silent.listen(8)

@@ -1,4 +1,4 @@
-"""Whatever hangs around us, adverts leave in time."""
+"""Adverts are sent on time even if the log, the disk or scripts hang."""
 
 import os
 import signal
@@ -49,7 +49,7 @@ def test_a_log_file_that_nobody_reads_delays_no_advert(node, slack):
 @pytest.mark.alone
 @pytest.mark.parametrize("log", ("/run/small/log", "/dev/full"))
 def test_a_full_disk_delays_no_advert(node, slack, log):
-    """Neither under the log nor under the dumps that somebody asks for meanwhile."""
+    """A full disk delays neither through the log nor through dumps that are requested meanwhile."""
     flapping(node)
     node.run("sh", "-c", "mkdir /run/small && mount -t tmpfs -o size=4k none /run/small")
     dumps = ("state_dump_file /run/small/data", "stats_dump_file /run/small/stats")
@@ -94,7 +94,7 @@ def test_two_hundred_hanging_scripts_delay_no_advert(node, slack):
 
 
 @pytest.mark.alone
-def test_all_of_it_at_once_delays_no_advert(node, lab, slack):
+def test_all_stalls_at_once_delay_no_advert(node, lab, slack):
     flapping(node)
     post = MailServer(node.namespace, lab.watch, mute=True)
     node.run("mkfifo", "/run/lab/log")

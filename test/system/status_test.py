@@ -1,4 +1,4 @@
-"""keepalivedctl and the sockets behind it: who is master, is it well, and a reload that tells the truth."""
+"""keepalivedctl and its sockets: status, health, and reloads that report their result."""
 
 import json
 import os
@@ -69,7 +69,7 @@ def get(node, target):
     return ask(node, f"GET {target} HTTP/1.1\r\nHost: a\r\n\r\n".encode())
 
 
-def test_anybody_may_ask_who_is_master(node):
+def test_any_user_may_query_the_status(node):
     started(node).wait_state("MASTER")
     node.wait_holds(ADDRESS)
     status, output, _ = ctl(node, "-a", user=1000)
@@ -83,7 +83,7 @@ def test_anybody_may_ask_who_is_master(node):
     assert get(node, "/metrics").count(f'ip_address="{ADDRESS}/24"}} 2\n') == 1
 
 
-def test_a_backup_says_whom_it_follows_and_what_fails(lab, node, peer):
+def test_a_backup_shows_its_master_and_its_failing_checks(lab, node, peer):
     peer.start(config.pair(config.V3, 2, 250))
     lab.wait_master("b")
     started(node, config.whole(CHECK, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"))))
@@ -103,7 +103,7 @@ def test_a_command_given_to_the_daemon_starts_nothing(node):
     assert done.returncode == 1 and "keepalivedctl show" in done.stderr
 
 
-def test_nothing_secret_is_told(node):
+def test_no_secret_is_shown(node):
     text = config.whole(CHECK, config.pair_instance(config.V3, 1, 200, config.block("track_script", "chk"),
                                                     f'notify_master "/bin/true {SECRET}"'))
     started(node, text.replace("priority", f"authentication {{\n auth_type PASS\n auth_pass {SECRET}\n }}\n priority"))
@@ -120,7 +120,7 @@ def test_the_json_of_the_dump_signal_is_there_without_a_signal(node):
     assert [one["data"]["iname"] for one in json.loads(output)] == ["VI_1"]
 
 
-def test_who_answers_is_nobody_and_there_only_when_asked(lab, node):
+def test_the_status_process_runs_as_nobody_and_only_on_demand(lab, node):
     daemon = started(node)
     before = children(daemon.pid)
     ctl(node)
@@ -134,7 +134,7 @@ def test_who_answers_is_nobody_and_there_only_when_asked(lab, node):
     assert not node.namespace.path(SOCKET).exists()
 
 
-def test_a_hung_process_is_told_as_such(lab, node):
+def test_a_hung_process_is_reported(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
     assert ctl(node)[0] == 0
@@ -151,7 +151,7 @@ def test_a_hung_process_is_told_as_such(lab, node):
     lab.watch.until(lambda: ctl(node, "health", "live")[0] == 0, 10, "it is alive again")
 
 
-def test_no_daemon_and_one_that_stands_still_are_unknown(node):
+def test_a_missing_or_stalled_daemon_has_unknown_health(node):
     assert ctl(node, "health")[:2] == (3, "UNKNOWN, keepalived is not running\n")
     daemon = started(node)
     # nsenter(1), which has started it, stops with it.
@@ -165,17 +165,17 @@ def test_no_daemon_and_one_that_stands_still_are_unknown(node):
             os.kill(process, signal.SIGCONT)
 
 
-def test_debians_keepalived_is_known_for_what_it_is(lab, binaries):
+def test_debians_keepalived_is_recognized(lab, binaries):
     node = lab.node("a", binaries["keepalived"], binds={CTL: ctl_beside(binaries["ours"])})
     node.start(MASTER).wait_state("MASTER")
     status, output, _ = ctl(node)
     assert status == 3 and "an older one or Debian's" in output
     status, output, _ = ctl(node, "reload")
-    assert status == 0 and "by SIGHUP" in output
+    assert status == 0 and "sent SIGHUP to keepalived" in output
     node.daemon.wait_said("Reloading")
 
 
-def test_a_thousand_clients_that_never_read_delay_nobody(node):
+def test_a_thousand_clients_that_never_read_delay_nothing(node):
     started(node).wait_state("MASTER")
     idle = [socket.socket(socket.AF_UNIX) for _ in range(1000)]
     path = str(node.namespace.path(SOCKET))
@@ -191,14 +191,14 @@ def test_a_thousand_clients_that_never_read_delay_nobody(node):
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_what_is_no_question_is_refused(node):
+def test_invalid_requests_are_refused(node):
     started(node)
     assert ask(node, b"POST /v1/status HTTP/1.1\r\nContent-Length: 0\r\n\r\n").startswith("HTTP/1.1 405")
     assert get(node, "/etc/passwd").startswith("HTTP/1.1 404")
     assert ask(node, b"\x00\xff\r\n\r\n").startswith("HTTP/1.1 400")
 
 
-def test_a_reload_waits_for_its_result_and_says_it(lab, node):
+def test_a_reload_waits_for_its_result_and_prints_it(lab, node):
     started(node).wait_state("MASTER")
     node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210))
     assert ctl(node, "reload") == (0, "reloaded\n", "")
@@ -240,10 +240,10 @@ def test_a_report_and_a_picture_overwrite_only_their_own_kind(node):
     assert node.run("cat", conf) == MASTER
 
 
-def test_only_root_gives_orders(node):
+def test_commands_require_root(node):
     started(node)
     status, _, error = ctl(node, "reload", user=1000)
-    assert (status, error) == (1, "keepalivedctl: only root gives keepalived orders\n")
+    assert (status, error) == (1, "keepalivedctl: permission denied: this command requires root\n")
 
 
 def test_a_reload_never_reaches_another_daemon(node):
@@ -254,7 +254,7 @@ def test_a_reload_never_reaches_another_daemon(node):
 
 
 @pytest.mark.parametrize("who, answered", (("root", False), ("off", False), ("daemon", False), ("all", True)))
-def test_who_may_ask_can_be_told(node, who, answered):
+def test_status_access_can_be_restricted(node, who, answered):
     started(node, options=(*OPTIONS, f"--status={who}"))
     assert (ctl(node, user=1000)[0] == 0) is answered
     assert (ctl(node)[0] == 0) is (who != "off")
@@ -267,10 +267,10 @@ def test_daemons_with_a_pid_file_of_their_own_have_sockets_beside_it(node):
     assert not node.namespace.path(SOCKET).exists()
 
 
-def test_a_path_too_long_for_a_socket_is_said_and_the_daemon_runs(node):
+def test_a_path_too_long_for_a_socket_is_logged_and_the_daemon_runs(node):
     long = "/run/lab/" + "x" * 100 + ".pid"
     daemon = started(node, options=(*OPTIONS, "-p", long))
-    daemon.wait_said("keepalivedctl cannot ask this daemon: .*File name too long")
+    daemon.wait_said("keepalivedctl cannot query this daemon: .*File name too long")
     daemon.wait_state("MASTER")
 
 

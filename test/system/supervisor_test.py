@@ -14,7 +14,7 @@ ADDRESS = config.V3.virtual_address
 INSTANCE = config.pair_instance(config.V3, 1, 100)
 CONFIG = config.whole(INSTANCE)
 
-# Runs the daemon as somebody careless would: signals blocked and ignored, a timer about to go off, a file open.
+# Runs the daemon from a careless caller: signals blocked and ignored, a timer about to expire, a file open.
 CARELESS = """
 import os, signal, sys
 signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM, signal.SIGHUP, signal.SIGCHLD})
@@ -26,7 +26,7 @@ os.execv(sys.argv[1], sys.argv[1:])
 
 
 class Manager:
-    """What systemd would hear from the daemon."""
+    """Receives the daemon's notifications in place of systemd."""
 
     def __init__(self, node):
         self.heard = []
@@ -40,7 +40,7 @@ class Manager:
         return True
 
     def wait(self, beginnings):
-        """Until exactly messages with these beginnings have come; the status line is not of their order."""
+        """Waits for exactly the messages with these prefixes; the status line may come in any order."""
         self._watch.until(lambda: [text for text in self._firsts() if not text.startswith("STATUS=")] == beginnings, 5,
                           f"notifications {beginnings}")
         self.heard.clear()
@@ -71,7 +71,7 @@ def only_child(daemon):
     return child
 
 
-def test_a_child_that_dies_again_and_again_is_restarted_later_and_later(subject):
+def test_a_child_that_keeps_dying_is_restarted_with_backoff(subject):
     daemon = subject.start(CONFIG)
     for delay in (0, 1, 2):
         daemon.wait_states(["BACKUP", "MASTER"] * (delay + 1), within=10)
@@ -79,7 +79,7 @@ def test_a_child_that_dies_again_and_again_is_restarted_later_and_later(subject)
         daemon.wait_said(f"Restart of VRRP process delayed {delay} seconds")
 
 
-def test_without_respawning_the_death_of_a_child_is_the_end(subject):
+def test_without_respawning_the_death_of_a_child_stops_the_daemon(subject):
     daemon = subject.start(CONFIG, options=(*OPTIONS, "--dont-respawn"))
     daemon.wait_state("MASTER")
     os.kill(only_child(daemon), signal.SIGKILL)
@@ -87,7 +87,7 @@ def test_without_respawning_the_death_of_a_child_is_the_end(subject):
     assert not daemon.said("Respawning")
 
 
-def test_a_child_that_does_not_stop_is_killed_when_its_time_is_over(node):
+def test_a_child_that_does_not_stop_is_killed_after_the_timeout(node):
     daemon = node.start("child_wait_time 1\n" + CONFIG)
     daemon.wait_state("MASTER")
     os.kill(only_child(daemon), signal.SIGSTOP)
@@ -116,14 +116,14 @@ def test_processes_are_named_when_asked(subject):
     assert subject.run("ps", "-o", "comm=", "-p", number).strip() == "keepalived_vrrp"
 
 
-def test_nothing_of_the_starter_stays(node, slack):
+def test_no_process_state_is_inherited_from_the_caller(node, slack):
     daemon = node.start(CONFIG, prefix=("/usr/bin/python3", "-c", CARELESS))
     node.lab.wait_adverts(15, within=10 * slack)
     assert not os.path.exists(f"/proc/{daemon.pid}/fd/77")
     assert daemon.stop() == 0
 
 
-def test_the_service_manager_is_told_what_happens(node, manager):
+def test_the_service_manager_is_notified(node, manager):
     daemon = node.start(CONFIG, prefix=("env", "NOTIFY_SOCKET=/run/lab/notify"))
     manager.wait(["READY=1"])
     node.reload()
@@ -134,7 +134,7 @@ def test_the_service_manager_is_told_what_happens(node, manager):
     manager.wait(["STOPPING=1"])
 
 
-def test_the_watchdog_hears_us_and_we_watch_the_children(node, manager):
+def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=900000")
     daemon = node.start(CONFIG, prefix=prefix)
     manager.wait_status("1 MASTER")
@@ -147,7 +147,7 @@ def test_the_watchdog_hears_us_and_we_watch_the_children(node, manager):
     assert daemon.stop() == 0
 
 
-def test_a_watchdog_of_another_process_is_not_ours(node, manager):
+def test_a_watchdog_of_another_process_is_ignored(node, manager):
     prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=30000", "WATCHDOG_PID=1")
     daemon = node.start(CONFIG, prefix=prefix)
     manager.wait_status("1 MASTER")
@@ -155,7 +155,7 @@ def test_a_watchdog_of_another_process_is_not_ours(node, manager):
     manager.wait(["READY=1", "STOPPING=1"])
 
 
-def test_scripts_cannot_speak_to_the_service_manager(node, manager):
+def test_scripts_cannot_notify_the_service_manager(node, manager):
     node.namespace.write("/run/lab/show", "#!/bin/sh\nenv > /run/lab/env.new; mv /run/lab/env.new /run/lab/env\n", 0o755)
     notify = config.pair_instance(config.V3, 1, 100, "notify_backup /run/lab/show")
     node.start(config.whole(notify), prefix=("env", "NOTIFY_SOCKET=/run/lab/notify", "IFS=x", "KEPT=yes"))

@@ -103,7 +103,7 @@ def packages(tmp_path_factory):
 
 
 def after(packages, tmp_path, steps):
-    """What each look found."""
+    """Returns the result of each inspection."""
     put(packages / "steps", BEGIN + steps)
     said = run(*APART, "sh", "-c", STAGE, "stage", tmp_path, packages)
     return [line.split(" ", 1)[1] for line in said.splitlines() if line.startswith("LOOK ")]

@@ -1,4 +1,4 @@
-"""Whatever a test does stays in its namespaces: the machine's own network is somebody's."""
+"""A test changes nothing outside its namespaces, because the host's network is in use."""
 
 from lab import traces
 from lab.laboratory import Laboratory

@@ -14,7 +14,7 @@ def tracking_file(*lines, track="tf", priority=100):
 
 
 def write(node, text):
-    """As most programs do it: into the file that is there."""
+    """Writes in place, as most programs do."""
     node.namespace.path(NUMBER).write_text(text)
 
 
@@ -46,7 +46,7 @@ def test_a_number_times_its_weight_is_added(subject, lines, track, text, priorit
     assert subject.lab.capture.adverts()[-1].priority == priority
 
 
-def test_a_file_may_be_moved_there_and_away(subject):
+def test_a_file_may_be_renamed_into_place_and_away(subject):
     subject.start(tracking_file("weight 1"))
     wait_priority(subject, 100)
     subject.namespace.write(NUMBER, "6")
@@ -59,7 +59,7 @@ def test_a_file_may_be_moved_there_and_away(subject):
     wait_priority(subject, 100)
 
 
-def test_a_number_that_does_not_fit_changes_nothing(subject):
+def test_an_out_of_range_number_changes_nothing(subject):
     subject.start(tracking_file("weight 1"))
     write(subject, "4")
     wait_priority(subject, 104)
@@ -109,11 +109,11 @@ def test_without_its_directory_a_file_is_not_tracked(request, subject, binaries)
         assert subject.daemon.said("Track file directory for tf does not exist - removing")
 
 
-def test_a_file_system_that_does_not_tell_of_changes_is_refused(node):
+def test_a_file_system_without_inotify_is_refused(node):
     own = config.pair_instance(config.V3, 1, 100, config.block("track_file", "tf"))
     node.start(config.whole(config.block("track_file tf", "file /proc/loadavg", "weight 0"), own))
     node.wait_holds(ADDRESS)
-    assert node.daemon.said("Track file tf is not tracked: its file system does not tell of changes")
+    assert node.daemon.said("Track file tf is not tracked: its file system does not support inotify")
 
 
 def test_a_reload_changes_what_is_tracked(node):
@@ -136,12 +136,12 @@ def tracking_process(*lines, track="tp", priority=100):
 
 
 def sleeper(node, seconds):
-    """A process that can be ended: its pid inside."""
+    """Starts a process that can be ended, and returns its pid in the namespace."""
     return node.run("sh", "-c", f"sleep {seconds} >/dev/null 2>&1 & echo $!").strip()
 
 
-def test_processes_are_counted_even_where_the_kernel_tells_nothing(node):
-    """A node is a container: no process events reach it, and /proc is looked at instead."""
+def test_processes_are_counted_without_process_events(node):
+    """A node is a container and receives no process events, so the daemon polls /proc."""
     node.start(tracking_process("process sleep 4711", "weight 10", "quorum 2"))
     wait_priority(node, 100)
     assert node.daemon.said("looking at all processes every 1 s")

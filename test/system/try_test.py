@@ -77,8 +77,8 @@ def test_datagrams_are_counted_and_not_shown(balancer):
     ("FILE_CHECK {\n track_file f\n }", "track_file f {\n file /etc/hostname\n weight 1\n}\n", 0,
      ("reads /etc/hostname\n",)),
     ("BFD_CHECK {\n name b\n }", "bfd_instance b {\n neighbor_ip 192.0.2.9\n source_ip 192.0.2.8\n}\n", 3,
-     ("follows the BFD session b\n", "cannot be tried: BFD's session is the daemon's", "nothing could be tried\n"))))
-def test_every_other_kind_says_what_it_can(balancer, check, before, status, words):
+     ("follows the BFD session b\n", "cannot be tried: only the daemon runs the BFD session", "nothing could be tried\n"))))
+def test_every_other_kind_of_check_reports_its_result(balancer, check, before, status, words):
     done = attempt(balancer, check, before=before)
     assert done[0] == status and all(word in done[1] for word in words) and "sesame" not in done[1]
 
@@ -101,8 +101,8 @@ def test_a_server_without_a_check_is_always_up(balancer):
     assert "has no check: it is always up" in attempt(balancer, "weight 2")[1]
 
 
-def test_what_is_not_there_is_named(balancer):
+def test_an_unknown_server_is_named(balancer):
     status, _, error = attempt(balancer, "TCP_CHECK {\n }", wanted="192.0.2.1:81")
-    assert (status, error) == (2, "keepalivedctl: no virtual server is called 192.0.2.1:81: did you mean 192.0.2.1:80?\n")
+    assert (status, error) == (2, "keepalivedctl: no virtual server matches 192.0.2.1:81: did you mean 192.0.2.1:80?\n")
     assert ctl(balancer.node, "try", "/none.conf", SERVICE, SERVER)[0] == 1
     assert ctl(balancer.node, "try", FILE)[0] == 2

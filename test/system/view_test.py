@@ -27,7 +27,7 @@ def instance(number, priority, *lines, name="VI_1", address="10.9.0.100/24", int
 
 
 def wait_shown(lab, look, text):
-    """Until that is what is shown; else says what was."""
+    """Waits for this output; on a timeout, reports the actual output."""
     seen = [""]
 
     def shown():
@@ -62,7 +62,7 @@ VI_1  eth0  51  BACKUP  70 (90-20)  T  10.9.0.1 (100)  10.9.0.100/24  10.9.0.2  
 """)
 
 
-def test_what_the_kernel_refuses_is_told_in_its_words(lab, binaries, operator):
+def test_a_kernel_error_is_shown_with_its_text(lab, binaries, operator):
     node = lab.node("lb1", binaries["ours"])
     routes = config.block("virtual_routes", "192.0.2.0/24 via 198.51.100.1 dev eth0")
     node.start(config.whole(instance(51, 100, FAST, routes)))
@@ -118,7 +118,7 @@ SERVICE / SERVER  STATE  WEIGHT  ACTIVE  SINCE  WHY
         director.kernel.close()
 
 
-def test_the_array_for_programs_is_that_of_the_signal(lab, binaries, operator):
+def test_the_keepalived_json_format_matches_the_signal_dump(lab, binaries, operator):
     node = lab.node("lb1", binaries["ours"])
     script = config.block("vrrp_script chk", "script /bin/true", "interval 1")
     # Its first and only advert is out when it is master.

@@ -122,7 +122,7 @@ def test_one_master_beside_keepalived(lab, binaries, protocol, high, low, slack)
 
 @pytest.mark.alone
 def test_switches_find_a_master_that_preempts_a_slow_one(lab, binaries):
-    """The old one stands still, and its kernel answers the new one's announcements from the address they share."""
+    """The old master is stalled, and its kernel answers the new master's announcements from the shared address."""
     low, high, client = (lab.node(name, binaries["ours"]) for name in ("low", "high", "client"))
     protocol = config.PROTOCOLS[0]
     low.start(config.pair(protocol, 1, 100, "use_vmac"))
@@ -169,7 +169,7 @@ def test_adverts_and_announcements_carry_the_virtual_mac(running):
 
 def test_a_deleted_vmac_comes_back_with_its_addresses(running):
     running.run("ip", "link", "delete", "vrrp.51")
-    running.daemon.wait_said("VMAC interface vrrp.51 was removed by somebody else")
+    running.daemon.wait_said("VMAC interface vrrp.51 was removed by another process")
     running.wait_lacks("10.9.0.100")
     running.wait_holds("10.9.0.100")
     assert has_vmac(running)
@@ -196,8 +196,8 @@ def test_a_left_over_vmac_of_another_kind_is_replaced(node):
     assert (vmac["address"], vmac["mode"]) == ("00:00:5e:00:01:33", "private")
 
 
-def test_a_backup_says_nothing_from_its_virtual_mac(lab, binaries):
-    """A switch would send it the master's traffic; joining the group of adverts is told, though."""
+def test_a_backup_sends_nothing_from_its_vmac(lab, binaries):
+    """A switch would send it the master's traffic. Membership reports for the advert group are allowed."""
     master, backup = (lab.node(name, binaries["ours"]) for name in "ab")
     master.start(config.whole(instance("use_vmac", priority=200)))
     master.wait_holds("10.9.0.100")
@@ -219,14 +219,14 @@ def test_a_backup_says_nothing_from_its_virtual_mac(lab, binaries):
     assert not [mac for mac in reports if mac.startswith("00:00:5e")]
 
 
-def test_an_interface_of_somebody_else_is_left_alone(node):
+def test_a_foreign_interface_is_left_alone(node):
     node.run("ip", "link", "add", "vrrp.51", "type", "veth", "peer", "name", "other")
     node.start(config.whole(instance("use_vmac")))
-    node.daemon.wait_said(r"there is another interface vrrp.51: the virtual one is called vrrp1.51")
+    node.daemon.wait_said(r"interface vrrp.51 already exists: naming the virtual interface vrrp1.51 instead")
     node.wait_holds("10.9.0.100")
 
 
-def test_a_reload_makes_and_removes_vmacs(running):
+def test_a_reload_creates_and_removes_vmacs(running):
     both = config.whole(instance("use_vmac"), instance("use_vmac virtual0", name="VI_2", vrid=52, addresses=("10.9.0.101/24",)))
     running.reload(both)
     running.wait_holds("10.9.0.101")
@@ -259,8 +259,8 @@ def test_a_reload_with_vmac_xmit_base_takes_the_copied_source_away(node):
 
 
 @pytest.mark.alone
-def test_a_reload_does_not_wait_for_a_vmac_that_somebody_has_set_down(running):
-    """For a link that is to come up it waits a second."""
+def test_a_reload_does_not_wait_for_a_vmac_that_was_set_down(running):
+    """A reload waits one second for a link that should come up."""
     running.run("ip", "link", "set", "vrrp.51", "down")
     running.daemon.wait_state("FAULT")
     running.reload(config.whole(instance("use_vmac"), instance(name="VI_2", vrid=52, addresses=("10.9.0.120/24",))))
@@ -294,7 +294,7 @@ def test_a_base_that_disappears_and_comes_back_has_its_vmac_again(node):
     assert has_vmac(node)
 
 
-def test_the_path_filter_of_all_interfaces_is_spread_while_vmacs_are_there(node):
+def test_rp_filter_of_all_is_moved_to_each_interface_while_vmacs_exist(node):
     node.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1", "net.ipv4.conf.eth0.rp_filter=0")
     read = lambda name: node.run("sysctl", "-n", f"net.ipv4.conf.{name}.rp_filter").strip()
     node.start(config.whole(instance("use_vmac")))
@@ -304,7 +304,7 @@ def test_the_path_filter_of_all_interfaces_is_spread_while_vmacs_are_there(node)
     assert [read(name) for name in ("all", "eth0")] == ["1", "0"]
 
 
-def test_an_ipv6_vmac_hears_no_router_advertisements(node):
+def test_an_ipv6_vmac_ignores_router_advertisements(node):
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.default.accept_ra=1")
     node.start(config.whole(CASES["IPv6"][0]))
     node.wait_holds("fd00:9::100")
