@@ -52,7 +52,7 @@ Instant Cluster::next_event() {
   return earliest;
 }
 
-/// One thing of those due at `now`.
+/// Runs one of the events that are due at `now`.
 void Cluster::step(Instant now) {
   const auto &disturbances = scenario_.disturbances;
   if (next_disturbance_ < disturbances.size() && disturbances[next_disturbance_].at <= now)
@@ -132,7 +132,7 @@ void Cluster::post(std::size_t from, Instant now) {
   nodes_[from].outbox().clear();
 }
 
-/// What a dead or faulty receiver misses is no fault of the network.
+/// A packet that a dead or faulty receiver misses does not count as lost by the network.
 void Cluster::missed(std::size_t from, std::size_t to, Instant now) {
   ++tally_.missed;
   referee_.missed(from, to, network_.connected(from, to) && nodes_[to].takes_part(), now);

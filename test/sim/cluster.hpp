@@ -13,7 +13,7 @@
 
 namespace sempervivum::sim {
 
-/// What a run was worth: figures of all seeds together show that the scenarios bite.
+/// Statistics of a run. Their sums over all seeds show that the scenarios exercise the protocol.
 struct Tally {
   std::uint64_t steps = 0;
   std::uint64_t adverts = 0;

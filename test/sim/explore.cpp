@@ -1,7 +1,6 @@
-// Everything that can happen to a small cluster in a number of moves: every order
-// of packets, losses, timers, crashes, restarts, changed priorities and faults.
-// Ways that lead to the same are followed once. With --walks: long ways through
-// bigger clusters, which stand still at times, by chance.
+// Explores everything that can happen to a small cluster in a number of moves: every order of packets, losses, timers,
+// crashes, restarts, priority changes and faults. Paths that reach the same state are followed once. With --walks it
+// takes long random paths through bigger clusters, whose nodes sometimes stall.
 #include <fmt/format.h>
 #include <getopt.h>
 
@@ -66,7 +65,7 @@ const std::array setups{
           .depth = 10},
 };
 
-/// As much mishap as there are moves.
+/// The failure budget equals the number of moves.
 Setup to_walk(std::string name, std::size_t members, std::array<std::uint8_t, 3> priorities) {
   constexpr unsigned moves = 600;
   return {.name = std::move(name),
@@ -101,8 +100,7 @@ Kind kind_of(const Move &move) {
   }
 }
 
-/// Mostly what is ordinary, in any order; sometimes what is not, and rather more
-/// often what mends it.
+/// Mostly ordinary moves, in any order; sometimes a failure, and somewhat more often a repair.
 Move choose(const std::vector<Move> &moves, Random &random) {
   const auto dice = random.below(100);
   const auto kind = dice < 4 ? Kind::mishap : dice < 14 ? Kind::repair : Kind::ordinary;
@@ -115,13 +113,13 @@ class Explorer {
  public:
   explicit Explorer(int deeper) : deeper_{deeper} {}
 
-  /// Throws Violation; path() is then how it came about.
+  /// Throws Violation; path() then returns the moves that led to it.
   void explore(const Setup &setup, Flaw flaw) {
     path_.clear();
     seen_.clear();
     visit(Model{setup, flaw}, static_cast<unsigned>(static_cast<int>(setup.depth) + deeper_));
   }
-  /// The same for one long way.
+  /// The same for one long random walk.
   void walk(const Setup &setup, Flaw flaw, std::uint64_t seed) {
     path_.clear();
     Random random{seed};
@@ -164,7 +162,7 @@ class Explorer {
   }
 
   int deeper_;
-  /// How many moves were looked ahead from each, and one.
+  /// The search depth reached from each state, plus one.
   std::unordered_map<std::uint64_t, unsigned> seen_;
   std::vector<Move> path_;
   std::uint64_t elections_ = 0;
@@ -172,9 +170,9 @@ class Explorer {
 
 struct Options {
   Flaw flaw = Flaw::none;
-  /// Moves more than the setups have, or less.
+  /// Added to the number of moves of each setup; may be negative.
   int deeper = 0;
-  /// None: everything is explored.
+  /// Zero means an exhaustive search.
   std::uint64_t walks = 0;
 };
 
@@ -202,7 +200,7 @@ std::optional<Options> parse(int argc, char *argv[]) {
   return options;
 }
 
-/// Whether nothing was violated.
+/// Returns true if no invariant was violated.
 bool explore(const Setup &setup, const Options &options) {
   Explorer explorer{options.deeper};
   try {
@@ -216,7 +214,7 @@ bool explore(const Setup &setup, const Options &options) {
   }
 }
 
-/// Whether nothing was violated on any way.
+/// Returns true if no walk violated an invariant.
 bool walk(const Setup &setup, const Options &options) {
   Explorer explorer{0};
   for (std::uint64_t seed = 0; seed < options.walks; ++seed) {
@@ -244,6 +242,6 @@ int main(int argc, char *argv[]) {
   const auto is_walkable = [&](const Setup &setup) { return walk(setup, *options); };
   const bool all_hold =
       options->walks > 0 ? std::ranges::all_of(walked, is_walkable) : std::ranges::all_of(setups, is_sound);
-  // A flaw has to be noticed.
+  // An injected flaw must be detected.
   return all_hold == (options->flaw == Flaw::none) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,4 +1,4 @@
-/// Draws the configuration files of a cluster, for `lives` and `orders`.
+/// Generates random configuration files of a cluster, for `lives` and `orders`.
 #pragma once
 
 #include <fmt/format.h>
@@ -17,7 +17,7 @@ namespace sempervivum::sim {
 inline constexpr auto script = "chk";
 inline constexpr std::array<const char *, 2> interfaces{"eth0", "eth1"};
 
-/// What the nodes of a life have in common.
+/// The settings that all nodes of a run share.
 struct Habits {
   std::string protocol;
   std::string check;

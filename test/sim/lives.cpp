@@ -1,10 +1,10 @@
-// Lives of clusters that were made from configuration files, in the world that `keepalivedctl simulate` has
-// (vrrp/simulation): whatever befalls them, when all is mended each virtual router has exactly one master, the
-// best one unless it may not preempt, and the members of a sync group have the same.
+// Random runs of clusters built from configuration files, in the simulator of `keepalivedctl simulate`
+// (vrrp/simulation). After all failures are repaired, each virtual router must have exactly one master, the best node
+// unless it may not preempt, and the members of a sync group must have the same master.
 //
 //     lives [COUNT [FIRST [DEFECT]]]
 //
-// With a defect put in on purpose it is the other way round: a life has to notice it.
+// With an injected DEFECT the test passes only if a run detects it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,8 +27,8 @@ using sim::interfaces;
 using sim::Random;
 using sim::script;
 
-/// None, members of a group that go their own ways, a best node that leaves mastership to others, and one
-/// that nobody hears.
+/// The injected defect: none, group members that act independently, a best node that does not preempt, or a node whose
+/// adverts are not received.
 constexpr std::array<std::string_view, 4> defects{"", "apart", "content", "unheard"};
 
 simulation::NodeEvent choose_mishap(Random &random, std::size_t nodes) {
@@ -64,7 +64,7 @@ void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
   if (defect == "unheard") plan.receivers.front().assign(plan.receivers.front().size(), {});
 }
 
-/// What is wrong at the end; empty: nothing.
+/// Describes what is wrong at the end of the run; empty if nothing is.
 std::string live(std::uint64_t seed, std::string_view defect) {
   Random random{seed};
   const auto habits = sim::choose_habits(random);

@@ -68,7 +68,7 @@ std::optional<std::string> run(std::uint64_t seed, const Options &options, bool 
   }
 }
 
-/// Now and then, for who waits for many.
+/// Reports progress during long runs.
 void tell_progress(std::uint64_t done, std::uint64_t count) {
   constexpr std::uint64_t step = 1000;
   if (done % step != 0) return;

@@ -11,7 +11,7 @@ explore_args = get_option('b_sanitize') == 'none' ? [] : ['--deeper', '-5']
 sim_seeds = get_option('b_sanitize') == 'none' ? '10000' : '500'
 test('invariants', sim, args: ['--seeds', sim_seeds], suite: 'sim', timeout: 300)
 
-# A referee that notices nothing proves nothing.
+# The referee must detect each injected defect.
 foreach defect : ['tie-break', 'deaf', 'meek', 'hasty', 'mute', 'clinging', 'silent-stop', 'brazen',
                  'timid', 'nameless', 'unaware', 'rash', 'hoarding']
   test('notices ' + defect, sim,
@@ -26,7 +26,7 @@ explore = executable('explore',
   dependencies: [vrrp_core_dep, event_dep])
 test('all that can happen', explore, args: explore_args, suite: 'sim', timeout: 300)
 test('long ways', explore, args: ['--walks', sim_walks], suite: 'sim', timeout: 300)
-# The long search proves the referee, not the memory.
+# The long search tests the invariants, not memory safety.
 flaws = get_option('b_sanitize') == 'none' ? ['deaf', 'apart', 'meek'] : ['deaf', 'meek']
 foreach flaw : flaws
   test('notices ' + flaw + ' nodes', explore, args: ['--flaw', flaw], suite: 'sim', timeout: 300)
@@ -35,7 +35,7 @@ foreach flaw : ['brazen', 'timid']
   test('notices ' + flaw + ' nodes', explore, args: ['--walks', '100', '--flaw', flaw], suite: 'sim')
 endforeach
 
-# The same of clusters from configuration files, in the library that the product has.
+# Random runs of clusters from configuration files, in the product's simulation library.
 lives = executable('lives', 'lives.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),

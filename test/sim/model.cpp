@@ -25,9 +25,9 @@ constexpr std::array<std::string_view, 11> move_words{
 constexpr base::Duration interval = 1s;
 /// How far a tracker lowers a priority.
 constexpr int weight = 60;
-/// An election, a preemption and some: whatever can still happen has happened.
+/// Long enough for an election and a preemption, with a margin.
 constexpr base::Duration settling_time = 12s;
-/// Three adverts, and the skew time of the highest priority that is no owner's.
+/// Three advert intervals plus the skew time of the highest priority below the owner's.
 constexpr base::Duration peers_patience = 3 * interval + interval * 2 / 256;
 constexpr std::array timers{Timer::advert, Timer::master_down};
 
@@ -95,7 +95,7 @@ Model::Model(const Setup &setup, Flaw flaw)
   for (std::size_t node = 0; node < setup.nodes; ++node) boot(node);
 }
 
-// What can happen.
+// Possible moves.
 
 std::vector<Move> Model::moves() const {
   std::vector<Move> moves;
@@ -107,7 +107,7 @@ std::vector<Move> Model::moves() const {
 
 void Model::add_packet_moves(std::vector<Move> &moves) const {
   for (std::size_t at = 0; at < under_way_.size(); ++at) {
-    // They are sorted: packets alike stand side by side, and one of them is enough.
+    // The packets are sorted, so equal ones are adjacent, and one of them is enough.
     if (at > 0 && under_way_[at] == under_way_[at - 1]) continue;
     moves.push_back({.kind = MoveKind::deliver, .which = at});
     if (losses_ > 0) moves.push_back({.kind = MoveKind::lose, .which = at});
@@ -117,7 +117,7 @@ void Model::add_packet_moves(std::vector<Move> &moves) const {
 void Model::add_timer_moves(std::vector<Move> &moves) const {
   const auto next = next_deadline();
   if (next == Instant::max() || (next > now_ && !under_way_.empty())) return;
-  // After a stall some may be overdue: then whatever is due may come first.
+  // After a stall some timers may be overdue; any that is due may fire first.
   const auto due = std::max(next, now_);
   for (std::size_t node = 0; node < nodes_.size(); ++node)
     for (std::size_t member = 0; nodes_[node].is_running() && member < setup_->members; ++member)
@@ -151,7 +151,7 @@ Instant Model::next_deadline() const {
   return next;
 }
 
-// What happens.
+// Applying moves.
 
 void Model::apply(const Move &move) {
   switch (move.kind) {
@@ -239,7 +239,7 @@ bool Model::may_give_up(std::size_t at) const {
          std::ranges::any_of(nodes_[at].knows_peer, std::identity{});
 }
 
-/// It hears somebody who is not there.
+/// Injected flaw: the node receives an advert from a master that does not exist.
 void Model::frighten(const Move &move) {
   drive(move.which, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
     group.hear(move.member, {address_of(most_nodes), base::Priority{1}, interval}, now_, effects);
@@ -291,7 +291,7 @@ void Model::deliver(const Packet &packet) {
     throw Violation{fmt::format("node {} listened, hears {} and stays master", packet.to, packet.from)};
 }
 
-/// After a resignation nobody listens for longer than its skew time.
+/// After a priority 0 advert no node waits longer than its skew time.
 void Model::note_word(const Packet &packet) {
   auto &node = nodes_[packet.to];
   node.knows_peer[packet.member] = packet.priority != 0;
@@ -319,7 +319,7 @@ void Model::set_fault(std::size_t at, std::size_t member, bool faulted) {
   nodes_[at].faulted[member] = faulted;
 }
 
-/// Its timers may be overdue and its packets old; which it looks at first is a move.
+/// Its timers may be overdue and its packets old; which it handles first is a move.
 void Model::wake(std::size_t at) {
   auto &node = nodes_[at];
   node.stalled = false;
@@ -364,7 +364,7 @@ std::uint64_t Model::key() const {
   return hash.value();
 }
 
-// What must hold.
+// Invariants.
 
 void Model::check() {
   for (auto &node : nodes_) check_node(node);

@@ -1,24 +1,21 @@
-/// A cluster small enough to look at everything that can happen to it.
+/// A cluster small enough for an exhaustive search.
 ///
-/// Two or three nodes, each a sync group of up to three virtual routers, with a
-/// network whose packets may be lost and overtake one another but are all under
-/// way for no time: the clock goes on only when none is. At any moment something
-/// may befall a node: a crash, a restart, another priority, a fault that comes or
-/// goes; how much of it in one run is limited by the Setup. A Model is a value; what
-/// can happen next is moves(), and apply() makes one of them happen.
+/// It has two or three nodes, each a sync group of up to three virtual routers. Packets may be lost and reordered but
+/// have no delay: the clock advances only when none is in flight. At any moment a node may crash, restart, change its
+/// priority, or gain or lose a fault; Setup limits how often. A Model is a value: moves() lists what can happen next,
+/// and apply() performs one move.
 ///
-/// After every move, or it throws Violation:
-///   * the members of a node are all in one state;
-///   * addresses are held exactly by masters;
-///   * a master that was told of a better one is a master no more;
-///   * two nodes are both master, when no packet is under way, only if one between
-///     the two was lost, or one of them was not scheduled, since they last were not;
-///   * a master that was not scheduled for longer than its peers wait says nothing
-///     before it has been backup, or has listened for as long as one, unless it owns the
-///     addresses; whoever it hears makes it backup;
-///   * no timer makes a master that knows of nobody give up its addresses, however late.
-/// And from wherever a run ends, settle() lets time pass with nothing going wrong:
-/// then there is exactly one master, and none of the others has a higher priority.
+/// After every move these invariants must hold, or apply() throws Violation:
+///   * all members of a node are in the same state;
+///   * exactly the masters hold the VIPs;
+///   * a master that received an advert from a better one is no longer master;
+///   * with no packet in flight, two nodes are both master only if a packet between them was lost, or one of them
+///     stalled, since they were last not both master;
+///   * a master that stalled for longer than its peers' timeout sends nothing until it has been backup or has listened
+///     as long as a backup, unless it is the address owner; any advert makes it backup;
+///   * no timer, however late, makes a master without a known peer release its VIPs.
+/// At the end of a run, settle() lets time pass without failures. Then there must be exactly one master, and no other
+/// node may have a higher priority.
 #pragma once
 
 #include <array>
@@ -32,14 +29,14 @@
 
 namespace sempervivum::sim {
 
-/// A defect put in on purpose, to show that the model notices.
+/// An injected defect, to show that the model detects it.
 enum class Flaw : std::uint8_t {
   none,
-  deaf,    // a master does not hear better ones
+  deaf,    // a master ignores adverts of higher priority
   apart,   // the members of a group do not wait for one another
-  brazen,  // does not look at the clock after it stood still
-  meek,    // a backup thinks it has heard a master whenever its turn comes
-  timid,   // a master that was not scheduled thinks that it knows of a peer
+  brazen,  // does not check the clock after a stall
+  meek,    // a backup imagines an advert whenever its timer expires
+  timid,   // a stalled master wrongly assumes that it has a peer
 };
 
 struct Setup {
@@ -48,8 +45,7 @@ struct Setup {
   /// Virtual routers in each node's sync group.
   std::size_t members = 1;
   std::array<std::uint8_t, 3> priorities{};
-  /// How many packets may be lost, crashes and restarts happen, priorities or
-  /// faults change, and processes stand still.
+  /// The budgets for packet losses, crashes and restarts, changes of priority or fault, and stalls.
   unsigned losses = 0;
   unsigned crashes = 0;
   unsigned changes = 0;
@@ -62,7 +58,7 @@ enum class MoveKind : std::uint8_t { deliver, lose, expire, crash, restart, lowe
 
 struct Move {
   MoveKind kind;
-  /// deliver, lose: place among the packets under way; otherwise a node.
+  /// For deliver and lose, the index of a packet in flight; otherwise a node.
   std::size_t which = 0;
   std::size_t member = 0;
   vrrp::Timer timer = vrrp::Timer::advert;
@@ -75,8 +71,7 @@ class Model {
 
   std::vector<Move> moves() const;
   void apply(const Move &move);
-  /// The same for two models exactly if the same can happen to them from now on;
-  /// without stalls.
+  /// Equal for two models exactly if they have the same possible futures, stalls excepted.
   std::uint64_t key() const;
   void settle();
   /// How often any virtual router has become master.
@@ -95,18 +90,18 @@ class Model {
     auto operator<=>(const Packet &) const = default;
   };
   struct Node {
-    /// None: it is down.
+    /// Empty while the node is down.
     std::vector<vrrp::Router> routers;
     std::array<bool, most_members> has_addresses{};
     std::array<bool, most_members> faulted{};
     /// When each member last sent an advert, and until when it must not send one.
     std::array<base::Instant, most_members> spoke{};
     std::array<std::optional<base::Instant>, most_members> listens_until{};
-    /// The last word it heard was no resignation.
+    /// The last advert that it received did not have priority 0.
     std::array<bool, most_members> knows_peer{};
     vrrp::State group = vrrp::State::init;
     bool lowered = false;
-    /// Its process is not scheduled; what came for it meanwhile.
+    /// Whether its process is stalled, and the packets that arrived meanwhile.
     bool stalled = false;
     std::vector<Packet> backlog;
 

@@ -1,5 +1,5 @@
-/// A network that may lose, delay, reorder, double and corrupt packets, and that
-/// may fall apart; everything by chance from one seed.
+/// A network that may lose, delay, reorder, duplicate and corrupt packets, and may be partitioned. All randomness comes
+/// from one seed.
 #pragma once
 
 #include <array>
@@ -39,7 +39,7 @@ class Network {
   bool side(std::size_t node) const { return (cut_off_ >> node & 1) != 0; }
   bool connected(std::size_t one, std::size_t other) const { return side(one) == side(other); }
 
-  /// Returns whether a sound copy is on its way.
+  /// Returns whether an undamaged copy is in flight.
   bool send(const Packet &packet, base::Instant now);
 
   base::Instant next_arrival() const;

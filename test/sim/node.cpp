@@ -52,7 +52,7 @@ void Node::configure(const vrrp::RouterConfig &config) {
   if (broken_ == Break::meek) used.down_timer_adverts = 1'000'000;
 }
 
-// What befalls it.
+// Injected events.
 
 void Node::restart(Instant now) {
   if (life_) return;
@@ -83,7 +83,7 @@ void Node::stop(Instant now) {
 void Node::stop_gracefully(Instant now) {
   if (!is_running() || router().in_graceful_stop()) return;
   disturb(now);
-  // Its last word may come before an advert that is still on its way, and then counts for nothing.
+  // Its priority 0 advert may overtake an advert that is still in flight, and then has no effect.
   const bool last_is_heard = now - last_sent_ > scenario_->bounds.delay;
   life_->moves = is_master() && !router().listens() && last_is_heard;
   retired_at_ = now;
@@ -97,7 +97,7 @@ void Node::set_fault(FaultReason reason, bool there, Instant now) {
   else
     faults_.erase(reason);
   disturb(now);
-  // A new source counts at once, a lost one when everything has been said.
+  // A new source address applies at once, a lost one after the pending adverts have been sent.
   const bool has_source = !faults_.contains(FaultReason::no_source_address);
   has_name_ = has_source || (has_name_ && broken_ != Break::nameless);
   if (reason != FaultReason::no_socket || broken_ != Break::unaware) machine_->set_fault({reason, "eth0"}, there, now);
@@ -148,7 +148,7 @@ void Node::maintain(Instant now) {
   begin_switchover({.for_fault = true}, now);
 }
 
-/// Who has made room takes no part from now on; who has stayed goes on.
+/// A node that has handed over is in maintenance from now on; one that stayed master continues.
 void Node::settle_maintenance(Instant now) {
   if (router().in_switchover() || !std::exchange(life_->awaits_maintenance, false)) return;
   if (router().state() != State::master) set_fault(FaultReason::maintenance, true, now);
@@ -178,7 +178,7 @@ void Node::wake(Instant now) {
   machine_->wake(now);
   disturb(now);
   const bool stalled_as_master = stall.patience_ends && now >= *stall.patience_ends;
-  // It hears somebody who is not there.
+  // Injected defect: the node receives an advert from a master that does not exist.
   if (stalled_as_master && broken_ == Break::timid)
     hear({nth_address(address_.family(), 98), base::Priority{1}, config_.advert_interval}, now);
   const auto due = router().deadline(Timer::master_down);
@@ -192,7 +192,7 @@ void Node::wake(Instant now) {
   if (follows && answers()) violate("takes over after a stall although it was told of a master");
 }
 
-/// `knew_peer`: before it was told what it had missed.
+/// `knew_peer` is the state before the node processed what it had missed.
 void Node::check_woken(bool knew_peer) const {
   const bool owner = router().priority() == base::owner_priority;
   if (!owner && !outbox_.empty()) violate("speaks after a stall before it has listened");
@@ -202,13 +202,13 @@ void Node::check_woken(bool knew_peer) const {
     violate("gives up its addresses after a stall although nobody can have taken them");
 }
 
-/// Whether the last word was that there is a master to follow.
+/// Whether the last advert came from a master to follow.
 bool Node::has_word_of_master(const std::vector<Packet> &backlog) const {
   const auto advert = backlog.empty() ? std::nullopt : read(backlog.back());
   return advert && advert->priority >= router().priority();
 }
 
-/// Something befalls it that is neither an advert nor a timer.
+/// Records an event that is neither an advert nor a timer.
 void Node::disturb(Instant now) {
   if (life_) changed(now);
 }
@@ -256,7 +256,7 @@ bool Node::look_at(const Packet &packet, Instant now) {
 void Node::note_claim(const vrrp::HeardAdvert &advert, Instant now) {
   if (advert.priority == base::resign_priority) return note_resignation(now);
   const bool preempts = advert.priority < router().priority() && !config_.nopreempt && !router().is_held_backup();
-  // A lower advert heard during preempt_delay may ask for less patience than the last.
+  // A lower-priority advert during preempt_delay may set a shorter timeout than the previous one.
   if (preempts && config_.preempt_delay.count() > 0) return claim_.reset();
   if (preempts) return;
   const auto interval = config_.version == vrrp::Version::v3 ? advert.interval : config_.advert_interval;
@@ -294,7 +294,7 @@ void Node::fire(Instant now) {
   if (life_->stall->until <= now) wake(now);
 }
 
-/// And what the script says.
+/// Adds the result of the script.
 void Node::fire_timers(Instant now) {
   for (auto due = machine_->next(); due <= now; due = machine_->next()) {
     const bool is_timer = has_due_timer(now);
@@ -310,14 +310,14 @@ bool Node::has_due_timer(Instant now) const {
   return false;
 }
 
-// What comes of it.
+// Effects.
 
 void Node::tell(const vrrp::RouterInput &input, unsigned expected_resignations) {
   machine_->tell(0, input);
   settle(input.at, expected_resignations);
 }
 
-/// Puts on record what it made of an input, and holds it to its contract.
+/// Records the decisions for an input and checks the contract.
 void Node::settle(Instant now, unsigned expected_resignations) {
   if (!life_) return;
   const bool runs = machine_->is_running();
@@ -384,7 +384,7 @@ void Node::check_contract(State from, unsigned resignations, unsigned expected_r
     trace_->line(machine_->decisions()[told_].at, "{} {} -> {}: {}", name_, to_words(decision.from),
                  to_words(decision.to), to_words(decision));
     transitions += decision.from != decision.to ? 1 : 0;
-    // Then it has fallen to backup, in silence, before it did anything else.
+    // In that case it first became backup without sending an advert.
     found_itself_stalled = found_itself_stalled || decision.why == vrrp::Why::stalled;
   }
   const auto state = life_->state;

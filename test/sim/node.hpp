@@ -1,26 +1,24 @@
 /// One daemon of vrrp/simulation with one instance, and the real codec between it and the network.
 ///
-/// After every input it is held to its contract: addresses are held exactly while master, each
-/// transition is explained exactly once, giving up mastership of one's own accord sends exactly
-/// one priority 0 advert, and only the timers of the state are armed.
+/// Its contract is checked after every input: it holds the VIPs exactly while master, explains each transition exactly
+/// once, sends exactly one priority 0 advert when it resigns, and arms only the timers of its state.
 ///
-/// Who loses its own address says so with the last one it had, and who has none says
-/// nothing. Who can neither hear nor speak is not master, nor tries to be.
+/// A node that loses its own address resigns from that address, and one without an address sends nothing. A node that
+/// can neither receive nor send is not master and does not try to be.
 ///
-/// One that retires has its addresses until it hears another master, but no longer than
-/// any successor needs; it sends one advert of priority 0 and nothing else.
+/// In a graceful stop a node keeps its VIPs until it receives another master's advert, but no longer than any successor
+/// needs. It sends one priority 0 advert and nothing else.
 ///
-/// One that makes room for another router does the same, but goes on as master if nobody comes,
-/// and is in no fault for its maintenance before that is clear.
+/// A manual failover works the same way, but the node stays master if no other takes over, and its maintenance does not
+/// count as a fault until the outcome is known.
 ///
-/// A process that is not scheduled neither takes part nor is master; nothing but a
-/// crash or its waking befalls it meanwhile. When it wakes, having looked at its
-/// timers and its sockets in whatever order:
-///   * one that as master had been silent for longer than its peers wait has sent
-///     nothing, unless it owns the addresses, and is backup if it knows of a peer;
-///   * if it knows of none, or is an owner, it is still master and has kept them;
-///   * one that as backup is an advert interval late for the first time, and had an
-///     advert waiting of a master it follows, follows it.
+/// A stalled process neither participates nor counts as master; it can only crash or wake up. After it has woken and
+/// handled its timers and sockets, in either order:
+///   * a master that was silent for longer than its peers' timeout has sent nothing, unless it is the address owner,
+///     and is backup if it knows of a peer;
+///   * if it knows of none, or is the owner, it is still master and has kept the VIPs;
+///   * a backup that is an advert interval late for the first time, and had a queued advert from a master that it
+///     accepts, follows that master.
 #pragma once
 
 #include <algorithm>
@@ -41,20 +39,20 @@
 
 namespace sempervivum::sim {
 
-/// A defect put in on purpose, to show that the referee notices.
+/// An injected defect, to show that the referee detects it.
 enum class Break : std::uint8_t {
   nothing,
   tie_break,    // both sides of a tie think they have won
-  deaf,         // a master does not hear better ones
+  deaf,         // a master ignores adverts of higher priority
   meek,         // a backup never takes over
   hasty,        // a backup waits for one advert instead of its three
   mute,         // a master sends its first advert only
   clinging,     // addresses stay after mastership
   silent_stop,  // no priority 0 advert at the end
-  brazen,       // does not look at the clock after a stall
+  brazen,       // does not check the clock after a stall
   timid,        // gives up its addresses after a stall although it is alone
   nameless,     // forgets its source before it resigns
-  unaware,      // does not notice that it can neither hear nor speak
+  unaware,      // does not notice that it can neither receive nor send
   rash,         // gives up its addresses before another one has them
   hoarding,     // keeps them although another one has them
 };
@@ -64,11 +62,11 @@ class Node {
  public:
   Node(const Scenario &scenario, std::size_t index, Break broken, const Trace &trace);
 
-  // What befalls it.
+  // Injected events.
   void restart(base::Instant now);
   void crash(base::Instant now);
   void stop(base::Instant now);
-  /// As stop(), but as master it goes on answering until another one is there.
+  /// Like stop(), but a master keeps its VIPs until another node has taken over.
   void stop_gracefully(base::Instant now);
   /// Whether it lacks its link, an address of its own or a socket, or has maintenance.
   void set_fault(vrrp::FaultReason reason, bool there, base::Instant now);
@@ -76,7 +74,7 @@ class Node {
   void set_script(bool success, base::Instant now);
   void reload(const vrrp::RouterConfig &config, base::Instant now);
   void yield(base::Instant now);
-  /// As an operator has it.
+  /// Executes an operator's command.
   void begin_switchover(const vrrp::Switchover &room, base::Instant now);
   void fail_back(base::Instant now);
   void maintain(base::Instant now);
@@ -88,7 +86,7 @@ class Node {
   /// Returns whether the advert reached the router.
   bool receive(const Packet &packet, base::Instant now);
   base::Instant next_deadline();
-  /// What is due; or wakes, if that is what is.
+  /// Runs what is due, which may be the end of a stall.
   void fire(base::Instant now);
   /// What is to be sent since the last call; valid until the next input.
   std::vector<Packet> &outbox() { return outbox_; }
@@ -96,7 +94,7 @@ class Node {
   // What the referee sees.
   bool takes_part() const;
   bool is_master() const { return answers() && !goes(); }
-  /// For the addresses; also one that retires.
+  /// Whether it answers for the VIPs, also during a graceful stop.
   bool answers() const { return is_running() && router().state() == vrrp::State::master; }
   bool in_graceful_stop() const { return answers() && goes(); }
   bool is_held_backup() const { return router().is_held_backup(); }
@@ -105,16 +103,16 @@ class Node {
     return router().in_graceful_stop() ? router().config().stop_hold : router().succession_time();
   }
   base::Instant retired_at() const { return retired_at_; }
-  /// Something of its router's own is still to happen at this moment.
+  /// An event of its router is still due at this moment.
   bool has_due_timer(base::Instant now) const;
-  /// When it has given up its addresses of its own accord, having been master when it was to retire.
+  /// When it released its VIPs voluntarily, if it was master when its graceful stop began.
   base::Instant moved_at() const { return moved_at_; }
   const vrrp::RouterConfig &config() const { return config_; }
   base::Priority priority() const { return router().priority(); }
   const base::IpAddress &address() const { return address_; }
   base::Instant master_since() const { return master_since_; }
   base::Instant last_sent() const { return last_sent_; }
-  /// Master, but silent until it knows that there is no other.
+  /// Master, but sends nothing until it knows that there is no other master.
   bool listens() const { return is_master() && router().listens(); }
   /// When it did so last.
   base::Instant last_listened() const { return last_listened_; }
@@ -124,8 +122,8 @@ class Node {
   unsigned elections() const { return elections_; }
 
  private:
-  /// After an advert we take over exactly when it and its like have been silent
-  /// for `wait`; worked out here from the RFC, independently of Router.
+  /// After an advert the node takes over exactly when no such advert has come for `wait`. This is calculated from the
+  /// RFC, independently of Router.
   struct Claim {
     base::Instant at;
     base::Duration wait;
@@ -133,17 +131,16 @@ class Node {
     base::Duration interval;
   };
 
-  /// Where a process stood when it was last scheduled.
+  /// The state of the process when it was last scheduled.
   struct Stall {
     base::Instant until;
     bool timers_first;
-    /// Until when no peer of a master takes over; none if a change came in between,
-    /// or if it was still listening.
+    /// The time before which no peer of this master takes over; empty if a change intervened or it was still listening.
     std::optional<base::Instant> patience_ends;
     std::vector<Packet> backlog{};
   };
 
-  /// What ends with the process.
+  /// State that ends with the process.
   struct Life {
     Relived relived;
     vrrp::State state = vrrp::State::init;
@@ -152,7 +149,7 @@ class Node {
     /// As of the last input.
     bool retired = false;
     bool listened = false;
-    /// It is to have a successor.
+    /// It is waiting for a successor.
     bool moves = false;
     bool awaits_maintenance = false;
   };
@@ -167,7 +164,7 @@ class Node {
   const vrrp::Router &router() const { return machine_->router(0); }
   bool is_stalled() const { return life_ && life_->stall; }
   bool is_running() const { return life_ && !life_->stall; }
-  /// It has resigned and still answers.
+  /// It has resigned and still holds the VIPs.
   bool goes() const { return router().in_graceful_stop() || router().in_switchover(); }
   bool is_deaf_and_mute() const;
   void settle_maintenance(base::Instant now);
@@ -193,34 +190,33 @@ class Node {
   const Trace *trace_;
   std::size_t index_;
   std::string name_;
-  /// What it runs: config_, but for a defect.
+  /// The configuration in use: config_, unless a defect changes it.
   std::unique_ptr<vrrp::Plan> plan_;
   base::IpAddress address_;
   std::unique_ptr<simulation::Node> machine_;
   vrrp::RouterConfig config_;
-  /// What is said of the machine outlives the daemon.
+  /// The state of the machine, which outlives the daemon.
   std::set<vrrp::FaultReason> faults_;
   bool script_succeeds_ = true;
-  /// What it believes; its adverts have no source otherwise.
+  /// The address that the daemon knows; without it, adverts have no source.
   bool has_name_ = true;
   std::unique_ptr<Life> life_;
   std::vector<Packet> outbox_;
 
-  // The record.
-  /// How many of its decisions are on it.
+  // The recording, and the number of decisions in it.
   std::size_t told_ = 0;
   base::Instant master_since_{};
   base::Instant last_sent_{};
   base::Instant moved_at_ = base::Instant::min();
   base::Instant retired_at_{};
   base::Instant last_listened_{};
-  /// The last word heard of another one was no resignation; when there last was such a word.
+  /// Whether the last advert of another node had a priority above 0, and when the last such advert came.
   bool knows_peer_ = false;
   base::Instant last_heard_{};
   base::Instant changed_at_{};
   std::optional<Claim> claim_;
   unsigned elections_ = 0;
-  /// It was late once since it is what it is; it does not listen twice.
+  /// It was already late once in its current state, and does not listen a second time.
   bool late_before_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Lives of two and three nodes in which an operator gives commands (failover, back, maintenance with and without a
+// Runs of two and three nodes in which an operator gives commands (failover, back, maintenance with and without a
 // name and an end, restarts, handovers) while checks fail and recover. Whenever the cluster has come to rest:
 //   * exactly the nodes that were told so, and confirmed it, are in maintenance;
 //   * one node has the VIP, if any node may have it;
@@ -10,8 +10,8 @@
 //
 //     orders [COUNT [FIRST [stubborn]]]
 //
-// `stubborn` puts in a defect, a hold that no failing check ends. Then a life has to notice it. With a COUNT
-// of 1 the timeline of a broken life is printed.
+// `stubborn` injects a defect, a hold that no failing check ends. Then a run must detect it. With a COUNT
+// of 1 the timeline of a failed run is printed.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,7 +1,5 @@
-/// Chance that is the same on every machine for the same seed.
-///
-/// SplitMix64 (Steele, Lea, Flood 2014); the standard library's distributions
-/// are not reproducible from one implementation to the next.
+/// Random numbers that are the same on every machine for the same seed. The algorithm is SplitMix64 (Steele, Lea, Flood
+/// 2014); the standard library's distributions differ between implementations.
 #pragma once
 
 #include <cstddef>

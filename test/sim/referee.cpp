@@ -11,14 +11,14 @@ namespace {
 
 using base::Instant;
 
-/// Of two masters, whose next advert ends the other's mastership.
+/// Decides which of two masters ends the other's mastership with its next advert.
 bool outranks(const Node &left, const Node &right) {
   if (left.in_graceful_stop() != right.in_graceful_stop()) return right.in_graceful_stop();
   if (left.listens() != right.listens()) return right.listens();
   return std::make_tuple(left.priority(), left.address()) > std::make_tuple(right.priority(), right.address());
 }
 
-/// Of such masters nobody hears.
+/// No node receives the adverts of such masters.
 bool is_silent(const Node &master) { return master.listens() || master.in_graceful_stop(); }
 
 }  // namespace
@@ -47,7 +47,7 @@ void Referee::check_ability(const std::vector<Node> &nodes) const {
 
 void Referee::check_schedule(const std::vector<Node> &nodes, Instant now) const {
   for (std::size_t node = 0; node < nodes.size(); ++node) {
-    // A reload may shorten what it has waited for already.
+    // A reload may shorten a timeout that is already running.
     if (nodes[node].in_graceful_stop() && now - nodes[node].retired_at() > nodes[node].longest_silence() &&
         !nodes[node].has_due_timer(now))
       throw Violation{fmt::format("node {} retires for ever", node)};
@@ -77,7 +77,8 @@ void Referee::check_moves(const std::vector<Node> &nodes, const Network &network
       throw Violation{fmt::format("node {} gives up its addresses, and nobody else has them", node)};
 }
 
-/// Although somebody else could be there. Who was struck meanwhile, or missed something, is excused.
+/// This is a violation if another node could have taken over, unless that node had a failure or missed a packet
+/// meanwhile.
 bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &network, std::size_t left) const {
   const auto since = nodes[left].retired_at();
   if (std::max(lost_at_, reconnected_at_) >= since) return false;

@@ -1,35 +1,29 @@
 /// The invariants of a cluster, checked before and after every step.
 ///
-/// Overlap. Two masters that are connected are both masters at once for at most
-/// the better one's advert interval plus the network's delay, counted from the
-/// latest of: the later of them becoming master, either of them being changed
-/// (reload, priority), their being connected again, and the last advert of the
-/// better one that the network did not bring to the other. In words: as soon as
-/// one advert comes through, the worse one has stepped down.
+/// Overlap. Two connected nodes are both master for at most the better one's advert interval plus the network delay.
+/// This counts from the latest of: the second becoming master, a change to either (reload, priority), their
+/// reconnection, and the last lost advert from the better one to the other. In short, the worse one steps down as soon
+/// as one advert arrives.
 ///
-/// One that listens after a stall gives way to any other, however good it is itself;
-/// of two that listen, the first to speak is the better one.
+/// A master that listens after a stall yields to any other, whatever its priority; if both listen, the first to send
+/// wins. A master in a graceful stop yields to any other that sends, or else after a timeout.
 ///
-/// One that retires gives way to any other that speaks, and in any case before long.
+/// Move. When a node in a graceful stop releases its VIPs, another node holds them: there is no outage if a healthy
+/// successor can take over in time.
 ///
-/// Move. When it gives up its addresses somebody else answers for them: no moment is without an
-/// answer as long as there is a healthy successor that can be there in time.
+/// Vacancy. A connected part of the network with a participating node has a master, except for at most the longest
+/// master down interval plus the delay since it last had one or since a node was last changed. This holds even if
+/// packets are lost.
 ///
-/// Vacancy. In a connected part of the network in which somebody takes part there
-/// is a master, except for at most the longest master down interval plus the
-/// delay since there last was one, or since anybody was last changed. Lost
-/// packets are no excuse.
+/// Settled. After the settling time (see Bounds) without a change or a lost packet, each connected part has exactly one
+/// master, and no node in it that may preempt has a higher priority. A held backup may not preempt.
 ///
-/// Settled. When nothing was changed and no packet was lost for the settling time
-/// (see Bounds), each connected part has exactly one master, and nobody in it who
-/// may preempt, being neither configured otherwise nor a reserve, has a higher priority.
+/// Schedule. A master's adverts are never further apart than its interval; after a stall it listens for at most a
+/// master down interval.
 ///
-/// Schedule. A master's adverts are never further apart than its interval; after a
-/// stall it listens for at most a master down interval.
+/// Ability. A node without a link, an address of its own or a socket does not participate.
 ///
-/// Ability. Who has no link, no address of its own or no socket takes no part.
-///
-/// The exact moment of taking over and the contract of the effects are checked in Node.
+/// Node checks the exact moment of a takeover and the contract of the effects.
 #pragma once
 
 #include <array>
@@ -46,7 +40,7 @@ class Referee {
  public:
   explicit Referee(const Scenario &scenario) : bounds_{&scenario.bounds} {}
 
-  /// An advert from one node did not reach the other; `connected`: although it could have.
+  /// An advert from one node did not reach the other; `connected` means that it could have.
   void missed(std::size_t from, std::size_t to, bool connected, base::Instant now);
   void reconnected(base::Instant now) { reconnected_at_ = now; }
 

@@ -20,7 +20,7 @@ void Relived::note_input(const vrrp::Router &router, const vrrp::RouterInput &in
 
 void Relived::note_decision(const vrrp::Explain &decision, base::Instant at) { decisions_.push_back({at, decision}); }
 
-/// The record has the last of a long life.
+/// The recording has only the end of a long run.
 std::string Relived::difference() const {
   const auto lives = record_.lives();
   if (lives.empty()) return {};

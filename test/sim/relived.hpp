@@ -1,4 +1,4 @@
-/// A router's life is recorded, and lived again when it is over: it must decide the same.
+/// Records a router's inputs and replays them at the end: the decisions must be the same.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ class Relived final : public vrrp::RouterObserver {
   void note_input(const vrrp::Router &router, const vrrp::RouterInput &input) override;
   void note_decision(const vrrp::Explain &decision, base::Instant at) override;
 
-  /// What the second life has otherwise; empty: nothing.
+  /// Describes how the replay differs; empty if it does not.
   std::string difference() const;
 
  private:

@@ -45,7 +45,7 @@ constexpr std::array<Duration, 2> v2_intervals{1s, 2s};
 constexpr std::array<Duration, 5> v3_intervals{10ms, 50ms, 100ms, 1s, 2500ms};
 constexpr std::size_t rounds = 5;
 
-/// Grows a scenario; holds what its steps share.
+/// Builds a scenario and holds the state that its steps share.
 class Author {
  public:
   explicit Author(std::uint64_t seed) : random_{seed} {}
@@ -78,7 +78,7 @@ class Author {
   /// v2 clusters have one interval; v3 ones up to two.
   std::array<Duration, 2> intervals_{};
   bool has_owner_ = false;
-  /// What every node is configured to be after the reloads so far.
+  /// The configuration of each node after the reloads so far.
   std::vector<RouterConfig> configs_;
   base::Instant now_{};
 };
@@ -184,7 +184,7 @@ Disturbance Author::partition(base::Instant at) {
 
 Disturbance Author::reload(base::Instant at, std::size_t node) {
   auto &config = configs_[node];
-  // An owner stays one and nobody becomes one: two would be a configuration error.
+  // No node becomes or ceases to be the owner: two owners would be a configuration error.
   const auto priority = config.priority;
   config = choose_config();
   if (priority == base::owner_priority || config.priority == base::owner_priority) config.priority = priority;
@@ -249,7 +249,7 @@ void Author::write_disturbance(base::Instant from, Duration length) {
   add(at, action, node);
 }
 
-/// Most nodes are well again when the calm begins, so that it has something to show.
+/// Most nodes have recovered when the calm begins, so that the calm tests an election.
 void Author::end_storm() {
   add(now_, Action::calm);
   add(now_, Action::heal);
@@ -269,7 +269,7 @@ void Author::write_round() {
   now_ += scenario_.bounds.settled() + 3 * scenario_.bounds.interval;
 }
 
-/// The others go; when it must be master, if it can, it stands still, perhaps again and again.
+/// The other nodes go down. Once the remaining node should be master, it stalls, perhaps repeatedly.
 void Author::write_loneliness() {
   const auto &bounds = scenario_.bounds;
   const auto left = static_cast<std::size_t>(random_.below(scenario_.nodes.size()));

@@ -1,11 +1,10 @@
-/// What a seed stands for: a cluster, its weather and what befalls it.
+/// The scenario that a seed generates: a cluster, the behaviour of its network, and the injected events.
 ///
-/// A scenario is rounds of storm and calm. In a storm packets are lost, doubled,
-/// overtaken and corrupted, and nodes crash, restart, stop, retire, lose their link, their own
-/// address, their socket or their script, reload, step down, make room for others, have maintenance, stand still, are
-/// told by BFD that their master is gone, whether it is or not, or are cut off from one another. In a calm the network
-/// is whole and long enough undisturbed for everything to settle. Instead of a storm there may be a time in which one
-/// node is alone, and stands still.
+/// A scenario consists of rounds of storm and calm. In a storm, packets are lost, duplicated, reordered and corrupted.
+/// Nodes crash, restart, stop (also gracefully), reload, step down, fail over manually, enter maintenance, stall or are
+/// partitioned; they lose their link, own address, socket or script; and BFD reports their master gone, rightly or not.
+/// In a calm the network is whole and undisturbed for long enough to settle. Instead of a storm there may be a period
+/// in which one node is alone and stalls.
 #pragma once
 
 #include <cstddef>
@@ -58,11 +57,11 @@ struct Disturbance {
   vrrp::RouterConfig config;
   /// stall: for how long the process is not scheduled.
   base::Duration length{};
-  /// stall: whether it then looks at its timers before its sockets.
+  /// stall: whether it then handles its timers before its sockets.
   bool timers_first = false;
 };
 
-/// What the network does to packets while it storms; chances in permille.
+/// What the network does to packets during a storm; probabilities in permille.
 struct Weather {
   unsigned loss = 0;
   unsigned duplicate = 0;
@@ -73,7 +72,7 @@ struct Weather {
 struct Bounds {
   /// The longest advert interval of any node at any time.
   base::Duration interval{};
-  /// The longest way through the network.
+  /// The longest network delay.
   base::Duration delay{};
   /// The longest master down interval.
   base::Duration down{};
@@ -82,7 +81,7 @@ struct Bounds {
 
   /// Two masters that hear each other: until the better one's next advert arrives.
   base::Duration overlap(base::Duration winners_interval) const { return winners_interval + delay; }
-  /// From hearing that the master goes until being one.
+  /// The time from receiving the master's resignation to becoming master.
   base::Duration take_over(base::Priority priority, vrrp::Version version, bool held) const {
     const auto unit = version == vrrp::Version::v2 ? base::Duration{std::chrono::seconds{1}} : interval;
     const auto skew = unit * (256 - priority.value()) / 256;
@@ -90,9 +89,8 @@ struct Bounds {
   }
   /// No master: until a backup's timer, last restarted by an advert on its way, expires.
   base::Duration vacancy() const { return down + delay; }
-  /// After the last disturbance: somebody takes over (down), a better one hears it
-  /// (interval + delay), waits (preempt_delay) and takes over (down), and the
-  /// first one hears that (interval + delay).
+  /// After the last disturbance: a node takes over (down), a better one receives its advert (interval + delay), waits
+  /// (preempt_delay) and takes over (down), and the first one receives that advert (interval + delay).
   base::Duration settled() const { return 2 * (down + interval + delay) + preempt_delay; }
 };
 
@@ -109,7 +107,7 @@ struct Scenario {
 
 Scenario make_scenario(std::uint64_t seed);
 
-/// Of the network that all are in; the first are the nodes'.
+/// The addresses of the shared network; the first ones belong to the nodes.
 base::IpAddress nth_address(base::Family family, std::size_t number);
 
 }  // namespace sempervivum::sim

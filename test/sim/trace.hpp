@@ -1,4 +1,4 @@
-/// What happened in a run, for people: silent unless asked for.
+/// A readable trace of a run; it prints nothing unless enabled.
 #pragma once
 
 #include <fmt/format.h>

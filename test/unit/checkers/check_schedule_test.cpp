@@ -7,7 +7,7 @@ using namespace sempervivum;
 using namespace std::chrono_literals;
 using checkers::slot_of;
 
-TEST_CASE("checks begin in slots of a tenth of their interval, a tenth of a second at most") {
+TEST_CASE("checks start in slots of a tenth of their interval, at most 100 ms") {
   const base::Instant zero{};
   CHECK(slot_of(zero, 1s) == zero);
   CHECK(slot_of(zero + 49ms, 500ms) == zero);

@@ -29,7 +29,7 @@ inline Plan plan_of(std::string text) {
   return make_plan(parser::load(options, files).config, as_written);
 }
 
-/// One line of a table, in ipvsadm's words as far as a test looks at it.
+/// One line of a table in ipvsadm's format, limited to what the tests compare.
 inline std::string words(const netlink::IpvsService &service) {
   const auto &key = service.key;
   auto text = key.fwmark != 0 ? fmt::format("-A -f {}", key.fwmark)

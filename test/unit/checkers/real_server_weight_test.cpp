@@ -43,7 +43,7 @@ Lines say(VirtualServer &service, std::size_t server, AdminState state) {
 
 }  // namespace
 
-TEST_CASE("the weight stays within what IPVS takes") {
+TEST_CASE("the weight stays within the range of IPVS") {
   constexpr auto top = std::numeric_limits<std::int32_t>::max();
   CHECK(real_server_weight(10, 0, AdminState::ready) == 10);
   CHECK(real_server_weight(10, 5 - 3, AdminState::ready) == 12);
@@ -51,12 +51,12 @@ TEST_CASE("the weight stays within what IPVS takes") {
   CHECK(real_server_weight(10, -(std::int64_t{1} << 40), AdminState::ready) == 0);
 }
 
-TEST_CASE("an operator's word counts more than checks") {
+TEST_CASE("an operator's override takes precedence over checks") {
   CHECK(real_server_weight(10, 5, AdminState::drain) == 0);
   CHECK(real_server_weight(10, 5, AdminState::off) == 0);
 }
 
-TEST_CASE("a server drains, is off, and comes back") {
+TEST_CASE("a server can be drained, disabled and enabled again") {
   VirtualServer service{only_service(plain), {}};
   start(service);
   CHECK(say(service, 0, AdminState::drain) ==
@@ -87,14 +87,14 @@ TEST_CASE("a drained server that fails leaves a persistent service, which would 
   CHECK(table_of(service).size() == 2);
 }
 
-TEST_CASE("the status has the weight in force") {
+TEST_CASE("the status shows the effective weight") {
   VirtualServer service{only_service(plain), {}};
   start(service);
   after([&](Effects &to) { service.set_contribution({0, 0}, {50, true}, to); });
   CHECK(service.status().servers.front().weight == 50);
 }
 
-TEST_CASE("a service depends on the last server that weighs something") {
+TEST_CASE("a service depends on its last server with a nonzero weight") {
   VirtualServer service{only_service(plain), {}};
   start(service);
   CHECK_FALSE(service.depends_on(0));
@@ -114,7 +114,7 @@ TEST_CASE("a server that drains keeps its connections when the sorry server take
   CHECK(table_of(service) == Lines{service_line, " -a 10.0.0.9:81 -m -w 1", " -a 127.0.0.1:8081 -m -w 0"});
 }
 
-TEST_CASE("what was said is recalled over a reload and by a new process") {
+TEST_CASE("overrides are restored after a reload and in a new process") {
   const auto plan = only_service(with(with(two_servers, "SORRY", "alpha"), "INHIBIT", "inhibit_on_failure"));
   VirtualServer before{plan, {}};
   start(before);

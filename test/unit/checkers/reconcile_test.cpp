@@ -61,7 +61,7 @@ std::size_t servers_of(const IpvsTableState &picture, const netlink::IpvsService
   return found == picture.end() ? 0 : found->second.destinations.size();
 }
 
-/// What the kernel makes of it.
+/// Applies the changes as the kernel would.
 void apply(const IpvsChange &change, IpvsTableState &picture) {
   const auto &key = change.service.key;
   switch (change.kind) {
@@ -91,7 +91,7 @@ TEST_CASE("additions come before changes, changes before removals") {
                              Kind::set_destination, Kind::remove_destination, Kind::remove_service});
 }
 
-TEST_CASE("services of others stay") {
+TEST_CASE("foreign services are left alone") {
   IpvsTableState actual;
   put(actual, service(1), server(1));
   CHECK(reconcile({}, actual, {}).empty());
@@ -114,7 +114,7 @@ TEST_CASE("any table becomes any other, never with fewer servers than before and
   }
 }
 
-TEST_CASE("what is equal is not touched") {
+TEST_CASE("equal entries cause no change") {
   std::mt19937 random{7};
   for (int round = 0; round < 500; ++round) {
     const auto before = random_picture(random);

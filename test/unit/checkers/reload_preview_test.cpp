@@ -25,13 +25,13 @@ std::vector<ServiceChange> preview(const std::string &before, const std::string 
 
 }  // namespace
 
-TEST_CASE("what is alike, or only stands elsewhere, is not mentioned") {
+TEST_CASE("unchanged or reordered entries are not listed") {
   const auto one = service(server(1));
   const auto other = service(server(2), "10.0.0.2");
   CHECK(preview(one + other, other + one).empty());
 }
 
-TEST_CASE("servers come, go, drain and change their weight") {
+TEST_CASE("the preview lists added, removed, drained and reweighted servers") {
   const auto before = service(" alpha\n" + server(1) + server(2) + server(3));
   const auto changes = preview(before, service(" alpha\n" + server(2, "  weight 5\n") + server(3) + server(4)));
   REQUIRE(changes.size() == 1);
@@ -46,13 +46,13 @@ TEST_CASE("servers come, go, drain and change their weight") {
   CHECK(drains[0].servers == std::vector<ServerChange>{{drained, "[10.0.1.1]:tcp:80", 1, 0}});
 }
 
-TEST_CASE("a quorum that the reload costs is told") {
+TEST_CASE("the preview reports a quorum that the reload would lose") {
   const auto changes = preview(service(server(1)), service(server(1, "  weight 0\n")));
   REQUIRE(changes.size() == 1);
   CHECK(changes[0].loses_quorum);
 }
 
-TEST_CASE("services come and go as a whole, and edited checks are seen by nobody") {
+TEST_CASE("services are added and removed as a whole, and edited checks do not affect clients") {
   const auto changes = preview(service(server(1)), service(server(1), "10.0.0.2"));
   REQUIRE(changes.size() == 2);
   CHECK(changes[0].kind == ServiceChange::Kind::removed);

@@ -34,7 +34,7 @@ std::string found(const std::string &service, const std::string &name) {
 
 }  // namespace
 
-TEST_CASE("servers are found as logs and as people call them") {
+TEST_CASE("servers are found by their log names and by short names") {
   CHECK(found("10.0.0.1:80", "10.0.1.2:80") == "[10.0.0.1]:tcp:80 [10.0.1.2]:tcp:80");
   CHECK(found("[10.0.0.1]:tcp:443", "10.0.1.1") == "[10.0.0.1]:tcp:443 [10.0.1.1]:tcp:80");
   CHECK(found("[2001:DB8::1]:80", "2001:db8::2") == "[2001:db8::1]:tcp:80 [2001:db8::2]:tcp:80");
@@ -46,22 +46,20 @@ TEST_CASE("the servers of a group with two protocols are told apart by their ful
   const auto plan = plan_of("virtual_server_group G {\n 10.0.0.7 53\n}\n" + block("group G", server) +
                             block("group G", server, "UDP"));
   CHECK(find_server(plan, "G", "10.0.1.1").error() ==
-        "2 real servers of G are called 10.0.1.1: [10.0.1.1]:tcp:80, [10.0.1.1]:udp:80");
+        "2 real servers of G match 10.0.1.1: [10.0.1.1]:tcp:80, [10.0.1.1]:udp:80");
   CHECK(find_server(plan, "G", "[10.0.1.1]:udp:80")->service == 1);
 }
 
-TEST_CASE("who is called by a wrong name or by that of several is told so") {
-  CHECK(found("10.0.0.1:81", "10.0.1.1") == "no virtual server is called 10.0.0.1:81: did you mean 10.0.0.1:80?");
-  CHECK(found("10.0.0.1", "10.0.1.1") ==
-        "2 virtual servers are called 10.0.0.1: [10.0.0.1]:tcp:80, [10.0.0.1]:tcp:443");
+TEST_CASE("an unknown or ambiguous server name is an error") {
+  CHECK(found("10.0.0.1:81", "10.0.1.1") == "no virtual server matches 10.0.0.1:81: did you mean 10.0.0.1:80?");
+  CHECK(found("10.0.0.1", "10.0.1.1") == "2 virtual servers match 10.0.0.1: [10.0.0.1]:tcp:80, [10.0.0.1]:tcp:443");
   CHECK(found("10.0.0.2:53", "10.0.1.1") ==
-        "2 virtual servers are called 10.0.0.2:53: [10.0.0.2]:tcp:53, [10.0.0.2]:udp:53");
-  CHECK(found("10.0.0.1:80", "web") ==
-        "no real server of 10.0.0.1:80 is called web: there are 10.0.1.1:80, 10.0.1.2:80");
-  CHECK(find_server({}, "x", "y").error() == "no virtual server is called x: there is none");
+        "2 virtual servers match 10.0.0.2:53: [10.0.0.2]:tcp:53, [10.0.0.2]:udp:53");
+  CHECK(found("10.0.0.1:80", "web") == "no real server of 10.0.0.1:80 matches web: there are 10.0.1.1:80, 10.0.1.2:80");
+  CHECK(find_server({}, "x", "y").error() == "no virtual server matches x: none is configured");
 }
 
-TEST_CASE("orders survive as text, and damaged lines do not count") {
+TEST_CASE("overrides survive serialization, and damaged lines are ignored") {
   RealServerOverrides orders;
   orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root (login anna)", 12.5});
   orders.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::off, "root", 13});
@@ -74,7 +72,7 @@ TEST_CASE("orders survive as text, and damaged lines do not count") {
   CHECK(orders.all().size() == 1);
 }
 
-TEST_CASE("a server that is configured no longer has no order") {
+TEST_CASE("a server that is no longer configured loses its override") {
   RealServerOverrides orders;
   orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root", 1});
   orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.9]:tcp:80", AdminState::drain, "root", 1});

@@ -1,4 +1,4 @@
-// What answers mean: the pure half of each kind of check.
+// Evaluation of replies: the part of each check that does no I/O.
 #include <array>
 #include <string>
 
@@ -49,7 +49,7 @@ CheckPlan check_of(Probe probe, unsigned retry) {
 
 }  // namespace
 
-TEST_CASE("a program's end is judged by its status") {
+TEST_CASE("a script's exit status decides the result") {
   struct Row {
     base::RunResult result;
     bool dynamic;
@@ -74,7 +74,7 @@ TEST_CASE("a program's end is judged by its status") {
   }
 }
 
-TEST_CASE("a mail server's reply comes in any pieces") {
+TEST_CASE("an SMTP reply may be split at any point") {
   CHECK(code_of({"220 mail.example\r\n"}) == 220);
   CHECK(code_of({"2", "5", "0", " ok", "\n"}) == 250);
   CHECK(code_of({"250\n"}) == 250);
@@ -86,7 +86,7 @@ TEST_CASE("a mail server's reply comes in any pieces") {
   CHECK(code_of({"22\n"}) == std::nullopt);
 }
 
-TEST_CASE("a mail server's endless reply is wrong") {
+TEST_CASE("an oversized SMTP reply is rejected") {
   for (const auto *piece : {"x", "220-x\r\n"}) {
     SmtpReply reply;
     auto state = SmtpReply::State::incomplete;
@@ -96,7 +96,7 @@ TEST_CASE("a mail server's endless reply is wrong") {
   }
 }
 
-TEST_CASE("a DNS question is what RFC 1035 says") {
+TEST_CASE("a DNS query follows RFC 1035") {
   const auto question = encode_question(0x1234, "a.example", 28);
   REQUIRE(question);
   CHECK(*question == bytes(std::string_view{"\x12\x34\x01\x00\x00\x01\0\0\0\0\0\0\x01"
@@ -112,7 +112,7 @@ TEST_CASE("a DNS question is what RFC 1035 says") {
   CHECK_FALSE(encode_question(1, endless, 6));
 }
 
-TEST_CASE("a DNS answer has to be ours and without an error") {
+TEST_CASE("a DNS response must match the query and have no error") {
   using Kind = DnsAnswer::Kind;
   const auto judge = [](std::string_view head) {
     return evaluate_dns_answer(bytes(std::string{head} + std::string(8, '\0')), 0x1234);
@@ -124,7 +124,7 @@ TEST_CASE("a DNS answer has to be ours and without an error") {
   CHECK(evaluate_dns_answer(bytes("\x12\x34\x81"), 0x1234).kind == Kind::foreign);
 }
 
-TEST_CASE("an echo reply has to be the one to our request") {
+TEST_CASE("an echo reply must match the request") {
   for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
     auto reply = encode_echo(family, 7);
     CHECK_FALSE(is_echo_reply(family, reply, 7));
@@ -135,7 +135,7 @@ TEST_CASE("an echo reply has to be the one to our request") {
   }
 }
 
-TEST_CASE("a UDP reply has to have the length and the beginning wanted") {
+TEST_CASE("a UDP reply must have the configured length and prefix") {
   UdpProbe probe;
   probe.shortest = 2;
   probe.longest = 4;
@@ -151,7 +151,7 @@ TEST_CASE("without a pattern a UDP reply of any length will do") {
   CHECK(evaluate_udp_reply(UdpProbe{}, bytes(std::string(600, 'x'))) == good());
 }
 
-TEST_CASE("a tracked file's number weighs or fails its server") {
+TEST_CASE("a tracked file's value changes the server's weight or marks it down") {
   CHECK(file_effect(3, {2, false}) == FileEffect{true, 6});
   CHECK(file_effect(3, {2, true}) == FileEffect{true, -6});
   CHECK(file_effect(0, {0, false}) == FileEffect{true, 0});
@@ -206,7 +206,7 @@ TEST_CASE("a server that never came up is explained once") {
   CHECK(lines_of({untried("no such address"), false, false, false}, tcp).empty());
 }
 
-TEST_CASE("single failures are logged where that is wanted") {
+TEST_CASE("single failures are logged if that is configured") {
   auto tcp = check_of(TcpProbe{}, 3);
   tcp.log_all_failures = true;
   CHECK(lines_of({bad("refused"), false, true, false}, tcp) ==

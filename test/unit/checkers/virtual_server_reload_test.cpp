@@ -33,7 +33,7 @@ const Lines only_first{service_line, " -a 127.0.0.1:1 -m -w 1"};
 
 }  // namespace
 
-TEST_CASE("a reload keeps what is known of unchanged checks, and tells of servers that went") {
+TEST_CASE("a reload keeps the state of unchanged checks, and reports removed servers") {
   const auto server = [](int port) {
     return fmt::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
   };
@@ -83,7 +83,7 @@ TEST_CASE("a server that a reload removes drains for its time, unless it returns
   CHECK(table_of(third) == Lines{service_line, " -a 127.0.0.1:1 -m -w 1"});
 }
 
-TEST_CASE("a reload of the same tells and changes nothing") {
+TEST_CASE("a reload of the same configuration reports and changes nothing") {
   std::mt19937 random{3};
   for (int round = 0; round < 200; ++round) {
     VirtualServer before{only_service(with_sorry), {}};
@@ -95,7 +95,7 @@ TEST_CASE("a reload of the same tells and changes nothing") {
   }
 }
 
-TEST_CASE("a server that only a removed check kept out is told to be up") {
+TEST_CASE("a server that only a removed check kept down is reported up") {
   VirtualServer before{service("", tcp(7) + tcp(8)), {}};
   start(before);
   after([&](Effects &to) { before.set_check_state({0, 1}, false, to); });
@@ -126,7 +126,7 @@ TEST_CASE("a reload that changes or adds checks leaves every server as it was") 
   }
 }
 
-TEST_CASE("a changed check knows what the one before it found") {
+TEST_CASE("a changed check inherits its predecessor's result") {
   for (const std::string alpha : {"", " alpha\n"}) {
     CAPTURE(alpha);
     VirtualServer before{service(alpha, tcp(7)), {}};
@@ -141,7 +141,7 @@ TEST_CASE("a changed check knows what the one before it found") {
   }
 }
 
-TEST_CASE("without the check that failed a server is up") {
+TEST_CASE("a server is up once its failed check is removed") {
   VirtualServer before{service("", tcp(7)), {}};
   start(before);
   set_check_state(before, 1, false);
@@ -167,7 +167,7 @@ TEST_CASE("a weight that a program has set outlives a reload") {
   }
 }
 
-TEST_CASE("two servers that are one for the kernel stay two over a reload") {
+TEST_CASE("two servers with the same kernel key stay distinct across a reload") {
   const auto plan = service(" lb_kind DR\n", tcp(7));
   VirtualServer before{plan, {}};
   start(before);
@@ -175,7 +175,7 @@ TEST_CASE("two servers that are one for the kernel stay two over a reload") {
   CHECK(succeed(next, before).empty());
 }
 
-TEST_CASE("a new process takes over what the table has") {
+TEST_CASE("a new process adopts the existing IPVS table") {
   const auto plan = service(" alpha\n quorum_up \"/n qup\"\n", tcp(7));
   VirtualServer before{plan, {}};
   set_check_state(before, 0, true);
@@ -204,7 +204,7 @@ TEST_CASE("a new process does not bring back what had failed") {
   CHECK(table_of(next) == Lines{service_line, " -a 127.0.0.1:9 -m -w 1"});
 }
 
-TEST_CASE("a weight of 0 is a failed server's only if it is inhibited") {
+TEST_CASE("weight 0 means a failed server only with inhibit_on_failure") {
   const std::string idle = " weight 0\n" + tcp(7);
   for (const bool inhibit : {false, true}) {
     const auto plan = service(" alpha\n", inhibit ? " inhibit_on_failure\n" + tcp(7) : idle);
@@ -220,7 +220,7 @@ TEST_CASE("a weight of 0 is a failed server's only if it is inhibited") {
   }
 }
 
-TEST_CASE("and only if that is not its own") {
+TEST_CASE("and only if its configured weight is not 0") {
   const auto plan = service("", " weight 0\n inhibit_on_failure\n" + tcp(7));
   VirtualServer before{plan, {}};
   netlink::IpvsTableState table;

@@ -11,7 +11,7 @@ using namespace sempervivum;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
 
-TEST_CASE("a service with a sorry server lives as keepalived's") {
+TEST_CASE("a service with a sorry server behaves as in keepalived") {
   VirtualServer service{only_service(with_sorry), {}};
   CHECK(start(service) == Lines{"Starting with quorum down 2-1=3 > 0 for VS [10.0.0.1]:tcp:80",
                                 "Enabling sorry server [10.0.0.9]:tcp:81 to VS [10.0.0.1]:tcp:80",
@@ -28,7 +28,7 @@ TEST_CASE("a service with a sorry server lives as keepalived's") {
         Lines{service_line, " -a 10.0.0.9:81 -m -w 0", " -a 127.0.0.1:8081 -m -w 1", " -a 127.0.0.1:8082 -m -w 2"});
 }
 
-TEST_CASE("a first failure that alpha had assumed is told, and changes nothing") {
+TEST_CASE("with alpha the first failure is reported and changes nothing") {
   VirtualServer service{only_service(with_sorry), {}};
   start(service);
   const auto before = table_of(service);
@@ -39,7 +39,7 @@ TEST_CASE("a first failure that alpha had assumed is told, and changes nothing")
   CHECK(table_of(service) == before);
 }
 
-TEST_CASE("quorum has its hysteresis, and a lost one brings the sorry server") {
+TEST_CASE("quorum honours hysteresis, and losing it activates the sorry server") {
   VirtualServer service{only_service(with_sorry), {}};
   start(service);
   set_check_state(service, 0, true);
@@ -76,7 +76,7 @@ TEST_CASE("a dynamic weight changes in place and counts for quorum") {
   CHECK(service.has_quorum());
 }
 
-TEST_CASE("a start without a sorry server tells nobody that something is down") {
+TEST_CASE("a start without a sorry server sends no down notification") {
   VirtualServer service{
       only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n alpha\n smtp_alert\n quorum_up \"/n qup\"\n"
                    " quorum_down \"/n qdown\"\n real_server 127.0.0.1 1 {\n TCP_CHECK {\n }\n }\n}\n"),
@@ -105,7 +105,7 @@ TEST_CASE("a real server may be the sorry server too") {
   }
 }
 
-TEST_CASE("of two services with the same address the first has the say") {
+TEST_CASE("the first of two services with the same address takes precedence") {
   const auto block = [](const std::string &algorithm, int second, int weight) {
     return fmt::format(
         "virtual_server 10.0.0.1 80 {{\n lb_algo {0}\n protocol TCP\n real_server 127.0.0.1 1 {{\n"
@@ -119,7 +119,7 @@ TEST_CASE("of two services with the same address the first has the say") {
         Lines{service_line, " -a 127.0.0.1:1 -m -w 1", " -a 127.0.0.1:2 -m -w 1", " -a 127.0.0.1:3 -m -w 5"});
 }
 
-TEST_CASE("mails tell of checks and of quorum") {
+TEST_CASE("mails report checks and quorum") {
   VirtualServer service{
       only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n smtp_alert\n real_server 127.0.0.1 1 {\n"
                    " TCP_CHECK {\n }\n }\n}\n"),
@@ -134,7 +134,7 @@ TEST_CASE("mails tell of checks and of quorum") {
   CHECK(quorum.body == "=> Lost quorum 1+0=1 <= 0 <=");
 }
 
-TEST_CASE("managers are told of every change, and of the end") {
+TEST_CASE("SNMP managers are notified of every change and of the shutdown") {
   VirtualServer service{
       only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n"
                    " real_server 127.0.0.1 1 {\n TCP_CHECK {\n }\n }\n real_server 127.0.0.1 2 {\n }\n}\n"),
@@ -164,7 +164,7 @@ TEST_CASE("a weight that was set counts until the next reload") {
   CHECK(table_of(next).back() == " -a 127.0.0.1:1 -m -w 1");
 }
 
-TEST_CASE("the end is told to those with omega") {
+TEST_CASE("with omega the shutdown sends notifications") {
   const std::string head = "virtual_server 10.0.0.1 80 {\n protocol TCP\n quorum_down \"/n qdown\"\n";
   const std::string tail = " real_server 127.0.0.1 1 {\n notify_down \"/n down\"\n }\n}\n";
   const std::string line = "Shutting down service [127.0.0.1]:tcp:1 from VS [10.0.0.1]:tcp:80";
@@ -176,7 +176,7 @@ TEST_CASE("the end is told to those with omega") {
                                                                    "run qdown", "> VS [10.0.0.1]:tcp:80 DOWN"});
 }
 
-TEST_CASE("however servers come and go, the table is what quorum says") {
+TEST_CASE("the table matches the quorum after any sequence of server changes") {
   std::mt19937 random{11};
   VirtualServer service{only_service(with_sorry), {}};
   start(service);

@@ -13,7 +13,8 @@ namespace sempervivum::checkers::test {
 
 using Lines = std::vector<std::string>;
 
-// What was run beside keepalived 2.2.7 in a virtual machine; lines and tables below are its.
+// This configuration was run with keepalived 2.2.7 in a virtual machine; the expected lines and tables are
+// keepalived's.
 inline const char *const with_sorry = R"(
 virtual_server 10.0.0.1 80 {
  lb_algo rr

@@ -32,7 +32,7 @@ struct Notes final : CheckListener {
 
 }  // namespace
 
-TEST_CASE("a check runs again and again, and tells when its verdict changes") {
+TEST_CASE("a check runs repeatedly and reports when its verdict changes") {
   IN_NETWORK_NAMESPACE
   sempervivum::test::ip("link set lo up");
   Laboratory lab;
@@ -54,7 +54,7 @@ TEST_CASE("a check runs again and again, and tells when its verdict changes") {
   CHECK(reports == 6);
 }
 
-TEST_CASE("a suspended or destroyed check says nothing more") {
+TEST_CASE("a suspended or destroyed check reports nothing more") {
   IN_NETWORK_NAMESPACE
   sempervivum::test::ip("link set lo up");
   Laboratory lab;

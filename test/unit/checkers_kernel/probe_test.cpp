@@ -17,7 +17,7 @@ using Kind = Outcome::Kind;
 
 namespace {
 
-/// So short that only a test of timeouts wants it.
+/// A short timeout, only for tests of timeouts.
 constexpr base::Duration soon = 100ms;
 
 HttpProbe web(std::uint16_t port, base::Duration timeout = 5s) {
@@ -38,7 +38,7 @@ Manner answer(const std::string &text) {
   };
 }
 
-/// Says nothing until the client goes.
+/// Sends nothing until the client disconnects.
 asio::awaitable<void> hang(tcp::socket &socket) {
   for (;;) co_await on_result(socket);
 }
@@ -108,7 +108,7 @@ class Responder {
   Reply reply_;
 };
 
-/// A port whose queue is full: who connects now has to wait.
+/// A port whose accept queue is full, so that a new connection has to wait.
 struct FullPort {
   explicit FullPort(asio::io_context &loop) : acceptor{loop, tcp::v4()}, guest{loop} {
     acceptor.bind({asio::ip::address_v4::loopback(), 0});
@@ -127,7 +127,7 @@ struct FullPort {
 
 }  // namespace
 
-TEST_CASE("a connection that comes about is good, a refused one bad") {
+TEST_CASE("an established connection passes, a refused one fails") {
   ON_LOOPBACK;
   Laboratory lab;
   Server server{lab.loop, hang};
@@ -135,7 +135,7 @@ TEST_CASE("a connection that comes about is good, a refused one bad") {
   CHECK(lab.run(TcpProbe{target(1)}) == bad("Connection refused"));
 }
 
-TEST_CASE("a connection that takes its time is waited for, but not for ever, nor for nobody") {
+TEST_CASE("a slow connection is awaited until the timeout or until the probe is cancelled") {
   ON_LOOPBACK;
   Laboratory lab;
   FullPort opened{lab.loop};
@@ -156,7 +156,7 @@ TEST_CASE("a connection that takes its time is waited for, but not for ever, nor
   CHECK_FALSE(listeners[2].heard);
 }
 
-TEST_CASE("a network that cannot be reached is bad, a source address that is not ours no verdict") {
+TEST_CASE("an unreachable network fails, and a foreign source address yields no verdict") {
   ON_LOOPBACK;
   Laboratory lab;
   auto away = target(80);
@@ -170,7 +170,7 @@ TEST_CASE("a network that cannot be reached is bad, a source address that is not
   CHECK(lab.run(TcpProbe{nowhere}).kind == Kind::untried);
 }
 
-TEST_CASE("a page is fetched and judged") {
+TEST_CASE("a page is fetched and evaluated") {
   ON_LOOPBACK;
   Laboratory lab;
   Server fine{lab.loop, answer("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello")};
@@ -179,7 +179,7 @@ TEST_CASE("a page is fetched and judged") {
   CHECK(lab.run(web(missing.port())) == bad("HTTP status code 404 (url /)"));
 }
 
-TEST_CASE("every page has to be good, and one bad one ends it") {
+TEST_CASE("every URL must pass, and the first failure ends the check") {
   ON_LOOPBACK;
   Laboratory lab;
   Server fine{lab.loop, answer("HTTP/1.1 200 OK\r\n\r\nhello")};
@@ -191,7 +191,7 @@ TEST_CASE("every page has to be good, and one bad one ends it") {
   CHECK(fine.served() == 2);
 }
 
-TEST_CASE("whatever a web server does, there is a verdict in time") {
+TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
   ON_LOOPBACK;
   struct Row {
     Manner manner;
@@ -202,7 +202,7 @@ TEST_CASE("whatever a web server does, there is a verdict in time") {
   const Row rows[] = {
       {hang, "Timeout WEB read", soon},
       {trickle, "Timeout WEB read", soon},
-      // By the clock or by the size, whichever comes first here.
+      // Either the timeout or the size limit ends it, whichever comes first.
       {flood, "Timeout WEB read", soon, "the page is too long"},
       {chunk_bomb, "Timeout WEB read", soon, "the page is too long"},
       {close_at_once, ""},
@@ -210,7 +210,7 @@ TEST_CASE("whatever a web server does, there is a verdict in time") {
       {answer("HTTP/1.0 200"), "no complete HTTP header"},
       {answer("\x16\x03\x01\x02"), "no complete HTTP header"},
       {answer(std::string(2000, 'x')), "no complete HTTP header"},
-      {answer(std::string(HttpReply::max_header_size + 1000, 'x')), "no HTTP"},
+      {answer(std::string(HttpReply::max_header_size + 1000, 'x')), "invalid HTTP response"},
   };
   for (const auto &row : rows) {
     CAPTURE(row.why);
@@ -236,7 +236,7 @@ TEST_CASE("a server that speaks no TLS fails a TLS check") {
   CHECK(lab.run(waiting).why.starts_with("Timeout SSL handshake"));
 }
 
-TEST_CASE("a mail server is greeted and left") {
+TEST_CASE("SMTP_CHECK sends HELO and QUIT") {
   ON_LOOPBACK;
   struct Row {
     Manner manner;
@@ -281,7 +281,7 @@ TEST_CASE("a name server has to answer the question asked") {
   CHECK(judged([](const std::string &) { return std::string{}; }, soon) == bad("read timeout from socket."));
 }
 
-TEST_CASE("UDP is good unless rejected, or unless a reply is wanted") {
+TEST_CASE("UDP_CHECK passes unless it is rejected or a required reply is missing") {
   ON_LOOPBACK;
   Laboratory lab;
   Responder silent{lab.loop, [](const std::string &) { return std::string{}; }};
@@ -299,7 +299,7 @@ TEST_CASE("UDP is good unless rejected, or unless a reply is wanted") {
   CHECK(lab.run(probe) == bad("Connection refused"));
 }
 
-TEST_CASE("a host answers echo requests, over either protocol, and its setting is put back") {
+TEST_CASE("PING_CHECK works over IPv4 and IPv6, and its sysctl is restored") {
   ON_LOOPBACK;
   Laboratory lab;
   {

@@ -66,13 +66,13 @@ inline asio::awaitable<std::string> on_result(tcp::socket &socket) {
   co_return text;
 }
 
-/// Scripts, where a test has none.
+/// A script runner for tests that have no scripts.
 class NoScripts final : public base::ScriptRunner {
  public:
   void run(const base::Command &, base::Duration, Done done) override { done({base::RunResult::Kind::not_started, 2}); }
 };
 
-/// Remembers what came of a probe.
+/// Stores the result of a probe.
 struct Listener final : ProbeListener {
   void on_result(Outcome outcome, base::Instant) override { heard = std::move(outcome); }
   std::optional<Outcome> heard;

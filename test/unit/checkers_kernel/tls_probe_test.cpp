@@ -27,7 +27,7 @@ struct Free {
 
 constexpr long day = 86400;
 
-/// A server's context whose certificate ended yesterday; says which name it was asked for.
+/// A server context whose certificate expired yesterday; it records the requested SNI name.
 class Expired {
  public:
   Expired() {
@@ -79,7 +79,7 @@ HttpProbe secret_web(std::uint16_t port, base::Duration timeout = 5s) {
 
 }  // namespace
 
-TEST_CASE("an expired certificate is fine, as nobody verifies it") {
+TEST_CASE("an expired certificate passes because it is not verified") {
   ON_LOOPBACK;
   Laboratory lab;
   Expired tls;
@@ -99,7 +99,7 @@ TEST_CASE("the name for SNI goes out as it was given") {
   CHECK(tls.asked_for() == "inside.example");
 }
 
-TEST_CASE("garbage instead of TLS is bad, whatever it is and however it ends") {
+TEST_CASE("any garbage instead of TLS fails the check") {
   ON_LOOPBACK;
   const std::string pieces[] = {
       std::string("\x16\x03\x03\xff\xff", 5) + std::string(70000, 'x'),  // a record that is too long

@@ -21,7 +21,7 @@ const InterfaceIndex link_5{5};
 
 IpAddress ip(std::string_view text) { return IpAddress::parse(text).value(); }
 
-/// What a request says, read back.
+/// Parses a request back.
 Address round_trip(const Address &address) {
   Batch batch;
   add_address(batch, address);
@@ -89,7 +89,7 @@ TEST_CASE("a damaged address is refused") {
   CHECK(parse_address(first_message(nameless)).error() == ParseError::bad_value);
 }
 
-TEST_CASE("families other than IP are somebody else's") {
+TEST_CASE("address families other than IP are not parsed") {
   auto bytes = address_with(IFA_LABEL, "x");
   bytes[16] = std::byte{AF_PACKET};
   CHECK(parse_address(first_message(bytes)).error() == ParseError::wrong_type);
@@ -97,7 +97,7 @@ TEST_CASE("families other than IP are somebody else's") {
 
 // The two requests keepalived 2.2.7 sends for these lines, apart from sequence
 // numbers and attribute order (captured with strace).
-TEST_CASE("a plain address asks for what keepalived asks for") {
+TEST_CASE("a plain address yields the same request as in keepalived") {
   Batch batch;
   add_address(batch, plain_address(InterfaceIndex{3}, ip("10.0.0.50"), 32));
   add_address(batch, plain_address(InterfaceIndex{3}, ip("fd00::7"), 128));
@@ -118,7 +118,7 @@ TEST_CASE("only a full IPv6 prefix is deprecated from the start") {
   CHECK(plain_address(link_5, ip("10.0.0.1"), 32).preferred == forever);
 }
 
-TEST_CASE("what an addition says is what was meant") {
+TEST_CASE("an add request parses back to the same address") {
   auto address = plain_address(link_5, ip("10.1.2.3"), 24);
   address.broadcast = ip("10.1.2.255");
   address.label = "eth0:vip";

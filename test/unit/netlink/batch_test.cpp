@@ -72,7 +72,7 @@ TEST_CASE("nested attributes enclose what was put inside") {
   CHECK(attributes.empty());
 }
 
-TEST_CASE("slices are whole requests, and only their last asks for an answer") {
+TEST_CASE("slices consist of whole requests, and only the last asks for an acknowledgement") {
   auto batch = requests(5);
   constexpr std::size_t request = 32;
   struct Row {

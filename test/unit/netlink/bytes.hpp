@@ -24,8 +24,8 @@ inline Buffer from_hex(std::string_view hex) {
   return bytes;
 }
 
-/// A request as another program sent it (captured with strace), without what is
-/// the sender's own: sequence number and wish for an acknowledgement.
+/// A request as another program sent it (captured with strace), without the sequence number and the acknowledgement
+/// flag.
 inline Buffer captured_request(std::string_view hex) {
   auto bytes = from_hex(hex);
   bytes[6] &= ~std::byte{NLM_F_ACK};
@@ -56,7 +56,7 @@ inline void append_attribute(Buffer &bytes, std::uint16_t stated, std::uint16_t 
   while (bytes.size() % 4 != 0) bytes.push_back(std::byte{0});
 }
 
-/// The first message of `bytes`, which has to be sound; a view.
+/// Returns a view of the first message of `bytes`, which must be valid.
 inline Message first_message(Bytes bytes) { return take_message(bytes).value(); }
 
 // Dumped by Linux 6.18: a veth in a bridge (other attributes left out), and

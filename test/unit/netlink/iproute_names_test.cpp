@@ -12,7 +12,7 @@ namespace iproute_names_test {
 using sempervivum::netlink::IprouteNames;
 using Kind = IprouteNames::Kind;
 
-TEST_CASE("what needs no file is known, and so is every number") {
+TEST_CASE("built-in names and numbers resolve without a file") {
   const IprouteNames names;
   CHECK(names.find(Kind::table, "main") == 254);
   CHECK(names.find(Kind::table, "100") == 100);
@@ -32,7 +32,7 @@ TEST_CASE("what is neither a number nor a name is not found") {
   }
 }
 
-TEST_CASE("a file's lines are learnt, and what is no such line is passed over") {
+TEST_CASE("valid lines of a file are read, and others are skipped") {
   IprouteNames names;
   names.learn(Kind::table,
               "# reserved\n255\tlocal\n\n 100 customers # of ours\nnonsense\n7\n0x65 hex\nx7 odd\n200 last");
@@ -43,14 +43,14 @@ TEST_CASE("a file's lines are learnt, and what is no such line is passed over") 
   CHECK_FALSE(names.find(Kind::protocol, "customers"));
 }
 
-TEST_CASE("of a name that is given twice the first number counts, and a file's more than the one always known") {
+TEST_CASE("the first definition of a name wins, and a file overrides built-in names") {
   IprouteNames names;
   names.learn(Kind::protocol, "5 static\n196 static\n");
   CHECK(names.find(Kind::protocol, "static") == 5);
   CHECK(names.find(Kind::protocol, "boot") == 3);
 }
 
-TEST_CASE("later directories outweigh, fragments count, and missing files are none") {
+TEST_CASE("later directories take precedence, fragments are read, and missing files are ignored") {
   char folder[] = "/tmp/iproute-names-XXXXXX";
   REQUIRE(mkdtemp(folder) != nullptr);
   const std::filesystem::path root{folder};

@@ -114,7 +114,7 @@ TEST_CASE("a family's number is found by its name") {
         from_hex("2000000010000100000000000000000003010000090002004950565300000000"));
 }
 
-TEST_CASE("an answer tells the family's number") {
+TEST_CASE("the family number is read from the reply") {
   Buffer payload;
   append(payload, genlmsghdr{CTRL_CMD_NEWFAMILY, 2, 0});
   append_attribute(payload, 6, CTRL_ATTR_FAMILY_ID, std::string_view{"\x1d\0", 2});
@@ -211,7 +211,7 @@ TEST_CASE("statistics of either width are read") {
   CHECK(read->statistics.bytes_in == std::uint64_t{1} << 32);
 }
 
-TEST_CASE("cut or foreign answers are errors, never values") {
+TEST_CASE("truncated or foreign replies are errors") {
   const auto whole = request([](IpvsRequests &to) {
     to.change({IpvsChange::Kind::add_destination, service(web()), server("192.0.2.10", 80)});
   });
@@ -224,7 +224,7 @@ TEST_CASE("cut or foreign answers are errors, never values") {
   CHECK(parse_ipvs_service(first_message(whole), family + 1).error() == ParseError::wrong_type);
 }
 
-TEST_CASE("destinations are kept by their keys, and the first of each counts") {
+TEST_CASE("destinations are indexed by key, and the first of each wins") {
   const auto weighed = [](std::uint16_t port, std::uint32_t weight) {
     auto destination = server("192.0.2.10", port);
     destination.weight = weight;

@@ -90,7 +90,7 @@ TEST_CASE("an InfiniBand address has all its twenty bytes") {
   CHECK(parse_link(first_message(bytes))->address.bytes().size() == 20);
 }
 
-TEST_CASE("an operational state of the future is unknown") {
+TEST_CASE("an unrecognized operational state is read as unknown") {
   const auto bytes = link_with(IFLA_OPERSTATE, "\x63");
   CHECK(parse_link(first_message(bytes))->state == OperState::unknown);
 }

@@ -131,7 +131,7 @@ TEST_CASE("text ends at its zero or at the end") {
   CHECK(read_text({}).empty());
 }
 
-TEST_CASE("an acknowledgement tells the request, errno and the kernel's words") {
+TEST_CASE("an acknowledgement yields the request, errno and the kernel's message") {
   SECTION("success") {
     const auto bytes = ack_of(0, NLM_F_CAPPED, 72, {});
     const auto ack = parse_ack(first_message(bytes)).value();
@@ -139,13 +139,13 @@ TEST_CASE("an acknowledgement tells the request, errno and the kernel's words") 
     CHECK(ack.code == 0);
     CHECK(ack.text.empty());
   }
-  SECTION("capped, with words") {
+  SECTION("capped, with a message") {
     const auto bytes = ack_of(17, NLM_F_CAPPED | NLM_F_ACK_TLVS, 72, text_attribute("exists"));
     const auto ack = parse_ack(first_message(bytes)).value();
     CHECK(ack.code == 17);
     CHECK(ack.text == "exists");
   }
-  SECTION("the request repeated, with words") {
+  SECTION("the request repeated, with a message") {
     Buffer rest(8);
     append_bytes(rest, text_attribute("no such device"));
     const auto bytes = ack_of(19, NLM_F_ACK_TLVS, 24, rest);

@@ -26,7 +26,7 @@ Buffer news(std::uint16_t type, std::uint8_t protocol, std::uint16_t flags = 0) 
 
 }  // namespace
 
-TEST_CASE("of route news only our own, replacements and dumps pass") {
+TEST_CASE("the filter passes only our own routes, replacements and dumps") {
   Sieve sieve{route_notification_filter(18)};
   for (const auto type : {RTM_NEWROUTE, RTM_DELROUTE}) {
     INFO(type);
@@ -38,7 +38,7 @@ TEST_CASE("of route news only our own, replacements and dumps pass") {
   CHECK(sieve.passes(news(RTM_NEWROUTE, 186, NLM_F_MULTI)));
 }
 
-TEST_CASE("news of other things passes whatever it says") {
+TEST_CASE("the filter passes all notifications that are not about routes") {
   Sieve sieve{route_notification_filter(18)};
   for (const std::uint16_t type : {RTM_NEWLINK, RTM_DELADDR, RTM_NEWRULE, RTM_DELRULE, RTM_GETROUTE})
     CHECK(sieve.passes(news(type, 186)));

@@ -17,12 +17,11 @@ namespace {
 
 IpAddress ip(std::string_view text) { return IpAddress::parse(text).value(); }
 
-/// Feeds messages to a picture and writes the changes as short words:
-/// "+link eth0, ~addr 10.0.0.1, -link eth0".
+/// Feeds messages to a cache and returns the changes as text: "+link eth0, ~addr 10.0.0.1, -link eth0".
 struct Scene {
   LinkCache picture;
 
-  /// What comes is part of a dump.
+  /// The following messages are part of a dump.
   bool dumping = false;
 
   std::string news(Batch &batch, std::uint16_t type) {
@@ -79,7 +78,7 @@ struct Scene {
 
 }  // namespace
 
-TEST_CASE("links come, change, are renamed and go") {
+TEST_CASE("links are added, changed, renamed and removed") {
   Scene scene;
   CHECK(scene.link(2, "eth0") == "+link eth0");
   CHECK(scene.link(2, "eth0") == "");
@@ -92,7 +91,7 @@ TEST_CASE("links come, change, are renamed and go") {
   CHECK(scene.link(RTM_DELLINK, 2, "lan0") == "");
 }
 
-TEST_CASE("an interface made again under its name is another one") {
+TEST_CASE("an interface recreated under the same name is a new interface") {
   Scene scene;
   scene.link(2, "eth0");
   scene.link(RTM_DELLINK, 2, "eth0");
@@ -100,7 +99,7 @@ TEST_CASE("an interface made again under its name is another one") {
   CHECK(scene.picture.link("eth0")->index == InterfaceIndex{9});
 }
 
-TEST_CASE("addresses come, change and go") {
+TEST_CASE("addresses are added, changed and removed") {
   Scene scene;
   auto address = plain_address(InterfaceIndex{2}, ip("fd00::1"), 64);
   CHECK(scene.address(RTM_NEWADDR, address) == "+addr fd00::1");
@@ -129,7 +128,7 @@ TEST_CASE("the same address with another prefix or link is another address") {
   CHECK(scene.picture.address_count() == 3);
 }
 
-TEST_CASE("a link takes its addresses with it") {
+TEST_CASE("removing a link removes its addresses") {
   Scene scene;
   scene.link(2, "eth0");
   scene.link(3, "eth1");
@@ -168,7 +167,7 @@ TEST_CASE("a dump removes what it does not confirm and adds what was missed") {
   CHECK(scene.end_dump() == "-addr 10.0.0.1, -addr 10.0.1.1, -link eth1");
 }
 
-TEST_CASE("news that arrive during a dump count as confirmed") {
+TEST_CASE("notifications during a dump count as confirmed") {
   Scene scene;
   scene.link(2, "eth0");
   scene.picture.begin_dump();
@@ -187,7 +186,7 @@ TEST_CASE("a dump that was begun twice still confirms only what came since") {
   CHECK(scene.end_dump() == "-link eth0");
 }
 
-TEST_CASE("the first address is the one named first, by the last dump for IPv4, and stays it for IPv6") {
+TEST_CASE("the first address follows the last dump for IPv4, and stays the first reported for IPv6") {
   const auto first = [](const Scene &scene, sempervivum::base::Family family) {
     const auto of_family = [&](const Address &address) { return address.address.family() == family; };
     return scene.picture.first_address(InterfaceIndex{2}, of_family)->address.to_string();
@@ -211,7 +210,7 @@ TEST_CASE("the first address is the one named first, by the last dump for IPv4, 
   CHECK(first(scene, ipv6) == "fe80::1");
 }
 
-TEST_CASE("packets may leave from an address that is there and no longer tentative, whatever its prefix") {
+TEST_CASE("an existing address that is not tentative is a usable source, whatever its prefix") {
   Scene scene;
   auto address = plain_address(InterfaceIndex{2}, ip("fe80::1"), 64);
   address.flags = bit(AddressFlag::tentative);
@@ -232,7 +231,7 @@ TEST_CASE("an unreadable message changes nothing and is counted") {
   CHECK(scene.picture.link("eth0") != nullptr);
 }
 
-TEST_CASE("news are about addresses, about names, or about neither") {
+TEST_CASE("notifications are classified as about addresses, about names, or neither") {
   Link link;
   link.name = "eth0";
   auto renamed = link;

@@ -35,8 +35,8 @@ struct Words {
   std::string operator()(const RuleRemoved &it) const { return fmt::format("-rule {}", it.rule.priority); }
 };
 
-/// A picture of links 3 and 4, up, with an IPv4 address each, and of routes; each
-/// event answers with what it changed of the routes.
+/// A cache with routes and with links 3 and 4, both up and with an IPv4 address. Each event returns the route changes
+/// that it caused.
 class World {
  public:
   World() {
@@ -129,7 +129,7 @@ const Route ipv6 = with_leg(route("fd01::/64", via("fd00::8")), via("fd00::9"));
 
 }  // namespace
 
-TEST_CASE("a route of ours is known while it is there") {
+TEST_CASE("our own route is cached while it exists") {
   World world;
   CHECK(world.has(plain) == "+10.0.0.0 192.0.2.9@3");
   CHECK(world.has(plain).empty());
@@ -140,18 +140,18 @@ TEST_CASE("a route of ours is known while it is there") {
   CHECK(world.routes.find(other_way));
 }
 
-TEST_CASE("a removal is told even of a route that was not known") {
+TEST_CASE("the removal of an unknown route is reported too") {
   World world;
   CHECK(world.lacks(plain) == "-10.0.0.0 192.0.2.9@3");
 }
 
-TEST_CASE("a route is found although its wish did not say the link") {
+TEST_CASE("a route is found although its request named no link") {
   World world;
   world.has(plain);
   CHECK(world.routes.find(route("10.0.0.0/8", via("192.0.2.9", InterfaceIndex{}))));
 }
 
-TEST_CASE("routes of other protocols are nothing to us") {
+TEST_CASE("routes of other protocols are ignored") {
   World world;
   CHECK(world.has(foreign(plain)).empty());
   CHECK(world.lacks(foreign(plain)).empty());
@@ -169,7 +169,7 @@ TEST_CASE("other metrics are a change, a shorter lifetime is none") {
   CHECK(world.has(mortal) == "~fd01:: fd00::8@3 fd00::9@3");
 }
 
-TEST_CASE("whoever replaces our route has removed it") {
+TEST_CASE("a replacement of our route counts as its removal") {
   World world;
   world.has(plain);
   CHECK(world.has(foreign(other_way), NLM_F_REPLACE) == "-10.0.0.0 192.0.2.9@3");
@@ -180,7 +180,7 @@ TEST_CASE("whoever replaces our route has removed it") {
   CHECK(world.has(other_way, NLM_F_REPLACE).empty());
 }
 
-TEST_CASE("a replacement of another key is nothing to us") {
+TEST_CASE("a replacement with another key is ignored") {
   World world;
   world.has(plain);
   auto elsewhere = foreign(other_way);
@@ -189,7 +189,7 @@ TEST_CASE("a replacement of another key is nothing to us") {
   CHECK(world.has(foreign(other_way), NLM_F_REPLACE | NLM_F_MULTI).empty());
 }
 
-TEST_CASE("the legs of an IPv6 route come and go one by one") {
+TEST_CASE("the next hops of an IPv6 route are added and removed one by one") {
   World world;
   CHECK(world.has(ipv6) == "+fd01:: fd00::8@3 fd00::9@3");
   CHECK(world.has(with_leg(ipv6, via("fd00::7"))) == "~fd01:: fd00::8@3 fd00::9@3 fd00::7@3");
@@ -199,7 +199,7 @@ TEST_CASE("the legs of an IPv6 route come and go one by one") {
   CHECK(world.lacks(route("fd01::/64", via("fd00::9"))) == "-fd01:: fd00::9@3");
 }
 
-TEST_CASE("a link set down takes its IPv4 routes along without a word") {
+TEST_CASE("a link set down loses its IPv4 routes without a notification") {
   World world;
   world.has(plain);
   world.has(ipv6);
@@ -210,13 +210,13 @@ TEST_CASE("a link set down takes its IPv4 routes along without a word") {
   CHECK(world.routes.find(ipv6));
 }
 
-TEST_CASE("a deleted link takes along a route of several legs") {
+TEST_CASE("deleting a link removes a multipath route that uses it") {
   World world;
   world.has(two_legs);
   CHECK(world.delete_link(link_4) == "-10.0.0.0 192.0.2.9@3 198.51.100.9@4");
 }
 
-TEST_CASE("the last IPv4 address takes along the routes of its interface") {
+TEST_CASE("removing the last IPv4 address removes the routes of its interface") {
   World world;
   world.add(link_3, "192.0.2.2/32");
   world.has(plain);
@@ -224,7 +224,7 @@ TEST_CASE("the last IPv4 address takes along the routes of its interface") {
   CHECK(world.drop(link_3, "192.0.2.2/32") == "-10.0.0.0 192.0.2.9@3");
 }
 
-TEST_CASE("a route goes with the last of its preferred source") {
+TEST_CASE("a route is removed with the last copy of its preferred source address") {
   World world;
   world.add(link_3, "192.0.2.50/32");
   world.add(link_4, "192.0.2.50/32");
@@ -235,7 +235,7 @@ TEST_CASE("a route goes with the last of its preferred source") {
   CHECK(world.drop(link_4, "192.0.2.50/32") == "-10.0.0.0 192.0.2.9@3");
 }
 
-TEST_CASE("rules of ours are known while they are there") {
+TEST_CASE("our own rules are cached while they exist") {
   World world;
   Rule rule;
   rule.priority = 500;
@@ -249,7 +249,7 @@ TEST_CASE("rules of ours are known while they are there") {
   CHECK(world.tell(rule, RTM_NEWRULE).empty());
 }
 
-TEST_CASE("what a dump does not confirm is gone") {
+TEST_CASE("entries that a dump does not confirm are removed") {
   World world;
   Rule rule;
   rule.priority = 500;

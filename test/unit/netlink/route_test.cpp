@@ -194,7 +194,7 @@ const Captured reordered[] = {
 
 }  // namespace
 
-TEST_CASE("a route asks for what keepalived and ip ask for") {
+TEST_CASE("a route yields the same request as in keepalived and ip") {
   for (const auto &row : requests) {
     INFO(row.words);
     CHECK(addition(row.route, row.insert) == captured_request(row.request));
@@ -213,7 +213,7 @@ TEST_CASE("requests in another order mean the same route") {
 
 // keepalived 2.2.7 for "198.51.108.0/24 via 192.0.2.9 dev va add" and
 // "blackhole 198.51.102.0/24" when it leaves.
-TEST_CASE("a removal asks for what keepalived asks for") {
+TEST_CASE("a removal yields the same request as in keepalived") {
   CHECK(removal(route("198.51.108.0/24", via("192.0.2.9"))) ==
         captured_request("340000001900050088f9036b0000000002180000fe12ff010000000008000100c633"
                          "6c0008000500c00002090800040003000000"));
@@ -243,7 +243,7 @@ TEST_CASE("an IPv6 route is read as the kernel sends it") {
   CHECK(read->metrics.is_locked(Metric::mtu));
 }
 
-TEST_CASE("a route of two legs is read as the kernel sends it") {
+TEST_CASE("a route with two next hops is read as the kernel sends it") {
   // 10.0.0.0/8 table 1000 nexthop via inet6 fd00::9 dev va nexthop via 192.0.2.9 dev va weight 9
   const auto read = parsed(from_hex(
       "6000000018000200010000006052000002080000fc1200010000000008000f00e8030000080001000a000000340009002000000003000000"
@@ -254,7 +254,7 @@ TEST_CASE("a route of two legs is read as the kernel sends it") {
         }));
 }
 
-TEST_CASE("the kernel's mention of lo in a refusal is left out") {
+TEST_CASE("the interface lo is dropped from a rejecting route") {
   const auto read = parsed(from_hex(
       "740000001800020001000000605200000a400000fe1200060000000008000f00fe00000014000100fd060000000000000000000000000000"
       "0800060000040000080004000100000024000c00000000000000000000000000000000000000000000000000000000000000000005001400"
@@ -345,7 +345,7 @@ TEST_CASE("a truncated route is refused at every length or read without its end"
   }
 }
 
-TEST_CASE("the same route is told from others by its key, type and hops") {
+TEST_CASE("routes are identified by key, type and next hops") {
   const auto plain = route("192.0.2.0/24", via("192.0.2.9"));
   auto other = plain;
   CHECK(is_same_route(plain, other));
@@ -363,7 +363,7 @@ TEST_CASE("the same route is told from others by its key, type and hops") {
   CHECK_FALSE(is_same_route(plain, other));
 }
 
-TEST_CASE("legs may come in any order, but none may be missing") {
+TEST_CASE("next hops may come in any order, but none may be missing") {
   const auto left = route("192.0.2.0/24", via("192.0.2.9"), [](Route &it) { it.hops.push_back(via("192.0.2.8")); });
   const auto right = route("192.0.2.0/24", via("192.0.2.8"), [](Route &it) { it.hops.push_back(via("192.0.2.9")); });
   CHECK(is_same_route(left, right));
@@ -371,14 +371,14 @@ TEST_CASE("legs may come in any order, but none may be missing") {
   CHECK_FALSE(is_same_route(route("192.0.2.0/24", via("192.0.2.9")), left));
 }
 
-TEST_CASE("an IPv6 route without a metric has the kernel's") {
+TEST_CASE("an IPv6 route without a metric has the kernel's default") {
   auto said = route("fd01::/64", via("fd00::9"));
   said.metric = 1024;
   CHECK(is_same_route(said, route("fd01::/64", via("fd00::9"))));
   CHECK(route("192.0.2.0/24", via("192.0.2.9")).key().metric == 0);
 }
 
-TEST_CASE("only unicast routes are put before others unasked") {
+TEST_CASE("only unicast routes are prepended by default") {
   CHECK(default_insert(RouteType::unicast) == RouteInsert::prepend);
   CHECK(default_insert(RouteType::local) == RouteInsert::add);
   CHECK(default_insert(RouteType::blackhole) == RouteInsert::add);

@@ -38,7 +38,7 @@ inline Route route(std::string_view destination, NextHop hop) {
   return route(destination, std::move(hop), [](Route &) {});
 }
 
-/// A route that refuses.
+/// A route that rejects packets.
 inline Route refusal(std::string_view destination, RouteType type, std::uint32_t table = RT_TABLE_MAIN) {
   Route route;
   route.destination = prefix(destination);

@@ -149,7 +149,7 @@ const Captured requests[] = {
 
 }  // namespace
 
-TEST_CASE("a rule asks for what keepalived and ip ask for") {
+TEST_CASE("a rule yields the same request as in keepalived and ip") {
   for (const auto &row : requests) {
     INFO(row.words);
     CHECK(addition(row.rule) == captured_request(row.request));
@@ -206,7 +206,7 @@ TEST_CASE("a mark without a mask is the whole mark") {
   CHECK_FALSE(parsed_with(FRA_FWMASK, std::string(4, '\0'))->mark);
 }
 
-TEST_CASE("a rule that suppresses nothing says so in the kernel's way") {
+TEST_CASE("the kernel's value for no suppression is read as unset") {
   CHECK_FALSE(parsed_with(FRA_SUPPRESS_PREFIXLEN, "\xff\xff\xff\xff")->suppress_prefix_length);
   CHECK(parsed_with(FRA_SUPPRESS_PREFIXLEN, std::string(4, '\0'))->suppress_prefix_length == 0U);
 }

@@ -43,7 +43,7 @@ std::map<std::uint16_t, Buffer> attributes(const Buffer &bytes) {
 }  // namespace
 
 // The requests keepalived 2.2.7 sends for "use_vmac" (captured with strace).
-TEST_CASE("settings of a virtual MAC are asked for as keepalived asks for them") {
+TEST_CASE("the settings of a VMAC are requested as in keepalived") {
   const InterfaceIndex vmac{4};
   const LinkSettings ipv4{.ipv4 = {{Ipv4Setting::arp_ignore, 1},
                                    {Ipv4Setting::accept_local, 1},
@@ -60,7 +60,7 @@ TEST_CASE("settings of a virtual MAC are asked for as keepalived asks for them")
 }
 
 // The requests iproute2 6.1 sends.
-TEST_CASE("a virtual MAC is asked for as ip asks for it") {
+TEST_CASE("a VMAC is requested as by ip") {
   const auto ours = request([](Batch &batch) { make_link(batch, {"mv1", base_link, Macvlan{}, mac("00005e000133")}); });
   const auto theirs = from_hex(
       "58000000100005065601046b00000000000000000000000000000000000000000a00010000005e0001330000080005000300000008000300"
@@ -69,7 +69,7 @@ TEST_CASE("a virtual MAC is asked for as ip asks for it") {
   CHECK(attributes(ours) == attributes(theirs));
 }
 
-TEST_CASE("an ipvlan is asked for as ip asks for it") {
+TEST_CASE("an ipvlan is requested as by ip") {
   const auto bridge = from_hex(
       "58000000100005065601046b0000000000000000000000000000000000000000080005000300000009000300697076310000000024001200"
       "0a00"
@@ -88,14 +88,14 @@ TEST_CASE("an ipvlan is asked for as ip asks for it") {
         })) == attributes(alone));
 }
 
-TEST_CASE("a group and a removal are asked for as ip asks for them") {
+TEST_CASE("a group and a removal are requested as by ip") {
   CHECK(request([](Batch &batch) { set_link(batch, InterfaceIndex{4}, {.group = 7}); }) ==
         captured_request("28000000100005005601046b000000000000000004000000000000000000000008001b0007000000"));
   CHECK(request([](Batch &batch) { remove_link(batch, InterfaceIndex{4}); }) ==
         captured_request("20000000110005005701046b0000000000000000040000000000000000000000"));
 }
 
-TEST_CASE("a link that has no index yet is named") {
+TEST_CASE("a link without an index is addressed by name") {
   const auto bytes = request([](Batch &batch) { set_link_up(batch, "vrrp.51", false); });
   auto payload = first_message(bytes).payload;
   const auto header = take<ifinfomsg>(payload).value();
@@ -105,7 +105,7 @@ TEST_CASE("a link that has no index yet is named") {
   CHECK(read_text(take_attribute(payload)->value) == "vrrp.51");
 }
 
-TEST_CASE("a master of none lets the link go") {
+TEST_CASE("an empty master releases the link from its master") {
   const auto found =
       attributes(request([](Batch &batch) { set_link(batch, "vrrp.51", {.master = InterfaceIndex{}}); }));
   REQUIRE(found.contains(IFLA_MASTER));

@@ -56,7 +56,7 @@ bool has_address(const Monitor &monitor, std::string_view link, const IpAddress 
 
 }  // namespace
 
-TEST_CASE("the picture is complete when the monitor is open") {
+TEST_CASE("the cache is complete once the monitor is open") {
   IN_NETWORK_NAMESPACE
   ip("link add name va mtu 1400 type veth peer name vb");
   ip("addr add 192.0.2.1/24 dev va");
@@ -71,7 +71,7 @@ TEST_CASE("the picture is complete when the monitor is open") {
   CHECK(monitor.counters().dumps == 1);
 }
 
-TEST_CASE("links that come, change and go are told") {
+TEST_CASE("added, changed and removed links are reported") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   ip("link add name va type veth peer name vb");
@@ -92,7 +92,7 @@ TEST_CASE("links that come, change and go are told") {
   CHECK(watch.monitor.picture().address_count() == 0);
 }
 
-TEST_CASE("an address taken away behind our back is told") {
+TEST_CASE("an address removed by another process is reported") {
   IN_NETWORK_NAMESPACE
   ip("addr add 127.0.0.2/32 dev lo");
   Watch watch;
@@ -123,7 +123,7 @@ TEST_CASE("after an overrun everything is read again and nothing is missed") {
   ip("link set lo up");
   Watch watch{{.receive_buffer = 4096}};
   const auto link = watch.monitor.link("lo")->index;
-  boost::asio::io_context other;  // not run: the monitor's loop stands still meanwhile
+  boost::asio::io_context other;  // the monitor's loop is not run meanwhile
   auto socket = Socket::open(other, {.slice = 1 << 20}).value();
   Batch batch;
   for (unsigned n = 0; n < 2000; ++n)
@@ -142,7 +142,7 @@ TEST_CASE("after an overrun everything is read again and nothing is missed") {
   CHECK(watch.tally.addresses_added == 2000);
 }
 
-TEST_CASE("a refresh without differences tells nothing") {
+TEST_CASE("a refresh without differences reports nothing") {
   IN_NETWORK_NAMESPACE
   ip("addr add 127.0.0.2/32 dev lo");
   Watch watch;
@@ -153,7 +153,7 @@ TEST_CASE("a refresh without differences tells nothing") {
   CHECK(watch.tally.links_added + watch.tally.links_removed + watch.tally.addresses_changed == 0);
 }
 
-TEST_CASE("an observer that left is not called, whoever goes first") {
+TEST_CASE("a removed observer is not called, whichever is destroyed first") {
   IN_NETWORK_NAMESPACE
   boost::asio::io_context loop;
   std::optional<Monitor> monitor{Monitor::open(loop).value()};
@@ -184,7 +184,7 @@ TEST_CASE("a destroyed monitor leaves nothing behind in the loop") {
   CHECK(told == 0);
 }
 
-TEST_CASE("a monitor at rest is told nothing and keeps no loop going") {
+TEST_CASE("an idle monitor receives nothing and does not keep the loop running") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   watch.monitor.stop_notifications();

@@ -19,7 +19,7 @@ using sempervivum::test::run_until;
 
 namespace {
 
-/// What is told of routes and rules, as "+10.0.0.0", "~…", "-…", "+500".
+/// The reported changes of routes and rules, as "+10.0.0.0", "~…", "-…", "+500".
 struct Log {
   std::vector<std::string> lines;
 
@@ -59,7 +59,7 @@ struct Watch : Laboratory {
 
 }  // namespace
 
-TEST_CASE("routes and rules that are there already are told when they are first followed") {
+TEST_CASE("existing routes and rules are reported when monitoring begins") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   ip("route add 10.0.0.0/8 via 192.0.2.9 proto keepalived");
@@ -73,7 +73,7 @@ TEST_CASE("routes and rules that are there already are told when they are first 
   CHECK(watch.log.lines.size() == 4);
 }
 
-TEST_CASE("without being asked the monitor knows nothing of routes") {
+TEST_CASE("the monitor ignores routes unless asked to monitor them") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   ip("route add 10.0.0.0/8 via 192.0.2.9 proto keepalived");
@@ -83,7 +83,7 @@ TEST_CASE("without being asked the monitor knows nothing of routes") {
   CHECK_FALSE(watch.monitor.knows_routes());
 }
 
-TEST_CASE("a route or rule taken away behind our back is told") {
+TEST_CASE("a route or rule removed by another process is reported") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   watch.follow();
@@ -102,7 +102,7 @@ TEST_CASE("a route or rule taken away behind our back is told") {
   CHECK(watch.monitor.routes().route_count() == 0);
 }
 
-TEST_CASE("a route replaced by somebody else's is told as removed") {
+TEST_CASE("a route replaced by a foreign one is reported as removed") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   watch.follow();
@@ -114,7 +114,7 @@ TEST_CASE("a route replaced by somebody else's is told as removed") {
   CHECK(watch.told("-fd01::"));
 }
 
-TEST_CASE("what the kernel removes without a word is told") {
+TEST_CASE("routes that the kernel removes without a notification are reported") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   watch.follow();
@@ -146,7 +146,7 @@ TEST_CASE("what the kernel removes without a word is told") {
   CHECK(watch.told("-11.0.0.0"));
 }
 
-TEST_CASE("the routes of others neither wake us nor fill the buffer") {
+TEST_CASE("foreign routes neither wake the loop nor fill the buffer") {
   IN_NETWORK_NAMESPACE
   Watch watch;
   watch.follow();

@@ -154,7 +154,7 @@ const Route *find(const std::vector<Route> &all, const Route &wanted) {
 
 }  // namespace
 
-TEST_CASE("the kernel says of a route what it was told, and removes it") {
+TEST_CASE("the kernel returns a route as it was added, and removes it") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   laboratory.add_pair();
@@ -169,7 +169,7 @@ TEST_CASE("the kernel says of a route what it was told, and removes it") {
   }
 }
 
-TEST_CASE("all routes go into one batch and come out in another") {
+TEST_CASE("all routes are added in one batch and removed in another") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   laboratory.add_pair();
@@ -187,7 +187,7 @@ TEST_CASE("all routes go into one batch and come out in another") {
   CHECK(routes().empty());
 }
 
-TEST_CASE("an IPv6 route with an expiry tells what is left of it") {
+TEST_CASE("an IPv6 route with an expiry reports its remaining time") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   laboratory.add_pair();
@@ -225,7 +225,7 @@ TEST_CASE("encapsulations the kernel lacks are refused, others kept") {
   CHECK(routes().empty());
 }
 
-TEST_CASE("what is in the way and what cannot be is reported") {
+TEST_CASE("conflicting and impossible routes are reported") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   laboratory.add_pair();
@@ -242,7 +242,7 @@ TEST_CASE("what is in the way and what cannot be is reported") {
                                           [](Route &it) { it.preferred_source = address("203.0.113.1"); }))) == EINVAL);
 }
 
-TEST_CASE("a second route of one key is put before the first or behind it") {
+TEST_CASE("a second route with the same key is prepended or appended") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   laboratory.add_pair();
@@ -258,7 +258,7 @@ TEST_CASE("a second route of one key is put before the first or behind it") {
   CHECK(routes() == std::vector{by("192.0.2.11"), by("192.0.2.13")});
 }
 
-TEST_CASE("somebody else's route of the same key is left alone") {
+TEST_CASE("a foreign route with the same key is left alone") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   laboratory.add_pair();
@@ -267,7 +267,7 @@ TEST_CASE("somebody else's route of the same key is left alone") {
   CHECK(laboratory.try_out(removal(ours)) == ESRCH);
 }
 
-TEST_CASE("the kernel says of a rule what it was told, and removes it") {
+TEST_CASE("the kernel returns a rule as it was added, and removes it") {
   IN_NETWORK_NAMESPACE
   Laboratory laboratory;
   std::vector<Rule> wanted(8);

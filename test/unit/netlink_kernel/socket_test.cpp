@@ -107,7 +107,7 @@ TEST_CASE("a short batch is carried out when send returns") {
   CHECK(bench.errors.empty());
 }
 
-TEST_CASE("each failed request is reported with its place, errno and the kernel's words") {
+TEST_CASE("each failed request is reported with its index, errno and the kernel's message") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop, {.slice = GENERATE(as<std::size_t>{}, 1, 100, 4096)}).value();
@@ -191,7 +191,7 @@ TEST_CASE("batches are carried out in the order in which they were given") {
   CHECK(bench.addresses() == 0);
 }
 
-TEST_CASE("a long batch leaves turns to others") {
+TEST_CASE("a long batch does not starve the event loop") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop).value();
@@ -235,7 +235,7 @@ TEST_CASE("a request the kernel cannot take at all fails by itself") {
   CHECK(bench.addresses() == 1);
 }
 
-TEST_CASE("a destroyed socket calls nobody, not even from inside its callback") {
+TEST_CASE("a destroyed socket runs no callbacks, even if destroyed inside one") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   std::optional<Socket> socket{Socket::open(bench.loop).value()};
@@ -249,7 +249,7 @@ TEST_CASE("a destroyed socket calls nobody, not even from inside its callback") 
   CHECK(calls == 1);
 }
 
-TEST_CASE("an address keeps who set it, where the kernel knows of that") {
+TEST_CASE("an address keeps its protocol if the kernel supports that") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop).value();

@@ -51,7 +51,7 @@ TEST_CASE("a setting that cannot be read or written says why") {
         "read sysctl ipv4/conf/nolink/arp_ignore: No such file or directory");
 }
 
-TEST_CASE("the last of its users puts a setting back") {
+TEST_CASE("the last user of a setting restores it") {
   IN_NETWORK_NAMESPACE
   make_link();
   SysctlOverrides reconciler;
@@ -77,7 +77,7 @@ TEST_CASE("a setting that had the value already keeps it") {
   CHECK(value(arp_ignore) == 1);
 }
 
-TEST_CASE("a setting that somebody else changed is not put back") {
+TEST_CASE("a setting that another process changed is not restored") {
   IN_NETWORK_NAMESPACE
   make_link();
   SysctlOverrides reconciler;
@@ -87,7 +87,7 @@ TEST_CASE("a setting that somebody else changed is not put back") {
   CHECK(value(arp_ignore) == 2);
 }
 
-TEST_CASE("a second value holds for all, and the first is put back") {
+TEST_CASE("a second value applies to all users, and the original is restored") {
   IN_NETWORK_NAMESPACE
   make_link();
   SysctlOverrides reconciler;
@@ -98,7 +98,7 @@ TEST_CASE("a second value holds for all, and the first is put back") {
   CHECK(value(arp_ignore) == 0);
 }
 
-TEST_CASE("settings are put back at the end, and a link that went is no matter") {
+TEST_CASE("settings are restored at the end, even if a link has gone") {
   IN_NETWORK_NAMESPACE
   make_link();
   std::optional<SysctlOverrides> reconciler;
@@ -113,7 +113,7 @@ TEST_CASE("settings are put back at the end, and a link that went is no matter")
   CHECK(value(arp_filter) == 0);
 }
 
-TEST_CASE("what cannot be set is not held") {
+TEST_CASE("a setting that cannot be written is not held") {
   IN_NETWORK_NAMESPACE
   SysctlOverrides reconciler;
   CHECK_FALSE(reconciler.hold("ipv4/conf/nolink/arp_ignore", 1));

@@ -28,8 +28,7 @@ HardwareAddress virtual_mac(std::uint8_t vrid) {
   return HardwareAddress{bytes};
 }
 
-/// A kernel without this kind of interface: the test says so and is over. The
-/// request was refused with the right words.
+/// Skips the test if the kernel lacks this kind of interface, after checking the error message.
 bool is_unsupported(int code, std::string_view kind) {
   if (code != EOPNOTSUPP) return false;
   WARN("skipped: this kernel lacks " << kind);
@@ -67,7 +66,7 @@ struct Workshop : Laboratory {
 
 }  // namespace
 
-TEST_CASE("a virtual MAC is made, set and set up in one batch") {
+TEST_CASE("a VMAC is created, configured and brought up in one batch") {
   IN_NETWORK_NAMESPACE
   Workshop workshop;
   Batch batch;
@@ -91,13 +90,13 @@ TEST_CASE("a virtual MAC is made, set and set up in one batch") {
   CHECK(link.lower == workshop.index("va"));
   CHECK(link.group == 7);
   CHECK(link.is_up());
-  CHECK(workshop.addresses("vrrp.51") == 0);  // no link-local one made itself
+  CHECK(workshop.addresses("vrrp.51") == 0);  // no automatic link-local address
   for (const auto *name : {"arp_ignore", "accept_local", "promote_secondaries", "arp_filter"})
     CHECK(workshop.setting(Family::ipv4, "vrrp.51", name) == 1);
   CHECK(workshop.setting(Family::ipv4, "vrrp.51", "rp_filter") == 0);
 }
 
-TEST_CASE("a virtual MAC goes down, up and away, by index or by name") {
+TEST_CASE("a VMAC is set down, set up and deleted by index or by name") {
   IN_NETWORK_NAMESPACE
   Workshop workshop;
   if (is_unsupported(workshop.make(workshop.vmac()), "macvlan")) return;
@@ -116,7 +115,7 @@ TEST_CASE("a virtual MAC goes down, up and away, by index or by name") {
   CHECK(workshop.try_out(std::move(removal)) == ENODEV);
 }
 
-TEST_CASE("what is in the way of a link is reported") {
+TEST_CASE("a conflict with an existing link is reported") {
   IN_NETWORK_NAMESPACE
   Workshop workshop;
   if (is_unsupported(workshop.make(workshop.vmac()), "macvlan")) return;
@@ -132,7 +131,7 @@ TEST_CASE("what is in the way of a link is reported") {
   CHECK(workshop.make(nameless) == ERANGE);
 }
 
-TEST_CASE("a virtual MAC goes with its lower link") {
+TEST_CASE("a VMAC is deleted with its lower link") {
   IN_NETWORK_NAMESPACE
   Workshop workshop;
   if (is_unsupported(workshop.make(workshop.vmac()), "macvlan")) return;

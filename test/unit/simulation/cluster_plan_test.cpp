@@ -20,14 +20,14 @@ bool hear_each_other(const std::string &left, const std::string &right) {
 
 }  // namespace
 
-TEST_CASE("nodes hear each other if the daemon would use their adverts") {
+TEST_CASE("nodes receive each other if the daemon would accept their adverts") {
   CHECK(hear_each_other("priority 100", "priority 90"));
   CHECK_FALSE(hear_each_other("", "authentication { auth_type PASS\n auth_pass secret }"));
   CHECK_FALSE(hear_each_other("advert_int 1", "advert_int 2"));
   CHECK_FALSE(hear_each_other("version 2", "version 3"));
 }
 
-TEST_CASE("unicast nodes hear whom they name as peers") {
+TEST_CASE("unicast nodes receive adverts only from their configured peers") {
   const auto unicast = [](const std::string &own, const std::string &peer) {
     return "unicast_src_ip " + own + "\n unicast_peer { " + peer + " }";
   };
@@ -38,7 +38,7 @@ TEST_CASE("unicast nodes hear whom they name as peers") {
   CHECK_FALSE(hear_each_other("unicast_peer { 10.0.0.2 }", ""));
 }
 
-TEST_CASE("routers that do not touch each other are plans of their own, and alike if only names differ") {
+TEST_CASE("independent routers get separate plans, which are equivalent if only names differ") {
   const auto text =
       instance("priority 100") + instance("priority 100", "VI_2", 52) + instance("priority 9", "VI_3", 53);
   const auto plans = Files{{text, text}}.plans();

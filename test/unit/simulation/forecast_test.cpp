@@ -42,7 +42,7 @@ std::vector<std::string> names(const simulation::ClusterPlan &plan) {
 
 }  // namespace
 
-TEST_CASE("what can happen to a pair") {
+TEST_CASE("the events of a pair are listed") {
   CHECK(names(pair().plans()[0]) == std::vector<std::string>{"lb1 dies", "lb1 is stopped", "lb1 gives way by order",
                                                              "lb1 comes back", "lb1's link fails", "chk fails on lb1",
                                                              "chk fails on lb2 as well", "lb1 stands still for 10 s",
@@ -66,14 +66,14 @@ TEST_CASE("a master that dies is replaced when its adverts have been missed") {
   CHECK(dies.two == simulation::Range{});
 }
 
-TEST_CASE("a planned stop leaves nobody without an answer") {
+TEST_CASE("a planned stop causes no outage") {
   const auto stopped = forecast_scenario(pair().plans()[0], "lb1 is stopped");
   CHECK(is_about(*stopped.after, 648ms, 648ms));
   CHECK(stopped.nobody.most == 0s);
   CHECK(stopped.two.most < 10ms);
 }
 
-TEST_CASE("a move by order leaves nobody without an answer, and is for good") {
+TEST_CASE("a manual failover causes no outage and is permanent") {
   const auto moved = forecast_scenario(pair().plans()[0], "lb1 gives way by order");
   CHECK(moved.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*moved.after, 648ms, 648ms));
@@ -81,14 +81,14 @@ TEST_CASE("a move by order leaves nobody without an answer, and is for good") {
   CHECK(moved.two.most < 10ms);
 }
 
-TEST_CASE("an owner takes no order to give way") {
+TEST_CASE("an address owner has no manual failover") {
   const Files files{{instance("priority 255"), instance("priority 90")}};
   const auto all = names(files.plans()[0]);
   CHECK(std::ranges::count(all, "lb1 dies") == 1);
   CHECK(std::ranges::count(all, "lb1 gives way by order") == 0);
 }
 
-TEST_CASE("a sync group gives way as a whole") {
+TEST_CASE("a sync group fails over as a whole") {
   const auto node = [](const std::string &priority) {
     return instance("priority " + priority) + instance("priority " + priority, "VI_2", 52) +
            "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
@@ -99,7 +99,7 @@ TEST_CASE("a sync group gives way as a whole") {
   CHECK(moved.nobody.most == 0s);
 }
 
-TEST_CASE("a check that fails moves the address when others have waited for a better advert") {
+TEST_CASE("a failing check moves the VIP after the master down interval") {
   const auto fails = forecast_scenario(pair().plans()[0], "chk fails on lb1");
   CHECK(fails.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*fails.after, 2648ms, 5648ms));
@@ -116,26 +116,26 @@ TEST_CASE("a weight that is too small moves nothing") {
   CHECK_FALSE(fails.after.has_value());
 }
 
-TEST_CASE("a check without weight that fails everywhere leaves nobody") {
+TEST_CASE("a check without weight that fails everywhere leaves no master") {
   const Files files{{script("") + instance("priority 100\n track_script { chk }"),
                      script("") + instance("priority 90\n track_script { chk }")}};
   CHECK(forecast_scenario(files.plans()[0], "chk fails on lb2 as well").masters ==
         std::vector<Succession>{{Holders{}}});
 }
 
-TEST_CASE("a network that falls apart has two masters until it is whole again") {
+TEST_CASE("a partition causes a split brain until it heals") {
   const auto apart = forecast_scenario(pair().plans()[0], "nothing passes between them");
   CHECK(apart.masters == std::vector<Succession>{{Holders{0, 1}}});
   // The backup's adverts leave 648 ms after the master's: that is the longest time without any.
   CHECK(is_about(apart.two, 0ms, 648ms));
 }
 
-TEST_CASE("a machine that stands still takes its addresses back") {
+TEST_CASE("a stalled machine takes its VIPs back") {
   const auto still = forecast_scenario(pair().plans()[0], "lb1 stands still for 10 s");
   CHECK(still.masters == std::vector<Succession>{{Holders{1}, Holders{0}}});
 }
 
-TEST_CASE("who stays master with nopreempt has lines of its own") {
+TEST_CASE("a node that stays master with nopreempt has its own events") {
   const Files files{
       {instance("state BACKUP\n nopreempt\n priority 100"), instance("state BACKUP\n nopreempt\n priority 90")}};
   const auto plan = files.plans()[0];
@@ -161,7 +161,7 @@ TEST_CASE("either of two backups with one priority may take over") {
   CHECK(forecast_scenario(files.plans()[0], "lb1 dies").masters == std::vector<Succession>{{Holders{1}}, {Holders{2}}});
 }
 
-TEST_CASE("a tracker with reverse is bad while the node is healthy") {
+TEST_CASE("a tracker with reverse is failing while the node is healthy") {
   const std::string weight = GENERATE("0", "60", "-60");
   const auto [definition, track, event] = GENERATE(table<std::string, std::string, std::string>({
       {script(""), "track_script { chk", "chk succeeds on lb1"},
@@ -176,7 +176,7 @@ TEST_CASE("a tracker with reverse is bad while the node is healthy") {
   CHECK(forecast.masters == std::vector<Succession>{{Holders{1}}});
 }
 
-TEST_CASE("BFD makes a take-over fast") {
+TEST_CASE("BFD speeds up the takeover") {
   const auto node = [](const std::string &own, const std::string &other, const std::string &priority) {
     return "bfd_instance link { neighbor_ip " + other + "\n source_ip " + own +
            "\n min_rx 50\n min_tx 50\n multiplier 3 }\n" +

@@ -88,7 +88,7 @@ TEST_CASE("a gateway that answers within 250 ms delays nothing") {
   CHECK_FALSE(bench.waiter.deadline());
 }
 
-TEST_CASE("the option holds only the instances that it names, and only with somebody to probe") {
+TEST_CASE("the option delays only the named instances, and only if there is a host to probe") {
   CHECK(Bench{"preempt_delay 5"}.run(10s) == 10s);
   CHECK(Bench{"", AwaitLink::always}.run(10s) == 10s);
   CHECK(Bench{""}.run(10s) == master_after(0s));
@@ -130,10 +130,9 @@ TEST_CASE("with a dead gateway the wait ends after a minute, and the probes slow
   Bench bench;
   CHECK(bench.run(1h) == master_after(60s));
   CHECK(bench.probes == 20 + 55);
-  CHECK(bench.log ==
-        std::vector<std::string>{
-            "eth0 has a carrier, but nobody is heard on it and 10.0.0.1 does not answer: waiting, 60 s at most",
-            "nobody was heard on eth0 for 60 s: going on without"});
+  CHECK(bench.log == std::vector<std::string>{
+                         "eth0 has a carrier, but receives nothing and 10.0.0.1 does not answer: waiting up to 60 s",
+                         "timeout: nothing received on eth0 for 60 s, continuing anyway"});
 }
 
 TEST_CASE("a failover from a master that was heard is not delayed") {

@@ -22,7 +22,7 @@ void run(Node &node, base::Instant end) {
 
 }  // namespace
 
-TEST_CASE("a node driven from one file takes over, and gives way to a better one") {
+TEST_CASE("a node configured from a file takes over, and yields to a higher priority") {
   const Files files{{instance("priority 100")}};
   const auto plans = files.plans();
   REQUIRE(plans.size() == 1);
@@ -38,7 +38,7 @@ TEST_CASE("a node driven from one file takes over, and gives way to a better one
   CHECK(to_words(node.decisions().back().explanation) == "lost to 10.0.0.8: priority 101 > 100");
 }
 
-TEST_CASE("a check that fails changes a node's priority after as many runs as it takes") {
+TEST_CASE("a failing check changes the priority after fall runs") {
   const Files files{{script("weight -20\n fall 2") + instance("priority 100\n track_script { chk }")}};
   const auto plans = files.plans();
   Node node{plans[0].nodes[0].plan, {own}};
@@ -65,7 +65,7 @@ TEST_CASE("an interface counts as down when its delay is over") {
   CHECK(node.state(0) == State::fault);
 }
 
-TEST_CASE("a fault that no plan has outlives the daemon") {
+TEST_CASE("an injected fault outside the plan survives a daemon restart") {
   const Files files{{instance("priority 100")}};
   const auto plans = files.plans();
   Node node{plans[0].nodes[0].plan, {own}};
@@ -82,7 +82,7 @@ TEST_CASE("a fault that no plan has outlives the daemon") {
   CHECK(node.state(0) == State::backup);
 }
 
-TEST_CASE("a router can be told what befalls no machine, and a node ends with its last one") {
+TEST_CASE("inputs can be injected into a router, and a node ends with its last router") {
   const Files files{{instance("priority 100")}};
   const auto plans = files.plans();
   Node node{plans[0].nodes[0].plan, {own}};

@@ -19,7 +19,7 @@ std::string tracked(const std::string &weight, const std::string &priority) {
   return script(weight) + instance("priority " + priority + "\n track_script { chk }");
 }
 
-/// The line of an event, and what is said below it.
+/// Returns the line of an event and the remark below it.
 std::string line_of(const std::string &table, const std::string &event) {
   const auto begin = table.find("\n" + event) + 1;
   const auto end = table.find('\n', begin);
@@ -30,7 +30,7 @@ std::string line_of(const std::string &table, const std::string &event) {
 
 }  // namespace
 
-TEST_CASE("the table of a pair") {
+TEST_CASE("the table of a pair shows masters and times") {
   const auto table = ctl::simulated_table(outlooks(tracked("weight -20", "100"), tracked("weight -20", "90")));
   CHECK(table.starts_with("10.0.0.51 (VI_1): lb1, then lb2\n"));
   CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2         2.6-3.7 s  2.6-3.7 s  -");
@@ -43,7 +43,7 @@ TEST_CASE("a failure that moves nothing says why") {
   CHECK(line_of(table, "chk fails on lb1").ends_with("\n      no failover: lb1 has priority 200, lb2 102"));
 }
 
-TEST_CASE("who is in fault takes over from nobody, whatever its priority") {
+TEST_CASE("a node in FAULT does not take over, whatever its priority") {
   const std::string own = "unicast_src_ip 10.0.0.1\n unicast_peer { 10.0.0.2 }\n priority ";
   const auto table = ctl::simulated_table(outlooks(instance(own + "100"), instance(own + "90")));
   CHECK(
@@ -77,13 +77,13 @@ TEST_CASE("members of a sync group that behave identically are simulated once") 
   CHECK(all[0].routers.size() == 40);
 }
 
-TEST_CASE("the picture needs no CSS variables, and has any name as text") {
+TEST_CASE("the SVG uses no CSS variables and escapes names") {
   const auto picture = ctl::simulated_svg(outlooks(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
   CHECK(picture.find("var(") == std::string::npos);
   CHECK(picture.find("(a]]&gt;&#xfffd;)") != std::string::npos);
 }
 
-TEST_CASE("routers to which the same happens share a table") {
+TEST_CASE("routers with the same forecast share a table") {
   std::string text;
   for (int vrid = 1; vrid <= 40; ++vrid) text += instance("priority 100", "VI_" + std::to_string(vrid), vrid);
   const auto all = outlooks(text, text);
@@ -91,7 +91,7 @@ TEST_CASE("routers to which the same happens share a table") {
   CHECK(ctl::title_of(all[0]) == "10.0.0.1 (VI_1), 10.0.0.2 (VI_2), 10.0.0.3 (VI_3) and 37 more");
 }
 
-TEST_CASE("machines are told what happens, and what has before") {
+TEST_CASE("the JSON lists each event and its preconditions") {
   const auto all = outlooks(tracked("weight -20", "100"), tracked("weight -20", "90"));
   const auto page = ctl::simulated_json(all);
   const auto &events = page.at("clusters").at(0).at("events").as_array();
@@ -107,7 +107,7 @@ TEST_CASE("machines are told what happens, and what has before") {
   CHECK(find("lb1 stands still for 10 s").at("lasts").as_double() == 10);
 }
 
-TEST_CASE("a course has the spans and the reasons") {
+TEST_CASE("a timeline shows the states and the reasons") {
   const auto all = outlooks(instance("priority 100"), instance("priority 90"));
   const auto &dies = all[0].forecasts[0];
   const auto course = ctl::simulated_timeline(all[0], dies);

@@ -12,7 +12,7 @@ using namespace sempervivum::vrrp;
 
 namespace {
 
-/// Notes what it does, and may take its time for it.
+/// Records its calls, and can be made slow.
 struct Executor final : DeferredEffects::Executor {
   Executor(std::string its_name, std::vector<std::string> &its_notes) : name{std::move(its_name)}, notes{its_notes} {}
 
@@ -43,7 +43,7 @@ using Notes = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE("effects are carried out after adverts, in the order in which they were given, whoever gave them") {
+TEST_CASE("effects run after adverts, in the order in which they were queued") {
   Office office;
   office.give(office.one, 1);
   office.give(office.other, 2);
@@ -53,7 +53,7 @@ TEST_CASE("effects are carried out after adverts, in the order in which they wer
   CHECK(office.notes == Notes{"adverts", "one1/100", "other2/100", "one3/100"});
 }
 
-TEST_CASE("what clients wait for comes before what is only reported") {
+TEST_CASE("effects that clients wait for run before notifications") {
   Office office;
   office.deferred_effects.give(office.one, Notify{Event::master}, base::Priority{100});
   office.give(office.other, 1);
@@ -61,7 +61,7 @@ TEST_CASE("what clients wait for comes before what is only reported") {
   CHECK(office.notes == Notes{"adverts", "other1/100", "one notifies"});
 }
 
-TEST_CASE("what takes longer than a turn goes on in the next, after the adverts of that") {
+TEST_CASE("effects that exceed a turn continue after the adverts of the next turn") {
   Office office;
   office.one.takes = std::chrono::milliseconds{3};
   office.give(office.one, 1);
@@ -72,7 +72,7 @@ TEST_CASE("what takes longer than a turn goes on in the next, after the adverts 
   CHECK(office.notes == Notes{"adverts", "one1/100", "adverts", "one2/100"});
 }
 
-TEST_CASE("whoever must not go on before everything is done says so") {
+TEST_CASE("pending effects can be completed synchronously") {
   Office office;
   office.one.takes = std::chrono::milliseconds{3};
   for (const unsigned number : {1U, 2U, 3U}) office.give(office.one, number);
@@ -80,7 +80,7 @@ TEST_CASE("whoever must not go on before everything is done says so") {
   CHECK(office.notes.size() == 4);
 }
 
-TEST_CASE("what somebody has given who is gone is not done") {
+TEST_CASE("the effects of a destroyed owner are dropped") {
   Office office;
   office.give(office.one, 1);
   office.give(office.other, 2);
@@ -89,7 +89,7 @@ TEST_CASE("what somebody has given who is gone is not done") {
   CHECK(office.notes == Notes{"adverts", "other2/100"});
 }
 
-TEST_CASE("whoever waits for the last effect is told once, at once if there is none") {
+TEST_CASE("the completion callback runs once, immediately if no effect is pending") {
   Office office;
   unsigned told = 0;
   office.deferred_effects.then([&told] { ++told; });

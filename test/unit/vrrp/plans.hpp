@@ -1,4 +1,4 @@
-/// Plans and pictures for the tests of what surrounds the core.
+/// Plans and kernel caches for the tests of the code around the protocol core.
 #pragma once
 
 #include <linux/if_addr.h>
@@ -35,7 +35,7 @@ inline vrrp::InstancePlan instance(const std::string &name, std::uint8_t vrid, c
 
 inline base::Command command(const std::string &path) { return {.path = path, .argv = {path}}; }
 
-/// A picture of links and addresses, painted with the kernel's own messages.
+/// A cache of links and addresses, filled with netlink messages.
 class Painter {
  public:
   Painter &link(unsigned index, const std::string &name, unsigned flags = IFF_UP | IFF_RUNNING | IFF_MULTICAST) {

@@ -8,7 +8,7 @@ namespace state_counter_test {
 
 using namespace sempervivum::vrrp;
 
-TEST_CASE("States are counted in words, masters first") {
+TEST_CASE("the summary counts states, masters first") {
   CHECK(to_words(StateCounts{}) == "no instance");
   StateCounts counts{};
   counts[static_cast<std::size_t>(State::init)] = 7;
@@ -19,7 +19,7 @@ TEST_CASE("States are counted in words, masters first") {
   CHECK(to_words(counts) == "1 MASTER, 2 BACKUP, 3 FAULT");
 }
 
-TEST_CASE("All that changes in one turn of the loop is one report") {
+TEST_CASE("all changes in one turn of the loop cause one report") {
   boost::asio::io_context io;
   std::vector<std::string> lines;
   StateCounter state_counter{io, [&](const std::string &line) { lines.push_back(line); }};
@@ -40,7 +40,7 @@ TEST_CASE("All that changes in one turn of the loop is one report") {
   CHECK(lines.back() == "1 FAULT");
 }
 
-TEST_CASE("Whoever follows instances is told of each change at once") {
+TEST_CASE("an observer of instances is notified of each change at once") {
   boost::asio::io_context io;
   std::vector<std::pair<std::string, State>> seen;
   StateCounter state_counter{

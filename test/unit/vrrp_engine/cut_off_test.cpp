@@ -1,4 +1,4 @@
-// Who cannot hear and speak takes no part, and comes back by itself: the engine against the kernel.
+// An instance that cannot receive and send is in FAULT and recovers by itself. The engine runs against the kernel.
 #include <fstream>
 #include <iterator>
 
@@ -89,7 +89,7 @@ TEST_CASE("a unicast source that is not on the host is awaited") {
   CHECK(site.wait_line(master));
 }
 
-TEST_CASE("without its own address a host has no source, whatever virtual ones it has, and resigns with the last") {
+TEST_CASE("VIPs are not a source: a host that loses its own address resigns from that address") {
   IN_NETWORK_NAMESPACE
   make_link();
   Site site;
@@ -110,7 +110,7 @@ TEST_CASE("without its own address a host has no source, whatever virtual ones i
   CHECK(site.engine->find("VI_2")->source() == sempervivum::test::ip_address("192.0.2.9"));
 }
 
-TEST_CASE("a group that the kernel has forgotten with the interface's IPv6 is joined again") {
+TEST_CASE("a multicast group lost with the interface's IPv6 is joined again") {
   IN_NETWORK_NAMESPACE
   make_link();
   Site site;
@@ -123,7 +123,7 @@ TEST_CASE("a group that the kernel has forgotten with the interface's IPv6 is jo
   const auto faults = site.book.count(faulty);
   ip("link set lan0 mtu 1200");
   SECTION("when it was away for a while") { CHECK(site.wait_line(faulty, faults + 1)); }
-  SECTION("when it was back before anybody looked") {}
+  SECTION("when it was back before the daemon noticed") {}
   CHECK_FALSE(is_joined());
   ip("link set lan0 mtu 1500");
   CHECK(site.wait_line(master, 2));
@@ -143,7 +143,7 @@ TEST_CASE("an interface too small for IPv6 is a fault that says so") {
   CHECK(site.wait_line(master));
 }
 
-TEST_CASE("an instance without an interface speaks where its peers are, not where its source is") {
+TEST_CASE("an instance without an interface sends on the route to its peers, not on the interface of its source") {
   IN_NETWORK_NAMESPACE
   make_link();
   ip("link set lo up");

@@ -41,7 +41,7 @@ vrrp::Plan with_route_and_rule() {
 
 }  // namespace
 
-TEST_CASE("an owner takes its addresses at once and gives them back at stop") {
+TEST_CASE("an owner adds its VIPs at once and removes them at stop") {
   IN_NETWORK_NAMESPACE
   make_link();
   Site site;
@@ -57,7 +57,7 @@ TEST_CASE("an owner takes its addresses at once and gives them back at stop") {
   CHECK(site.has("192.0.2.1"));
 }
 
-TEST_CASE("routes and rules come and go with the addresses, and come back when somebody removes them") {
+TEST_CASE("routes and rules follow the VIPs, and are restored when another process removes them") {
   IN_NETWORK_NAMESPACE
   make_link();
   Site site;
@@ -69,9 +69,9 @@ TEST_CASE("routes and rules come and go with the addresses, and come back when s
   };
   REQUIRE(run_until(site.io, has_both));
   ip("route del 10.20.0.0/16 via 192.0.2.9");
-  CHECK(site.wait_line("(VI_1) route 10.20.0.0/16 via 192.0.2.9 was removed by somebody else: put back"));
+  CHECK(site.wait_line("(VI_1) route 10.20.0.0/16 via 192.0.2.9 was removed by another process: restoring it"));
   ip("rule del preference 500");
-  CHECK(site.wait_line("(VI_1) rule 500 was removed by somebody else: put back"));
+  CHECK(site.wait_line("(VI_1) rule 500 was removed by another process: restoring it"));
   CHECK(run_until(site.io, has_both));
   site.engine->stop(vrrp::Hold::never, [] {});
   CHECK(run_until(site.io,
@@ -115,13 +115,13 @@ TEST_CASE("promote_secondaries is set while an instance wants it") {
   CHECK(setting() == before);
 }
 
-TEST_CASE("an address removed behind our back comes back without an election, up to a point") {
+TEST_CASE("a VIP removed by another process is restored without an election, up to a limit") {
   IN_NETWORK_NAMESPACE
   make_link();
   Site site;
   site.engine->start(owner_plan());
   REQUIRE(site.wait_for("192.0.2.101"));
-  const auto line = "(VI_1) address 192.0.2.101 on lan0 was removed by somebody else: put back";
+  const auto line = "(VI_1) address 192.0.2.101 on lan0 was removed by another process: restoring it";
   for (std::size_t times = 1; times <= 2; ++times) {
     ip("addr del 192.0.2.101/24 dev lan0");
     REQUIRE(site.wait_line(line, times));
@@ -133,7 +133,7 @@ TEST_CASE("an address removed behind our back comes back without an election, up
   CHECK(site.wait_without("192.0.2.100"));
 }
 
-TEST_CASE("a link that goes down is a fault at once, and one that comes back is none") {
+TEST_CASE("a link that goes down is a fault at once, which clears when it comes up") {
   IN_NETWORK_NAMESPACE
   make_link();
   Site site;
@@ -203,7 +203,7 @@ TEST_CASE("a reload of the base priority meets the weights' limit as a start wou
   CHECK(site.engine->find("VI_1")->router().priority() == base::Priority{220});
 }
 
-TEST_CASE("what an earlier life left behind is removed before anything else") {
+TEST_CASE("leftovers of an earlier run are removed first") {
   IN_NETWORK_NAMESPACE
   make_link();
   ip("addr add 192.0.2.100/24 dev lan0");

@@ -54,7 +54,7 @@ struct GroupSite : Site {
 
 }  // namespace
 
-TEST_CASE("a fault of one member takes the other along, and both come back together") {
+TEST_CASE("a fault of one member puts the other in FAULT, and both recover together") {
   AT_GROUP_SITE;
   ip("link set wan1 down");
   CHECK(site.wait_line("(A) Entering FAULT STATE"));
@@ -65,7 +65,7 @@ TEST_CASE("a fault of one member takes the other along, and both come back toget
   CHECK(site.wait_line("(A) Entering MASTER STATE", 2));
 }
 
-TEST_CASE("a group that is renamed or told elsewhere goes on in silence") {
+TEST_CASE("a group that is renamed or gets other notify scripts continues without notifications") {
   AT_GROUP_SITE;
   auto plan = grouped();
   plan.groups[0].name = "H";
@@ -101,7 +101,7 @@ TEST_CASE("a member that is deleted leaves the others as they are") {
   CHECK(site.book.count("(A) Entering MASTER STATE") == 1);
 }
 
-TEST_CASE("a newcomer joins masters without an election") {
+TEST_CASE("a new member joins a master group without an election") {
   AT_GROUP_SITE;
   auto plan = grouped();
   auto third = owner("C", 3, "lan0", "192.0.2.103");

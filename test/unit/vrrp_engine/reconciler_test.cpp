@@ -1,4 +1,4 @@
-// What a claim asks the kernel for, and when it says that the kernel has it.
+// Which requests owned resources cause, and when their completion is reported.
 #include "vrrp/kernel/reconciler.hpp"
 
 #include <memory>
@@ -44,7 +44,7 @@ struct House {
             .routes = {},
             .rules = {}};
   }
-  /// As somebody who comes now sees it.
+  /// The kernel's state as a new reader sees it.
   static std::size_t in_kernel() {
     boost::asio::io_context loop;
     const auto look = netlink::Monitor::open(loop).value();
@@ -60,7 +60,7 @@ struct House {
 
 }  // namespace
 
-TEST_CASE("who waits for what is held is told when the kernel has all of it, and the last who asked is") {
+TEST_CASE("the latest completion callback runs when the kernel has all resources") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
   House house;
@@ -76,7 +76,7 @@ TEST_CASE("who waits for what is held is told when the kernel has all of it, and
   CHECK(house.told == std::vector{2});
 }
 
-TEST_CASE("what is waited for is passed on to the request that follows") {
+TEST_CASE("a pending completion callback carries over to the next request") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
   House house;
@@ -91,7 +91,7 @@ TEST_CASE("what is waited for is passed on to the request that follows") {
   CHECK(House::in_kernel() == 2);
 }
 
-TEST_CASE("nobody is told of what was given back, or once the claim has ended") {
+TEST_CASE("no completion callback runs for released resources or after their owner has ended") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
   House house;

@@ -1,4 +1,4 @@
-/// An engine in a network namespace of its own, and a second look at what it does there.
+/// An engine in its own network namespace, and an independent view of the kernel there.
 #pragma once
 
 #include <memory>
@@ -33,7 +33,7 @@ inline void make_link(const std::string &name = "lan", const std::string &addres
   wait_until_runs(name + "0");
 }
 
-/// An engine, and a second look at the kernel to see what it does.
+/// An engine, and an independent view of the kernel to observe it.
 struct Site {
   boost::asio::io_context io;
   LogBook book;

@@ -128,7 +128,7 @@ TEST_CASE("unicast needs no group, and its source need not be on the host") {
   CHECK(heard.arrivals[0].ttl == 64);
 }
 
-TEST_CASE("a group somebody else joined is not heard") {
+TEST_CASE("a multicast group that another socket joined is not received") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
@@ -144,7 +144,7 @@ TEST_CASE("a group somebody else joined is not heard") {
   CHECK(heard.messages.empty());
 }
 
-TEST_CASE("many adverts at once are all heard, in order") {
+TEST_CASE("a burst of adverts is received completely and in order") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   Pair pair{Family::ipv4};
@@ -198,7 +198,7 @@ TEST_CASE("the socket survives its interface going down and up") {
   REQUIRE(pair.b_hears(1));
 }
 
-TEST_CASE("a vanished interface is an error, and a new socket does on the new one") {
+TEST_CASE("a deleted interface is an error, and a new socket works on the recreated one") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   std::optional<Pair> pair{std::in_place, Family::ipv4};
@@ -212,7 +212,7 @@ TEST_CASE("a vanished interface is an error, and a new socket does on the new on
   REQUIRE(pair->b_hears(1));
 }
 
-TEST_CASE("what cannot be opened says why") {
+TEST_CASE("a socket that cannot be opened reports why") {
   IN_NETWORK_NAMESPACE
   boost::asio::io_context loop;
   auto config = multicast(Family::ipv4, "lo");
@@ -234,7 +234,7 @@ TEST_CASE("addresses of the wrong family are refused") {
   CHECK(send_advert(pair.a, message, address("fe80::1"), address("ff02::12")).error().code == EAFNOSUPPORT);
 }
 
-TEST_CASE("a receiver may destroy its socket and hears no more") {
+TEST_CASE("a receiver may destroy its socket in the callback and receives nothing more") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   boost::asio::io_context loop;

@@ -167,7 +167,7 @@ TEST_CASE("a full socket is waited for") {
   CHECK(announcer.counters().failed == 0);
 }
 
-TEST_CASE("nothing to announce is done at once") {
+TEST_CASE("an empty announcement completes at once") {
   IN_NETWORK_NAMESPACE
   boost::asio::io_context loop;
   auto announcer = Announcer::open(loop).value();

@@ -22,7 +22,7 @@ IpAddress address(std::string_view text) { return IpAddress::parse(text).value()
 
 Message numbered(unsigned number) { return Message(8, static_cast<std::byte>(number)); }
 
-/// Counts what became of its adverts.
+/// Counts the send results of its adverts.
 struct Sender final : Outbox::Sender {
   std::size_t sent = 0;
   std::size_t failed = 0;
@@ -56,11 +56,14 @@ struct Office {
 
 }  // namespace
 
-TEST_CASE("what is added in one turn leaves at its end, socket by socket, in order") {
+TEST_CASE("adverts queued in one turn are sent at its end, socket by socket, in order") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   Office office;
-  for (const unsigned number : {0U, 2U}) office.add(office.one, number), office.add(office.other, number + 1);
+  for (const unsigned number : {0U, 2U}) {
+    office.add(office.one, number);
+    office.add(office.other, number + 1);
+  }
   CHECK(office.sender.sent == 0);
   REQUIRE(office.hears(4));
   CHECK(office.sender.sent == 4);
@@ -71,7 +74,7 @@ TEST_CASE("what is added in one turn leaves at its end, socket by socket, in ord
   CHECK(by_other == std::vector{numbered(1), numbered(3)});
 }
 
-TEST_CASE("who must not wait does not, and more than fits goes early") {
+TEST_CASE("urgent adverts are sent at once, and a full outbox is flushed early") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   Office office;
@@ -84,7 +87,7 @@ TEST_CASE("who must not wait does not, and more than fits goes early") {
   for (unsigned number = 0; number < 200; ++number) CHECK(office.heard[number] == numbered(number));
 }
 
-TEST_CASE("what is forgotten is not sent") {
+TEST_CASE("a cancelled advert is not sent") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   Office office;
@@ -97,7 +100,7 @@ TEST_CASE("what is forgotten is not sent") {
   CHECK(office.heard == std::vector{numbered(1), numbered(3)});
 }
 
-TEST_CASE("each failure is reported, and those behind it go on") {
+TEST_CASE("each failure is reported, and later adverts are still sent") {
   IN_NETWORK_NAMESPACE
   lay_wire();
   Office office;

@@ -32,7 +32,7 @@ struct Ear {
     });
   }
 
-  /// As its fork was told; others come and go meanwhile. 0: it was not.
+  /// The value from its fork event, or 0 if none came. Other processes start and end meanwhile.
   pid_t parent_of(pid_t process) const {
     const auto found = std::ranges::find_if(heard, [process](const ProcessEvent &event) {
       return event.kind == ProcessEvent::Kind::forked && event.process == process;
@@ -67,9 +67,9 @@ void check_hearing() {
 
 }  // namespace
 
-TEST_CASE("processes that begin, become another program and end are told of") { check_hearing(); }
+TEST_CASE("fork, exec and exit of a process are reported") { check_hearing(); }
 
-TEST_CASE("another network namespace hears of them as well") {
+TEST_CASE("process events also reach another network namespace") {
   IN_NETWORK_NAMESPACE
   check_hearing();
 }

@@ -1,4 +1,4 @@
-/// A veth pair and an ear at its far end.
+/// A veth pair and a packet capture at its far end.
 #pragma once
 
 #include <linux/if_packet.h>
@@ -28,7 +28,7 @@ namespace sempervivum::vrrp::test {
 
 inline base::InterfaceIndex index_of(const char *name) { return base::InterfaceIndex{if_nametoindex(name)}; }
 
-/// Until both ends run, what is sent would be dropped without a word.
+/// Packets are dropped silently until both ends are running.
 inline void wait_until_wire_runs() {
   boost::asio::io_context loop;
   const auto monitor = netlink::Monitor::open(loop).value();
@@ -63,7 +63,7 @@ inline base::SystemResult<void> send_advert(AdvertSocket &socket, std::span<cons
   return sent;
 }
 
-/// Hears whole frames of one Ethernet type on one interface.
+/// Captures whole frames of one Ethernet type on one interface.
 class Ear {
  public:
   Ear(const char *name, unsigned ether_type)
@@ -89,14 +89,14 @@ class Ear {
     return frame;
   }
 
-  /// The next frame that has `value` at `offset`: not what the kernel itself says.
+  /// Returns the next frame that has `value` at `offset`, skipping the kernel's own traffic.
   Frame hear_with(std::size_t offset, std::uint8_t value) {
     auto frame = hear();
     while (!frame.empty() && (frame.size() <= offset || frame[offset] != std::byte{value})) frame = hear();
     return frame;
   }
 
-  /// Exactly `count` frames, or fewer when one is awaited in vain.
+  /// Returns `count` frames, or fewer after a timeout.
   std::vector<Frame> hear_many(std::size_t count) {
     std::vector<Frame> frames;
     while (frames.size() < count) {

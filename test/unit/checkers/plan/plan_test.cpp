@@ -128,7 +128,7 @@ const Kind &probe_of(const Plan &plan) {
 
 }  // namespace
 
-TEST_CASE("a configuration becomes the table keepalived makes of it") {
+TEST_CASE("a configuration yields the same IPVS table as in keepalived") {
   for (const auto &example : cases) {
     CAPTURE(example.name);
     CHECK(table(example.text) == example.lines);
@@ -141,7 +141,7 @@ TEST_CASE("checks do not wait for the address of a firewall mark") {
   CHECK_FALSE(plan_of("virtual_server_group G {\n 10.1.0.1 80\n fwmark 9\n}\n" + group).services.front().ha_suspend);
 }
 
-TEST_CASE("a real server that is the sorry server too is inhibited as that") {
+TEST_CASE("a real server that is also the sorry server follows the sorry server's inhibit setting") {
   const std::string service = "virtual_server 192.0.2.1 80 {\n protocol TCP\n sorry_server 192.0.2.10 80\n";
   const auto with = [&](const std::string &line) {
     return plan_of(service + " real_server 192.0.2.10 80 {\n " + line + "\n }\n}\n").services.front().sorry->inhibit;
@@ -150,7 +150,7 @@ TEST_CASE("a real server that is the sorry server too is inhibited as that") {
   CHECK_FALSE(with(""));
 }
 
-TEST_CASE("a group's services are as persistent as one alone") {
+TEST_CASE("persistence applies to a group's services as to a single service") {
   const auto lines = table(
       "virtual_server_group G {\n 10.1.0.1 80\n fwmark 9\n}\nvirtual_server group G {\n protocol TCP\n"
       " persistence_timeout 50\n persistence_granularity 255.255.255.0\n real_server 10.2.0.1 80 {\n }\n}\n");
@@ -158,7 +158,7 @@ TEST_CASE("a group's services are as persistent as one alone") {
                        " -a 10.2.0.1:80 -m -w 1"});
 }
 
-TEST_CASE("a check takes what it does not say from its server, that from its service") {
+TEST_CASE("a check inherits unset values from its real server, and that from its virtual server") {
   const auto plan = plan_of(everything);
   const auto &tcp = check_of<TcpProbe>(plan);
   CHECK(tcp.verdict == VerdictConfig{0, false, 1s, 7s});
@@ -175,7 +175,7 @@ TEST_CASE("a check takes what it does not say from its server, that from its ser
   CHECK(probe_of<MiscProbe>(plan).dynamic);
 }
 
-TEST_CASE("pages know their host, status codes and digest") {
+TEST_CASE("a URL's plan has its host, status codes and digest") {
   const auto plan = plan_of(everything);
   const auto &pages = probe_of<HttpProbe>(plan).pages;
   REQUIRE(pages.size() == 2);
@@ -204,7 +204,7 @@ TEST_CASE("SNI is the virtual host with enable_sni, or the name given for it") {
 
 TEST_CASE("the same text makes the same plan") { CHECK(plan_of(everything) == plan_of(everything)); }
 
-TEST_CASE("quorum is at most what all servers weigh, hysteresis less than it") {
+TEST_CASE("quorum is at most the total weight, and hysteresis is less than quorum") {
   const auto plan = plan_of(
       "virtual_server 192.0.2.1 80 {\n protocol TCP\n quorum 10\n hysteresis 7\n"
       " real_server 192.0.2.10 80 {\n weight 2\n }\n real_server 192.0.2.11 80 {\n }\n}\n");
@@ -212,7 +212,7 @@ TEST_CASE("quorum is at most what all servers weigh, hysteresis less than it") {
   CHECK(plan.services.front().hysteresis == 2);
 }
 
-TEST_CASE("BFD_CHECK counts as passed until BFD has said something, with alpha as failed") {
+TEST_CASE("BFD_CHECK counts as passed until BFD reports, or as failed with alpha") {
   const std::string text =
       "bfd_instance far {\n neighbor_ip 192.0.2.9\n}\n"
       "virtual_server 192.0.2.1 80 {\n protocol TCP\n"

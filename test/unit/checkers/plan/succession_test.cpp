@@ -49,7 +49,7 @@ TEST_CASE("services are told apart by name, protocol and the family of their mar
         std::vector<std::size_t>{0, none});
 }
 
-TEST_CASE("a check that asks something else follows the one of its kind") {
+TEST_CASE("a changed check succeeds the previous check of the same type") {
   CHECK(checks(tcp(1) + tcp(2), tcp(2) + tcp(3)) == std::vector<Predecessor>{{1, true}, {0, false}});
   CHECK(checks(tcp(1), tcp(1) + tcp(2)) == std::vector<Predecessor>{{0, true}, {none, false}});
   CHECK(checks(tcp(1), " DNS_CHECK {\n }\n") == std::vector<Predecessor>{{none, false}});

@@ -42,13 +42,13 @@ struct Run {
 
 }  // namespace
 
-TEST_CASE("results lead to verdicts") {
+TEST_CASE("check results turn a server up or down according to retry and alpha") {
   const std::array runs{
       Run{1, false, "+", "."},            // up from the beginning
       Run{1, false, "-", "D"},            // the first failure counts at once
-      Run{3, false, "-", "D"},            // however many would be forgiven later
+      Run{3, false, "-", "D"},            // even though later ones would be retried
       Run{1, false, "+--", ".rD"},        // later retry + 1 in a row
-      Run{0, false, "+-", ".D"},          // nothing is forgiven
+      Run{0, false, "+-", ".D"},          // no retries
       Run{3, false, "+---", ".rrr"},      // not yet
       Run{3, false, "+----", ".rrrD"},    // now
       Run{1, false, "+-+-+-", ".r.r.r"},  // never two in a row
@@ -67,7 +67,7 @@ TEST_CASE("results lead to verdicts") {
   }
 }
 
-TEST_CASE("a changed check forgives as many failures as the one before it") {
+TEST_CASE("a changed check tolerates as many failures as its predecessor") {
   Verdict up{{true, true}};
   CHECK(decisions(up, "--", config(1)) == "rD");
   Verdict down{{false, true}};

@@ -15,7 +15,7 @@ using event::Deadline;
 
 namespace {
 
-/// Notes its number when it passes.
+/// Records its number when it expires.
 struct Note final : Deadline {
   Note(boost::asio::io_context &loop, int own, std::vector<int> &passed)
       : Deadline{timers_of(loop)}, number{own}, all{passed} {}
@@ -31,7 +31,7 @@ struct Note final : Deadline {
 
 }  // namespace
 
-TEST_CASE("deadlines pass in their order, but those that were cancelled, moved or have gone") {
+TEST_CASE("deadlines expire in order, except those cancelled, moved or destroyed") {
   boost::asio::io_context loop{1};
   std::vector<int> passed;
   Note late{loop, 3, passed};
@@ -53,7 +53,7 @@ TEST_CASE("deadlines pass in their order, but those that were cancelled, moved o
   CHECK_FALSE(late.is_armed());
 }
 
-TEST_CASE("one that passes may set itself again and end others") {
+TEST_CASE("an expiring deadline may rearm itself and cancel others") {
   boost::asio::io_context loop{1};
   std::vector<int> passed;
   Note again{loop, 1, passed};
@@ -69,7 +69,7 @@ TEST_CASE("one that passes may set itself again and end others") {
   CHECK(passed == std::vector{1, 1, 1});
 }
 
-TEST_CASE("many that pass at once leave turns to the loop's other work") {
+TEST_CASE("many deadlines that expire at once do not starve the event loop") {
   boost::asio::io_context loop{1};
   std::vector<int> passed;
   std::vector<std::unique_ptr<Note>> notes;

@@ -30,14 +30,14 @@ TEST_CASE("three digits after the first word are a status, whatever the word is"
   }
 }
 
-TEST_CASE("lines that are no fields do no harm") {
+TEST_CASE("header lines that are not fields are ignored") {
   const auto *const odd =
       "all services run\r\nNode State: synced\r\nFri Dec 18 06:00:00 UTC\r\nX: \x01\r\nA: b\nC : d\r\n";
   CHECK(length_of(odd) == std::nullopt);
   CHECK(length_of(std::string{odd} + "content-length: 5\r\n") == 5);
 }
 
-TEST_CASE("a length counts where there is no doubt about it") {
+TEST_CASE("Content-Length is used only if it is unambiguous") {
   struct Row {
     std::string_view lines;
     Length length;

@@ -49,7 +49,7 @@ TEST_CASE("a request is keepalived's, byte for byte") {
         "GET /x HTTP/1.1\r\nUser-Agent: KeepAliveClient\r\nConnection: close\r\nHost: vs.example\r\n\r\n");
 }
 
-TEST_CASE("an answer may come in any pieces") {
+TEST_CASE("a response may be split at any point") {
   const auto wanted = page_with([](HttpPage &it) { it.digest = hello_digest; });
   for (std::size_t piece = 1; piece <= hello.size(); ++piece) {
     CAPTURE(piece);
@@ -92,9 +92,9 @@ TEST_CASE("status, digest and pattern all have to be right") {
   }
 }
 
-TEST_CASE("what is no HTTP is told so") {
-  CHECK(judged(page(), "SSH-2.0-OpenSSH\r\n\r\n").why.starts_with("no HTTP"));
-  CHECK(judged(page(), std::string(HttpReply::max_header_size + 1000, 'x')).why.starts_with("no HTTP"));
+TEST_CASE("a response that is not HTTP is reported as invalid") {
+  CHECK(judged(page(), "SSH-2.0-OpenSSH\r\n\r\n").why.starts_with("invalid HTTP response"));
+  CHECK(judged(page(), std::string(HttpReply::max_header_size + 1000, 'x')).why.starts_with("invalid HTTP response"));
 }
 
 TEST_CASE("a digest covers at most what Content-Length says") {
@@ -105,7 +105,7 @@ TEST_CASE("a digest covers at most what Content-Length says") {
   CHECK(reply.evaluate() == good());
 }
 
-TEST_CASE("a body shorter than promised counts as it is") {
+TEST_CASE("a body shorter than Content-Length is evaluated as received") {
   const auto wanted = page_with([](HttpPage &it) { it.digest = hello_digest; });
   CHECK(judged(wanted, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\nhello") == good());
 }
@@ -122,7 +122,7 @@ TEST_CASE("chunks are digested as they are sent") {
         digest("HTTP/1.1 200 OK\r\n\r\n" + body));
 }
 
-TEST_CASE("a pattern looks where its offsets allow") {
+TEST_CASE("a regex is matched only within its offsets") {
   const auto found = [](std::size_t first, std::optional<std::size_t> last) {
     return judged(page_with([&](HttpPage &it) {
                     it.regex.made().text = "l";
@@ -139,7 +139,7 @@ TEST_CASE("a pattern looks where its offsets allow") {
   CHECK_FALSE(found(0, 1));
 }
 
-TEST_CASE("a pattern's options count, and a broken one is told") {
+TEST_CASE("regex options apply, and an invalid regex is reported") {
   const auto any_case = page_with([](HttpPage &it) {
     it.regex.made().text = "HELLO";
     it.regex.made().options = {"caseless"};
@@ -148,7 +148,7 @@ TEST_CASE("a pattern's options count, and a broken one is told") {
   CHECK(judged(page_with([](HttpPage &it) { it.regex.made().text = "("; }), hello).why.starts_with("Regex: missing"));
 }
 
-TEST_CASE("a server is judged by what it answers, not by how well it writes") {
+TEST_CASE("a sloppily formatted response is evaluated by its content") {
   const std::string begin = "HTTP/1.1 200 OK\r\n", end = "\r\nhello";
   const auto wanted = page_with([](HttpPage &it) { it.digest = hello_digest; });
   for (const auto &answer :
@@ -163,13 +163,13 @@ TEST_CASE("a server is judged by what it answers, not by how well it writes") {
   }
 }
 
-TEST_CASE("an answer before the last one counts if it is wanted, or all there is") {
+TEST_CASE("an interim response counts if its status is expected or no other follows") {
   const std::string begin = "HTTP/1.1 103 Early Hints\r\n\r\n";
   CHECK(judged(page_with([](HttpPage &it) { it.statuses = {{103, 103}}; }), begin + hello) == good());
   CHECK(judged(page(), begin) == bad("no complete HTTP header"));
 }
 
-TEST_CASE("whatever comes, there is an outcome and no more than bounded memory") {
+TEST_CASE("any input yields a result in bounded memory") {
   std::mt19937 random{5};
   const auto any = page();
   for (int round = 0; round < 300; ++round) {

@@ -47,7 +47,7 @@ TEST_CASE("an offset may lie within a character") {
   }
 }
 
-TEST_CASE("a pattern that takes too long says nothing of the server") {
+TEST_CASE("a regex that takes too long yields no verdict on the server") {
   const auto page = std::string(5000, 'a') + "b";
   CHECK(judged(pattern("(a+)+(a+)+$"), page).kind == Outcome::Kind::untried);
   auto unwanted = pattern("(a+)+(a+)+$");
@@ -55,7 +55,7 @@ TEST_CASE("a pattern that takes too long says nothing of the server") {
   CHECK(judged(unwanted, page).kind == Outcome::Kind::untried);
 }
 
-TEST_CASE("a long page is looked through to its end") {
+TEST_CASE("a long page is searched to its end") {
   for (const auto before : {window - 2, window, 2 * window + 7}) {
     CAPTURE(before);
     const auto page = far(before, "all fine");
@@ -68,7 +68,7 @@ TEST_CASE("a long page is looked through to its end") {
   CHECK(judged(pattern("^all", {"multiline"}), far(window, "\nall")) == good());
 }
 
-TEST_CASE("characters are not cut where a long page is") {
+TEST_CASE("splitting a long page does not split characters") {
   for (std::size_t before = window - 6; before < window + 2; ++before) {
     CAPTURE(before);
     CHECK(judged(pattern("\xe2\x82\xac", {"utf"}), far(before, "\xe2\x82\xac")) == good());
@@ -88,7 +88,7 @@ TEST_CASE("offsets are those of the page, however long it is") {
   CHECK(judged(early, page) == no_match);
 }
 
-TEST_CASE("a match that seems to have begun is not waited for without end") {
+TEST_CASE("a partial match is not buffered without limit") {
   const auto page = "begin" + far(2 * window, "fine");
   CHECK(judged(pattern("begin.*never|fine", {"dotall"}), page) == good());
 }

@@ -56,7 +56,7 @@ base::Expected<Bytes, RejectReason> open(AhAuth &receiver, const Captured &captu
 
 }  // namespace
 
-TEST_CASE("keepalived's authentication header is believed, and the advert behind it read") {
+TEST_CASE("keepalived's authentication header is accepted, and its advert is read") {
   const auto &captured = GENERATE(from_range(captures));
   INFO(captured.what);
   AhAuth receiver{password("abc")};
@@ -80,7 +80,7 @@ TEST_CASE("keepalived's authentication header is believed, and the advert behind
   CHECK(mismatch(*read, arrival, expected).reject == RejectReason::auth_type_mismatch);
 }
 
-TEST_CASE("ours is the same to the byte") {
+TEST_CASE("our authentication header equals keepalived's byte for byte") {
   const auto &captured = GENERATE(from_range(captures));
   INFO(captured.what);
   const auto packet = from_hex(captured.packet);
@@ -95,7 +95,7 @@ TEST_CASE("ours is the same to the byte") {
   CHECK(std::ranges::equal(header, parsed.payload.first(ah_header_size)));
 }
 
-TEST_CASE("a byte changed on the way is noticed, unless routers may change it") {
+TEST_CASE("a changed byte is detected, except in mutable fields") {
   using Row = std::tuple<std::size_t, bool>;
   const auto [at, noticed] = GENERATE(table<std::size_t, bool>({
       Row{1, false},   // TOS
@@ -135,7 +135,7 @@ TEST_CASE("another password is another digest, until a reload changes it") {
   CHECK(open(receiver, captures[0]));
 }
 
-TEST_CASE("a number that was heard, or sent ourselves, is not taken again") {
+TEST_CASE("a sequence number already received or sent is rejected") {
   AhAuth receiver{password("abc")};
   CHECK(open(receiver, captures[2]));
   CHECK(open(receiver, captures[2]).error() == RejectReason::auth_sequence);

@@ -59,7 +59,7 @@ Bytes whole(const Image &image) {
   return bytes;
 }
 
-/// What a receiver says to the IPv6 image as `bytes` have it.
+/// Returns the receiver's result for the IPv6 image in `bytes`.
 std::optional<RejectReason> judge(HmacAuth &receiver, const Bytes &bytes, std::string_view source = ipv6.source,
                                   WallTime now = noon) {
   const std::span all{bytes};
@@ -100,7 +100,7 @@ Advert advert_of(const Image &image, const Bytes &packed) {
 
 }  // namespace
 
-TEST_CASE("an advert is sealed as keepalived 2.4.2 seals it") {
+TEST_CASE("an advert is signed as by keepalived 2.4.2") {
   const auto &image = GENERATE(from_range(images));
   INFO(image.family);
   HmacAuth sender{config(AntiReplay::time), 0};
@@ -117,7 +117,7 @@ TEST_CASE("an advert is sealed as keepalived 2.4.2 seals it") {
   CHECK(packet == whole(image));
 }
 
-TEST_CASE("and such an advert is read and believed") {
+TEST_CASE("an advert signed by keepalived 2.4.2 is read and accepted") {
   const auto &image = GENERATE(from_range(images));
   const auto packet = whole(image);
   const Arrival arrival{.source = address(image.source), .destination = address(image.destination)};
@@ -130,7 +130,7 @@ TEST_CASE("and such an advert is read and believed") {
   CHECK_FALSE(receiver.judge(message, advert->trailer, arrival.source, noon + 1s));
 }
 
-TEST_CASE("an instance without auth_hmac takes a trailer for too long a packet") {
+TEST_CASE("an instance without auth_hmac rejects an advert with a trailer as too long") {
   const auto &image = GENERATE(from_range(images));
   const Arrival arrival{.source = address(image.source), .destination = address(image.destination)};
   CHECK(decode(whole(image), arrival).error() == RejectReason::length);
@@ -160,7 +160,7 @@ TEST_CASE("the IPv6 checksum covers the trailer, the IPv4 one does not") {
   if (!advert) CHECK(advert.error() == RejectReason::checksum);
 }
 
-TEST_CASE("each byte has its verdict") {
+TEST_CASE("each changed byte yields the expected result") {
   const auto &flip = GENERATE(from_range(flips));
   INFO(flip.what);
   auto packet = whole(ipv6);
@@ -169,19 +169,19 @@ TEST_CASE("each byte has its verdict") {
   CHECK(judge(receiver, packet) == flip.verdict);
 }
 
-TEST_CASE("the version in the message counts") {
+TEST_CASE("the digest covers the version in the message") {
   auto packet = whole(ipv6);
   packet[0] ^= std::byte{0x10};
   HmacAuth receiver{config(), 0};
   CHECK(judge(receiver, packet) == RejectReason::auth_ext_invalid_hmac);
 }
 
-TEST_CASE("another source is another sender's digest") {
+TEST_CASE("the digest covers the source address") {
   HmacAuth receiver{config(), 0};
   CHECK(judge(receiver, whole(ipv6), "fe80::11") == RejectReason::auth_ext_invalid_hmac);
 }
 
-TEST_CASE("the key with the id is the one that counts") {
+TEST_CASE("the key id selects the key") {
   auto other = config();
   other.keys[0] = key(1, 1);
   HmacAuth receiver{other, 0};
@@ -204,7 +204,7 @@ TEST_CASE("the same advert twice is a replay at one receiver and good at another
   CHECK_FALSE(judge(other, whole(ipv6)));
 }
 
-TEST_CASE("an advert that is not believed leaves no mark") {
+TEST_CASE("a rejected advert does not change the replay state") {
   HmacAuth receiver{config(), 0};
   auto packet = whole(ipv6);
   packet[2] ^= std::byte{1};
@@ -212,7 +212,7 @@ TEST_CASE("an advert that is not believed leaves no mark") {
   CHECK_FALSE(judge(receiver, whole(ipv6)));
 }
 
-TEST_CASE("in time mode a stamp out of the window is stale before the digest is looked at") {
+TEST_CASE("in time mode a timestamp outside the window is stale before the digest is checked") {
   const auto off = GENERATE(100s, -100s, 6s, -6s);
   HmacAuth receiver{config(AntiReplay::time), 0};
   auto packet = whole(ipv6);
@@ -221,14 +221,14 @@ TEST_CASE("in time mode a stamp out of the window is stale before the digest is 
   CHECK(judge(receiver, packet, ipv6.source, noon + off) == RejectReason::auth_ext_stale);
 }
 
-TEST_CASE("within the window it is not, and in monotonic mode never") {
+TEST_CASE("a timestamp is not stale within the window, or in monotonic mode") {
   HmacAuth in_time{config(AntiReplay::time), 0};
   CHECK_FALSE(judge(in_time, whole(ipv6), ipv6.source, noon + GENERATE(5s, -5s, 0s)));
   HmacAuth monotonic{config(), 0};
   CHECK_FALSE(judge(monotonic, whole(ipv6), ipv6.source, noon + 100s));
 }
 
-TEST_CASE("the mode says what becomes of an advert without a trailer") {
+TEST_CASE("the mode decides whether an advert without a trailer is accepted") {
   using Row = std::tuple<HmacMode, bool, std::optional<RejectReason>>;
   const auto [mode, seals, verdict] = GENERATE(table<HmacMode, bool, std::optional<RejectReason>>(
       {Row{HmacMode::enforce, true, RejectReason::auth_ext_missing}, Row{HmacMode::permissive, true, std::nullopt},
@@ -241,13 +241,13 @@ TEST_CASE("the mode says what becomes of an advert without a trailer") {
   CHECK(judge(auth, wrong) == RejectReason::auth_ext_invalid_hmac);
 }
 
-TEST_CASE("an active key that is none of the keys is refused") {
+TEST_CASE("an undefined active key is refused") {
   auto wrong = config();
   wrong.active_key = 2;
   CHECK_THROWS_AS(HmacAuth(wrong, 0), std::invalid_argument);
 }
 
-TEST_CASE("a sequence is the time, and grows where the time does not") {
+TEST_CASE("the sequence follows the time, and increases even if the time does not") {
   CHECK(sequence_at(noon) == 0x6800000080000000);
   HmacSequenceSource source{config(AntiReplay::time)};
   CHECK(source.next(noon) == 0x6800000080000000);
@@ -256,7 +256,7 @@ TEST_CASE("a sequence is the time, and grows where the time does not") {
   CHECK(source.next(noon + 1s) == 0x6800000180000000);
 }
 
-TEST_CASE("a clock set back beyond the window takes the sequence along in time mode only") {
+TEST_CASE("a clock set back beyond the window resets the sequence in time mode only") {
   HmacSequenceSource in_time{config(AntiReplay::time)};
   in_time.next(noon);
   CHECK(in_time.next(noon - 5s) == 0x6800000080000001);
@@ -266,7 +266,7 @@ TEST_CASE("a clock set back beyond the window takes the sequence along in time m
   CHECK(monotonic.next(noon - 100s) == 0x6800000080000001);
 }
 
-TEST_CASE("sequences go on over the end of their numbers") {
+TEST_CASE("sequence numbers wrap around") {
   ReplayGuard guard{config(), 1};
   const auto sender = address(ipv6.source);
   CHECK(guard.admit(sender, ~HmacSequence{0}, noon));
@@ -286,7 +286,7 @@ TEST_CASE("a receiver's mark beyond the window expires in time mode only") {
   CHECK_FALSE(monotonic.admit(sender, sequence_at(noon), noon));
 }
 
-TEST_CASE("four senders are remembered, and the one heard least lately is forgotten for a fifth") {
+TEST_CASE("four senders are remembered, and a fifth evicts the least recent") {
   ReplayGuard guard{config(), multicast_replay_slots};
   const auto sender = [](unsigned n) { return address("10.0.0." + std::to_string(n)); };
   for (unsigned n = 1; n <= 4; ++n) CHECK(guard.admit(sender(n), 10, noon));

@@ -205,7 +205,7 @@ TEST_CASE("rp_filter is blamed only if its counter has risen and the route back 
   CHECK(scene.names() == "filtered-here");
 }
 
-TEST_CASE("the help for a filter goes by the names of tables and chains") {
+TEST_CASE("the hint for a packet filter depends on the names of tables and chains") {
   Scene scene{Family::ipv4};
   CHECK(scene.filtered().help() == "let IP protocol 112 to 224.0.0.18 through the packet filter");
   scene.seen.chains = {{"inet", "site", "in", true}, {"ip6", "filter", "INPUT", true}, {"inet", "site", "out", false}};

@@ -20,7 +20,7 @@ struct Membership {
   std::uint32_t group;
 };
 
-/// Returns the changes to the virtual link in words.
+/// Returns the changes to the virtual link as text.
 std::string changes(Membership base, Membership own, std::optional<std::uint32_t> planned_group = {}) {
   test::Painter host;
   host.typed_link(blue, "blue", "vrf").typed_link(red, "red", "vrf").typed_link(bridge, "br0", "bridge");

@@ -1,4 +1,4 @@
-// Whose address is the first of its network, and what a killed daemon has left.
+// Which address is primary in its network, and what a killed daemon has left behind.
 #include "vrrp/kernel/primary_address.hpp"
 
 #include "catch.hpp"
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::uint8_t marked = 18;
 
-/// An interface with addresses as the kernel tells of them.
+/// An interface with addresses as the kernel reports them.
 class Street {
  public:
   netlink::AddressKey add(std::string_view text, std::uint8_t length, std::uint8_t protocol = 0,
@@ -46,7 +46,7 @@ class Street {
 
 }  // namespace
 
-TEST_CASE("a virtual address before the host's own one usurps its network") {
+TEST_CASE("a VIP added before the host's own address displaces it as primary") {
   Street street;
   const auto first = street.add("192.0.2.100", 24, marked);
   street.add_behind("192.0.2.1");
@@ -56,7 +56,7 @@ TEST_CASE("a virtual address before the host's own one usurps its network") {
         std::set{netlink::Prefix{sempervivum::test::ip_address("192.0.2.0"), 24}});
 }
 
-TEST_CASE("behind the host's own address nothing is usurped") {
+TEST_CASE("a VIP added after the host's own address displaces nothing") {
   Street street;
   street.add("192.0.2.1", 24);
   const auto behind = street.add_behind("192.0.2.100", marked);
@@ -75,7 +75,7 @@ TEST_CASE("the owner's address is the host's own unless a daemon has set it") {
   CHECK(cloud.is_own(cloud.add("192.0.2.1", 32)));
 }
 
-TEST_CASE("what a daemon of our kind has left is known by its marks") {
+TEST_CASE("leftovers of a VRRP daemon are recognized by their marks") {
   Street street;
   street.add("192.0.2.1", 24);
   street.add_behind("192.0.2.100", marked);
@@ -85,7 +85,7 @@ TEST_CASE("what a daemon of our kind has left is known by its marks") {
   CHECK(found.addresses.front().address == sempervivum::test::ip_address("192.0.2.100"));
 }
 
-TEST_CASE("somebody speaks VRRP if a raw socket has its number or that of its authentication header") {
+TEST_CASE("a raw socket for VRRP or AH indicates a running VRRP daemon") {
   const std::string head = "  sl  local_address rem_address   st tx_queue rx_queue\n";
   CHECK_FALSE(has_vrrp_socket(head));
   CHECK_FALSE(has_vrrp_socket(head + "   1: 00000000:0001 00000000:0000 07 00000000:00000000\n"));

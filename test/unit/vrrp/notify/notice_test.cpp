@@ -25,14 +25,14 @@ Notice group(Event event) { return {{Subject::Kind::group, "G1"}, event}; }
 
 }  // namespace
 
-TEST_CASE("the state's own script comes first and gets no more arguments") {
+TEST_CASE("the state's own script runs first and gets no extra arguments") {
   const auto commands = notify_commands(instance(Event::master), plan_with_scripts());
   REQUIRE(commands.size() == 2);
   CHECK(commands[0].argv == Argv{"/etc/up"});
   CHECK(commands[1].argv == Argv{"/etc/any", "INSTANCE", "VI_1", "MASTER", "150"});
 }
 
-TEST_CASE("a group says so and has no priority") {
+TEST_CASE("a group's notification says GROUP and has no priority") {
   const auto commands = notify_commands(group(Event::backup), plan_with_scripts());
   REQUIRE(commands.size() == 1);
   CHECK(commands[0].argv == Argv{"/etc/any", "GROUP", "G1", "BACKUP", "0"});
@@ -57,7 +57,7 @@ TEST_CASE("a deleted instance says FAULT unless notify_deleted is configured") {
   CHECK(fifo_line(instance(Event::deleted), plan) == "INSTANCE \"VI_1\" DELETED 150");
 }
 
-TEST_CASE("hearing a lower priority runs its own script only") {
+TEST_CASE("a lower-priority advert runs only its own script") {
   auto plan = plan_with_scripts();
   const auto notice = instance(Event::master_rx_lower_priority);
   CHECK(notify_commands(notice, plan).empty());
@@ -67,7 +67,7 @@ TEST_CASE("hearing a lower priority runs its own script only") {
   CHECK_FALSE(mail(notice, plan));
 }
 
-TEST_CASE("a second master is told to FIFOs only") {
+TEST_CASE("a second master is reported to FIFOs only") {
   const auto plan = plan_with_scripts();
   const auto notice = instance(Event::second_master);
   CHECK(notify_commands(notice, plan).empty());
@@ -75,7 +75,7 @@ TEST_CASE("a second master is told to FIFOs only") {
   CHECK(fifo_line(notice, plan) == "INSTANCE \"VI_1\" SECOND_MASTER 150");
 }
 
-TEST_CASE("FIFO lines name who, what and the priority") {
+TEST_CASE("FIFO lines have the name, the state and the priority") {
   const NotifyPlan plan;
   CHECK(fifo_line(instance(Event::master), plan) == "INSTANCE \"VI_1\" MASTER 150");
   CHECK(fifo_line(group(Event::stop), plan) == "GROUP \"G1\" STOP 0");
@@ -95,7 +95,7 @@ TEST_CASE("mails say what became of the addresses") {
   CHECK_FALSE(mail(instance(Event::stop), plan));
 }
 
-TEST_CASE("mails are sent only where they are wanted") {
+TEST_CASE("mails are sent only if configured") {
   auto plan = plan_with_scripts();
   plan.mails_faults = false;
   CHECK_FALSE(mail(instance(Event::fault), plan));

@@ -36,7 +36,7 @@ Notice notice(Subject::Kind kind, Event event) { return {{kind, "A"}, event, Pri
 
 }  // namespace
 
-TEST_CASE("scripts, FIFOs and people are all told") {
+TEST_CASE("a notification reaches scripts, FIFOs and mail") {
   Office office;
   NotifyPlan plan;
   plan.set_any(test::command("/any"));
@@ -56,7 +56,7 @@ TEST_CASE("an instance and a group of one name do not wait for each other") {
   CHECK(office.runner.running() == 2);
 }
 
-TEST_CASE("priorities are told to those who asked") {
+TEST_CASE("priority changes are notified only if configured") {
   Office office;
   NotifyPlan plan;
   office.notifier.notify_priority("A", State::master, Priority{90}, plan);

@@ -56,7 +56,7 @@ TEST_CASE("addresses are told apart by family and scope") {
   CHECK(firewall.link_local == std::vector{std::pair{ip_address("fe80::100"), std::string{"eth0"}}});
 }
 
-TEST_CASE("an interface that may come and go is matched by its name") {
+TEST_CASE("a dynamic interface is matched by its name") {
   const auto *lines = "no_accept\n dont_track_primary";
   const auto named = firewall_of(lines, "", "fe80::100/64");
   CHECK(named.link_local.empty());

@@ -58,7 +58,7 @@ TEST_CASE("no instance's virtual address is a source, nor an excluded or a stati
   CHECK(own.source(eth0, ipv4) == test::ip_address("192.0.2.1"));
 }
 
-TEST_CASE("an own address behind a virtual one of its network is a source all the same") {
+TEST_CASE("an own address that is secondary to a VIP is still a source") {
   Painter painter;
   painter.link(2, "eth0").address(2, "192.0.2.100", 24).address(2, "192.0.2.1", 24, IFA_F_PERMANENT | IFA_F_SECONDARY);
   CHECK(source(painter, {with_address("192.0.2.100")}) == "192.0.2.1");
@@ -74,7 +74,7 @@ TEST_CASE("the owner's address is a source if there is no other") {
   CHECK(source(painter, {owner}) == "198.51.100.1");
 }
 
-TEST_CASE("what we have set ourselves is no source, whoever it was for") {
+TEST_CASE("an address that the daemon has set is not a source, whichever instance it belongs to") {
   Painter painter;
   painter.link(2, "eth0");
   netlink::Changes changes;
@@ -89,7 +89,7 @@ TEST_CASE("what we have set ourselves is no source, whoever it was for") {
   CHECK_FALSE(test::Own(picture, {}).addresses.source(eth0, ipv4));
 }
 
-TEST_CASE("an own address that is a virtual one too is a source if the kernel tells, and there is no other") {
+TEST_CASE("an own address that is also a VIP is the source if the kernel marks it and there is no other") {
   Painter painter;
   painter.link(2, "eth0").address(2, "192.0.2.1", 24);
   CHECK(source(painter, {with_address("192.0.2.1", 32)}).empty());
@@ -99,7 +99,7 @@ TEST_CASE("an own address that is a virtual one too is a source if the kernel te
   CHECK(source(painter, {with_address("192.0.2.1", 32)}) == "192.0.2.9");
 }
 
-TEST_CASE("an owner's address stays the source when another comes, if the kernel tells") {
+TEST_CASE("an owner's address stays the source when another is added, if the kernel marks it") {
   auto owner = with_address("192.0.2.1");
   owner.router.priority = base::owner_priority;
   Painter painter;
@@ -120,7 +120,7 @@ TEST_CASE("IPv6 adverts come from the link-local address once it may be used") {
   CHECK(source(painter, instances, ipv6) == "fe80::1");
 }
 
-TEST_CASE("a virtual address matters to nobody, unless it is configured as a source") {
+TEST_CASE("a VIP affects no source address unless it is configured as one") {
   Painter painter;
   painter.link(2, "eth0");
   auto plan = with_address("192.0.2.100");

@@ -17,7 +17,7 @@ TEST_CASE("a plan does not differ from itself") {
   CHECK(difference.kept.size() == 3);
 }
 
-TEST_CASE("instances are matched by what they are on the wire, not by name") {
+TEST_CASE("instances are matched by their identity on the wire, not by name") {
   const std::vector before{instance("old name", 1), instance("goes", 2)};
   const std::vector after{instance("comes", 3), instance("new name", 1)};
   const auto difference = diff(keys_of(before), keys_of(after));

@@ -87,7 +87,7 @@ TEST_CASE("a setting is an instance's own or comes from global_defs") {
   CHECK(holds(plan_of("", "").instances.front()) == is_default);
 }
 
-TEST_CASE("an owner may ignore adverts, by its own word or by a global one") {
+TEST_CASE("owner_ignore_adverts can be set per instance or globally") {
   const std::string owner = "priority 255\n state MASTER\n";
   CHECK_FALSE(plan_of("", owner).instances.front().router.owner_ignore_adverts);
   CHECK(plan_of("", owner + "owner_ignore_adverts").instances.front().router.owner_ignore_adverts);
@@ -99,7 +99,7 @@ TEST_CASE("IPv6 has a multicast group of its own") {
   CHECK(plan.instances.front().multicast_group == ip_address("ff02::77"));
 }
 
-TEST_CASE("old names of extra announcements mean the same") {
+TEST_CASE("the old keywords for extra GARPs are synonyms") {
   const auto extra = [](const std::string &global, const std::string &own) {
     const auto excluded = "\n virtual_ipaddress_excluded {\n 192.0.2.9/24 dev eth1 use_vmac\n }";
     return plan_of(global, "use_vmac\n" + own + excluded).instances.front().extra.interval;

@@ -50,7 +50,7 @@ TEST_CASE("defaults are filled in") {
   CHECK(plan.track_primary);
 }
 
-TEST_CASE("what is configured arrives") {
+TEST_CASE("configured values reach the plan") {
   const auto plan = instance_of(one_address + R"(
     version 3
     priority 150
@@ -84,13 +84,13 @@ TEST_CASE("an interface that addresses or routes are on is needed, whatever weig
   CHECK(plan.interfaces == std::vector<TrackedInterface>{{"eth2", 10, true}, {"eth1", 0, false}});
 }
 
-TEST_CASE("addresses on the interface below a virtual MAC do not track it for who does not track it") {
+TEST_CASE("VIPs on a VMAC's base interface do not override dont_track_primary") {
   const auto conf = one_address + "use_vmac\nvirtual_ipaddress_excluded {\n 2001:db8::1/64\n}\n";
   CHECK(instance_of(conf).interfaces == std::vector<TrackedInterface>{{"eth0", 0, false}});
   CHECK(instance_of(conf + "dont_track_primary").interfaces.empty());
 }
 
-TEST_CASE("unicast goes from its own source to its peers with its own TTL") {
+TEST_CASE("unicast uses its own source, peers and TTL") {
   const auto plan = instance_of(one_address + R"(
     unicast_src_ip 192.0.2.7
     unicast_ttl 64
@@ -111,7 +111,7 @@ TEST_CASE("mcast_src_ip is the source of unicast adverts as well, unless those h
   CHECK(instance_of(peers + "unicast_src_ip 192.0.2.6\n").source == ip_address("192.0.2.6"));
 }
 
-TEST_CASE("what decides about rivals and checksums arrives") {
+TEST_CASE("settings for rival masters and checksums reach the plan") {
   const auto plan = instance_of(one_address + R"(
     priority 255
     state MASTER
@@ -126,7 +126,7 @@ TEST_CASE("what decides about rivals and checksums arrives") {
   CHECK(plan.old_checksum == OldChecksum::never);
 }
 
-TEST_CASE("global delays arrive") {
+TEST_CASE("global delays reach the plan") {
   const auto plan = plan_of(
       "global_defs {\n vrrp_startup_delay 2.5\n vrrp_delay_after_boot 60\n log_unknown_vrids\n}\n"
       "vrrp_instance A {\n interface eth0\n virtual_router_id 1\n" +
@@ -136,7 +136,7 @@ TEST_CASE("global delays arrive") {
   CHECK(plan.logs_unknown_vrids);
 }
 
-TEST_CASE("announcements are spaced by group, else by the global interval") {
+TEST_CASE("GARPs are spaced by their group's interval, or else by the global one") {
   const auto plan = plan_of(
       "global_defs {\n vrrp_garp_interval 0.1\n vrrp_gna_interval 0.2\n}\n"
       "garp_group {\n garp_interval 0.05\n interfaces {\n eth1 eth2\n}\n}\n"
@@ -151,7 +151,7 @@ TEST_CASE("a password fills the authentication data from the left") {
   CHECK(plan.auth_data == AuthData{std::byte{'1'}, std::byte{'2'}, std::byte{'3'}, std::byte{'4'}});
 }
 
-TEST_CASE("addresses carry their options, and where to go") {
+TEST_CASE("addresses keep their options and their interface") {
   const auto plan = instance_of(R"(
     virtual_ipaddress {
       192.0.2.100/24 brd + dev eth1 label eth1:vip scope link no_track

@@ -59,7 +59,7 @@ TEST_CASE("the time window follows the interval within its limits") {
   CHECK(auth_of(keys + "advert_int 200").hmac->time_window == 300s);
 }
 
-TEST_CASE("modes arrive, and strict mode enforces") {
+TEST_CASE("modes reach the plan, and strict mode enforces authentication") {
   const std::string lines = "key 1 0123456789abcdef0123456789abcdef\nactive_key 1\nanti_replay monotonic\n";
   CHECK(hmac_of(lines + "mode permissive").hmac->mode == HmacMode::permissive);
   CHECK(hmac_of(lines + "mode receive-only").hmac->mode == HmacMode::receive_only);
@@ -67,7 +67,7 @@ TEST_CASE("modes arrive, and strict mode enforces") {
   CHECK(auth_of("strict_mode on\nauth_hmac {\n" + lines + "mode permissive\n}\n").hmac->mode == HmacMode::enforce);
 }
 
-TEST_CASE("what cannot be used says why") {
+TEST_CASE("an unusable auth_hmac block is an error with a reason") {
   struct Row {
     std::string lines;
     std::string problem;
@@ -78,7 +78,7 @@ TEST_CASE("what cannot be used says why") {
       {"key 1 file:/no\nactive_key 1", "key 1: /no is not there"},
       {"key 1 0123456789abcdef0123456789abcdef\nactive_key 2", "active_key names no key"},
       {"key 1 0123456789abcdef0123456789abcdef\nkey 1 0123456789abcdef0123456789abcdef\nactive_key 1",
-       "key 1 is there twice"},
+       "key 1 is defined twice"},
   };
   for (const auto &row : rows) {
     const auto planned = hmac_of(row.lines);

@@ -27,9 +27,9 @@ const std::string grouped = parse::instance("", "VI_1") +
 
 }  // namespace
 
-TEST_CASE("without static blocks there are no fixtures") { CHECK(plans_of(parse::instance("")).empty()); }
+TEST_CASE("without static blocks there are no static resources") { CHECK(plans_of(parse::instance("")).empty()); }
 
-TEST_CASE("what names a group is apart from what names none") {
+TEST_CASE("static resources with a track group are separate from those without") {
   const auto plans = plans_of(grouped);
   REQUIRE(plans.size() == 2);
   CHECK(plans[0].group.empty());

@@ -39,7 +39,7 @@ struct Description {
 
 }  // namespace
 
-TEST_CASE("what a line leaves open is keepalived's choice") {
+TEST_CASE("unset route options have keepalived's defaults") {
   const auto found = planned("10.20.0.0/16 via 10.9.0.3");
   CHECK(found.route.table == RT_TABLE_MAIN);
   CHECK(found.route.protocol == netlink::keepalived_protocol);
@@ -52,7 +52,7 @@ TEST_CASE("what a line leaves open is keepalived's choice") {
   CHECK(route("10.22.0.0/16 dev eth0").scope == RT_SCOPE_UNIVERSE);
 }
 
-TEST_CASE("a route is described in ip's words") {
+TEST_CASE("a route is described in the syntax of ip") {
   const Description cases[] = {
       {"10.20.0.0/16 via 10.9.0.3 dev eth1", "route 10.20.0.0/16 via 10.9.0.3 dev eth1"},
       {"blackhole 10.24.0.0/16", "route 10.24.0.0/16"},
@@ -65,7 +65,7 @@ TEST_CASE("a route is described in ip's words") {
   for (const auto &[line, text] : cases) CHECK(describe(planned(line)) == text);
 }
 
-TEST_CASE("types that refuse have no hops, types of this host have the scope the kernel wants") {
+TEST_CASE("rejecting route types have no next hops, and local types have the scope that the kernel requires") {
   using enum netlink::RouteType;
   CHECK(route("blackhole 10.24.0.0/16").type == blackhole);
   CHECK(route("blackhole 10.24.0.0/16 dev eth0").hops.empty());
@@ -111,7 +111,7 @@ TEST_CASE("round-trip times are raw without a unit and never below 200 ms") {
   CHECK(route("10.20.0.0/16 dev eth0 rtt 100ms").metrics.get(Metric::rtt) == 200 * 8);
 }
 
-TEST_CASE("a tracked route is known by keepalived's protocol, another has its own") {
+TEST_CASE("a tracked route has keepalived's protocol, an untracked one its own") {
   CHECK(route("10.30.0.0/16 dev eth0 protocol static").protocol == netlink::keepalived_protocol);
   CHECK(route("10.30.0.0/16 dev eth0 protocol static no_track").protocol == RTPROT_STATIC);
   CHECK(route("10.30.0.0/16 dev eth0 no_track").protocol == netlink::keepalived_protocol);
@@ -136,7 +136,7 @@ TEST_CASE("encapsulations are those of ip-route") {
   CHECK(encap("ila 1:2:3:4") == netlink::Encap{netlink::IlaEncap{0x0001000200030004}});
 }
 
-TEST_CASE("a name that nobody knows is an error that says so") {
+TEST_CASE("an unknown name in a route is an error") {
   const Description cases[] = {
       {"10.1.0.0/16 dev eth0 table nonsense", "route 10.1.0.0/16 dev eth0: there is no routing table nonsense"},
       {"10.1.0.0/16 dev eth0 scope nonsense", "route 10.1.0.0/16 dev eth0: there is no scope nonsense"},

@@ -70,7 +70,7 @@ TEST_CASE("ports, users and protocols are ranges and numbers") {
   CHECK(found.tunnel == 9);
 }
 
-TEST_CASE("each action is the kernel's") {
+TEST_CASE("each action maps to the kernel's action") {
   using enum netlink::RuleAction;
   const std::pair<const char *, netlink::RuleAction> cases[] = {
       {"from all table main preference 5", lookup},
@@ -86,29 +86,30 @@ TEST_CASE("each action is the kernel's") {
   CHECK(rule("from all goto 600 preference 5").target == 600);
 }
 
-TEST_CASE("what a lookup must not find, and realms") {
+TEST_CASE("suppress options and realms reach the rule") {
   const auto found = rule("from all suppress_prefixlength 0 suppress_ifgroup 3 realms 3/4 table main preference 5");
   CHECK(found.suppress_prefix_length == 0);
   CHECK(found.suppress_group == 3);
   CHECK(found.realms == 0x30004);
 }
 
-TEST_CASE("a tracked rule is known by keepalived's protocol, another by its own or none") {
+TEST_CASE("a tracked rule has keepalived's protocol, an untracked one its own or none") {
   CHECK(rule("from all table 5 preference 5").protocol == netlink::keepalived_protocol);
   CHECK(rule("from all table 5 preference 5 protocol 77").protocol == netlink::keepalived_protocol);
   CHECK(rule("from all table 5 preference 5 protocol 77 no_track").protocol == 77);
   CHECK(rule("from all table 5 preference 5 no_track").protocol == 0);
 }
 
-TEST_CASE("the family is that of the addresses, or the word's") {
+TEST_CASE("the family comes from the addresses or from the keyword") {
   CHECK(rule("from fd00::/64 table 5 preference 5").family == base::Family::ipv6);
   CHECK(rule("inet6 iif eth0 table 5 preference 5").family == base::Family::ipv6);
   CHECK(rule("iif eth0 table 5 preference 5").family == base::Family::ipv4);
 }
 
-TEST_CASE("a rule that cannot be is an error that says why") {
+TEST_CASE("an invalid rule is an error with a reason") {
   const std::pair<const char *, const char *> cases[] = {
-      {"from 10.1.0.0/16 goto 5 preference 5", "rule 5 from 10.1.0.0/16: its goto 5 does not lead forward"},
+      {"from 10.1.0.0/16 goto 5 preference 5",
+       "rule 5 from 10.1.0.0/16: goto 5 must be greater than the rule's preference"},
       {"from 10.1.0.0/16 table nonsense preference 5", "rule 5 from 10.1.0.0/16: there is no routing table nonsense"},
       {"to 10.1.0.0/16 ipproto nonsense table 5 preference 5",
        "rule 5 to 10.1.0.0/16: there is no IP protocol nonsense"},

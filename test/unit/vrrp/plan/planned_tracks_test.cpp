@@ -49,7 +49,7 @@ TEST_CASE("a tracker takes its object's weight, and outside groups keeps it") {
   CHECK(planned.remarks.empty());
 }
 
-TEST_CASE("a line with a weight of its own has its object's sign all the same, unless it says otherwise") {
+TEST_CASE("a track line with its own weight inherits reverse unless it overrides it") {
   const std::string turned = R"(
     bfd_instance b1 {
       neighbor_ip 192.0.2.9
@@ -81,7 +81,7 @@ TEST_CASE("a line with a weight of its own has its object's sign all the same, u
   CHECK(tracks_of(turned + instance("A", "1", more)).rules == expected);
 }
 
-TEST_CASE("what is defined below the line that tracks it is not tracked") {
+TEST_CASE("an object defined after the line that tracks it is not tracked") {
   const auto loaded = parse::text(instance("A", "1", "track_script {\n chk\n}\ntrack_file {\n load\n}\n") + objects +
                                   "vrrp_sync_group G {\n group {\n A\n }\n track_script {\n other\n}\n}\n");
   INFO(parse::rendered(loaded));
@@ -96,7 +96,7 @@ TEST_CASE("the own interface in track_interface is ignored, also with dont_track
   CHECK(tracks_of(instance("A", "1", own + "dont_track_primary\n")).rules.empty());
 }
 
-TEST_CASE("in a group weights are dropped, and that is said in keepalived's words") {
+TEST_CASE("weights are dropped in a group, with keepalived's message") {
   const auto planned =
       tracks_of(instance("A", "1", chk + "track_file {\n load\n}\n") + instance("B", "2", "") + group + "}\n");
   CHECK(planned.rules == std::vector<TrackRule>{{TrackKind::file, "load", 0, false, true}});
@@ -104,7 +104,7 @@ TEST_CASE("in a group weights are dropped, and that is said in keepalived's word
                                                     "(A) ignoring weight from tracked file load due to SYNC group"});
 }
 
-TEST_CASE("a group's trackers are every member's, with their weights if it says so") {
+TEST_CASE("a group's trackers apply to every member, with weights if so configured") {
   const std::string shared = "track_script {\n other weight 5\n}\n";
   const auto members = instance("A", "1", chk) + instance("B", "2", "");
   const auto weighted = tracks_of(members + group + shared + "sync_group_tracking_weight\n}\n");

@@ -51,7 +51,7 @@ TEST_CASE("interfaces are looked up by their names") {
   CHECK(found.rules.size() == 1);
 }
 
-TEST_CASE("what has no interface waits for it, and the rest does not") {
+TEST_CASE("only resources whose interface is missing wait for it") {
   auto wanted = one_of_each();
   wanted.addresses.push_back(test::planned("192.0.2.101", 24, "eth1"));
   wanted.routes.push_back(route("10.2.0.0", "eth2"));
@@ -65,7 +65,7 @@ TEST_CASE("what has no interface waits for it, and the rest does not") {
   CHECK(missing[1].interface == "eth2");
 }
 
-TEST_CASE("what is named twice is found once") {
+TEST_CASE("a duplicate resource is resolved once") {
   auto wanted = one_of_each();
   wanted.addresses.push_back(wanted.addresses.front());
   wanted.routes.push_back(wanted.routes.front());
@@ -104,7 +104,7 @@ TEST_CASE("an address that moves from excluded to advertised stays where it is")
   CHECK(difference(before.resources(), after.resources()).empty());
 }
 
-TEST_CASE("interfaces of what is tracked are tracked") {
+TEST_CASE("the interfaces of tracked resources are tracked") {
   auto wanted = one_of_each();
   wanted.routes.push_back(route("10.2.0.0", "eth1"));
   wanted.rules[0].rule.input = "eth2";
@@ -120,7 +120,7 @@ TEST_CASE("one batch removes rules, routes and addresses and sets them in the op
         std::vector<std::uint16_t>{RTM_DELRULE, RTM_DELROUTE, RTM_DELADDR, RTM_NEWADDR, RTM_NEWROUTE, RTM_NEWRULE});
 }
 
-TEST_CASE("a failed request is named, and what is so already is no failure") {
+TEST_CASE("a failed request is named, and one that is already in effect is not a failure") {
   auto removed = one_of_each();
   removed.rules.push_back(rule(9));
   const ResourceBatch request{share(removed), share(one_of_each())};

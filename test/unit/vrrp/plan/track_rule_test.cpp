@@ -33,7 +33,7 @@ const std::vector<Row> unweighted_rows{
 
 }  // namespace
 
-TEST_CASE("without sync_group_tracking_weight, and for owners, a weighted tracker loses its weight or its place") {
+TEST_CASE("without sync_group_tracking_weight, and for owners, a weighted tracker loses its weight or is dropped") {
   const auto &row = GENERATE(from_range(unweighted_rows));
   const auto scope = GENERATE(grouped, owner);
   INFO(row.what);
@@ -54,7 +54,7 @@ TEST_CASE("the weight of an interface counts in a group, and not for an owner") 
   CHECK(alone.remarks == std::vector{TrackRemark{eth1, true}});
 }
 
-TEST_CASE("with it, and outside of groups, weights stay") {
+TEST_CASE("weights stay with sync_group_tracking_weight and outside groups") {
   const auto &row = GENERATE(from_range(unweighted_rows));
   const auto scope = GENERATE(TrackScope{}, weighted_group);
   const auto tracks = effective_tracks({&row.rule, 1}, {}, scope);
@@ -90,7 +90,7 @@ TEST_CASE("the same name of another kind is another object") {
   CHECK(effective_tracks({&script, 1}, {&file, 1}, grouped).rules.size() == 2);
 }
 
-TEST_CASE("an owner in the group takes the weights from the group's trackers") {
+TEST_CASE("an owner in the group removes the weights of the group's trackers") {
   auto scope = weighted_group;
   scope.group_has_owner = true;
   const auto groups = rule(TrackKind::script, 20);

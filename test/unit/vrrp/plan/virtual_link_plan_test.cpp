@@ -56,7 +56,7 @@ TEST_CASE("a virtual link has another name than its interface") {
   CHECK(places(plan) == Words{"vrrp.51"});
 }
 
-TEST_CASE("a virtual MAC is the standard's and its link is named for the VRID") {
+TEST_CASE("a VMAC has the standard MAC address and is named after the VRID") {
   const auto plan = plan_of(instance("VI_1", 51, "use_vmac"));
   REQUIRE(names(plan) == Words{"vrrp.51@eth0"});
   CHECK(plan.links[0].hardware.to_string() == "00:00:5e:00:01:33");
@@ -68,7 +68,7 @@ TEST_CASE("a virtual MAC is the standard's and its link is named for the VRID") 
   CHECK(places(plan) == Words{"vrrp.51"});
 }
 
-TEST_CASE("the name of a real interface is not for the taking, and what is said of that stays said of it") {
+TEST_CASE("a virtual link cannot take the name of a real interface, which keeps its references") {
   const HostInterfaces host{.is_real = [](const auto &name) { return name == "eth1"; }};
   const auto loaded =
       parse::text(instance("VI_1", 51, "use_vmac eth1\n vmac_xmit_base\n track_interface {\n eth1 weight -60\n}"));
@@ -89,7 +89,7 @@ TEST_CASE("unicast adverts over IPv6 leave from the interface below, in strict m
   CHECK(sends_from("", "fe80::100/64") == "vrrp.51");
 }
 
-TEST_CASE("with netlink_notify_msg the base interface is told of") {
+TEST_CASE("netlink_notify_msg triggers a notification for the base interface") {
   CHECK_FALSE(plan_of(instance("VI_1", 51, "use_vmac")).links.at(0).announces_base);
   CHECK(plan_of(instance("VI_1", 51, "use_vmac own netlink_notify_msg")).links.at(0).announces_base);
 }
@@ -111,14 +111,14 @@ TEST_CASE("names that are taken get a number, those of IPv6 a 6 first") {
         Words{"longestpref.151@eth0"});
 }
 
-TEST_CASE("a name that two instances ask for is the first one's") {
+TEST_CASE("the first of two instances that ask for a name gets it") {
   const auto plan = plan_of(instance("A", 51, "use_vmac one") + instance("B", 52, "use_vmac one"));
   CHECK(names(plan) == Words{"one@eth0", "vrrp.52@eth0"});
   CHECK(plan.links[1].configured_name == "one");
   CHECK(plan.instances[1].interface == "vrrp.52");
 }
 
-TEST_CASE("a name and a hardware address can be given, but not the standard's") {
+TEST_CASE("a name and a MAC address can be configured, except the standard address") {
   const auto hardware = [](const std::string &line) {
     return plan_of(instance("VI_1", 51, line)).links.at(0).hardware.to_string();
   };
@@ -143,7 +143,7 @@ TEST_CASE("with dont_track_primary an instance does not follow its own virtual l
   CHECK(plan.instances[0].interfaces.empty());
 }
 
-TEST_CASE("strict mode sends adverts from the virtual MAC, to whomever") {
+TEST_CASE("strict mode sends adverts from the VMAC, also to unicast peers") {
   for (const std::string line : {"vmac_xmit_base", "unicast_peer {\n 192.0.2.2\n }"})
     CHECK(plan_of(instance("VI_1", 51, "strict_mode\n use_vmac\n " + line)).instances[0].interface == "vrrp.51");
 }
@@ -191,14 +191,14 @@ TEST_CASE("the base of an IPv4 virtual MAC answers for its own addresses only") 
   CHECK(wanted_settings(plan_of(instance("A", 51, "use_vmac", "fe80::1/64"))).empty());
 }
 
-TEST_CASE("addresses that share a network with others are not to take them along") {
+TEST_CASE("removing a VIP must not remove other addresses of its network") {
   const WantedSettings promoted{{"ipv4/conf/eth0/promote_secondaries", 1}};
   CHECK(wanted_settings(plan_of(instance("A", 51, ""))) == promoted);
   CHECK(wanted_settings(plan_of(instance("A", 51, "", "192.0.2.100/32"))).empty());
   CHECK(wanted_settings(plan_of(instance("A", 51, "", "2001:db8::1/64"))).empty());
 }
 
-TEST_CASE("a link that cannot be beside those of another file has to go first") {
+TEST_CASE("a link that conflicts with those of a new configuration is removed first") {
   const auto links = [](const std::string &lines) { return plan_of(instance("VI_1", 51, lines)).links; };
   const auto held = links("use_vmac").front();
   struct Row {
@@ -213,7 +213,7 @@ TEST_CASE("a link that cannot be beside those of another file has to go first") 
   CHECK(conflicts_with(held, links(row.lines)) == row.in_the_way);
 }
 
-TEST_CASE("extra announcements are for interfaces that send no adverts, virtual ones unless all are meant") {
+TEST_CASE("extra GARPs go to interfaces without adverts, only virtual ones unless all are configured") {
   const auto extra = [](const std::string &lines) {
     return plan_of(instance("VI_1", 51,
                             lines + "\n virtual_ipaddress_excluded {\n 192.0.2.9/24 dev eth1\n" +

@@ -101,7 +101,7 @@ TEST_CASE("a unicast advert may come with any TTL") {
   CHECK(decode(from_hex(golden.message), {address(golden.source), address(golden.destination), 1}));
 }
 
-TEST_CASE("an advert that suits the instance is used without remark") {
+TEST_CASE("a matching advert is accepted without a warning") {
   CHECK(judge(0, expected_v2()) == Mismatch{});
   CHECK(judge(3, expected_v3()) == Mismatch{});
 }
@@ -113,7 +113,7 @@ TEST_CASE("an advert of another version or family is not used") {
   CHECK(judge(3, expected).reject == RejectReason::family);
 }
 
-TEST_CASE("version 2 wants our authentication") {
+TEST_CASE("version 2 requires matching authentication") {
   auto expected = expected_v2();
   CHECK(judge(6, expected).reject == RejectReason::auth_type_mismatch);
   expected.auth = AuthType::pass;
@@ -124,7 +124,7 @@ TEST_CASE("version 2 wants our authentication") {
   CHECK(judge(6, expected) == Mismatch{});
 }
 
-TEST_CASE("version 2 wants our interval, version 3 takes the master's") {
+TEST_CASE("version 2 requires a matching interval, version 3 adopts the master's") {
   auto expected = expected_v2();
   expected.interval = base::Centiseconds{200};
   CHECK(judge(0, expected).reject == RejectReason::interval);
@@ -133,7 +133,7 @@ TEST_CASE("version 2 wants our interval, version 3 takes the master's") {
   CHECK(judge(3, expected).interval_differs);
 }
 
-TEST_CASE("multicast and unicast are not mixed, and unicast knows its peers") {
+TEST_CASE("multicast and unicast are not mixed, and unicast accepts only its peers") {
   auto expected = expected_v3();
   CHECK(judge(4, expected).reject == RejectReason::kind);
   expected.unicast = true;
@@ -167,7 +167,7 @@ TEST_CASE("our own advert heard again is not a peer's") {
   CHECK(judge(3, expected).reject == RejectReason::own_packet);
 }
 
-TEST_CASE("but with another priority it is a router that has our address") {
+TEST_CASE("an advert from our address with another priority is a duplicate address") {
   auto expected = expected_v3();
   expected.own_address = address("10.0.0.2");
   expected.own_priority = base::Priority{100};
@@ -186,7 +186,7 @@ TEST_CASE("an authentication header where none is configured is a mismatch") {
   CHECK(mismatch(decode(message, arrival).value(), arrival, expected_v2()).reject == RejectReason::auth_type_mismatch);
 }
 
-TEST_CASE("different addresses are remarked on, and the advert is used") {
+TEST_CASE("an advert with different addresses is accepted with a warning") {
   const auto [list, remark] = GENERATE(table<std::string, std::optional<RejectReason>>({
       {"0a0102030a010204", std::nullopt},
       {"0a0102040a010203", std::nullopt},
@@ -205,7 +205,7 @@ TEST_CASE("different addresses are remarked on, and the advert is used") {
   CHECK(judge(1, expected) == Mismatch{});
 }
 
-TEST_CASE("every reason has a counter and words, and no words are said twice") {
+TEST_CASE("every reason has a counter and a unique text") {
   for (std::size_t one = 0; one < reject_reason_count; ++one) {
     const auto text = describe(static_cast<RejectReason>(one));
     CHECK_FALSE(text.counter.empty());
@@ -214,7 +214,7 @@ TEST_CASE("every reason has a counter and words, and no words are said twice") {
   }
 }
 
-TEST_CASE("dispatch reads a VRID from whatever has two bytes") {
+TEST_CASE("dispatch reads a VRID from any packet of at least two bytes") {
   CHECK(claimed_vrid(from_hex("3133")).value() == 0x33);
   CHECK(claimed_vrid(from_hex("31")).value() == 0);
   CHECK(claimed_vrid({}).value() == 0);

@@ -70,7 +70,7 @@ TEST_CASE("adverts are written as other implementations write them") {
   CHECK(buffer == from_hex(golden.message));
 }
 
-TEST_CASE("an advert of 255 addresses survives the way there and back") {
+TEST_CASE("an advert of 255 addresses survives a round trip") {
   const auto version = GENERATE(Version::v2, Version::v3);
   const auto family = version == Version::v2 ? base::Family::ipv4 : base::Family::ipv6;
   const auto source = address(family == base::Family::ipv4 ? "10.0.0.1" : "fe80::1");
@@ -181,7 +181,7 @@ TEST_CASE("the IPv6 checksum always covers the pseudo header") {
   CHECK(decode(message, arrival).error() == RejectReason::checksum);
 }
 
-TEST_CASE("what fills a minimal Ethernet frame is not taken for length") {
+TEST_CASE("Ethernet padding does not count towards the length") {
   const auto &golden = goldens[3];
   auto message = from_hex(golden.message);
   const auto padding = GENERATE(4U, 8U, 12U);

@@ -1,4 +1,4 @@
-// Counts what this test program allocates, to hold the rule that a packet costs none.
+// Counts this program's allocations, to check that handling a packet makes none.
 #include <cstdlib>
 #include <new>
 
@@ -70,7 +70,7 @@ struct Backup {
 
 }  // namespace
 
-TEST_CASE("hearing an advert allocates nothing") {
+TEST_CASE("receiving an advert allocates nothing") {
   Backup backup;
   backup.hear_one();
   const auto before = allocations;

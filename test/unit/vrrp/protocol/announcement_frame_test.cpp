@@ -54,7 +54,7 @@ TEST_CASE("announcements are those of keepalived, byte for byte") {
                                                                "020162aa4fdd47dd"));
 }
 
-TEST_CASE("a router says that it is one, with a right checksum") {
+TEST_CASE("a router's neighbour advertisement has the router flag and a valid checksum") {
   auto announcement = ethernet("2001:db8::1", "020000000001");
   announcement.router = true;
   const auto frame = built(announcement);

@@ -8,7 +8,7 @@ using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace std::chrono_literals;
 
-TEST_CASE("one line a minute for each reason, and the next says how many were held back") {
+TEST_CASE("each reason is logged once a minute, with the number of suppressed lines") {
   RejectLog log;
   const base::Instant start{};
   CHECK(log.admit(RejectReason::ttl, start) == 0U);

@@ -39,7 +39,7 @@ HandoverState handover_state() {
   return made;
 }
 
-/// What a router does with an input, in words that can be compared.
+/// Returns a router's effects for an input as comparable text.
 std::vector<std::string> told(const Effects &effects) {
   std::vector<std::string> words;
   for (const auto &effect : effects) {
@@ -51,7 +51,7 @@ std::vector<std::string> told(const Effects &effects) {
 
 }  // namespace
 
-TEST_CASE("an estate is read as it was written") {
+TEST_CASE("handover state is read as it was written") {
   const auto read = decode_handover_state(encode(handover_state()));
   REQUIRE(read);
   REQUIRE(read->instances.size() == 2);
@@ -71,7 +71,7 @@ TEST_CASE("an estate is read as it was written") {
   CHECK(read->find("VI 1", base::Vrid{1}) == nullptr);
 }
 
-TEST_CASE("what was added to the format is passed over by who does not know it") {
+TEST_CASE("a reader skips unknown additions to the format") {
   auto written = handover_state();
   written.instances[1].memory.state = State::master;
   const auto old = encode(written);
@@ -87,19 +87,19 @@ TEST_CASE("what was added to the format is passed over by who does not know it")
   CHECK_FALSE(decode_handover_state(old)->instances[1].memory.phase == MasterPhase::listening);
 }
 
-TEST_CASE("an estate of which anything is missing is none") {
+TEST_CASE("incomplete handover state is rejected") {
   const auto whole = encode(handover_state());
   for (std::size_t size = 0; size < whole.size(); ++size) CHECK_FALSE(decode_handover_state(whole.substr(0, size)));
 }
 
-TEST_CASE("an estate with an impossible state is none") {
+TEST_CASE("handover state with an impossible VRRP state is rejected") {
   auto text = encode(handover_state());
   const auto at = text.find(std::string{"77\0", 3}) + 3;
   text[at] = '9';
   CHECK_FALSE(decode_handover_state(text));
 }
 
-TEST_CASE("a router that resumes does what the one before would have done") {
+TEST_CASE("a resumed router behaves like its predecessor") {
   const HeardAdvert lower{other, base::Priority{100}, 10ms};
   const HeardAdvert higher{other, base::Priority{200}, 10ms};
   for (const bool is_master : {false, true}) {

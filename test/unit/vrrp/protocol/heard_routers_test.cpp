@@ -29,7 +29,7 @@ TEST_CASE("a router is known by its last advert, used or not") {
   CHECK(heard.all()[0].priority == priority);
 }
 
-TEST_CASE("what is told late changes nothing") {
+TEST_CASE("an advert that is recorded late changes nothing") {
   HeardRouters heard;
   heard.note_rejected(router(1), RejectReason::checksum, 5s);
   heard.note(router(1), priority, 4s);
@@ -37,7 +37,7 @@ TEST_CASE("what is told late changes nothing") {
   CHECK(heard.all()[0].rejected == RejectReason::checksum);
 }
 
-TEST_CASE("of too many routers the one that was silent for longest makes room") {
+TEST_CASE("a full table evicts the router that has been silent longest") {
   HeardRouters heard;
   for (int number = 1; number <= 8; ++number) heard.note(router(number), priority, std::chrono::seconds{10 + number});
   heard.note(router(9), priority, 1s);

@@ -28,7 +28,7 @@ TEST_CASE("our IPv4 header is keepalived's, byte for byte") {
   CHECK(std::ranges::equal(header, from_hex(captured)));
 }
 
-TEST_CASE("an IPv4 header tells where a packet came from and what it holds") {
+TEST_CASE("an IPv4 header yields the source and the payload") {
   const auto bytes = packet(captured, 40);  // padded by the link
   const auto parsed = parse_ipv4(bytes).value();
   CHECK(parsed.arrival.source == address("10.0.0.1"));
@@ -39,7 +39,7 @@ TEST_CASE("an IPv4 header tells where a packet came from and what it holds") {
   CHECK(parsed.payload.size() == 32);
 }
 
-TEST_CASE("IP options are passed over") {
+TEST_CASE("IP options are skipped") {
   const auto bytes = packet(
       "46c0001c00010000ff7000000a000001e0000012"
       "94040000",
@@ -47,7 +47,7 @@ TEST_CASE("IP options are passed over") {
   CHECK(parse_ipv4(bytes)->payload.size() == 4);
 }
 
-TEST_CASE("a packet without a sound IPv4 header is refused") {
+TEST_CASE("a packet without a valid IPv4 header is refused") {
   struct Row {
     std::string_view header;
     std::size_t payload;

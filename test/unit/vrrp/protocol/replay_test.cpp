@@ -1,4 +1,4 @@
-// Recorded lives; test/sim lives thousands of them again.
+// Recording and replay; test/sim replays thousands of runs.
 #include "vrrp/protocol/replay.hpp"
 
 #include <set>
@@ -65,7 +65,7 @@ TEST_CASE("a wait for the link is replayed") {
   check_again(one, record.lives().at(0));
 }
 
-TEST_CASE("adverts that change nothing are a number and a time") {
+TEST_CASE("adverts that change nothing are recorded as a count and a time") {
   InputRecord record;
   Recorded one{record, "VI_1"};
   one.router.start(true, false, beginning, one.effects);
@@ -81,7 +81,7 @@ TEST_CASE("adverts that change nothing are a number and a time") {
   check_again(one, lives.front());
 }
 
-TEST_CASE("a full record keeps the last of all lives") {
+TEST_CASE("a full recording keeps the latest entries of all routers") {
   InputRecord record;
   Recorded busy{record, "busy"};
   Recorded calm{record, "calm"};
@@ -98,7 +98,7 @@ TEST_CASE("a full record keeps the last of all lives") {
   CHECK(replay(lives[1]).front().at == calm.decisions.back().at);
 }
 
-TEST_CASE("every input has words of its own") {
+TEST_CASE("every input has a unique text") {
   std::set<std::string_view> words;
   for (std::size_t at = 0; at < router_input_count; ++at) words.insert(to_words(static_cast<RouterInput::What>(at)));
   CHECK(words.size() == router_input_count);

@@ -1,4 +1,4 @@
-// An operator wants another router to be master: Router and SyncGroup make room for it.
+// Manual failover in Router and SyncGroup.
 #include <string_view>
 #include <vector>
 
@@ -30,42 +30,42 @@ const std::vector<Row> router_rows{
     {"a master resigns once, and keeps its addresses for an interval and a second",
      "start; expire master_down; wait 100", "room",
      "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
-    {"until it hears who is master now, whose reserve it is", switching_over, "hear 10.0.0.8 90",
+    {"until it receives the new master's advert and becomes a held backup", switching_over, "hear 10.0.0.8 90",
      "-addresses; -advert; master_down@7728.42; relieved MASTER>BACKUP; notify backup"},
-    {"or in whose shade it has a fault", "start; expire master_down; room faulted; wait 100", "hear 10.0.0.8 90",
+    {"or enters FAULT for maintenance", "start; expire master_down; room faulted; wait 100", "hear 10.0.0.8 90",
      "-addresses; -advert; relieved MASTER>FAULT; notify fault"},
-    {"nobody has come: it is master as before, and says so", switching_over, "expire advert",
+    {"without a successor it stays master and reports that", switching_over, "expire advert",
      "send 100; announce 5; advert@6609.38; announce_again@10609.4; heard_nobody MASTER>MASTER"},
-    {"but who wakes up late listens first", switching_over, "expire advert 1500",
+    {"but after a late wake-up it listens first", switching_over, "expire advert 1500",
      "advert@10718.8; stalled_alone MASTER>MASTER"},
-    {"forced, it goes all the same", forced, "expire advert",
+    {"a forced failover releases the VIPs anyway", forced, "expire advert",
      "-addresses; master_down@9628.42; unrelieved MASTER>BACKUP; notify backup"},
-    {"and comes back for nobody's absence", gone, "expire master_down", "master_down@13647.5"},
+    {"and does not take over because no master is heard", gone, "expire master_down", "master_down@13647.5"},
     {"but when another router has been master",
      "start; expire master_down; room forced; expire advert; hear 10.0.0.8 90", "expire master_down",
      "send 100; +addresses; announce 5; advert@10628.4; announce_again@14628.4; master_silent BACKUP>MASTER; notify "
      "master"},
     {"one that resigns as well is no successor", switching_over, "hear 10.0.0.8 0", ""},
-    {"saying it twice changes nothing", switching_over, "room", ""},
+    {"repeating the command changes nothing", switching_over, "room", ""},
     {"a fault ends it without another resignation", switching_over, "fault",
      "-addresses; -advert; faulted MASTER>FAULT; notify fault"},
     {"so does a stop", switching_over, "stop", "-addresses; -advert; stopped MASTER>INIT; notify stop"},
     {"unless that waits for a successor too", switching_over, "retire",
      "-advert; advert@4759.38; retiring MASTER>MASTER"},
-    {"called back meanwhile, it stays", switching_over, "back",
+    {"after a failback meanwhile it stays master", switching_over, "back",
      "send 100; announce 5; advert@4709.38; announce_again@8709.38; heard_nobody MASTER>MASTER"},
-    {"a reserve follows a master of lower priority", reserve, "hear 10.0.0.8 90", "master_down@8228.42"},
+    {"a held backup follows a master of lower priority", reserve, "hear 10.0.0.8 90", "master_down@8228.42"},
     {"takes over from one that resigns, but later than any other backup", reserve, "hear 10.0.0.8 0",
      "master_down@5228.42; master_resigned BACKUP>BACKUP"},
-    {"and preempts as ever once it is called back", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back",
+    {"and preempts normally after a failback", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back",
      "hear 10.0.0.8 90", "preempting BACKUP>BACKUP"},
     {"or at once", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back", "preempt",
      "send 100; +addresses; announce 5; -master_down; advert@4709.38; announce_again@3729.38; preempted BACKUP>MASTER; "
      "notify master"},
-    {"but not from its better", "start; hear 10.0.0.8 110; back", "preempt", ""},
-    {"who was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "room",
+    {"but not from a higher priority", "start; hear 10.0.0.8 110; back", "preempt", ""},
+    {"a backup that was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "room",
      "master_down@4019.04; master_down@4519.04"},
-    {"who has been master since is no reserve any more",
+    {"becoming master ends the hold",
      "start; expire master_down; room; wait 100; hear 10.0.0.8 90; expire master_down; hear 10.0.0.8 110",
      "hear 10.0.0.8 90", "preempting BACKUP>BACKUP"},
     {"a fault does not end it", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; fault; clear",
@@ -90,7 +90,7 @@ const std::vector<GroupRow> group_rows{
     {"and the group with the last",
      "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90", "hear b 10.0.0.8 90",
      "b -addresses; b relieved MASTER>BACKUP; b notify backup; group notify backup", "BACKUP BACKUP"},
-    {"if nobody comes for one, all are master again",
+    {"if one member has no successor, all are master again",
      "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90", "expire b advert",
      "b send 100; b heard_nobody MASTER>MASTER; a send 100; a +addresses; a master_silent BACKUP>MASTER; a notify "
      "master",
@@ -100,12 +100,12 @@ const std::vector<GroupRow> group_rows{
      "b send 100; b heard_nobody MASTER>MASTER; a recovered FAULT>BACKUP; a notify backup; a send 100; a +addresses; "
      "a master_silent BACKUP>MASTER; a notify master",
      "MASTER MASTER"},
-    {"a fault of one is the fault of all, and said once", masters_make_room, "fault b",
+    {"a fault of one is the fault of all, and is reported once", masters_make_room, "fault b",
      "b -addresses; b faulted MASTER>FAULT; b notify fault; a -addresses; a group_faulted MASTER>FAULT; a notify "
      "fault; "
      "group notify fault",
      "FAULT FAULT"},
-    {"called back, all preempt together",
+    {"after a failback all preempt together",
      "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 90",
      "back",
      "a send 100; a +addresses; a preempted BACKUP>MASTER; a notify master; b send 100; b +addresses; "
@@ -120,7 +120,7 @@ const std::vector<GroupRow> group_rows{
 
 }  // namespace
 
-TEST_CASE("a router makes room for another one") {
+TEST_CASE("a router performs a manual failover") {
   const auto row = GENERATE(from_range(router_rows));
   INFO(row.what);
   Bench bench;
@@ -128,7 +128,7 @@ TEST_CASE("a router makes room for another one") {
   CHECK(bench.run(row.input) == row.expected);
 }
 
-TEST_CASE("a sync group makes room as a whole") {
+TEST_CASE("a sync group performs a manual failover as a whole") {
   const auto row = GENERATE(from_range(group_rows));
   INFO(row.what);
   GroupBench bench{{Tweak{}, Tweak{}}};
@@ -145,7 +145,7 @@ TEST_CASE("a held backup waits as others do if it has one unicast peer, and in t
   CHECK(bench.run("hear 10.0.0.8 0") == "master_down@4818.75; master_resigned BACKUP>BACKUP");
 }
 
-TEST_CASE("a takeover is explained by how the master went") {
+TEST_CASE("the reason for a takeover says how the master was lost") {
   CHECK(Bench{}
             .run("start; hear 10.0.0.8 110; hear 10.0.0.8 0; expire master_down")
             .ends_with("master_left BACKUP>MASTER; notify master"));
@@ -160,7 +160,7 @@ TEST_CASE("a router in fault forgets its master") {
   CHECK(!bench.router().master());
 }
 
-TEST_CASE("who becomes an owner is nobody's reserve") {
+TEST_CASE("a router that becomes an owner is no longer held") {
   Bench bench;
   bench.run(reserve);
   CHECK(bench.router().is_held_backup());

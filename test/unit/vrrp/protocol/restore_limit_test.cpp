@@ -12,7 +12,7 @@ using namespace sempervivum::vrrp;
 
 namespace {
 
-/// 'b' for put back, 'd' for step down.
+/// 'b' for restore, 'd' for step down.
 std::string decisions(const std::vector<int> &milliseconds) {
   RestoreLimit limit;
   std::string text;
@@ -23,7 +23,7 @@ std::string decisions(const std::vector<int> &milliseconds) {
 
 }  // namespace
 
-TEST_CASE("an address is put back until it is removed three times in ten seconds") {
+TEST_CASE("an address is restored until it is removed three times in ten seconds") {
   CHECK(decisions({0}) == "b");
   CHECK(decisions({0, 1, 2}) == "bbd");
   CHECK(decisions({0, 5000, 10000}) == "bbd");
@@ -32,7 +32,7 @@ TEST_CASE("an address is put back until it is removed three times in ten seconds
   CHECK(decisions({0, 6000, 12000, 18000, 24000}) == "bbbbb");
 }
 
-TEST_CASE("after stepping down, and when told to forget, the count begins anew") {
+TEST_CASE("the count restarts after stepping down and after a reset") {
   CHECK(decisions({0, 1, 2, 3, 4, 5}) == "bbdbbd");
   RestoreLimit limit;
   limit.removed(base::Instant{});

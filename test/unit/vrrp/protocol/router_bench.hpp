@@ -23,7 +23,7 @@
 
 namespace sempervivum::vrrp::test {
 
-/// Into its words.
+/// Splits a line into words.
 std::vector<std::string> split(std::string_view line);
 Timer timer_named(std::string_view name);
 
@@ -32,7 +32,7 @@ using Tweak = std::function<void(RouterConfig &)>;
 /// Version 2, priority 100, interval 1 s, second burst after 5 s.
 RouterConfig bench_config();
 
-/// One effect in the bench's words.
+/// Returns one effect in the bench's notation.
 std::string to_text(const Effect &effect);
 
 class Bench {

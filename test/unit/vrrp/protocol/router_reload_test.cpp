@@ -66,7 +66,7 @@ const std::vector<Change> changes{
     {"a master's interval moves its next advert", {}, interval(3s), mastering, "advert@6609.38"},
     {"a shorter one may be due already", {}, interval(100ms), "start; expire master_down; wait 500", "advert@3709.38"},
     {"a version 2 backup's moves its timer", {}, interval(2s), "start; hear 10.0.0.8 102", "master_down@6609.38"},
-    {"a version 3 backup lives by its master's", version3_interval(1s), version3_interval(2s),
+    {"a version 3 backup keeps its master's interval", version3_interval(1s), version3_interval(2s),
      "start; hear 10.0.0.8 102 200", ""},
     {"unless it has none", version3_interval(1s), version3_interval(2s), "start", "master_down@7218.75"},
     {"after a resignation only the skew counts",
@@ -94,7 +94,7 @@ const std::vector<Change> changes{
     {"a preemption delay ends", preempt_delay(10s), {}, "start; hear 10.0.0.8 99", "-preempt_delay"},
     {"nopreempt ends it too", preempt_delay(10s), not_preempting, "start; hear 10.0.0.8 99", "-preempt_delay"},
     {"before the start nothing happens", {}, priority(120), "", ""},
-    {"in fault only the priority is told", {}, priority(120), "start faulted", "priority_changed FAULT>FAULT"},
+    {"in fault only the priority is reported", {}, priority(120), "start faulted", "priority_changed FAULT>FAULT"},
 };
 
 }  // namespace
@@ -143,7 +143,7 @@ TEST_CASE("a new effective priority moves the master down timer by the differenc
   CHECK(bench.run("expire advert") == "send 10; advert@5109.38");
 }
 
-TEST_CASE("a priority set before the start counts from the start, in silence") {
+TEST_CASE("a priority set before the start applies from the start, without effects") {
   Bench bench;
   CHECK(bench.run("priority 228") == "");
   CHECK(bench.run("start") == "-addresses; master_down@3109.38; started INIT>BACKUP; notify backup");

@@ -37,7 +37,7 @@ void preempting_late(RouterConfig &config) { config.preempt_delay = std::chrono:
 // Priority 100, version 2: skew 156/256 s = 609.375 ms, master down interval 3609.375 ms.
 
 const std::vector<Row> start_rows{
-    {"a router starts as backup and clears what an earlier life left",
+    {"a router starts as backup and clears leftovers of an earlier run",
      {},
      "",
      "start",
@@ -91,7 +91,7 @@ const std::vector<Row> backup_rows{
      "start; hear 10.0.0.8 102; wait 1000",
      "hear 10.0.0.8 102",
      "master_down@4609.38"},
-    {"another master is worth a word",
+    {"a change of master is reported",
      {},
      "start; hear 10.0.0.8 102; wait 1000",
      "hear 10.0.0.9 103",
@@ -125,7 +125,7 @@ const std::vector<Row> backup_rows{
      "start; hear 10.0.0.8 102; wait 1000",
      "lose",
      "master_down@1609.38; master_lost BACKUP>BACKUP"},
-    {"unless it still speaks",
+    {"unless it still sends adverts",
      {},
      "start; hear 10.0.0.8 102; wait 900; lose; wait 100",
      "hear 10.0.0.8 102",
@@ -158,17 +158,17 @@ const std::vector<Row> backup_rows{
      "expire master_down 2000",
      "send 100; +addresses; announce 5; advert@8218.75; announce_again@12218.8; master_silent BACKUP>MASTER; "
      "notify master"},
-    {"what comes from its own address is its own", {}, "start", "hear 10.0.0.5 100", ""},
+    {"an advert from its own address is ignored", {}, "start", "hear 10.0.0.5 100", ""},
     {"and so is a resignation", {}, "start; hear 10.0.0.8 102", "hear 10.0.0.5 0", ""},
-    {"unless only a router that has the same address can have said it",
+    {"unless it must come from a router with the same address",
      {},
      "start",
      "hear 10.0.0.5 102",
      "master_down@3609.38; following BACKUP>BACKUP"},
     {"a backup has nothing to yield", {}, "start", "yield", ""},
     {"a fault stops all timers", {}, "start", "fault", "-master_down; faulted BACKUP>FAULT; notify fault"},
-    {"a backup stops in silence", {}, "start", "stop", "-master_down; stopped BACKUP>INIT; notify stop"},
-    {"a deleted one says so", {}, "start", "delete", "-master_down; stopped BACKUP>INIT; notify deleted"},
+    {"a backup stops without an advert", {}, "start", "stop", "-master_down; stopped BACKUP>INIT; notify stop"},
+    {"a deleted one reports its deletion", {}, "start", "delete", "-master_down; stopped BACKUP>INIT; notify deleted"},
 };
 
 const std::vector<Row> preempt_delay_rows{
@@ -201,7 +201,7 @@ const std::vector<Row> master_rows{
     {"adverts follow their schedule", {}, mastering, "expire advert", "send 100; advert@5609.38"},
     {"a late one does not move it", {}, mastering, "expire advert 300", "send 100; advert@5609.38"},
     {"missed ones are left out, not made up for", {}, mastering, "expire advert 1500", "send 100; advert@6609.38"},
-    {"a better rival wins without being told",
+    {"a better rival wins without a reply",
      {},
      mastering,
      "hear 10.0.0.1 101",
@@ -211,8 +211,8 @@ const std::vector<Row> master_rows{
      mastering,
      "hear 10.0.0.8 100",
      "-addresses; -advert; -announce_again; master_down@7218.75; higher_address MASTER>BACKUP; notify backup"},
-    {"higher_prio_send_advert has a last word", [](RouterConfig &config) { config.higher_priority_send_advert = true; },
-     mastering, "hear 10.0.0.1 101",
+    {"higher_prio_send_advert sends one last advert",
+     [](RouterConfig &config) { config.higher_priority_send_advert = true; }, mastering, "hear 10.0.0.1 101",
      "send 100; -addresses; -advert; -announce_again; master_down@7218.75; higher_priority MASTER>BACKUP; "
      "notify backup"},
     {"a lower rival is answered at once",
@@ -227,7 +227,7 @@ const std::vector<Row> master_rows{
      "hear 10.0.0.1 100",
      "send 100; announce 5; announce_lower@8609.38; announce_again@3629.38; kept_lower_address MASTER>MASTER; notify "
      "rx_lower"},
-    {"lower_prio_no_advert keeps still", [](RouterConfig &config) { config.lower_priority_no_advert = true; },
+    {"lower_prio_no_advert sends no advert", [](RouterConfig &config) { config.lower_priority_no_advert = true; },
      mastering, "hear 10.0.0.8 99",
      "announce 5; announce_lower@8609.38; announce_again@3629.38; kept_lower_priority MASTER>MASTER; notify rx_lower"},
     {"without bursts for lower rivals there are none",
@@ -245,7 +245,7 @@ const std::vector<Row> master_rows{
      "rx_lower"},
     {"which is sent once", {}, "start; expire master_down; hear 10.0.0.8 99", "expire announce_lower", "announce 5"},
     {"our own echo is no rival", {}, mastering, "hear 10.0.0.5 100", ""},
-    {"a rival that resigns hears of us at once",
+    {"a rival that resigns gets an advert at once",
      {},
      mastering,
      "hear 10.0.0.8 0",
@@ -274,7 +274,7 @@ const std::vector<Row> master_rows{
 constexpr std::string_view after_a_peer = "start; hear 10.0.0.8 102; expire master_down";
 
 const std::vector<Row> stall_rows{
-    {"a master that was silent for less than its peers' patience goes on",
+    {"a master that was silent for less than its peers' timeout continues",
      {},
      after_a_peer,
      "expire advert 2007",
@@ -296,22 +296,22 @@ const std::vector<Row> stall_rows{
      "hear 10.0.0.8 102",
      "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
      "master_down@10226.8; following BACKUP>BACKUP"},
-    {"it stops in silence",
+    {"it stops without an advert",
      {},
      "start; expire master_down; wait 3008",
      "stop",
      "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
      "-master_down; stopped BACKUP>INIT; notify stop"},
-    {"and goes to fault in silence",
+    {"and goes to fault without an advert",
      {},
      "start; expire master_down; wait 3008",
      "fault",
      "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
      "-master_down; faulted BACKUP>FAULT; notify fault"},
-    {"timer_expired_backup says who would take over first",
+    {"timer_expired_backup sets the assumed timeout of the peers",
      [](RouterConfig &config) { config.rival_priority = base::Priority{100}; }, after_a_peer, "expire advert 2600",
      "send 100; advert@7609.38"},
-    {"an answer to a rival is a sign of life",
+    {"a reply to a rival counts as a sent advert",
      {},
      "start; expire master_down; wait 900; hear 10.0.0.8 99",
      "expire advert 2500",
@@ -362,12 +362,8 @@ const std::vector<Row> lonely_rows{
     {"under nopreempt it follows that too", not_preempting, awake_alone, "hear 10.0.0.8 99",
      "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; master_down@10226.8; "
      "following BACKUP>BACKUP"},
-    {"who resigns is to be followed by whoever has spoken after the skew time",
-     {},
-     awake_alone,
-     "hear 10.0.0.8 0",
-     "advert@7226.75"},
-    {"stopped before it has listened it says nothing",
+    {"a resignation shortens the wait to the skew time", {}, awake_alone, "hear 10.0.0.8 0", "advert@7226.75"},
+    {"stopped while listening, it sends nothing",
      {},
      awake_alone,
      "stop",
@@ -396,7 +392,7 @@ const std::vector<Row> lonely_rows{
 constexpr auto retiring = "start; expire master_down; retire; wait 100";
 
 const std::vector<Row> retire_rows{
-    {"a master that retires resigns once, and keeps its addresses",
+    {"a graceful stop resigns once and keeps the VIPs",
      {},
      "start; expire master_down; wait 100",
      "retire",
@@ -407,11 +403,19 @@ const std::vector<Row> retire_rows{
      "hear 10.0.0.1 1",
      "-addresses; -advert; succeeded MASTER>INIT; notify stop"},
     {"not one that resigns as well", {}, retiring, "hear 10.0.0.8 0", ""},
-    {"nor one that spoke before it could know", {}, "start; expire master_down; retire", "hear 10.0.0.8 90", ""},
-    {"or until nobody has come", {}, retiring, "expire advert", "-addresses; not_succeeded MASTER>INIT; notify stop"},
+    {"nor one that sent before it could know of the resignation",
+     {},
+     "start; expire master_down; retire",
+     "hear 10.0.0.8 90",
+     ""},
+    {"or until the timeout", {}, retiring, "expire advert", "-addresses; not_succeeded MASTER>INIT; notify stop"},
     {"which takes longer with a long advert interval", [](RouterConfig &config) { config.stop_hold *= 2; },
      "start; expire master_down", "retire", "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
-    {"or nobody can be heard", {}, retiring, "fault", "-addresses; -advert; not_succeeded MASTER>INIT; notify stop"},
+    {"or until it can no longer receive",
+     {},
+     retiring,
+     "fault",
+     "-addresses; -advert; not_succeeded MASTER>INIT; notify stop"},
     {"an owner that ignores adverts hears this one",
      [](RouterConfig &config) {
        config.priority = base::owner_priority;
@@ -432,7 +436,7 @@ const std::vector<Row> retire_rows{
 void clearing(RouterConfig &config) { config.announce.delay = base::Duration::zero(); }
 
 const std::vector<Row> moment_rows{
-    {"who preempts a living master announces once more when that has gone",
+    {"preempting a running master repeats the GARPs after it has yielded",
      {},
      "start; hear 10.0.0.8 99",
      "expire master_down",
@@ -450,13 +454,13 @@ const std::vector<Row> moment_rows{
      "announce 5; announce_again@8609.38"},
     {"or no more", clearing, "start; hear 10.0.0.8 99; expire master_down; expire announce_again",
      "expire announce_again", "announce 5"},
-    {"so does who follows one that resigned",
+    {"so does taking over from a master that resigned",
      {},
      "start; hear 10.0.0.8 102; hear 10.0.0.8 0",
      "expire master_down",
      "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_left BACKUP>MASTER; "
      "notify master"},
-    {"and who tells a rival to go",
+    {"and so does answering a lower rival",
      {},
      "start; expire master_down; expire announce_again",
      "hear 10.0.0.8 99",
@@ -469,7 +473,7 @@ void as_ignoring_owner(RouterConfig &config) {
   config.owner_ignore_adverts = true;
 }
 
-// Owner at 10.0.0.5; patience is two adverts and 1.2 intervals: 3.2 s.
+// Owner at 10.0.0.5; the timeout is two adverts and 1.2 intervals: 3.2 s.
 constexpr std::string_view contested =
     "start; hear 10.0.0.1 255; wait 1000; hear 10.0.0.1 255; wait 1000; "
     "hear 10.0.0.1 255; wait 1000; hear 10.0.0.1 255; wait 200";
@@ -479,7 +483,7 @@ const std::vector<Row> owner_rows{
     {"but lowers itself when the other one goes on", as_owner, contested, "hear 10.0.0.1 255",
      "priority_changed MASTER>MASTER; -addresses; -advert; -announce_again; -announce_lower; "
      "master_down@6207.81; higher_priority MASTER>BACKUP; notify backup"},
-    {"after a pause the other one has its patience anew", as_owner,
+    {"after a pause the other owner's grace period restarts", as_owner,
      "start; hear 10.0.0.1 255; wait 1000; expire advert; wait 1000; expire advert; wait 1000; expire advert; "
      "wait 1000; expire advert",
      "hear 10.0.0.1 255",
@@ -513,7 +517,7 @@ const std::vector<Row> fault_rows{
      "master_down@4609.38; recovered FAULT>BACKUP; notify backup"},
     {"an owner recovers to master", as_owner, "start faulted", "clear",
      "send 255; +addresses; announce 5; advert@1000; announce_again@20; owner FAULT>MASTER; notify master"},
-    {"it stops in silence", {}, "start faulted", "stop", "stopped FAULT>INIT; notify stop"},
+    {"it stops without an advert", {}, "start faulted", "stop", "stopped FAULT>INIT; notify stop"},
     {"and stops once", {}, "start faulted; stop", "stop", ""},
 };
 
@@ -526,11 +530,11 @@ TEST_CASE("as master") { check(GENERATE(from_range(master_rows))); }
 TEST_CASE("as master that announces its addresses") { check(GENERATE(from_range(announce_rows))); }
 TEST_CASE("woken after a stall") { check(GENERATE(from_range(stall_rows))); }
 TEST_CASE("woken after a stall, alone") { check(GENERATE(from_range(lonely_rows))); }
-TEST_CASE("beside a master that has to go") { check(GENERATE(from_range(moment_rows))); }
-TEST_CASE("as master that retires") { check(GENERATE(from_range(retire_rows))); }
+TEST_CASE("preempting a running master") { check(GENERATE(from_range(moment_rows))); }
+TEST_CASE("as master during a graceful stop") { check(GENERATE(from_range(retire_rows))); }
 TEST_CASE("as owner beside another owner") { check(GENERATE(from_range(owner_rows))); }
 
-TEST_CASE("an owner that has lowered itself is one again when it becomes master or hears anything else") {
+TEST_CASE("an owner that has lowered its priority restores it on becoming master or on any other advert") {
   const auto then = GENERATE("expire master_down", "hear 10.0.0.1 254", "hear 10.0.0.9 255", "hear 10.0.0.1 0");
   Bench bench{as_owner};
   bench.run(contested);
@@ -542,7 +546,7 @@ TEST_CASE("an owner that has lowered itself is one again when it becomes master 
   CHECK(bench.router().priority() == base::owner_priority);
 }
 
-TEST_CASE("owner_ignore_adverts is deaf as owner only") {
+TEST_CASE("owner_ignore_adverts applies only to an owner") {
   Bench owner{as_ignoring_owner};
   CHECK(owner.run("start; hear 10.0.0.8 255") == "");
   Bench other{[](RouterConfig &config) { config.owner_ignore_adverts = true; }};

@@ -80,7 +80,7 @@ TEST_CASE("the learned interval outlives a fault") {
         "master_down@721.875; recovered FAULT>BACKUP; notify backup");
 }
 
-TEST_CASE("an advert that is not followed teaches nothing") {
+TEST_CASE("an ignored advert does not change the learned interval") {
   Bench bench{version3};
   bench.run("start; hear 10.0.0.8 99 200");
   CHECK(bench.router().master_down_interval() == 3'609'375us);
@@ -94,14 +94,14 @@ TEST_CASE("a thousand late wake-ups do not move the schedule") {
   CHECK(bench.due(Timer::advert) == Approx(first + 1000 * 1000.0));
 }
 
-TEST_CASE("routers of another turn send at other times, and every interval") {
+TEST_CASE("routers in different slots send at different times, each once per interval") {
   Bench bench;
   bench.router().set_place(1024 + 31);
   CHECK(bench.run("start; expire master_down").find("advert@4593.38") != std::string::npos);
   CHECK(bench.run("expire advert") == "send 100; advert@5593.38");
 }
 
-TEST_CASE("frequent adverts have longer turns") {
+TEST_CASE("short advert intervals have longer slots") {
   const auto [place, lead] = GENERATE(table<std::uint16_t, double>({{127, 0}, {128, 2}, {255, 2}, {256, 4}}));
   Bench bench{[](RouterConfig &config) { config.advert_interval = 100ms; }};
   bench.router().set_place(place);
@@ -109,7 +109,7 @@ TEST_CASE("frequent adverts have longer turns") {
   CHECK(bench.due(Timer::advert) == Approx(1009.375 - lead));
 }
 
-TEST_CASE("no turn takes half an interval away") {
+TEST_CASE("moving to a slot never shortens an interval by half") {
   const auto place = GENERATE(as<std::uint16_t>{}, 32, 31999, 32000, 65535);
   Bench bench;
   bench.router().set_place(place);
@@ -118,38 +118,38 @@ TEST_CASE("no turn takes half an interval away") {
   CHECK(bench.due(Timer::advert) > 4609.375 - 500);
 }
 
-TEST_CASE("a router that is held back neither hears nor takes over until then") {
+TEST_CASE("a router with a startup delay neither receives nor takes over until it ends") {
   Bench bench;
   bench.router().set_startup_delay(base::Instant{10s});
   CHECK(bench.run("start").find("master_down@13609.4") != std::string::npos);
   CHECK(bench.run("hear 10.0.0.8 102 200").empty());
 }
 
-TEST_CASE("an owner that is held back is master one interval later") {
+TEST_CASE("an owner with a startup delay is master one interval later") {
   Bench bench{[](RouterConfig &config) { config.priority = base::owner_priority; }};
   bench.router().set_startup_delay(base::Instant{10s});
   CHECK(bench.run("start").find("master_down@11000") != std::string::npos);
   CHECK(bench.router().state() == State::backup);
 }
 
-TEST_CASE("a backup that hears its master just before taking over says so") {
+TEST_CASE("a backup reports an advert that arrives just before its takeover") {
   Bench bench;
   CHECK(bench.run("start; hear 10.0.0.8 102; wait 1000; hear 10.0.0.8 102") == "master_down@4609.38");
   CHECK(bench.run("wait 2000; hear 10.0.0.8 102") == "master_down@6609.38");
   CHECK(bench.run("wait 3000; hear 10.0.0.8 102") == "master_down@9609.38; nearly_silent BACKUP>BACKUP");
 }
 
-TEST_CASE("where the first missed advert is a take-over, no advert is the last but one") {
+TEST_CASE("no near takeover is reported if one missed advert already causes a takeover") {
   Bench bench{[](RouterConfig &config) { config.down_timer_adverts = 1; }};
   CHECK(bench.run("start; hear 10.0.0.8 102; wait 1500; hear 10.0.0.8 102") == "master_down@3109.38");
 }
 
-TEST_CASE("a master that had resigned and goes on is no near take-over") {
+TEST_CASE("no near takeover is reported for a master that resigned and continues") {
   Bench bench;
   CHECK(bench.run("start; hear 10.0.0.8 102; hear 10.0.0.8 0; wait 500; hear 10.0.0.8 102") == "master_down@4109.38");
 }
 
-TEST_CASE("an advert as the last one moves the deadline, by what holds now") {
+TEST_CASE("a repeated advert moves the deadline according to the current state") {
   Bench bench;
   CHECK(bench.run("start; hear 10.0.0.8 102; wait 1000; hear 10.0.0.8 102") == "master_down@4609.38");
   SECTION("another priority of ours") {
@@ -169,11 +169,11 @@ TEST_CASE("an advert as the last one moves the deadline, by what holds now") {
     bench.run("priority 102");
     CHECK(bench.run("wait 1000; hear 10.0.0.8 102").empty());
   }
-  SECTION("a fault, which hears nothing") {
+  SECTION("a fault, in which adverts are ignored") {
     bench.run("fault");
     CHECK(bench.run("hear 10.0.0.8 102").empty());
   }
-  SECTION("the end, after which nothing is heard") {
+  SECTION("a stop, after which adverts are ignored") {
     bench.run("stop");
     CHECK(bench.run("hear 10.0.0.8 102").empty());
   }

@@ -14,7 +14,7 @@ InstanceOverride order(const char *instance, double until = 0) {
 
 }  // namespace
 
-TEST_CASE("the node's maintenance is that of every instance, whenever it comes") {
+TEST_CASE("node maintenance applies to every instance, also to those added later") {
   InstanceOverrides orders;
   orders.maintain(order("VI_1"));
   CHECK(orders.maintenance_of("VI_1") != nullptr);
@@ -28,7 +28,7 @@ TEST_CASE("the node's maintenance is that of every instance, whenever it comes")
   CHECK(orders.maintenance_of("VI_1") == nullptr);
 }
 
-TEST_CASE("the maintenance of an instance and that of the node each keep their end") {
+TEST_CASE("instance and node maintenance have separate end times") {
   InstanceOverrides orders;
   orders.maintain(order("VI_1"));
   orders.maintain(order("", 4000));
@@ -40,7 +40,7 @@ TEST_CASE("the maintenance of an instance and that of the node each keep their e
   CHECK(orders.maintenance_of("VI_2") == nullptr);
 }
 
-TEST_CASE("the last word on an instance counts") {
+TEST_CASE("the last command for an instance wins") {
   InstanceOverrides orders;
   orders.hold(order("VI_1"));
   orders.hold({.instance = "VI_1", .by = "anna", .since = 2000});
@@ -50,7 +50,7 @@ TEST_CASE("the last word on an instance counts") {
   CHECK(!orders.release("VI_1"));
 }
 
-TEST_CASE("what is removed loses its orders, and the node's stay") {
+TEST_CASE("a removed instance loses its overrides, and the node's stay") {
   InstanceOverrides orders;
   orders.hold(order("VI_1"));
   orders.hold(order("VI_2"));
@@ -62,7 +62,7 @@ TEST_CASE("what is removed loses its orders, and the node's stay") {
   CHECK(!orders.retain([](std::string_view instance) { return instance == "VI_2"; }));
 }
 
-TEST_CASE("maintenance ends in its time") {
+TEST_CASE("timed maintenance ends on time") {
   InstanceOverrides orders;
   orders.maintain(order("VI_1", 5000));
   orders.maintain(order("VI_2", 4000));

@@ -38,7 +38,7 @@ const std::vector<Tweak> pair{plain, plain};
 constexpr std::string_view mastering = "start; expire a master_down; expire b master_down";
 
 const std::vector<Row> start_rows{
-    {"at start the group is told before its members", pair, "", "start",
+    {"at start the group is notified before its members", pair, "", "start",
      "group notify backup; a -addresses; a started INIT>BACKUP; a notify backup; b -addresses; "
      "b started INIT>BACKUP; b notify backup",
      "BACKUP BACKUP"},
@@ -77,13 +77,13 @@ const std::vector<Row> start_rows{
 const std::vector<Row> backup_rows{
     {"the first whose turn has come waits for the others", pair, "start", "expire a master_down",
      "a awaiting_group BACKUP>BACKUP", "BACKUP BACKUP"},
-    {"saying so once", pair, "start; expire a master_down", "expire a master_down", "", "BACKUP BACKUP"},
-    {"the last one takes all along, and the group is told after them", pair, "start; expire a master_down",
+    {"and reports that once", pair, "start; expire a master_down", "expire a master_down", "", "BACKUP BACKUP"},
+    {"the last one makes all master, and the group is notified after them", pair, "start; expire a master_down",
      "expire b master_down",
      "b send 100; b +addresses; b master_silent BACKUP>MASTER; b notify master; a send 100; a +addresses; "
      "a master_silent BACKUP>MASTER; a notify master; group notify master",
      "MASTER MASTER"},
-    {"of three, all three have to want",
+    {"with three members all three must be ready",
      {plain, plain, plain},
      "start; expire a master_down; expire c master_down",
      "expire b master_down",
@@ -91,8 +91,9 @@ const std::vector<Row> backup_rows{
      "a master_silent BACKUP>MASTER; a notify master; c send 100; c +addresses; c master_silent BACKUP>MASTER; "
      "c notify master; group notify master",
      "MASTER MASTER MASTER"},
-    {"one that hears somebody to follow wants no more", pair, "start; expire a master_down; hear a 10.0.0.8 102",
-     "expire b master_down", "b awaiting_group BACKUP>BACKUP", "BACKUP BACKUP"},
+    {"a member that finds a master to follow is no longer ready", pair,
+     "start; expire a master_down; hear a 10.0.0.8 102", "expire b master_down", "b awaiting_group BACKUP>BACKUP",
+     "BACKUP BACKUP"},
     {"nor one whose master has resigned only now", pair, "start; expire a master_down; hear a 10.0.0.8 0",
      "expire b master_down", "b awaiting_group BACKUP>BACKUP", "BACKUP BACKUP"},
     {"a lower one it would preempt does not change its mind", pair, "start; expire a master_down; hear a 10.0.0.8 99",
@@ -109,7 +110,7 @@ const std::vector<Row> backup_rows{
 };
 
 const std::vector<Row> master_rows{
-    {"one that loses takes all along, in silence", pair, mastering, "hear b 10.0.0.8 102",
+    {"one that loses makes all backup, without adverts", pair, mastering, "hear b 10.0.0.8 102",
      "b -addresses; b higher_priority MASTER>BACKUP; b notify backup; a -addresses; a group_lost MASTER>BACKUP; "
      "a notify backup; group notify backup",
      "BACKUP BACKUP"},
@@ -119,10 +120,10 @@ const std::vector<Row> master_rows{
      "FAULT FAULT"},
     {"a second fault changes nothing", pair, "start; expire a master_down; fault b", "fault a", "", "FAULT FAULT"},
     {"one fault gone of two changes nothing", pair, "start; fault b; fault a", "clear b", "", "FAULT FAULT"},
-    {"the last one gone lets all go on", pair, "start; fault b; fault a; clear b", "clear a",
+    {"clearing the last fault recovers all", pair, "start; fault b; fault a; clear b", "clear a",
      "a recovered FAULT>BACKUP; a notify backup; b recovered FAULT>BACKUP; b notify backup; group notify backup",
      "BACKUP BACKUP"},
-    {"one that steps down makes all resign, and the group is not told", pair, mastering, "yield a",
+    {"one that steps down makes all resign, and the group is not notified", pair, mastering, "yield a",
      "a send 0; a -addresses; a yielded MASTER>BACKUP; a notify backup; b send 0; b -addresses; "
      "b group_left MASTER>BACKUP; b notify backup",
      "BACKUP BACKUP"},
@@ -131,7 +132,7 @@ const std::vector<Row> master_rows{
      "b send 100; b +addresses; b master_silent BACKUP>MASTER; b notify master; a send 100; a +addresses; "
      "a master_silent BACKUP>MASTER; a notify master; group notify master",
      "MASTER MASTER"},
-    {"one that was stalled and knows of a peer takes all along, in silence", pair,
+    {"a stalled member that knows of a peer makes all backup, without adverts", pair,
      "start; hear a 10.0.0.8 102; expire a master_down; expire b master_down; expire a master_down",
      "expire a advert 3000",
      "a -addresses; a stalled MASTER>BACKUP; a notify backup; b -addresses; b stalled MASTER>BACKUP; "
@@ -146,25 +147,25 @@ const std::vector<Row> master_rows{
      "b -addresses; b stalled MASTER>BACKUP; b notify backup; a -addresses; a stalled MASTER>BACKUP; "
      "a notify backup; group notify backup",
      "BACKUP BACKUP"},
-    {"when one hears of somebody none has listened in vain", pair,
+    {"an advert for one member ends the listening of all", pair,
      "start; expire a master_down; expire b master_down; expire a advert 3000; expire b advert", "hear b 10.0.0.8 102",
      "b -addresses; b stalled MASTER>BACKUP; b notify backup; b following BACKUP>BACKUP; a -addresses; "
      "a stalled MASTER>BACKUP; a notify backup; group notify backup",
      "BACKUP BACKUP"},
     {"a lower rival of one changes nothing", pair, mastering, "hear a 10.0.0.8 99",
      "a send 100; a kept_lower_priority MASTER>MASTER; a notify rx_lower", "MASTER MASTER"},
-    {"stopped, the members are told, then the group", pair, mastering, "stop",
+    {"at stop the members are notified, then the group", pair, mastering, "stop",
      "a send 0; a -addresses; a stopped MASTER>INIT; a notify stop; b send 0; b -addresses; b stopped MASTER>INIT; "
      "b notify stop; group notify stop",
      "INIT INIT"},
-    {"retiring, each member keeps its addresses", pair, mastering, "retire",
+    {"in a graceful stop each member keeps its VIPs", pair, mastering, "retire",
      "a send 0; a retiring MASTER>MASTER; b send 0; b retiring MASTER>MASTER", "MASTER MASTER"},
     {"until they have another master", pair, "start; expire a master_down; expire b master_down; retire; wait 100",
      "hear a 10.0.0.8 90", "a -addresses; a succeeded MASTER>INIT; a notify stop", "INIT MASTER"},
-    {"and the group is told after the last", pair,
+    {"and the group is notified after the last", pair,
      "start; expire a master_down; expire b master_down; retire; wait 100; hear a 10.0.0.8 90", "hear b 10.0.0.8 90",
      "b -addresses; b succeeded MASTER>INIT; b notify stop; group notify stop", "INIT INIT"},
-    {"who cannot hear any more does not wait", pair,
+    {"a member that can no longer receive does not wait", pair,
      "start; expire a master_down; expire b master_down; retire; wait 100", "fault b",
      "b -addresses; b not_succeeded MASTER>INIT; b notify stop", "MASTER INIT"},
     {"all owners that recover are masters at once",
@@ -202,7 +203,7 @@ TEST_CASE("a lower rival of one member makes all announce their addresses") {
   CHECK(bench.router(0).deadline(Timer::announce_lower) == bench.router(1).deadline(Timer::announce_lower));
 }
 
-TEST_CASE("a member added to masters becomes one; the group is not told again") {
+TEST_CASE("a member added to a master group becomes master without a new group notification") {
   GroupBench bench{pair};
   bench.run(mastering);
   Router fresh{bench_config(), address("10.0.0.5")};
@@ -215,7 +216,7 @@ TEST_CASE("a member added to masters becomes one; the group is not told again") 
   CHECK(group.state() == State::master);
 }
 
-TEST_CASE("running members on different sides all go to backup") {
+TEST_CASE("running members in different states all become backup") {
   Router master{bench_config(), address("10.0.0.5")};
   Router backup{bench_config(), address("10.0.0.5")};
   Effects ignored;

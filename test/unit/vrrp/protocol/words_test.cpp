@@ -30,7 +30,7 @@ TEST_CASE("a decision is one readable line") {
   CHECK(to_words(because(Why::stopped)) == "stopped");
 }
 
-TEST_CASE("every decision has words of its own, with all blanks filled in") {
+TEST_CASE("every decision has a unique text with all placeholders filled in") {
   for (int one = 0; one < static_cast<int>(why_count); ++one) {
     const auto words = to_words(because(static_cast<Why>(one)));
     CHECK_FALSE(words.empty());

@@ -19,7 +19,7 @@ const TrackerResults all_good{.script = [](const std::string &) { return Verdict
                               .process = [](const std::string &) { return Verdict::good; },
                               .bfd = [](const std::string &) { return Verdict::good; }};
 
-/// Where the instance stands if it is the only one.
+/// Returns the health of the instance if it is the only one.
 Health judge(const InstancePlan &plan, const netlink::LinkCache &picture, const TrackerResults &results,
              const std::string &socket_trouble = {}) {
   test::Own own{picture, {plan}};
@@ -41,7 +41,7 @@ TEST_CASE("an instance on a healthy interface has no fault") {
   CHECK(health.priority == base::Priority{100});
 }
 
-TEST_CASE("each fact that is missing is a fault by its name") {
+TEST_CASE("each missing prerequisite is a fault with its own name") {
   auto plan = test::instance("A", 1);
   Painter painter;
   FaultReason expected{};
@@ -93,7 +93,7 @@ TEST_CASE("scripts move the priority or are a fault") {
   CHECK(failed.faults[0].subject == "vital");
 }
 
-TEST_CASE("an instance without an interface sits where its unicast source is, and is bound to no interface") {
+TEST_CASE("an instance without an interface uses that of its unicast source, but is not bound to it") {
   auto plan = test::instance("A", 1, "");
   plan.peers = {{test::ip_address("192.0.2.2")}};
   const auto painter = healthy();
@@ -107,7 +107,7 @@ TEST_CASE("an instance without an interface sits where its unicast source is, an
   CHECK(judge(plan, painter.picture(), all_good).faults.empty());
 }
 
-TEST_CASE("an instance in a VRF is nowhere while that is missing") {
+TEST_CASE("an instance in a missing VRF has no interface") {
   auto plan = test::instance("A", 1, "");
   plan.peers = {{test::ip_address("192.0.2.2")}};
   plan.source = test::ip_address("192.0.2.1");
@@ -155,7 +155,7 @@ TEST_CASE("a file that cannot be watched is not tracked") {
   CHECK(judge(plan, healthy().picture(), results).faults.empty());
 }
 
-TEST_CASE("a link counts as what its delays make of it") {
+TEST_CASE("a link's state takes effect after its up and down delays") {
   auto results = all_good;
   results.is_up = [](const netlink::Link &) { return false; };
   CHECK(judge(test::instance("A", 1), healthy().picture(), results).faults.size() == 1);
@@ -202,7 +202,7 @@ TEST_CASE("ip_nonlocal_bind lets unicast adverts come from an address that is no
   CHECK_FALSE(judge(plan, host, all_good).faults.empty());
 }
 
-TEST_CASE("a multicast source counts as there unless it is tracked") {
+TEST_CASE("a multicast source counts as present unless it is tracked") {
   auto plan = test::instance("A", 1);
   plan.source = test::ip_address("192.0.2.77");
   const auto painter = healthy();

@@ -37,7 +37,7 @@ bool concerns(const netlink::Change &change, const InstancePlan &plan) {
 
 }  // namespace
 
-TEST_CASE("an own address that comes or goes concerns all on its interface") {
+TEST_CASE("adding or removing an own address affects all instances on its interface") {
   const auto plan = test::instance("A", 1);
   CHECK(concerns(netlink::AddressAdded{address(2, "192.0.2.1")}, plan));
   CHECK(concerns(netlink::AddressRemoved{address(2, "192.0.2.1")}, plan));
@@ -45,7 +45,7 @@ TEST_CASE("an own address that comes or goes concerns all on its interface") {
   CHECK_FALSE(concerns(netlink::AddressRemoved{address(3, "192.0.2.1")}, plan));
 }
 
-TEST_CASE("virtual addresses come and go unheeded") {
+TEST_CASE("adding or removing a VIP affects no instance") {
   const auto plan = test::instance("A", 1);
   for (const auto *text : {"192.0.2.100", "192.0.2.200"}) {
     CHECK_FALSE(concerns(netlink::AddressAdded{address(2, text)}, plan));
@@ -53,7 +53,7 @@ TEST_CASE("virtual addresses come and go unheeded") {
   }
 }
 
-TEST_CASE("a configured source concerns its instance wherever it comes or goes") {
+TEST_CASE("a configured source affects its instance on any interface") {
   auto plan = test::instance("A", 1);
   plan.source = source;
   CHECK(concerns(netlink::AddressAdded{address(3, "192.0.2.1")}, plan));
@@ -62,7 +62,7 @@ TEST_CASE("a configured source concerns its instance wherever it comes or goes")
   CHECK(concerns(netlink::AddressRemoved{address(2, "192.0.2.200")}, plan));
 }
 
-TEST_CASE("a link or an address that changes concerns all who name the interface") {
+TEST_CASE("a changed link or address affects all instances that name the interface") {
   auto plan = test::instance("A", 1);
   const netlink::Link eth0{*host().link("eth0")};
   const netlink::AddressChanged other_flags{address(2, "192.0.2.1"), address(2, "192.0.2.1")};

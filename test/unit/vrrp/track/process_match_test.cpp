@@ -68,7 +68,7 @@ TEST_CASE("without delays the verdict follows the count at once") {
   CHECK(quorum.verdict() == Verdict::bad);
 }
 
-TEST_CASE("with delays it must stay so for that long") {
+TEST_CASE("with delays the count must be stable for that long") {
   auto slow = plan({"a"});
   slow.fork_delay = 2s;
   slow.terminate_delay = 1s;

@@ -16,7 +16,7 @@ using vrrp::ProcessEvent;
 
 namespace {
 
-/// A monitor whose kernel takes the subscription, and says what the test says.
+/// A monitor with a fake kernel that accepts the subscription and sends the test's events.
 struct Kernel {
   void watch() { monitor.watch({{.name = "none", .command = {"no such program"}}}, {}); }
   /// Runs the loop until `happened`, or for so long.
@@ -27,7 +27,8 @@ struct Kernel {
     return happened();
   }
   bool polls() const {
-    return book.has("Cannot hear of processes from this kernel; looking at all processes every 1 s for tracked ones");
+    return book.has(
+        "Cannot receive process events from this kernel; looking at all processes every 1 s for tracked ones");
   }
 
   boost::asio::io_context io;
@@ -48,13 +49,13 @@ struct Kernel {
 
 }  // namespace
 
-TEST_CASE("a kernel that never confirms that it tells of processes is not relied on") {
+TEST_CASE("the monitor polls if the kernel never confirms the subscription") {
   Kernel kernel;
   kernel.watch();
   CHECK(kernel.wait_for([&] { return kernel.polls(); }, 10s));
 }
 
-TEST_CASE("one that has confirmed it is") {
+TEST_CASE("the monitor does not poll once the kernel has confirmed the subscription") {
   Kernel kernel;
   kernel.watch();
   kernel.tell({ProcessEvent::Kind::confirmed});

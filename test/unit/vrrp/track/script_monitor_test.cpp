@@ -50,7 +50,7 @@ TEST_CASE("a script runs at once and its verdict is unknown until it ends") {
   CHECK(bench.book.has("VRRP_Script(chk) succeeded"));
 }
 
-TEST_CASE("a script runs again each interval and says what changed, in keepalived's words") {
+TEST_CASE("a script runs every interval, and changes are logged as in keepalived") {
   Bench bench;
   bench.watch({script("chk")});
   bench.runner.end();
@@ -72,7 +72,7 @@ TEST_CASE("a run that is still going is left alone") {
   CHECK(bench.runner.started.size() == 1);
 }
 
-TEST_CASE("a run is a failure from the moment of its timeout, and once") {
+TEST_CASE("a run fails once, at the moment of its timeout") {
   Bench bench;
   auto hangs = script("hangs", 1h);
   hangs.timeout = 2ms;
@@ -99,7 +99,7 @@ TEST_CASE("a reload keeps the verdict of an unchanged command and starts a chang
   CHECK(bench.runner.started.size() == 3);
 }
 
-TEST_CASE("a script dropped by a reload says no more") {
+TEST_CASE("a script dropped by a reload reports nothing more") {
   Bench bench;
   bench.watch({script("gone", 1h)});
   bench.watch({});
