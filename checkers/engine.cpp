@@ -46,7 +46,7 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
       options_{options},
       tools_{world.loop, world.runner, tls_},
       table_{std::move(table), std::move(picture), world.log},
-      scripts_{world.runner, timers_of(world.loop), world.log, {.most_waiting = 16, .patience = std::nullopt}},
+      scripts_{world.runner, timers_of(world.loop), world.log, {.max_waiting = 16, .max_wait = std::nullopt}},
       files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{world.loop},
       random_{std::random_device{}()} {}

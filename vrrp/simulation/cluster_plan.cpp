@@ -66,8 +66,8 @@ UndividedCluster single_node_cluster(const parser::NodeFile &file) {
 }
 
 /// Groups the virtual routers that a sync group on any node ties together.
-parser::Groups ties(const UndividedCluster &whole) {
-  parser::Groups ties{whole.routers.size()};
+parser::DisjointSets ties(const UndividedCluster &whole) {
+  parser::DisjointSets ties{whole.routers.size()};
   std::map<InstanceRef, std::size_t> router_of;
   for (std::size_t at = 0; at < whole.routers.size(); ++at)
     for (const auto &place : whole.routers[at]) router_of.emplace(place, at);
