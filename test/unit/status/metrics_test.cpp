@@ -21,7 +21,8 @@ const auto text = daemon::metrics_text(test::status_with(R"("live":true,"reload"
 }  // namespace
 
 TEST_CASE("metrics have the names and labels that dashboards know") {
-  CHECK(text.starts_with("# TYPE keepalived_up gauge\nkeepalived_up 1\n"));
+  CHECK(text.starts_with("# HELP keepalived_up "));
+  CHECK(has_line(text, "keepalived_up 1"));
   CHECK(
       has_line(text, R"(keepalived_vrrp_state{iname="VI \"1\"",intf="eth0",vrid="51",ip_address="10.0.0.100/24"} 2)"));
   CHECK(has_line(
@@ -36,7 +37,8 @@ TEST_CASE("metrics have the names and labels that dashboards know") {
 }
 
 TEST_CASE("a daemon that is not there is down") {
-  CHECK(daemon::metrics_when_down() == "# TYPE keepalived_up gauge\nkeepalived_up 0\n");
+  CHECK(daemon::metrics_when_down() ==
+        "# HELP keepalived_up 1 if all processes of keepalived answer.\n# TYPE keepalived_up gauge\nkeepalived_up 0\n");
 }
 
 }  // namespace metrics_test

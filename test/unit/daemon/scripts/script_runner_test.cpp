@@ -117,9 +117,8 @@ TEST_CASE("a script left behind by its runner finishes, and its callback is not 
     Loop loop;
     loop.runner.run(shell("sleep 0.2; echo done > " + mark), 5s, [&called](const RunResult &) { called = true; });
   }
-  int status = 0;
-  REQUIRE(waitpid(-1, &status, 0) > 0);
-  CHECK(WIFEXITED(status));
+  // Earlier cases may have left children too.
+  while (wait(nullptr) > 0) continue;
   CHECK(std::ifstream{mark}.good());
   CHECK_FALSE(called);
 }
