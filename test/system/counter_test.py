@@ -70,7 +70,8 @@ def test_every_dropped_advert_has_its_reason_counted(node, mallory):
 
 def test_a_backup_reports_a_near_failover(node, mallory):
     """The backup misses two of the three adverts that it waits for."""
-    start(node)
+    start(node, interval=1)
+    node.daemon.wait_state("BACKUP")
     mallory.send(frame(advert3(adv=100)))
     node.daemon.wait_said("follows 10.9.0.3")
     for _ in range(2):

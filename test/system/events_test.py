@@ -117,7 +117,7 @@ def test_a_thousand_followers_that_never_read_do_not_disturb_the_daemon(lab, nod
             try:
                 connection.connect(str(node.namespace.path(SOCKET)))
                 connection.sendall(b"GET /v1/events?follow HTTP/1.1\r\nHost: a\r\n\r\n")
-            except BlockingIOError:
+            except (BlockingIOError, BrokenPipeError):  # The daemon drops clients above its limit.
                 connection.close()
                 continue
             idle.append(connection)

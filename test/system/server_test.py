@@ -56,7 +56,7 @@ def test_a_drained_server_stays_so_until_it_is_ready(balancing):
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == DRAINED
     assert re.search(r" drain +0 .*keepalivedctl, root", shown(balancing))
     status, said, _ = ctl(balancing.node, "health")
-    assert status == 1 and "1 drains" in said
+    assert status == 1 and "1 server is draining" in said
     balancing.reload(TEXT.replace("retry 0", "retry 1"))
     balancing.stays(DRAINED, 1)
     os.kill(children(balancing.node.daemon.pid)[0], signal.SIGKILL)

@@ -1,5 +1,6 @@
 """keepalivedctl and its sockets: status, health, and reloads that report their result."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -183,7 +184,8 @@ def test_a_thousand_clients_that_never_read_delay_nothing(node):
         for client in idle:
             client.setblocking(False)
             if client.connect_ex(path) == 0:
-                client.send(b"GET /v1/status HTTP/1.1\r\n\r\n")
+                with contextlib.suppress(BrokenPipeError):  # The daemon drops clients above its limit.
+                    client.send(b"GET /v1/status HTTP/1.1\r\n\r\n")
         assert ctl(node, user=1000)[0] == 0
     finally:
         for client in idle:
