@@ -4,9 +4,9 @@
 //   * one node has the VIP, if any node may have it;
 //   * the VIP is on a node whose check passes, if there is one that is not in maintenance and that keepalived's
 //     rules would let preempt the master.
-// The last rule has two exceptions, which are counted. One is `failover --force`. The other is a master that the
-// held node has only ever heard while its check failed, and whose adverts equal those of a healthy peer: its
-// configured priority is higher than the held node's, or the weight is too small to cause a failover.
+// The last rule has two exceptions, which are counted. One is `failover --force`. The other is a failure that the
+// held node cannot detect: the master has the higher configured priority and was only ever heard while its check
+// failed, or the weight is positive and too small to cause a failover.
 //
 //     orders [COUNT [FIRST [stubborn]]]
 //
@@ -193,8 +193,8 @@ class Life {
     if (facts_[master].check_passes || !facts.check_passes || habits_.nopreempt) return false;
     if (router.priority() <= cluster_.node(master).priority(0)) return false;
     // The nodes are in the order of their configured priorities.
-    const bool looks_healthy = master < node || habits_.check == "weight 2";
-    const bool undetectable = router.is_held_backup() && looks_healthy && !facts.heard_healthy.contains(master);
+    const bool looks_healthy = (master < node && !facts.heard_healthy.contains(master)) || habits_.check == "weight 2";
+    const bool undetectable = router.is_held_backup() && looks_healthy;
     if (!facts.forced && !undetectable) return true;
     ++(facts.forced ? totals_.forced : totals_.undetectable);
     return false;

@@ -1,7 +1,6 @@
 #include "vrrp/driver/instance_driver.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -29,7 +28,7 @@ std::vector<int> weights_of(const InstancePlan &plan) {
   std::vector<int> weights;
   for (const auto *tracked : {&plan.scripts, &plan.interfaces, &plan.files, &plan.processes, &plan.bfds})
     for (const auto &one : *tracked)
-      if (one.weight != 0) weights.push_back(std::abs(one.weight));
+      if (one.weight != 0) weights.push_back(one.weight);
   return weights;
 }
 
@@ -91,6 +90,10 @@ void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
 
 bool InstanceDriver::seems_to_fail(const HeardAdvert &advert) const {
   return peers_.seems_to_fail(advert, health_.priority, weights_of(plan_));
+}
+
+bool InstanceDriver::has_failed_since(base::Priority before, const HeardAdvert &advert) const {
+  return is_failure_drop(before, advert.priority, health_.priority, weights_of(plan_));
 }
 
 void InstanceDriver::note_advert(Instant now) {

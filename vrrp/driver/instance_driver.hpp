@@ -47,6 +47,8 @@ class InstanceDriver {
   base::Instant last_advert_at() const { return last_advert_at_; }
   /// Whether the priority of this advert suggests that its sender's checks fail (protocol/peer_health.hpp).
   bool seems_to_fail(const HeardAdvert &advert) const;
+  /// The same for a sender that is known to have been healthy at the priority `before`.
+  bool has_failed_since(base::Priority before, const HeardAdvert &advert) const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void set_initial_health(const Health &health, base::Instant now);

@@ -75,8 +75,8 @@ std::optional<HeardAdvert> failing_master(const InstanceOverride &hold, Instance
   if (!master || master->priority >= instance.router().priority()) return std::nullopt;
   if (!std::ranges::all_of(group_members_of(instance), [](const InstanceDriver *it) { return it->health().sound; }))
     return std::nullopt;
-  const bool fails =
-      hold.master == master->sender ? master->priority < hold.master_priority : instance.seems_to_fail(*master);
+  const bool fails = hold.master == master->sender ? instance.has_failed_since(hold.master_priority, *master)
+                                                   : instance.seems_to_fail(*master);
   return fails ? master : std::nullopt;
 }
 

@@ -1,19 +1,29 @@
 #include "vrrp/protocol/peer_health.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <numeric>
 
 namespace sempervivum::vrrp {
 namespace {
 
-int total_of(std::span<const int> weights) { return std::accumulate(weights.begin(), weights.end(), 0); }
+int total_of(std::span<const int> weights) {
+  return std::accumulate(weights.begin(), weights.end(), 0, [](int sum, int weight) { return sum + std::abs(weight); });
+}
 
 bool is_drop_by_weight(base::Priority from, base::Priority to, std::span<const int> weights) {
-  const auto explains = [&](int weight) { return std::max(from.value() - weight, 1) == to.value(); };
+  const auto explains = [&](int weight) { return std::max(from.value() - std::abs(weight), 1) == to.value(); };
   return to < from && (explains(total_of(weights)) || std::ranges::any_of(weights, explains));
 }
 
 }  // namespace
+
+bool is_failure_drop(base::Priority from, base::Priority to, base::Priority own, std::span<const int> weights) {
+  if (to >= from) return false;
+  if (from.value() - to.value() > std::abs(own.value() - from.value())) return true;
+  return std::ranges::any_of(
+      weights, [&](int weight) { return weight < 0 && to.value() <= std::max(from.value() + weight, 1); });
+}
 
 void PeerHealth::note(const HeardAdvert &advert, std::span<const int> weights) {
   if (weights.empty()) return;
@@ -29,7 +39,7 @@ void PeerHealth::note(const HeardAdvert &advert, std::span<const int> weights) {
 bool PeerHealth::seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const {
   if (weights.empty()) return false;
   const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
-  if (known != peaks_.end() && advert.priority < known->priority) return true;
+  if (known != peaks_.end() && is_failure_drop(known->priority, advert.priority, own, weights)) return true;
   const int total = total_of(weights);
   const int theirs = advert.priority.value();
   const int lowest = own.value() - total;

@@ -2,7 +2,8 @@
 ///
 /// An advert says nothing about checks, but the nodes of a cluster usually track the same things with the same
 /// weights. With that assumption a peer is taken to fail in two cases:
-///   * Its priority is lower than it has been, by exactly one of our weights or by all of them.
+///   * Its priority is lower than it has been, by exactly one of our weights or by all of them, and that drop is a
+///     failure (see is_failure_drop()).
 ///   * Its priority is so low that it would not take over even if all our checks failed, although it would with
 ///     the weights added. With priority 150 and weight -60 that is 31 to 89.
 /// A peer that failed before it was first heard, and whose priority is in neither range, is not recognised.
@@ -20,11 +21,16 @@
 
 namespace sempervivum::vrrp {
 
+/// Returns whether a peer's drop in priority means a failed check. That is so if it is at least one of the negative
+/// `weights`, or larger than the distance between the two nodes, so that it would cause a failover on the preferred
+/// one. Smaller drops also occur when a reload edits the priority or replaces a script with a small positive weight.
+bool is_failure_drop(base::Priority from, base::Priority to, base::Priority own, std::span<const int> weights);
+
 class PeerHealth {
  public:
   static constexpr std::size_t max_peers = 8;
 
-  /// `weights`: the absolute values of the instance's weights that are not 0.
+  /// `weights`: the instance's weights that are not 0.
   void note(const HeardAdvert &advert, std::span<const int> weights);
   /// `advert` must have been passed to note(). `own` is our priority while our checks pass.
   bool seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;

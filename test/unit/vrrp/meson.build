@@ -7,6 +7,7 @@ unit_tests += {'vrrp_core': {
     'protocol/handover_state_test.cpp',
     'protocol/heard_routers_test.cpp',
     'protocol/ipv4_packet_test.cpp',
+    'protocol/peer_health_test.cpp',
     'protocol/replay_test.cpp',
     'protocol/reserve_test.cpp',
     'protocol/restore_limit_test.cpp',
