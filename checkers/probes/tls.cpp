@@ -41,7 +41,10 @@ ssl::context &TlsContext::get() {
 }
 
 base::Expected<void, std::string> TlsContext::configure(const std::optional<parser::SslSettings> &settings) {
-  if (!settings) return {};
+  if (!settings) {
+    context_.reset();
+    return {};
+  }
   auto context = make_context();
   if (auto failure = load(*context, *settings)) return base::unexpected(std::move(*failure));
   context_ = std::move(context);

@@ -1,12 +1,15 @@
 // SSL_GET against servers whose TLS is not what it should be.
 #include <openssl/evp.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#include <sys/mman.h>
 
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <memory>
 
+#include "base/fd.hpp"
 #include "catch.hpp"
 #include "servers.hpp"
 
@@ -21,6 +24,7 @@ using Kind = Outcome::Kind;
 namespace {
 
 struct Free {
+  void operator()(BIO *stream) const { BIO_free(stream); }
   void operator()(EVP_PKEY *key) const { EVP_PKEY_free(key); }
   void operator()(X509 *certificate) const { X509_free(certificate); }
 };
@@ -55,6 +59,11 @@ class Expired {
   }
 
   const std::string &asked_for() const { return asked_for_; }
+
+  void write_certificate(base::Fd file) {
+    const std::unique_ptr<BIO, Free> stream{BIO_new_fd(file.number(), BIO_NOCLOSE)};
+    REQUIRE(PEM_write_bio_X509(stream.get(), SSL_CTX_get0_certificate(context_.native_handle())) == 1);
+  }
 
  private:
   asio::ssl::context context_{asio::ssl::context::tls_server};
@@ -118,6 +127,18 @@ TEST_CASE("any garbage instead of TLS fails the check") {
     CHECK(outcome.kind == Kind::bad);
     CHECK_FALSE(outcome.why.empty());
   }
+}
+
+TEST_CASE("the client certificate is dropped with the SSL block") {
+  const base::UniqueFd file{memfd_create("certificate", MFD_CLOEXEC)};
+  Expired{}.write_certificate(file.borrow());
+  parser::SslSettings settings;
+  settings.certificate = "/proc/self/fd/" + std::to_string(file.number());
+  TlsContext tls;
+  REQUIRE(tls.configure(settings).has_value());
+  CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) != nullptr);
+  REQUIRE(tls.configure(std::nullopt).has_value());
+  CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) == nullptr);
 }
 
 }  // namespace tls_probe_test
