@@ -28,7 +28,7 @@ ProcessMonitor::ProcessMonitor(boost::asio::io_context &io, event::Timers &timer
 void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const ProcessBuffer &buffer) {
   const auto is_watched = [](const ProcessPlan &plan, const Tracked &tracked) { return plan == tracked.plan; };
   if (std::ranges::equal(processes, tracked_, is_watched)) return;
-  tracked_.clear();
+  const auto before = std::exchange(tracked_, {});
   matching_.clear();
   pending_.clear();
   next_scan_.cancel();
@@ -46,8 +46,13 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
     for (const auto index : places) ++counts[index];
     if (!places.empty()) matching_.emplace(process, std::move(places));
   }
-  for (std::size_t index = 0; index < counts.size(); ++index)
-    tracked_[index].quorum = Quorum{tracked_[index].plan, counts[index]};
+  for (std::size_t index = 0; index < counts.size(); ++index) {
+    auto &tracked = tracked_[index];
+    const auto same = std::ranges::find(before, tracked.plan, &Tracked::plan);
+    tracked.quorum = same != before.end() ? same->quorum : Quorum{tracked.plan, counts[index]};
+    tracked.quorum.set_count(tracked.plan, counts[index], base::Clock::now());
+    if (const auto deadline = tracked.quorum.deadline()) tracked.delay->arm(*deadline);
+  }
 }
 
 // A scan is scheduled until the kernel confirms the subscription, because it may never send an event.

@@ -1,9 +1,13 @@
 #include "vrrp/track/process_monitor.hpp"
 
+#include <sys/prctl.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
+#include <string>
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
@@ -47,6 +51,21 @@ struct Kernel {
   base::UniqueFd other_end;
 };
 
+/// Gives this process another name for as long as it lives.
+class Renamed {
+ public:
+  explicit Renamed(const std::string &name) {
+    prctl(PR_GET_NAME, former_.data());
+    prctl(PR_SET_NAME, name.c_str());
+  }
+  Renamed(const Renamed &) = delete;
+  Renamed &operator=(const Renamed &) = delete;
+  ~Renamed() { prctl(PR_SET_NAME, former_.data()); }
+
+ private:
+  std::array<char, 16> former_{};
+};
+
 }  // namespace
 
 TEST_CASE("the monitor polls if the kernel never confirms the subscription") {
@@ -60,6 +79,24 @@ TEST_CASE("the monitor does not poll once the kernel has confirmed the subscript
   kernel.watch();
   kernel.tell({ProcessEvent::Kind::confirmed});
   CHECK_FALSE(kernel.wait_for([&] { return kernel.polls(); }, 1500ms));
+}
+
+TEST_CASE("a tracker keeps its verdict and its running delay when another one is added") {
+  const auto name = "late" + std::to_string(getpid());
+  const vrrp::ProcessPlan delayed{.name = "delayed", .command = {name}, .fork_delay = 20ms};
+  Kernel kernel;
+  kernel.monitor.watch({delayed}, {});
+  const Renamed renamed{name};
+  kernel.tell({ProcessEvent::Kind::changed, getpid()});
+  const auto deadline = kernel.monitor.quorum("delayed")->deadline();
+  REQUIRE(deadline.has_value());
+
+  kernel.monitor.watch({{.name = "added", .command = {name}, .fork_delay = 1h}, delayed}, {});
+  kernel.tell({ProcessEvent::Kind::confirmed});
+  CHECK(kernel.monitor.verdict("added") == vrrp::Verdict::good);
+  CHECK(kernel.monitor.verdict("delayed") == vrrp::Verdict::bad);
+  CHECK((kernel.monitor.quorum("delayed")->deadline() == deadline));
+  CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("delayed") == vrrp::Verdict::good; }, 10s));
 }
 
 }  // namespace process_monitor_test
