@@ -141,7 +141,8 @@ std::optional<std::size_t> key_bytes(std::string_view value) {
   return value.starts_with(hexadecimal) ? (value.size() - hexadecimal.size()) / 2 : value.size();
 }
 
-void check_keys(const VrrpInstance &instance, const AuthHmac &hmac, Diagnostics &diagnostics) {
+void check_keys(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
+  const auto &hmac = *instance.auth_hmac;
   constexpr std::size_t min_key_size = 32;
   constexpr std::size_t max_key_size = 64;
   std::set<unsigned> ids;
@@ -157,6 +158,10 @@ void check_keys(const VrrpInstance &instance, const AuthHmac &hmac, Diagnostics 
   if (hmac.active_key && !ids.contains(*hmac.active_key))
     diagnostics.add(FindingId::hmac_key, instance.span,
                     fmt::format("({}) active_key {} matches no key", instance.name, *hmac.active_key));
+  if (!hmac.active_key && !is_already_reported(config, instance, "active_key", diagnostics))
+    diagnostics.add(FindingId::hmac_key, instance.span,
+                    fmt::format("({}) auth_hmac has no active_key, so adverts are not authenticated", instance.name),
+                    "add `active_key` with the id of the key that signs adverts");
 }
 
 }  // namespace
@@ -179,7 +184,7 @@ void check_addresses(const Config &config, Diagnostics &diagnostics) {
 
 void check_authentication(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
-    if (instance.auth_hmac) check_keys(instance, *instance.auth_hmac, diagnostics);
+    if (instance.auth_hmac) check_keys(config, instance, diagnostics);
     const auto &authentication = instance.authentication;
     if (!authentication) continue;
     const auto add = [&](FindingId id, std::string_view message) -> Finding & {

@@ -1,12 +1,14 @@
 #include "vrrp/plan/planned_auth.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/text.hpp"
 
@@ -68,19 +70,36 @@ OrProblem<KeyBytes> secret_of(std::string_view value, const KeyReader &read) {
   return bytes_of(value);
 }
 
-OrProblem<std::vector<HmacKey>> keys_of(const parser::AuthHmac &hmac, const KeyReader &read) {
+OrProblem<HmacKey> key_of(std::uint8_t id, std::string_view value, const KeyReader &read) {
+  auto secret = secret_of(value, read);
+  if (!secret) return base::unexpected(fmt::format("key {}: {}", id, secret.error()));
+  if (secret->size() < shortest_key || secret->size() > longest_key)
+    return base::unexpected(
+        fmt::format("key {} has {} bytes, not {} to {}", id, secret->size(), shortest_key, longest_key));
+  return HmacKey{id, std::move(*secret)};
+}
+
+struct KeyRing {
   std::vector<HmacKey> keys;
-  for (const auto &key : hmac.key) {
-    auto secret = secret_of(key.value, read);
-    if (!secret) return base::unexpected(fmt::format("key {}: {}", key.id, secret.error()));
-    if (secret->size() < shortest_key || secret->size() > longest_key)
-      return base::unexpected(
-          fmt::format("key {} has {} bytes, not {} to {}", key.id, secret->size(), shortest_key, longest_key));
-    if (std::ranges::find(keys, key.id, &HmacKey::id) != keys.end())
-      return base::unexpected(fmt::format("key {} is defined twice", key.id));
-    keys.push_back({key.id, std::move(*secret)});
+  /// Why each of the other keys cannot be used.
+  std::vector<std::string> problems;
+
+  bool has(std::uint8_t id) const { return std::ranges::find(keys, id, &HmacKey::id) != keys.end(); }
+};
+
+/// A bad key does not affect the others, so that a mistake in a spare key cannot turn authentication off.
+KeyRing keys_of(const parser::AuthHmac &hmac, const KeyReader &read) {
+  KeyRing ring;
+  for (const auto &given : hmac.key) {
+    auto key = key_of(given.id, given.value, read);
+    if (!key)
+      ring.problems.push_back(std::move(key.error()));
+    else if (ring.has(given.id))
+      ring.problems.push_back(fmt::format("the second definition of key {}", given.id));
+    else
+      ring.keys.push_back(std::move(*key));
   }
-  return keys;
+  return ring;
 }
 
 std::chrono::seconds window_of(const parser::VrrpInstance &instance) {
@@ -89,16 +108,11 @@ std::chrono::seconds window_of(const parser::VrrpInstance &instance) {
   return std::clamp(std::chrono::ceil<seconds>(3 * instance.advert_int.value()), seconds{5}, seconds{300});
 }
 
-OrProblem<HmacConfig> hmac_of(const parser::VrrpInstance &instance, const KeyReader &read) {
+HmacConfig hmac_of(const parser::VrrpInstance &instance, std::vector<HmacKey> keys) {
   const auto &hmac = *instance.auth_hmac;
-  auto keys = keys_of(hmac, read);
-  if (!keys) return base::unexpected(std::move(keys.error()));
-  const auto active = hmac.active_key.value_or(0);
-  if (std::ranges::find(*keys, active, &HmacKey::id) == keys->end())
-    return base::unexpected(std::string{"active_key names no key"});
   const bool monotonic = hmac.anti_replay == parser::AuthHmac::AntiReplay::monotonic;
-  return HmacConfig{.keys = std::move(*keys),
-                    .active_key = active,
+  return HmacConfig{.keys = std::move(keys),
+                    .active_key = *hmac.active_key,
                     .mode = *instance.strict_mode ? HmacMode::enforce : hmac_modes[static_cast<std::size_t>(hmac.mode)],
                     .anti_replay = monotonic ? AntiReplay::monotonic : AntiReplay::time,
                     .time_window = window_of(instance)};
@@ -113,11 +127,13 @@ PlannedAuth planned_auth(const parser::VrrpInstance &instance, const KeyReader &
     planned.password = password_of(instance);
     return planned;
   }
-  auto hmac = hmac_of(instance, read);
-  if (hmac)
-    planned.hmac = std::move(*hmac);
+  auto ring = keys_of(*instance.auth_hmac, read);
+  if (const auto active = instance.auth_hmac->active_key; active && ring.has(*active))
+    planned.hmac = hmac_of(instance, std::move(ring.keys));
   else
-    planned.problem = fmt::format("auth_hmac of {}: {}", instance.name, hmac.error());
+    ring.problems.emplace_back("active_key names no usable key, so adverts are NOT authenticated");
+  if (!ring.problems.empty())
+    planned.problem = fmt::format("auth_hmac of {}: {}", instance.name, fmt::join(ring.problems, "; "));
   return planned;
 }
 

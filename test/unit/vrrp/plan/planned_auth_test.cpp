@@ -67,24 +67,33 @@ TEST_CASE("modes reach the plan, and strict mode enforces authentication") {
   CHECK(auth_of("strict_mode on\nauth_hmac {\n" + lines + "mode permissive\n}\n").hmac->mode == HmacMode::enforce);
 }
 
-TEST_CASE("an unusable auth_hmac block is an error with a reason") {
+TEST_CASE("an unusable key is left out with a reason, and the active key stays in use") {
   struct Row {
-    std::string lines;
+    std::string line;
     std::string problem;
   };
   const std::vector<Row> rows{
-      {"key 1 short\nactive_key 1", "key 1 has 5 bytes, not 32 to 64"},
-      {"key 1 hex:303\nactive_key 1", "key 1: not pairs of hexadecimal digits"},
-      {"key 1 file:/no\nactive_key 1", "key 1: /no is not there"},
-      {"key 1 0123456789abcdef0123456789abcdef\nactive_key 2", "active_key names no key"},
-      {"key 1 0123456789abcdef0123456789abcdef\nkey 1 0123456789abcdef0123456789abcdef\nactive_key 1",
-       "key 1 is defined twice"},
+      {"key 2 short", "key 2 has 5 bytes, not 32 to 64"},
+      {"key 2 hex:303", "key 2: not pairs of hexadecimal digits"},
+      {"key 2 file:/no", "key 2: /no is not there"},
+      {"key 1 fedcba9876543210fedcba9876543210", "the second definition of key 1"},
   };
+  const std::string usable = "key 1 0123456789abcdef0123456789abcdef\nactive_key 1\n";
   for (const auto &row : rows) {
-    const auto planned = hmac_of(row.lines);
-    CHECK_FALSE(planned.hmac);
+    const auto planned = hmac_of(usable + row.line);
+    REQUIRE(planned.hmac);
+    CHECK(planned.hmac == hmac_of(usable).hmac);
     CHECK(planned.problem == "auth_hmac of A: " + row.problem);
   }
+}
+
+TEST_CASE("without a usable active key the error says that adverts are not authenticated") {
+  const std::string result = "active_key names no usable key, so adverts are NOT authenticated";
+  const auto unreadable = hmac_of("key 1 file:/no\nactive_key 1");
+  CHECK_FALSE(unreadable.hmac);
+  CHECK(unreadable.problem == "auth_hmac of A: key 1: /no is not there; " + result);
+  for (const std::string active : {"", "active_key 2"})
+    CHECK(hmac_of("key 1 0123456789abcdef0123456789abcdef\n" + active).problem == "auth_hmac of A: " + result);
 }
 
 }  // namespace planned_auth_test
