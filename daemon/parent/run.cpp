@@ -88,12 +88,13 @@ std::uint64_t union_of_privileges(const parser::ProcessSettings &settings) {
 
 constexpr std::chrono::seconds default_startup_script_timeout{10};
 
-std::string_view describe_script_end(const base::RunResult &result) {
+std::string describe_script_end(const base::RunResult &result) {
+  using Kind = base::RunResult::Kind;
   switch (result.kind) {
-    case base::RunResult::Kind::exited: return "exited with status";
-    case base::RunResult::Kind::signalled: return "was ended by signal";
-    case base::RunResult::Kind::timed_out: return "timed out and ended with signal or status";
-    case base::RunResult::Kind::not_started: return "could not be started: error";
+    case Kind::exited: return fmt::format("exited with status {}", result.code);
+    case Kind::signalled: return fmt::format("was ended by signal {}", result.code);
+    case Kind::timed_out: return fmt::format("timed out and ended with signal or status {}", result.code);
+    case Kind::not_started: return "could not be started: " + base::errno_text(result.code);
   }
   return {};
 }
@@ -109,7 +110,7 @@ void run_and_wait(std::string_view what, const parser::OptionalCommand &script,
   boost::asio::io_context io{1};
   ScriptRunner runner{io};
   runner.run(*command, timeout.value_or(default_startup_script_timeout), [&](const base::RunResult &result) {
-    if (!result.ok()) log.warning("{} {} {} {}", what, command->path, describe_script_end(result), result.code);
+    if (!result.ok()) log.warning("{} {} {}", what, command->path, describe_script_end(result));
     io.stop();
   });
   constexpr std::array end{SIGTERM};
@@ -237,9 +238,13 @@ class Parent {
           return reload_preview(options_, running, file, rule);
         }};
     auto outcome = supervisor.run();
-    if (std::holds_alternative<int>(outcome))
-      run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, commands, log_);
+    if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor.running());
     return outcome;
+  }
+
+  void run_shutdown_script(const Configuration &running) const {
+    const auto &global = running.config.global;
+    run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, running.commands, log_);
   }
 
   void dump(const Configuration &configuration) {

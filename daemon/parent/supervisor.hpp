@@ -34,6 +34,8 @@ class Supervisor {
              std::shared_ptr<Configuration> configuration, Reload::Load load, Dump dump, OperatorApi::Preview preview);
 
   Outcome run();
+  /// Returns the configuration of the last accepted reload, or else that of the start.
+  const Configuration &running() const { return configurations_.running(); }
 
  private:
   void start_children();

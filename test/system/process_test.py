@@ -94,6 +94,19 @@ def test_startup_and_shutdown_scripts_run_first_and_last(subject):
         assert "10.9.0.1/" in text and ADDRESS not in text
 
 
+def test_the_shutdown_script_is_that_of_the_last_reload(node):
+    def text(mark):
+        globals_ = ("script_user root", f'shutdown_script "/usr/bin/touch /run/lab/{mark}"')
+        return config.whole(config.pair_instance(config.V3, 1, config.OWNER), globals_=globals_)
+
+    node.start(text("first"))
+    node.wait_holds(ADDRESS)
+    node.reload(text("second"))
+    node.daemon.wait_said("Reload complete")
+    node.daemon.stop()
+    assert [mark for mark in ("first", "second") if node.namespace.path(f"/run/lab/{mark}").exists()] == ["second"]
+
+
 def test_a_startup_script_that_hangs_is_ended(subject):
     globals_ = ("script_user root", 'startup_script "/usr/bin/sleep 1000"', "startup_script_timeout 1")
     subject.start(config.whole(config.pair_instance(config.V3, 1, config.OWNER), globals_=globals_))
