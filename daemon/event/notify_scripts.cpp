@@ -3,6 +3,8 @@
 #include <deque>
 #include <utility>
 
+#include "base/expected.hpp"
+
 namespace sempervivum::event {
 
 /// The remaining scripts of one subject's current event, and its waiting events.
@@ -85,7 +87,8 @@ void NotifyScripts::finished(const std::string &subject, std::size_t run, const 
   if (at == queues_.end() || at->second->run != run) return;
   auto &queue = *at->second;
   if (result.kind == base::RunResult::Kind::not_started)
-    log_.warning("({}) cannot run notify script {}: error {}", subject, queue.current.front().path, result.code);
+    log_.warning("({}) cannot run notify script {}: {}", subject, queue.current.front().path,
+                 base::errno_text(result.code));
   queue.current.pop_front();
   if (!queue.current.empty()) return run_front(queue);
   if (!queue.waiting.empty()) return run_next(queue);

@@ -78,6 +78,7 @@ TEST_CASE("a script that cannot be started is reported and the next one runs") {
   site.submit("VI_1", "/b");
   site.runner.end({base::RunResult::Kind::not_started, ENOENT});
   CHECK(site.book.lines.size() == 1);
+  CHECK(site.book.has("(VI_1) cannot run notify script /gone: No such file or directory"));
   CHECK(site.runner.started.back() == "/b");
 }
 
