@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <map>
 #include <set>
@@ -24,12 +25,13 @@ void check_weight(const Weight &weight, SourceSpan span, Diagnostics &diagnostic
         fmt::format("a weight must be within -{0}..{0}", largest_weight));
 }
 
-void check_script(const Script &script, Diagnostics &diagnostics) {
+/// `end` is the line of the next vrrp_script.
+void check_script(const Script &script, std::uint32_t end, Diagnostics &diagnostics) {
   if (!script.script)
     diagnostics
         .add(FindingId::no_script_command, script.span,
              fmt::format("vrrp_script {} has no `script` and is ignored", script.name))
-        .implied = diagnostics.explained("script", script.span.line);
+        .implied = diagnostics.explained("script", script.span.line, end);
   check_weight(script.weight, script.span, diagnostics);
   if (script.timeout && *script.timeout > script.interval)
     diagnostics.add(FindingId::interval_shorter_than_timeout, script.span,
@@ -167,8 +169,8 @@ void check_members(const Instances &instances, const SyncGroup &group,
   }
   if (group.group.size() < 2)
     diagnostics.add(FindingId::sync_group_small, group.span,
-                    fmt::format("vrrp_sync_group {} has {} members; it needs two or more to be useful", group.name,
-                                group.group.size()));
+                    fmt::format("vrrp_sync_group {} has {}; it needs two or more to be useful", group.name,
+                                group.group.empty() ? "no members" : "only one member"));
 }
 
 /// Whether the group begins with owners in `state MASTER`, and the first other member has `state BACKUP`.
@@ -268,7 +270,9 @@ void check_watched_peer(const VrrpInstance &instance, const BfdInstance &session
 
 void check_trackers(const Config &config, Diagnostics &diagnostics) {
   check_files_and_processes(config, diagnostics);
-  for (const auto &script : config.scripts) check_script(script, diagnostics);
+  const auto &scripts = config.scripts;
+  for (std::size_t at = 0; at < scripts.size(); ++at)
+    check_script(scripts[at], at + 1 < scripts.size() ? scripts[at + 1].span.line : UINT32_MAX, diagnostics);
   const AllNames names{config};
   for (const auto &instance : config.instances) names.check(instance, diagnostics);
   for (const auto &group : config.sync_groups) names.check(group, diagnostics);

@@ -75,7 +75,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {bad_value, "bad-value", error, C::general, false, "A value the keyword cannot take."},
     {too_long, "too-long", error, C::general, false, "A name longer than the kernel or the protocol allows."},
     {ignored_value, "ignored-value", warning, C::none, false,
-     "A wrong or missing value that keepalived silently ignores."},
+     "A wrong or missing value that keepalived does not complain about."},
     {doubtful_value, "doubtful-value", warning, C::general, false, "A value that is used, but is probably a mistake."},
     {tolerated, "tolerated", warning, C::general, false,
      "A statement that keepalived complains about and may ignore. Its meaning is clear, so it is used."},

@@ -117,6 +117,44 @@ std::optional<int> hex_digit(char c) {
   return std::isdigit(byte) != 0 ? byte - '0' : std::tolower(byte) - 'a' + 10;
 }
 
+/// Appends the byte that one or two digits stand for. Returns false if one of them is not a digit.
+bool append_hex_byte(std::string_view digits, bool allows_wildcards, BytePattern &pattern) {
+  int value = 0;
+  int mask = 0xff;
+  for (const char c : digits) {
+    const bool wild = allows_wildcards && (c == 'x' || c == 'X');
+    const auto digit = wild ? std::optional<int>{0} : hex_digit(c);
+    if (!digit) return false;
+    value = value << 4 | *digit;
+    mask = (mask << 4 | (wild ? 0 : 0xf)) & 0xff;
+  }
+  pattern.bytes.push_back(static_cast<char>(value));
+  pattern.mask.push_back(static_cast<char>(mask));
+  return true;
+}
+
+/// Blanks may group digits within quotes. As in keepalived, a digit left over at the end of a group is a whole byte.
+bool read_hex_word(const Word &word, ReadContext &reading, BytePattern &pattern) {
+  constexpr std::string_view blanks = " \t";
+  const std::string_view text = word.text;
+  bool has_odd_group = false;
+  for (auto begin = text.find_first_not_of(blanks); begin != std::string_view::npos;) {
+    const auto end = std::min(text.find_first_of(blanks, begin), text.size());
+    const auto group = text.substr(begin, end - begin);
+    for (std::size_t at = 0; at < group.size(); at += 2)
+      if (!append_hex_byte(group.substr(at, 2), !reading.keyword->takes.exact, pattern))
+        return report_bad_value(word, reading, "a string of hexadecimal digits");
+    has_odd_group = has_odd_group || (group.size() > 1 && group.size() % 2 != 0);
+    begin = text.find_first_not_of(blanks, end);
+  }
+  if (has_odd_group)
+    reading.report_finding(
+        FindingId::ignored_value, word.span,
+        fmt::format("`{}` has an odd number of digits; the last one is a byte of its own", reading.name()),
+        "write two digits for each byte");
+  return true;
+}
+
 }  // namespace
 
 bool read_value(Arguments &arguments, ReadContext &reading, Service &service) {
@@ -182,24 +220,8 @@ bool read_value(Arguments &arguments, ReadContext &reading, GroupEntry &entry) {
 bool read_value(Arguments &arguments, ReadContext &reading, BytePattern &pattern) {
   if (arguments.left() == 1 && arguments.peek()->text.empty())
     return report_bad_value(*arguments.take(), reading, "a string of hexadecimal digits");
-  int high = -1;
-  int high_mask = 0;
-  const auto *word = next(arguments, reading, "hexadecimal digits");
-  for (; word; word = arguments.take()) {
-    for (const char c : word->text) {
-      if (c == ' ' || c == '\t') continue;  // blanks may group digits within quotes
-      const bool wild = !reading.keyword->takes.exact && (c == 'x' || c == 'X');
-      const auto digit = wild ? std::optional<int>{0} : hex_digit(c);
-      if (!digit) return report_bad_value(*word, reading, "a string of hexadecimal digits");
-      const int mask = wild ? 0 : 0xf;
-      if (high >= 0) {
-        pattern.bytes.push_back(static_cast<char>(high << 4 | *digit));
-        pattern.mask.push_back(static_cast<char>(high_mask << 4 | mask));
-      }
-      high = high >= 0 ? -1 : *digit;
-      high_mask = mask;
-    }
-  }
+  for (const auto *word = next(arguments, reading, "hexadecimal digits"); word; word = arguments.take())
+    if (!read_hex_word(*word, reading, pattern)) return false;
   return !pattern.bytes.empty();
 }
 

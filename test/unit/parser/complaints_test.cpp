@@ -84,4 +84,35 @@ TEST_CASE("a complaint that discards nothing does not block a reload") {
   }
 }
 
+TEST_CASE("a hexadecimal digit without a partner is a byte of its own, as in keepalived") {
+  const auto udp = [](const std::string &line) {
+    return parse::text(with_service("", "UDP_CHECK {\n" + line + "\n}"));
+  };
+  const SameMeaning cases[] = {
+      {"payload abc", "payload ab0c"},
+      {"payload 1 2 3", "payload 010203"},
+      {"payload \"abc de\"", "payload ab0cde"},
+      {"require_reply abx", "require_reply ab0x"},
+  };
+  for (const auto &[written, meant] : cases) {
+    CAPTURE(written);
+    CHECK(udp(written).config == udp(meant).config);
+    CHECK_FALSE(parse::found(udp(meant), "ignored-value"));
+  }
+  CHECK(parse::rendered(udp("payload abc")).find("`payload` has an odd number of digits") != std::string::npos);
+  CHECK_FALSE(parse::found(udp("payload 1 2 3"), "ignored-value"));
+}
+
+TEST_CASE("a misspelt `script` explains only the missing command of its own block") {
+  const auto loaded = parse::text("vrrp_script a {\ninterval 1\n}\nvrrp_script b {\nscrpt /bin/true\n}\n");
+  const auto text = parse::rendered(loaded);
+  CHECK(text.find("vrrp_script a has no `script`") != std::string::npos);
+  CHECK(text.find("vrrp_script b has no `script`") == std::string::npos);
+}
+
+TEST_CASE("a sync group of one instance is said to have one member") {
+  const auto loaded = parse::text(parse::instance("") + "vrrp_sync_group G {\ngroup {\nVI_1\n}\n}\n");
+  CHECK(parse::rendered(loaded).find("G has only one member;") != std::string::npos);
+}
+
 }  // namespace complaints_test
