@@ -66,6 +66,13 @@ class Printer {
   std::uint64_t last_ = 0;
 };
 
+/// Returns the daemon's own words for a refusal, or the HTTP status if it gave none.
+std::string refusal_reason(unsigned status, std::string_view body) {
+  if (status == 404) return "this keepalived keeps no events: it is an older one";
+  if (body.ends_with('\n')) body.remove_suffix(1);
+  return body.empty() ? fmt::format("keepalived replied with HTTP status {}", status) : std::string{body};
+}
+
 /// Prints events until the daemon closes the connection. Returns whether the daemon replied, or why it refused.
 base::Expected<bool, std::string> follow_once(const std::string &path, Printer &printer) {
   boost::asio::io_context io{1};
@@ -84,8 +91,12 @@ base::Expected<bool, std::string> follow_once(const std::string &path, Printer &
                           [&](const boost::system::error_code &failed, std::size_t) { answered = !failed; });
   io.run_for(DaemonRequest{}.limit);
   if (!answered) return false;
-  if (parser.get().result() != http::status::ok)
-    return base::unexpected(std::string{"too many clients are following events"});
+  if (parser.get().result() != http::status::ok) {
+    http::async_read(socket, buffer, parser, [](const boost::system::error_code &, std::size_t) {});
+    io.restart();
+    io.run_for(DaemonRequest{}.limit);
+    return base::unexpected(refusal_reason(parser.get().result_int(), parser.get().body()));
+  }
   std::string text{static_cast<const char *>(buffer.data().data()), buffer.data().size()};
   std::array<char, 4096> part{};
   do {
@@ -114,7 +125,7 @@ int events(const Invocation &invocation) {
   const auto socket = status_socket(invocation.socket);
   const auto reply = send_request({.socket = socket, .target = "/v1/events"});
   if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));
-  if (reply.status != 200) return fail_with(exit_no_answer, "this keepalived keeps no events: it is an older one");
+  if (reply.status != 200) return fail_with(exit_no_answer, refusal_reason(reply.status, reply.body));
   Printer printer{invocation};
   printer.print_last(reply.body,
                      invocation.count.value_or(invocation.follow ? default_follow_count : reply.body.size()));

@@ -1,5 +1,6 @@
 """keepalivedctl events: the events, their reasons, and followers that read or stall."""
 
+import concurrent.futures
 import json
 import os
 import re
@@ -128,6 +129,24 @@ def test_a_thousand_followers_that_never_read_do_not_disturb_the_daemon(lab, nod
     finally:
         for connection in idle:
             connection.close()
+
+
+@pytest.mark.parametrize("replies, status, reason", (
+    ([(200, ""), (503, "keepalived does not answer\n")], 1, "keepalived does not answer"),
+    ([(200, ""), (500, "")], 1, "keepalived replied with HTTP status 500"),
+    ([(503, "keepalived does not answer\n")], 3, "keepalived does not answer")))
+def test_a_refusal_is_reported_with_the_reason_of_the_daemon(node, replies, status, reason):
+    path = "/run/lab/status.sock"
+    with socket.socket(socket.AF_UNIX) as listener, concurrent.futures.ThreadPoolExecutor() as pool:
+        listener.bind(str(node.namespace.path(path)))
+        listener.listen()
+        listener.settimeout(10)
+        result = pool.submit(ctl, node, "-s", path, "events", "-f")
+        for code, body in replies:
+            with listener.accept()[0] as connection:
+                connection.recv(4096)
+                connection.sendall(f"HTTP/1.1 {code} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        assert result.result() == (status, "", f"keepalivedctl: {reason}\n")
 
 
 def test_a_missing_event_source_is_reported(node, binaries):
