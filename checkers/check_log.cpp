@@ -27,21 +27,20 @@ void log_misc_result(const MiscProbe &probe, const ProbeReport &report, const Ch
 }
 
 /// Logs the error in the SMTP dialogue, or that the connection failed.
-void log_smtp_failure(const SmtpProbe &probe, const std::string &why, Effects &effects) {
-  const bool connected = why.ends_with(" server");
-  log(effects, messages::smtp_failed, connected ? std::string_view{why} : messages::smtp_unreachable,
+void log_smtp_failure(const SmtpProbe &probe, const Outcome &outcome, Effects &effects) {
+  log(effects, messages::smtp_failed, outcome.in_dialogue ? std::string_view{outcome.why} : messages::smtp_unreachable,
       probe.target.address.to_string(), probe.target.port);
 }
 
 /// Logs keepalived's failure line for this kind of check, with or without the number of retries.
-void log_failure_line(const CheckLocation &place, const std::string &why, std::optional<unsigned> retries,
+void log_failure_line(const CheckLocation &place, const Outcome &outcome, std::optional<unsigned> retries,
                       Effects &effects) {
   const auto &probe = place.check.probe;
   const auto name = probe_name(probe).log;
-  if (const auto *mail = std::get_if<SmtpProbe>(&probe)) return log_smtp_failure(*mail, why, effects);
+  if (const auto *mail = std::get_if<SmtpProbe>(&probe)) return log_smtp_failure(*mail, outcome, effects);
   if (std::holds_alternative<DnsProbe>(probe)) {
-    if (retries) return log(effects, messages::dns_failed_after, place.server, why, *retries);
-    return log(effects, messages::dns_failed, place.server, why);
+    if (retries) return log(effects, messages::dns_failed_after, place.server, outcome.why, *retries);
+    return log(effects, messages::dns_failed, place.server, outcome.why);
   }
   if (std::holds_alternative<PingProbe>(probe)) {
     if (retries) return log(effects, messages::host_failed_after, name, place.server, place.service, *retries);
@@ -58,7 +57,7 @@ void log_failure(const ProbeReport &report, const CheckLocation &place, Effects 
   if (!std::holds_alternative<DnsProbe>(place.check.probe))
     log(effects, messages::probe_explained, probe_name(place.check.probe).log, place.server, place.service, why);
   const bool counted = retries != 0 && (!report.first || std::holds_alternative<HttpProbe>(place.check.probe));
-  log_failure_line(place, why, counted ? std::optional<unsigned>{retries} : std::nullopt, effects);
+  log_failure_line(place, report.outcome, counted ? std::optional<unsigned>{retries} : std::nullopt, effects);
 }
 
 void log_success(const CheckLocation &place, Effects &effects) {

@@ -61,6 +61,8 @@ struct Outcome {
   base::Rare<ScriptRun> script{};
   /// The index of the page that failed in an HTTP check.
   std::size_t page = 0;
+  /// An SMTP check failed after it had connected.
+  bool in_dialogue = false;
 
   bool operator==(const Outcome &) const = default;
 };

@@ -7,6 +7,7 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
+#include <utility>
 
 #include "checkers/probes/endpoint.hpp"
 
@@ -26,6 +27,12 @@ bool is_continuation(std::string_view line) { return has_code(line) && line.size
 constexpr int greeting_code = 220;
 constexpr int helo_code = 250;
 
+Outcome dialogue_failure(std::string why) {
+  auto outcome = bad(std::move(why));
+  outcome.in_dialogue = true;
+  return outcome;
+}
+
 class Dialogue {
  public:
   Dialogue(asio::ip::tcp::socket &socket, base::Duration timeout, Watchdog &watchdog, ProbeTrace *trace)
@@ -37,8 +44,8 @@ class Dialogue {
     if (trace_ != nullptr) trace_->on_sent(line);
     watchdog_.allow(timeout_);
     co_await asio::async_write(socket_, asio::buffer(line), asio::redirect_error(asio::use_awaitable, error));
-    if (watchdog_.expired()) co_return bad("Write timeout to server");
-    if (error) co_return bad("Write failure to server");
+    if (watchdog_.expired()) co_return dialogue_failure("Write timeout to server");
+    if (error) co_return dialogue_failure("Write failure to server");
     co_return std::nullopt;
   }
 
@@ -52,13 +59,13 @@ class Dialogue {
       watchdog_.allow(timeout_);
       const auto size =
           co_await socket_.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-      if (watchdog_.expired()) co_return bad("Read timeout from server");
-      if (error) co_return bad("Read failure from server");
+      if (watchdog_.expired()) co_return dialogue_failure("Read timeout from server");
+      if (error) co_return dialogue_failure("Read failure from server");
       if (trace_ != nullptr) trace_->on_received({bytes.data(), size});
       state = reply.feed({bytes.data(), size});
     }
-    if (state == SmtpReply::State::wrong) co_return bad(fmt::format("Oversized {} from server", what));
-    if (code != 0 && reply.code() != code) co_return bad(fmt::format("Bad {} from server", what));
+    if (state == SmtpReply::State::wrong) co_return dialogue_failure(fmt::format("Oversized {} from server", what));
+    if (code != 0 && reply.code() != code) co_return dialogue_failure(fmt::format("Bad {} from server", what));
     co_return std::nullopt;
   }
 

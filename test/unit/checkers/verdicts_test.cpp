@@ -183,9 +183,11 @@ TEST_CASE("verdicts are logged in keepalived's words") {
   SmtpProbe mail;
   mail.target.address = *base::IpAddress::parse("192.0.2.10");
   mail.target.port = 25;
-  CHECK(lines_of({bad("Connection refused"), true, false, false}, check_of(mail, 1)).back() ==
+  CHECK(lines_of({bad("No route to the server"), true, false, false}, check_of(mail, 1)).back() ==
         "SMTP_CHECK Could not connect to server [192.0.2.10]:25");
-  CHECK(lines_of({bad("Bad greeting banner from server"), true, false, false}, check_of(mail, 1)).back() ==
+  auto greeting = bad("Bad greeting banner from server");
+  greeting.in_dialogue = true;
+  CHECK(lines_of({greeting, true, false, false}, check_of(mail, 1)).back() ==
         "SMTP_CHECK Bad greeting banner from server [192.0.2.10]:25");
   MiscProbe program;
   program.command.made().path = "/bin/false";

@@ -252,8 +252,11 @@ TEST_CASE("SMTP_CHECK sends HELO and QUIT") {
     CAPTURE(row.outcome.why);
     Laboratory lab;
     Server server{lab.loop, row.manner};
-    CHECK(lab.run(SmtpProbe{target(server.port(), row.outcome.why.starts_with("Read timeout") ? soon : 5s), "me"}) ==
-          row.outcome);
+    const auto outcome =
+        lab.run(SmtpProbe{target(server.port(), row.outcome.why.starts_with("Read timeout") ? soon : 5s), "me"});
+    CHECK(outcome.kind == row.outcome.kind);
+    CHECK(outcome.why == row.outcome.why);
+    CHECK(outcome.in_dialogue == (row.outcome != good()));
   }
 }
 
