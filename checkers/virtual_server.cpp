@@ -55,13 +55,13 @@ void VirtualServer::preset(CheckId id, bool up, const Contribution &contribution
 void VirtualServer::start(Effects &effects) {
   for (std::size_t index = 0; index < servers_.size(); ++index)
     if (settings_.notify_at_start) notify_server(plan_->servers[index], servers_[index].alive, effects);
-  if (enough()) return gain_quorum(effects);
+  if (enough()) return gain_quorum(Occasion::start, effects);
   quorum_ = false;
   // Nothing went down, so the missing quorum is reported only if a sorry server takes over.
   if (!plan_->sorry) return;
   log(effects, messages::starting_down, plan_->quorum, plan_->hysteresis, gain_level(), live_weight(), plan_->name);
   log_sorry_added(effects);
-  notify_quorum(false, effects);
+  notify_quorum(false, Occasion::start, effects);
 }
 
 void VirtualServer::set_check_state(CheckId id, bool up, Effects &effects) {
@@ -151,23 +151,23 @@ std::int64_t VirtualServer::live_weight() const {
 }
 
 void VirtualServer::update_quorum(Effects &effects) {
-  if (!quorum_ && enough()) return gain_quorum(effects);
+  if (!quorum_ && enough()) return gain_quorum(Occasion::change, effects);
   if (quorum_ && is_too_little(live_weight())) lose_quorum(effects);
 }
 
-void VirtualServer::gain_quorum(Effects &effects) {
+void VirtualServer::gain_quorum(Occasion occasion, Effects &effects) {
   const bool was_without = !quorum_;
   quorum_ = true;
   log(effects, messages::gained_quorum, plan_->quorum, plan_->hysteresis, gain_level(), live_weight(), plan_->name);
   if (was_without && plan_->sorry) log_sorry_removed(effects);
-  notify_quorum(true, effects);
+  notify_quorum(true, occasion, effects);
 }
 
 void VirtualServer::lose_quorum(Effects &effects) {
   quorum_ = false;
   log(effects, messages::lost_quorum, plan_->quorum, plan_->hysteresis, loss_level(), live_weight(), plan_->name);
   if (plan_->sorry) log_sorry_added(effects);
-  notify_quorum(false, effects);
+  notify_quorum(false, Occasion::change, effects);
 }
 
 bool VirtualServer::stays_in_table(std::size_t server) const {

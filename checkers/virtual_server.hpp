@@ -154,13 +154,15 @@ class VirtualServer {
   void notify_server(const ServerPlan &server, bool up, Effects &effects) const;
   void report_server_removed(const ServerPlan &server, bool alive, Effects &effects) const;
   void mail_check_change(CheckId id, bool up, Effects &effects) const;
-  void notify_quorum(bool up, Effects &effects) const;
+  /// The quorum mail has other words at the start and at the shutdown than for a change in between.
+  enum class Occasion : std::uint8_t { start, change, shutdown };
+  void notify_quorum(bool up, Occasion occasion, Effects &effects) const;
   /// These run the scripts, write the FIFO lines and send the quorum mail.
   void announce_server(const ServerPlan &server, bool up, Effects &effects) const;
-  void announce_quorum(bool up, Effects &effects) const;
-  void mail_quorum(bool up, Effects &effects) const;
+  void announce_quorum(bool up, Occasion occasion, Effects &effects) const;
+  std::string quorum_mail_body(bool up, Occasion occasion) const;
   void update_quorum(Effects &effects);
-  void gain_quorum(Effects &effects);
+  void gain_quorum(Occasion occasion, Effects &effects);
   void lose_quorum(Effects &effects);
   void log_sorry_added(Effects &effects) const;
   void log_sorry_removed(Effects &effects) const;

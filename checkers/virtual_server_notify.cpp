@@ -73,22 +73,27 @@ void VirtualServer::log_sorry_removed(Effects &effects) const {
   log(effects, messages::adding_alive, plan_->name);
 }
 
-void VirtualServer::notify_quorum(bool up, Effects &effects) const {
-  announce_quorum(up, effects);
+void VirtualServer::notify_quorum(bool up, Occasion occasion, Effects &effects) const {
+  announce_quorum(up, occasion, effects);
   report_state_change(std::nullopt, up, false, effects);
 }
 
-void VirtualServer::announce_quorum(bool up, Effects &effects) const {
+void VirtualServer::announce_quorum(bool up, Occasion occasion, Effects &effects) const {
   run(effects, plan_->name, up ? plan_->quorum_up : plan_->quorum_down);
   effects.emplace_back(WriteLine{fmt::format("VS {} {}", plan_->name, up_word(up))});
-  if (plan_->smtp_alert) mail_quorum(up, effects);
+  if (!plan_->smtp_alert) return;
+  effects.emplace_back(
+      SendMail{{fmt::format(messages::quorum_subject, plan_->name, up_word(up)), quorum_mail_body(up, occasion)}});
 }
 
-void VirtualServer::mail_quorum(bool up, Effects &effects) const {
-  const auto level = up ? gain_level() : loss_level();
-  effects.emplace_back(SendMail{{fmt::format(messages::quorum_subject, plan_->name, up_word(up)),
-                                 fmt::format(messages::quorum_body, up ? "Gained quorum" : "Lost quorum", plan_->quorum,
-                                             plan_->hysteresis, level, live_weight())}});
+// keepalived writes "+" and "<=" whichever way the quorum went, and the level that it compared the weight with.
+std::string VirtualServer::quorum_mail_body(bool up, Occasion occasion) const {
+  if (occasion == Occasion::shutdown) return std::string{messages::shutdown_body};
+  const bool starting = occasion == Occasion::start;
+  const auto at_start = up ? messages::quorum_starts_up : messages::quorum_starts_down;
+  const auto at_change = up ? messages::quorum_gained : messages::quorum_lost;
+  return fmt::format(messages::quorum_body, starting ? at_start : at_change, plan_->quorum, plan_->hysteresis,
+                     up || starting ? gain_level() : loss_level(), live_weight());
 }
 
 void VirtualServer::stop(bool keeps_table, Effects &effects) {
@@ -104,7 +109,7 @@ void VirtualServer::stop(bool keeps_table, Effects &effects) {
     report_state_change(index, false, true, effects);
   }
   if (!quorum_) return;
-  if (announces) announce_quorum(false, effects);
+  if (announces) announce_quorum(false, Occasion::shutdown, effects);
   report_state_change(std::nullopt, false, true, effects);
 }
 
@@ -114,7 +119,7 @@ void VirtualServer::remove(Effects &effects) {
     log(effects, messages::removing_service, server.name(), plan_->name);
     if (servers_[index].alive) notify_server(server, false, effects);
   }
-  if (quorum_) notify_quorum(false, effects);
+  if (quorum_) notify_quorum(false, Occasion::change, effects);
   log(effects, messages::removing_virtual_server, plan_->name);
 }
 

@@ -63,6 +63,11 @@ inline constexpr Text ipvs_failed = "IPVS: cannot {}: {}";
 inline constexpr Text server_subject = "Realserver {} of virtual server {} - {}";  // [k]
 inline constexpr Text quorum_subject = "Virtualserver {} - {}";                    // [k]
 inline constexpr Text quorum_body = "=> {} {}+{}={} <= {} <=";                     // [k]
+inline constexpr Text quorum_gained = "Gained quorum";                             // [k]
+inline constexpr Text quorum_lost = "Lost quorum";                                 // [k]
+inline constexpr Text quorum_starts_up = "Starting with quorum up";                // [k]
+inline constexpr Text quorum_starts_down = "Starting with quorum down";            // [k]
+inline constexpr Text shutdown_body = "=> Shutting down <=";                       // [k]
 inline constexpr Text check_body_up = "=> {} succeed on service <=";               // [k]
 inline constexpr Text check_body_down = "=> {} failed on service <=";              // [k]
 

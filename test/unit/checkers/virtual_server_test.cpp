@@ -134,6 +134,24 @@ TEST_CASE("mails report checks and quorum") {
   CHECK(quorum.body == "=> Lost quorum 1+0=1 <= 0 <=");
 }
 
+TEST_CASE("the quorum mails at the start and at the shutdown have keepalived's words") {
+  const auto bodies = [](const std::string &settings) {
+    VirtualServer service{only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n smtp_alert\n omega\n" + settings +
+                                       " real_server 127.0.0.1 1 {\n weight 5\n TCP_CHECK {\n }\n }\n}\n"),
+                          {}};
+    Effects effects;
+    service.start(effects);
+    service.stop(false, effects);
+    Lines all;
+    for (const auto &effect : effects)
+      if (const auto *sent = std::get_if<SendMail>(&effect)) all.push_back(sent->mail.body);
+    return all;
+  };
+  CHECK(bodies("") == Lines{"=> Starting with quorum up 1+0=1 <= 5 <=", "=> Shutting down <="});
+  CHECK(bodies(" alpha\n quorum 2\n hysteresis 1\n sorry_server 10.0.0.9 80\n") ==
+        Lines{"=> Starting with quorum down 2+1=3 <= 0 <="});
+}
+
 TEST_CASE("SNMP managers are notified of every change and of the shutdown") {
   VirtualServer service{
       only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n"
