@@ -24,6 +24,21 @@ constexpr std::string_view newest_release = "2.4.3";
 /// The version given to every keyword that keepalived 2.2.7 already had.
 constexpr std::string_view oldest_release = "2.2.7";
 
+/// Returns the numbers of a version such as "2.4.10", so that versions compare in the order of their release.
+constexpr std::array<int, 3> version_numbers(std::string_view version) {
+  std::array<int, 3> numbers{};
+  std::size_t at = 0;
+  for (const char c : version) {
+    if (c == '.')
+      ++at;
+    else
+      numbers.at(at) = numbers.at(at) * 10 + (c - '0');
+  }
+  return numbers;
+}
+static_assert(version_numbers("2.4.10") > version_numbers("2.4.3"));
+static_assert(version_numbers("2.3.10") < version_numbers("2.4.3"));
+
 /// A block with more keywords gets its own section. Smaller blocks are described where they are used.
 constexpr std::size_t max_inline_keywords = 10;
 
@@ -151,8 +166,9 @@ std::string release(const KeywordTable &place, const Keyword &row) {
   if (row.since.empty()) return "keepalived has no such keyword.\n";
   const bool all = std::ranges::all_of(place.rows, [&](const Keyword &other) { return other.since == row.since; });
   if (all) return {};
-  return row.since > newest_release ? fmt::format("keepalived {} does not have it yet.\n", newest_release)
-                                    : fmt::format("Since keepalived {}.\n", row.since);
+  const bool unreleased = version_numbers(row.since) > version_numbers(newest_release);
+  return unreleased ? fmt::format("keepalived {} does not have it yet.\n", newest_release)
+                    : fmt::format("Since keepalived {}.\n", row.since);
 }
 
 /// Returns the text after a keyword's help: its default, aliases, deprecation and release.
