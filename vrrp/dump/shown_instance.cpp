@@ -45,6 +45,7 @@ const netlink::Link *lower_link(const DumpView &view, std::string_view interface
   return link->lower == link->index ? nullptr : view.picture.link(link->lower);
 }
 
+// keepalived shows no_accept for an address owner too, although it drops no packets for one.
 bool accepts(const parser::VrrpInstance &settings) {
   if (settings.no_accept) return false;
   if (parser::is_owner(settings) || !settings.strict_mode.value_or(false)) return true;
