@@ -57,7 +57,10 @@ void BusWorker::connect() {
   bus_.reset(bus);
   if (result >= 0) result = library_.request_name(bus, channel_.settings.service.c_str(), 0);
   if (result >= 0) result = publish_all();
-  if (result >= 0) return emit(bus_names::started);
+  if (result >= 0) {
+    connect_error_logged_ = false;
+    return emit(bus_names::started);
+  }
   disconnect();
   if (!std::exchange(connect_error_logged_, true))
     channel_.log_error(fmt::format("DBus: cannot offer {}: {}", channel_.settings.service, reason(result)));

@@ -140,6 +140,9 @@ def test_a_late_or_lost_bus_does_not_disturb_the_daemon(stand):
     stand.bus = Bus(stand.node, POLICY)
     stand.node.lab.watch.until(lambda: FIRST in stand.bus.tree(), 15, "the service is on the bus")
     assert stand.bus.properties(FIRST)["State"]["data"] == [2, "Master"]
+    stand.bus.close()
+    stand.node.lab.watch.until(lambda: sum("DBus: cannot offer" in line for line in stand.node.daemon.log) == 2, 15,
+                               "the second outage is logged too")
 
 
 def test_names_are_where_the_configuration_puts_them(lab, binaries):
