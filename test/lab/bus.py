@@ -1,8 +1,12 @@
 """A D-Bus of a node's own: private bus, one monitor, busctl."""
 
 import json
+import os
+import signal
 import subprocess
 import xml.etree.ElementTree
+
+from .namespace import children
 
 SOCKET = "/run/dbus/system_bus_socket"
 SETTINGS = "/run/dbus/bus.conf"
@@ -63,7 +67,9 @@ class Bus:
 
     def close(self):
         for process in (self._monitor, self._daemon):
-            process.terminate()
+            # The process is nsenter, which passes no signal on and ends with its child.
+            for child in children(process.pid) if process.poll() is None else ():
+                os.kill(child, signal.SIGTERM)
             process.wait(timeout=10)
         if not self._monitor.stdout.closed:
             self.node.lab.watch.remove(self._monitor.stdout)
