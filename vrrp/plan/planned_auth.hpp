@@ -24,12 +24,12 @@ struct PlannedAuth {
   AuthType type = AuthType::none;
   AuthData password{};
   std::optional<HmacConfig> hmac;
-  /// Why auth_hmac is not used although it is configured.
+  /// Why keys of auth_hmac, or the whole block, are not used.
   std::optional<std::string> problem;
 };
 
-/// auth_hmac replaces the authentication block. It is disabled if a key is not 32 to 64 bytes long, if a key id is
-/// defined twice, or if active_key is not defined.
+/// auth_hmac replaces the authentication block. As in keepalived, a key is skipped if it is unreadable, is not 32 to
+/// 64 bytes long or repeats an id, and adverts are not authenticated if active_key names none of the remaining keys.
 PlannedAuth planned_auth(const parser::VrrpInstance &instance, const KeyReader &read);
 
 }  // namespace sempervivum::vrrp

@@ -36,7 +36,7 @@ class ProcessMonitor {
   ProcessMonitor(const ProcessMonitor &) = delete;
   ProcessMonitor &operator=(const ProcessMonitor &) = delete;
 
-  /// Replaces the trackers. They keep their verdicts if the list is unchanged.
+  /// Replaces the trackers. Each unchanged one keeps its verdict and its running delay. `changed` is not called.
   void watch(const std::vector<ProcessPlan> &processes, const ProcessBuffer &buffer);
 
   /// Returns unknown for a tracker that is not watched.
