@@ -135,17 +135,17 @@ bool append_hex_byte(std::string_view digits, bool allows_wildcards, BytePattern
 
 /// Blanks may group digits within quotes. As in keepalived, a digit left over at the end of a group is a whole byte.
 bool read_hex_word(const Word &word, ReadContext &reading, BytePattern &pattern) {
-  constexpr std::string_view blanks = " \t";
+  constexpr std::string_view group_separators = " \t";
   const std::string_view text = word.text;
   bool has_odd_group = false;
-  for (auto begin = text.find_first_not_of(blanks); begin != std::string_view::npos;) {
-    const auto end = std::min(text.find_first_of(blanks, begin), text.size());
+  for (auto begin = text.find_first_not_of(group_separators); begin != std::string_view::npos;) {
+    const auto end = std::min(text.find_first_of(group_separators, begin), text.size());
     const auto group = text.substr(begin, end - begin);
     for (std::size_t at = 0; at < group.size(); at += 2)
       if (!append_hex_byte(group.substr(at, 2), !reading.keyword->takes.exact, pattern))
         return report_bad_value(word, reading, "a string of hexadecimal digits");
     has_odd_group = has_odd_group || (group.size() > 1 && group.size() % 2 != 0);
-    begin = text.find_first_not_of(blanks, end);
+    begin = text.find_first_not_of(group_separators, end);
   }
   if (has_odd_group)
     reading.report_finding(

@@ -70,7 +70,7 @@ OrProblem<KeyBytes> secret_of(std::string_view value, const KeyReader &read) {
   return bytes_of(value);
 }
 
-OrProblem<HmacKey> key_of(std::uint8_t id, std::string_view value, const KeyReader &read) {
+OrProblem<HmacKey> usable_key(std::uint8_t id, std::string_view value, const KeyReader &read) {
   auto secret = secret_of(value, read);
   if (!secret) return base::unexpected(fmt::format("key {}: {}", id, secret.error()));
   if (secret->size() < shortest_key || secret->size() > longest_key)
@@ -91,7 +91,7 @@ struct KeyRing {
 KeyRing keys_of(const parser::AuthHmac &hmac, const KeyReader &read) {
   KeyRing ring;
   for (const auto &given : hmac.key) {
-    auto key = key_of(given.id, given.value, read);
+    auto key = usable_key(given.id, given.value, read);
     if (!key)
       ring.problems.push_back(std::move(key.error()));
     else if (ring.has(given.id))
