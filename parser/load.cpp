@@ -15,6 +15,7 @@ Loaded parse_and_check(Source source, Diagnostics diagnostics, const LoadOptions
   loaded.config = build_config(loaded.source, tree, loaded.diagnostics, options.testing);
   const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
   if (!options.known) check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);
+  if (options.fast_failover) check_fast_failover(loaded.config, SettingLocator{loaded.source}, loaded.diagnostics);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
   mask_secrets(loaded.source, loaded.diagnostics);

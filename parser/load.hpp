@@ -32,6 +32,8 @@ struct LoadOptions {
   bool known = false;
   /// Overrides the configuration's net_namespace.
   std::optional<std::string> net_namespace;
+  /// Also reports the settings that limit the option --fast-failover.
+  bool fast_failover = false;
 };
 
 struct Loaded {

@@ -110,6 +110,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 .late = options_.late,
                 .ended = ended_,
                 .decided = decided_,
+                .run_scripts = run_scripts_,
                 .effects = effects_},
       scripts_{runner, timers_, log,
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
@@ -126,16 +127,17 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
   });
 }
 
+std::vector<InstanceDriver *> Engine::drivers() const {
+  std::vector<InstanceDriver *> all;
+  for (const auto &instance : instances_) all.push_back(instance.get());
+  return all;
+}
+
 CommandExecutor::Site Engine::order_site() {
-  const auto drivers = [this] {
-    CommandExecutor::Instances all;
-    for (const auto &instance : instances_) all.push_back(instance.get());
-    return all;
-  };
   const auto refresh_all = [this](base::Instant now) {
     for (const auto &instance : instances_) refresh(*instance, now);
   };
-  return {.instances = drivers,
+  return {.instances = [this] { return drivers(); },
           .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
           .refresh = refresh_all,
           .keep = options_.keep_orders};
@@ -150,6 +152,9 @@ void Engine::start_instances(Plan plan) {
   const auto now = base::Clock::now();
   adopt_settings(plan);
   watch(plan.trackers, true);
+  if (plan.fast_failover)
+    early_runner_.emplace(*plan.fast_failover, EarlyRunner::Services{timers_, scripts_, options_.observer, log_,
+                                                                     [this] { return drivers(); }});
   startup_delay_ends_ = now + startup_wait(plan);
   distribute_plan(plan);
   own_.update();

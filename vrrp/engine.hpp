@@ -52,6 +52,7 @@
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/plan/plan_diff.hpp"
 #include "vrrp/protocol/handover_state.hpp"
+#include "vrrp/track/early_runner.hpp"
 #include "vrrp/track/interface_facts.hpp"
 #include "vrrp/track/script_monitor.hpp"
 #include "vrrp/track/trackers.hpp"
@@ -160,6 +161,7 @@ class Engine {
   void recall(const HandoverState &handover_state);
   void take_over(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
+  std::vector<InstanceDriver *> drivers() const;
   CommandExecutor::Site order_site();
   void leave_all();
   void shut_down_all(Hold hold, base::Instant now);
@@ -200,12 +202,17 @@ class Engine {
   Effects effects_;
   const std::function<void()> ended_ = [this] { finish_if_all_stopped(); };
   const std::function<void()> decided_ = [this] { orders_.note_decision(); };
+  const std::function<void(InstanceDriver &)> run_scripts_ = [this](InstanceDriver &instance) {
+    if (early_runner_) early_runner_->request(instance);
+  };
   Services services_;
   ScriptMonitor scripts_;
   Trackers trackers_;
   /// The running plan, without the instances and groups, which have been moved out.
   Plan plan_;
   Instances instances_;
+  /// Exists with --fast-failover, from the start until the stop.
+  std::optional<EarlyRunner> early_runner_;
   CommandRunner orders_;
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_}};
   /// The number of instances created since the start.

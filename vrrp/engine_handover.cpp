@@ -14,6 +14,7 @@ void report_inherited_state(const Instance &instance, Observer &observer) {
 
 HandoverState Engine::hand_over() {
   orders_.cancel_switchovers(base::Clock::now());
+  early_runner_.reset();
   examiner_.stop();
   deferred_effects_.finish();
   for (const auto &instance : instances_) instance->send_advert_now();

@@ -15,6 +15,7 @@ void Engine::reload(Plan plan) {
 // The order matters: a removed instance releases its addresses and sockets before another one asks for them.
 void Engine::change_instances(Plan plan) {
   deferred_effects_.finish();
+  if (early_runner_) early_runner_->note_reload();
   const auto now = base::Clock::now();
   adopt_settings(plan);
   const bool retracked = watch(plan.trackers, false);

@@ -15,6 +15,7 @@ constexpr auto stop_grace = std::chrono::seconds{1};
 void Engine::stop(Hold hold, std::function<void()> done) {
   stopped_ = std::move(done);
   hold = effective_hold(hold, plan_);
+  early_runner_.reset();
   scripts_.stop();
   examiner_.stop();
   const auto now = base::Clock::now();

@@ -175,6 +175,8 @@ void Instance::perform(const RemoveAddresses &, base::Priority) {
 
 void Instance::perform(const Announce &effect, base::Priority) { announce(effect.rounds); }
 
+void Instance::perform(const RunScripts &, base::Priority) { services_.run_scripts(*this); }
+
 /// The announcements wait until the kernel has set the VIPs.
 void Instance::announce(unsigned rounds) {
   if (router().in_switchover()) return;

@@ -59,6 +59,8 @@ struct Services {
   const std::function<void()> &ended;
   /// Called after every decision, and after an advert that differs from the one before.
   const std::function<void()> &decided;
+  /// Carries out RunScripts.
+  const std::function<void(InstanceDriver &instance)> &run_scripts;
   /// The shared buffer for the effects of one input.
   Effects &effects;
 };
@@ -169,6 +171,7 @@ class Instance final : public InstanceDriver,
   void perform(const AddAddresses &effect, base::Priority priority);
   void perform(const RemoveAddresses &effect, base::Priority priority);
   void perform(const Announce &effect, base::Priority priority);
+  void perform(const RunScripts &effect, base::Priority priority);
   void perform(const Notify &effect, base::Priority priority);
   void perform(const Explain &effect, base::Priority priority);
   void announce(unsigned rounds);

@@ -127,6 +127,8 @@ void describe_config(Fields &fields, T &config) {
   fields("stop_hold", config.stop_hold);
   fields("unicast_peers", config.unicast_peers);
   fields("revision", config.revision);
+  fields("fast_failover", config.fast_failover);
+  fields("tracks_scripts", config.tracks_scripts);
 }
 
 template <class Fields, class T>
@@ -156,6 +158,10 @@ void describe_router(Fields &fields, T &router) {
   fields("resigned", router.resigned);
   fields("may_preempt", router.may_preempt);
   fields("knows_peer", router.knows_peer);
+  fields("first_peer", router.first_peer);
+  fields("heard_several", router.heard_several);
+  fields("scripts_wanted_at", router.scripts_wanted_at);
+  fields("full_deadline", router.full_deadline);
 }
 
 void write_router(parser::JsonWriter &json, const RouterState &router, base::Instant epoch) {
@@ -177,7 +183,8 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
     fields("last_advert", last_advert);
   }
   const auto what = input.what;
-  if (what == What::start || what == What::fault || what == What::gate || what == What::restore_hold)
+  if (what == What::start || what == What::fault || what == What::gate || what == What::restore_hold ||
+      what == What::link_passes)
     fields("yes", input.yes);
   if (what == What::begin_switchover) fields("room", input.room);
   if (what == What::start) fields("faulted", input.faulted);

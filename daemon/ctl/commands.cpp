@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/command_names.hpp"
+#include "vrrp/protocol/fast_failover.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -36,7 +37,7 @@ constexpr std::array command_table{
     Command{"maintenance", "on|off [NAME...]", 1, any,
             "take this node out of service, across restarts and reboots; requires root", maintenance, "jFTC"},
     Command{"simulate", "FILE...", 0, any,
-            "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregL"},
+            "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregLQ"},
     Command{"doctor", "[FILE]", 0, 1, "find the cause of two masters or of a VIP that does not answer; requires root",
             doctor, "j"},
 };
@@ -89,6 +90,12 @@ std::string choose_await_link(Invocation &invocation, std::string_view value) {
   return {};
 }
 
+std::string choose_fast_failover(Invocation &invocation, std::string_view value) {
+  invocation.fast_failover = vrrp::parse_fast_failover(value);
+  if (invocation.fast_failover) return {};
+  return fmt::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value);
+}
+
 std::string choose_count(Invocation &invocation, std::string_view value) {
   invocation.count = base::parse_number<std::size_t>(value);
   if (!invocation.count) return fmt::format("--lines needs a number, not '{}'", value);
@@ -130,6 +137,8 @@ constexpr std::array option_table{
            "the name of a file"},
     Option{'L', "await-link", optional_if_long, "nopreempt|always", "simulate: the daemons run with this option",
            choose_await_link},
+    Option{'Q', "fast-failover", optional_if_long, "SECONDS", "simulate: the daemons run with this option",
+           choose_fast_failover},
     Option{'w', "wait", optional_if_long, "TIME", "server: wait until it has no connections, or for at most TIME",
            choose_wait},
     Option{'N', "dry-run", none, "", "reload: show what would change, and change nothing", set<&Invocation::dry_run>},

@@ -45,6 +45,7 @@ struct Invocation {
   /// --svg
   std::string svg_file;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
+  std::optional<base::Duration> fast_failover = {};
   /// --wait
   std::optional<base::Duration> wait = {};
   /// --dry-run

@@ -37,8 +37,10 @@ std::vector<ClusterForecast> forecast_clusters(const Invocation &invocation,
   for (std::size_t at = 0; at < files.size(); ++at) nodes.push_back({names[at], &loaded[at]});
   auto plans = simulation::cluster_plans(nodes);
   for (auto &plan : plans)
-    for (auto &node : plan.nodes)
+    for (auto &node : plan.nodes) {
       for (auto &instance : node.plan.instances) instance.await_link = invocation.await_link;
+      vrrp::set_fast_failover(node.plan, invocation.fast_failover);
+    }
   return simulation::outlooks(plans);
 }
 

@@ -8,6 +8,7 @@
 #include <array>
 
 #include "base/text.hpp"
+#include "vrrp/protocol/fast_failover.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -108,6 +109,12 @@ void apply_await_link(Parsed &parsed, Value value) {
   parsed.options.await_link = *mode;
 }
 
+void apply_fast_failover(Parsed &parsed, Value value) {
+  parsed.options.fast_failover = vrrp::parse_fast_failover(value);
+  if (!parsed.options.fast_failover)
+    parsed.errors.push_back(fmt::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value));
+}
+
 void apply_color(Parsed &parsed, Value value) {
   if (value.empty() || value == "always")
     parsed.options.colours = true;
@@ -199,6 +206,10 @@ constexpr std::array table{
               "when stopped, keep the VIPs until a peer has taken over: always, or (auto) unless scripts or FIFOs "
               "are notified of the stop",
               apply_hold},
+    OptionRow{0, "fast-failover", optional, "SECONDS",
+              "run the track scripts when a listening port has been closed for SECONDS (0.25), and take over early "
+              "from a master that resigns or lowers its priority",
+              apply_fast_failover},
     OptionRow{0, "await-link", optional, "nopreempt|always",
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
               "instances with nopreempt or preempt_delay, or all",

@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.hpp"
 #include "base/command_line.hpp"
 #include "daemon/options/install_paths.hpp"
 #include "vrrp/protocol/await_link.hpp"
@@ -66,6 +67,8 @@ struct Options {
   /// --hold-addresses=always: at stop the VIPs stay until a peer has taken over, even if scripts or FIFOs are notified
   /// of the stop.
   bool always_hold_addresses = false;
+  /// --fast-failover: how long a port may be closed before the track scripts run.
+  std::optional<base::Duration> fast_failover;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// False with -I: at stop the services and servers stay in IPVS.
   bool release_ipvs = true;

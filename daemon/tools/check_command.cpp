@@ -31,9 +31,12 @@ namespace {
 /// `host` is null for a file that may belong to another node.
 parser::Loaded load(const Options &options, bool testing, const parser::HostFacts *host) {
   parser::DiskFiles files;
-  return parser::load(
-      {.source = source_options(options), .testing = testing, .host = host, .net_namespace = options.net_namespace},
-      files);
+  return parser::load({.source = source_options(options),
+                       .testing = testing,
+                       .host = host,
+                       .net_namespace = options.net_namespace,
+                       .fast_failover = options.fast_failover && !testing},
+                      files);
 }
 
 parser::Loaded load(const Options &options, bool testing) {

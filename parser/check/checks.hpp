@@ -110,4 +110,7 @@ void check_host(const Config &config, const SettingLocator &places, const HostFa
 void check_config(const Config &config, const Source &source, const HostFacts *host,
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics);
 
+/// Settings that keep a failover slow in spite of the option --fast-failover.
+void check_fast_failover(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+
 }  // namespace sempervivum::parser

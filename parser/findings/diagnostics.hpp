@@ -122,6 +122,7 @@ enum class FindingId : std::uint8_t {
   weight_without_effect,
   weight_ignored,
   small_weight,
+  fast_failover_limited,
   address_family,
   repeated_address,
   too_many_addresses,

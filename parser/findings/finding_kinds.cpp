@@ -121,6 +121,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "A weight where priorities never change: on the address owner, or in a sync group."},
     {small_weight, "small-weight", note, C::none, false,
      "A weight that may be too small to cause a failover, depending on the other nodes' priorities."},
+    {fast_failover_limited, "fast-failover-limited", note, C::none, false,
+     "With --fast-failover: a setting that keeps the failover slow, such as fall above 1 or several unicast peers."},
     {address_family, "address-family", error, C::general, false,
      "IPv4 and IPv6 addresses mixed where only one family is allowed."},
     {repeated_address, "repeated-address", warning, C::none, false,

@@ -1,7 +1,7 @@
 """Runs a program as on an old kernel or in an old container runtime: old_kernel.py KIND PROGRAM [ARGUMENT ...]
 
 A seccomp filter fails the system calls and socket options that Linux 3.10 lacks ("3.10"), or answers EPERM to all
-calls that are newer than Linux 5.0 ("runtime").
+calls that are newer than Linux 5.0 ("runtime"), or refuses the sockets of sock_diag ("no-sock-diag").
 """
 
 import ctypes
@@ -14,16 +14,16 @@ import sys
 
 # Calls since Linux 5.1 have the same numbers on all architectures.
 FIRST_COMMON_CALL = 424
-CALLS = {"x86_64": {"setsockopt": 54, "renameat2": 316, "memfd_create": 319},
-         "aarch64": {"setsockopt": 208, "renameat2": 276, "memfd_create": 279}}
-SOL_NETLINK = 270
+CALLS = {"x86_64": {"socket": 41, "setsockopt": 54, "renameat2": 316, "memfd_create": 319},
+         "aarch64": {"socket": 198, "setsockopt": 208, "renameat2": 276, "memfd_create": 279}}
+SOL_NETLINK, NETLINK_SOCK_DIAG = 270, 4
 NEW_OPTIONS = {"SO_BINDTOIFINDEX": (socket.SOL_SOCKET, 62), "IPV6_MULTICAST_ALL": (socket.IPPROTO_IPV6, 29),
                "IPV6_FREEBIND": (socket.IPPROTO_IPV6, 78), "NETLINK_CAP_ACK": (SOL_NETLINK, 10),
                "NETLINK_EXT_ACK": (SOL_NETLINK, 11), "NETLINK_GET_STRICT_CHK": (SOL_NETLINK, 12)}
 LOAD, IF_EQUAL, IF_AT_LEAST, RETURN = 0x20, 0x15, 0x35, 0x06
 ALLOW, FAIL = 0x7FFF0000, 0x00050000
 # Offsets in struct seccomp_data.
-NUMBER, SECOND_ARGUMENT, THIRD_ARGUMENT = 0, 24, 32
+NUMBER, FIRST_ARGUMENT, SECOND_ARGUMENT, THIRD_ARGUMENT = 0, 16, 24, 32
 PR_SET_SECCOMP, SECCOMP_MODE_FILTER = 22, 2
 
 
@@ -39,6 +39,9 @@ def instructions(kind):
     if kind == "runtime":
         return fail_if(errno.EPERM, (NUMBER, IF_AT_LEAST, FIRST_COMMON_CALL))
     calls = CALLS[platform.machine()]
+    if kind == "no-sock-diag":
+        return fail_if(errno.EPROTONOSUPPORT, (NUMBER, IF_EQUAL, calls["socket"]),
+                       (FIRST_ARGUMENT, IF_EQUAL, socket.AF_NETLINK), (THIRD_ARGUMENT, IF_EQUAL, NETLINK_SOCK_DIAG))
     code = fail_if(errno.ENOSYS, (NUMBER, IF_AT_LEAST, FIRST_COMMON_CALL))
     for name in ("renameat2", "memfd_create"):
         code += fail_if(errno.ENOSYS, (NUMBER, IF_EQUAL, calls[name]))

@@ -2,6 +2,11 @@
 // (vrrp/simulation). After all failures are repaired, each virtual router must have exactly one master, the best node
 // unless it may not preempt, and the members of a sync group must have the same master.
 //
+// Half of the lives draw --fast-failover, and are lived again without it. Where the best node preempts, both end with
+// the same master. With nopreempt or a hold the master depends on the history, which the option changes: it sees short
+// failures that the interval misses, and among more than two nodes a worse backup may be first. Those lives are
+// counted.
+//
 //     lives [COUNT [FIRST [DEFECT]]]
 //
 // With an injected DEFECT the test passes only if a run detects it.
@@ -11,6 +16,8 @@
 #include <array>
 #include <cstdint>
 #include <cstdlib>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -64,13 +71,45 @@ void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
   if (defect == "unheard") plan.receivers.front().assign(plan.receivers.front().size(), {});
 }
 
-/// Describes what is wrong at the end of the run; empty if nothing is.
-std::string live(std::uint64_t seed, std::string_view defect) {
+/// The options of all daemons of a life.
+struct DaemonOptions {
+  std::optional<base::Duration> fast_failover;
+  vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
+};
+
+DaemonOptions choose_options(std::uint64_t seed) {
+  constexpr std::array<base::Duration, 3> graces{0ms, 250ms, 1s};
+  Random random{~seed};
+  DaemonOptions options;
+  if (random.chance(500)) options.fast_failover = random.pick<base::Duration>(graces);
+  if (random.chance(200)) options.await_link = vrrp::AwaitLink::always;
+  return options;
+}
+
+void set_options(const DaemonOptions &options, simulation::ClusterPlan &plan) {
+  for (auto &node : plan.nodes) {
+    vrrp::set_fast_failover(node.plan, options.fast_failover);
+    for (auto &instance : node.plan.instances) instance.await_link = options.await_link;
+  }
+}
+
+struct Ending {
+  /// The broken invariant; empty if there is none.
+  std::string wrong{};
+  std::size_t master = 0;
+  unsigned nodes = 0;
+  bool nopreempt = false;
+  /// The best node is held after a manual failover.
+  bool held = false;
+};
+
+Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &options) {
   Random random{seed};
   const auto habits = sim::choose_habits(random);
   const auto nodes = random.between(2U, 4U);
   auto plans = sim::plans_of(habits, nodes);
-  if (plans.size() != 1) return fmt::format("{} clusters instead of one", plans.size());
+  if (plans.size() != 1) return {fmt::format("{} clusters instead of one", plans.size())};
+  set_options(options, plans.front());
   put_in(defect, plans.front());
   simulation::Cluster cluster{plans.front()};
   simulation::prepare(cluster, {});
@@ -80,13 +119,49 @@ std::string live(std::uint64_t seed, std::string_view defect) {
   }
   mend(cluster);
   const auto master = simulation::master_of(cluster);
-  if (!master) return "there is not one master although all is well";
-  const bool preempts = !habits.nopreempt && !cluster.node(0).router(0).is_held_backup();
-  if (preempts && *master != 0) return fmt::format("node {} is master, and the first one is better", *master);
+  if (!master) return {"there is not one master although all is well"};
+  const bool held = cluster.node(0).router(0).is_held_backup();
+  if (!habits.nopreempt && !held && *master != 0)
+    return {fmt::format("node {} is master, and the first one is better", *master)};
   for (const auto &router : plans.front().routers)
     for (const auto &place : router)
-      if (cluster.current_state(place).answers != (place.node == *master)) return "a sync group is on two nodes";
-  return {};
+      if (cluster.current_state(place).answers != (place.node == *master)) return {"a sync group is on two nodes"};
+  return {.master = *master, .nodes = nodes, .nopreempt = habits.nopreempt, .held = held};
+}
+
+/// Counts, by kind of life, those that end with another master than without --fast-failover.
+class Comparison {
+ public:
+  void add(const Ending &with, const Ending &without) {
+    const auto *rule = with.nopreempt ? "nopreempt" : with.held || without.held ? "a hold" : "preemption";
+    auto &count = counts_[fmt::format("{}, {}", rule, with.nodes == 2 ? "2 nodes" : "3 or 4 nodes")];
+    ++count.lives;
+    if (with.master != without.master) ++count.differ;
+  }
+
+  void print() const {
+    for (const auto &[kind, count] : counts_)
+      fmt::print("{}: {} of {} end with another master than without --fast-failover\n", kind, count.differ,
+                 count.lives);
+  }
+
+ private:
+  struct Count {
+    std::uint64_t lives = 0;
+    std::uint64_t differ = 0;
+  };
+  std::map<std::string, Count> counts_;
+};
+
+/// Returns the broken invariant, or an empty string.
+std::string live_and_compare(std::uint64_t seed, std::string_view defect, Comparison &comparison) {
+  auto options = choose_options(seed);
+  const auto with = live(seed, defect, options);
+  if (!with.wrong.empty() || !options.fast_failover) return with.wrong;
+  options.fast_failover.reset();
+  const auto without = live(seed, defect, options);
+  comparison.add(with, without);
+  return without.wrong;
 }
 
 }  // namespace
@@ -96,12 +171,14 @@ int main(int argc, char *argv[]) {
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 0;
   const std::string_view defect = argc > 3 ? argv[3] : "";
   if (std::ranges::find(defects, defect) == defects.end()) return 2;
+  Comparison comparison;
   for (auto seed = first; seed < first + count; ++seed) {
-    const auto wrong = live(seed, defect);
+    const auto wrong = live_and_compare(seed, defect, comparison);
     if (wrong.empty()) continue;
     fmt::print("{}\nreplay: lives 1 {} {}\n", wrong, seed, defect);
     return defect.empty() ? EXIT_FAILURE : EXIT_SUCCESS;
   }
+  comparison.print();
   fmt::print("{} lives: all had one master in the end\n", count);
   return defect.empty() ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -21,6 +21,7 @@ RouterConfig router_config(const InstancePlan &plan) {
   auto config = plan.router;
   config.unicast_peers = static_cast<std::uint8_t>(std::min<std::size_t>(plan.peers.size(), 255));
   config.revision = current_revision;
+  config.tracks_scripts = config.fast_failover && !plan.scripts.empty();
   return config;
 }
 
@@ -107,7 +108,16 @@ void InstanceDriver::set_link_passes(bool passes, Instant now) {
 
 void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::timer, .timer = timer, .at = now}); }
 
-void InstanceDriver::set_health(const Health &health, Instant now) {
+/// After a reload a new script has no result for a moment, and its weight is missing. With --fast-failover one advert
+/// of that priority would move the VIPs, so a master keeps its priority until the result is there.
+Health InstanceDriver::without_dip(Health health) const {
+  if (plan_.router.fast_failover && router_.state() == State::master)
+    health.priority = std::max(health.priority, std::min(health.best_case, health_.priority));
+  return health;
+}
+
+void InstanceDriver::set_health(const Health &judged, Instant now) {
+  const auto health = without_dip(judged);
   if (health == health_) return;
   // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
   if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;

@@ -65,7 +65,7 @@ class InstanceDriver {
   base::Instant link_proven_at() const { return link_proven_at_; }
   void set_link_passes(bool passes, base::Instant now);
   void expire(Timer timer, base::Instant now);
-  void set_health(const Health &health, base::Instant now);
+  void set_health(const Health &judged, base::Instant now);
   /// Steps down from master without a fault.
   void yield(base::Instant now);
   /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
@@ -105,6 +105,8 @@ class InstanceDriver {
 
  private:
   friend GroupDriver;
+
+  Health without_dip(Health health) const;
 
   InstancePlan plan_;
   Router router_;

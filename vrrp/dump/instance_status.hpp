@@ -92,8 +92,10 @@ struct TrackerStatus {
   std::optional<double> since{};
   std::string why{};
   bool running = false;
+  /// For a script: the runs that --fast-failover has started ahead of the schedule.
+  std::uint64_t early_runs = 0;
 };
-BOOST_DESCRIBE_STRUCT(TrackerStatus, (), (kind, name, ok, weight, since, why, running))
+BOOST_DESCRIBE_STRUCT(TrackerStatus, (), (kind, name, ok, weight, since, why, running, early_runs))
 
 /// The last advert received from another router.
 struct HeardStatus {

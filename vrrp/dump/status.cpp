@@ -44,6 +44,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
   if (track.verdict != Verdict::unknown) status.ok = (track.verdict == Verdict::good) != track.reverse;
   if (track.reason != FaultReason::tracked_script_failed) return status;
   status.running = scripts.is_running(status.name);
+  status.early_runs = scripts.early_runs(status.name);
   if (const auto turn = scripts.turn(status.name)) {
     status.since = shown_time(turn->at);
     status.why = describe(turn->run);

@@ -296,6 +296,11 @@ InstanceKey InstancePlan::key() const {
           .virtual_link = !base_interface.empty() && interface != base_interface};
 }
 
+void set_fast_failover(Plan &plan, std::optional<base::Duration> grace) {
+  plan.fast_failover = grace;
+  for (auto &instance : plan.instances) instance.router.fast_failover = grace.has_value();
+}
+
 bool InstancePlan::awaits_link() const {
   if (await_link == AwaitLink::off || router.priority == base::owner_priority || base_interface.empty()) return false;
   return await_link == AwaitLink::always || router.nopreempt || router.preempt_delay.count() > 0;

@@ -202,9 +202,14 @@ struct Plan {
   std::vector<GroupPlan> groups{};
   /// Log messages for the settings that had to be adjusted.
   std::vector<std::string> remarks{};
+  /// The value of the option --fast-failover, if it is given.
+  std::optional<base::Duration> fast_failover{};
 
   bool operator==(const Plan &) const = default;
 };
+
+/// Applies the option --fast-failover to the plan and all its instances.
+void set_fast_failover(Plan &plan, std::optional<base::Duration> grace);
 
 /// Tracks the interfaces of the instance's VIPs, routes and rules with weight 0, replacing any configured weight,
 /// because those resources are useless on an interface that is down. `own_link` is the instance's virtual link, or

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <chrono>
 
 namespace sempervivum::vrrp {
 namespace {
@@ -46,6 +47,11 @@ constexpr std::array<std::string_view, why_count> why_words{
     "made room: {sender} is master now with priority {their}",
     "made room although nobody has taken over: waits for another master",
     "master resigned: taking over with priority {own}",
+    "master {sender} is gone: running the track scripts before taking over",
+    "master {sender} resigned: taking over after {wait} ms",
+    "BFD does not reach master {sender} any more: taking over after {wait} ms",
+    "preempts {sender} at once: its priority fell from {former} to {their}, ours is {own}",
+    "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}",
 };
 
 }  // namespace
@@ -66,8 +72,9 @@ std::string to_words(const Explain &decision) {
   const auto text = why_words[static_cast<std::size_t>(decision.why)];
   const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
   return fmt::format(fmt::runtime(text), fmt::arg("state", to_words(decision.to)), fmt::arg("sender", sender),
-                     fmt::arg("own", decision.own_priority.value()),
-                     fmt::arg("their", decision.their_priority.value()));
+                     fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
+                     fmt::arg("former", decision.former_priority.value()),
+                     fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));
 }
 
 }  // namespace sempervivum::vrrp

@@ -54,6 +54,9 @@ struct Announce {
   unsigned rounds;
 };
 
+/// Run the instance's track scripts once, and call Router::confirm_scripts() if all pass.
+struct RunScripts {};
+
 /// The events for notify scripts, FIFOs and mail. `stop` and `deleted` end an instance. second_master
 /// (heard_routers.hpp) runs no script and sends no mail.
 enum class Event : std::uint8_t { master, backup, fault, stop, deleted, master_rx_lower_priority, second_master };
@@ -103,8 +106,14 @@ enum class Why : std::uint8_t {
   relieved,        // master -> backup or fault: switchover to this sender
   unrelieved,      // master -> backup or fault: forced switchover without a successor
   master_left,     // -> master: the skew time after a resignation has passed
+  // The decisions of a backup with fast_failover.
+  checks_first,         // its master has resigned or is lost: it runs its own scripts
+  resigned_short_skew,  // its master has resigned: it waits the short skew time
+  lost_short_skew,      // BFD has lost its master: it waits the short skew time
+  fell_short_skew,      // its master's priority has fallen below ours: it waits the short skew time
+  fell_whole_skew,      // the same among more than two routers: it waits the skew time
 };
-inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::master_left) + 1;
+inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::fell_whole_skew) + 1;
 
 /// One decision. `sender` and `their_priority` are set where an advert caused it.
 struct Explain {
@@ -114,12 +123,15 @@ struct Explain {
   base::Priority own_priority;
   base::Priority their_priority;
   std::optional<base::IpAddress> sender;
+  /// For a shortened wait: the master's priority before it fell, and the time from its advert to the takeover.
+  base::Priority former_priority{};
+  base::Duration wait{0};
 
   bool operator==(const Explain &) const = default;
 };
 
-using Effect =
-    std::variant<SendAdvert, SetTimer, CancelTimer, AddAddresses, RemoveAddresses, Announce, Notify, Explain>;
+using Effect = std::variant<SendAdvert, SetTimer, CancelTimer, AddAddresses, RemoveAddresses, Announce, RunScripts,
+                            Notify, Explain>;
 
 /// Returns whether the effect must not be deferred: adverts and timers. See deferred_effects.hpp.
 inline bool is_urgent(const Effect &effect) {

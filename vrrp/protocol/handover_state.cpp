@@ -17,6 +17,8 @@ constexpr std::string_view peer_mark = "knows a peer";
 constexpr std::string_view listening_mark = "listens";
 // Releases without BFD ignore this record.
 constexpr std::string_view session_mark = "session";
+// A flag of an instance. It is written last, because older releases stop reading at a record that they do not know.
+constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view end_mark = "end";
 
 class Writer {
@@ -124,13 +126,14 @@ HandoverState::Instance read_instance(Reader &in) {
 
 /// Reads a flag of an instance that was read earlier. Returns false for any other record.
 bool read_instance_flag(Reader &in, std::string_view mark, HandoverState &handover_state) {
-  if (mark != peer_mark && mark != listening_mark) return false;
+  if (mark != peer_mark && mark != listening_mark && mark != several_mark) return false;
   const auto name = in.text();
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
   const auto whose = std::ranges::find_if(handover_state.instances,
                                           [&](const auto &one) { return one.name == name && one.vrid == vrid; });
   if (whose == handover_state.instances.end()) return in.good();
   if (mark == peer_mark) whose->memory.knows_peer = true;
+  if (mark == several_mark) whose->memory.heard_several = true;
   if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
@@ -189,6 +192,8 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &[path, value] : handover_state.settings) out.text(setting_mark).text(path).number(value);
   for (const auto &instance : handover_state.instances) write_instance_flags(out, instance);
   for (const auto &[name, up] : handover_state.sessions) out.text(session_mark).text(name).number(up ? 1 : 0);
+  for (const auto &instance : handover_state.instances)
+    if (instance.memory.heard_several) out.text(several_mark).text(instance.name).number(instance.vrid.value());
   return out.text(end_mark).take();
 }
 

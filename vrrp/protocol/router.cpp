@@ -111,6 +111,7 @@ void Router::hear(const HeardAdvert &advert, Instant now, Effects &effects) {
   if (!accepts_advert(advert)) return;
   if (should_record(advert, now)) report({.what = What::advert, .at = now, .advert = advert});
   vars_.knows_peer = advert.priority != base::resign_priority;
+  count_peer(advert);
   if (now < vars_.startup_delay_ends) return;
   if (!awaits_successor()) restore_ownership(advert, step);
   step.advert = &advert;
@@ -133,7 +134,9 @@ void Router::set_priority(Priority effective, Instant now, Effects &effects) {
   if (vars_.config.priority == base::owner_priority || effective == vars_.priority || in_graceful_stop()) return;
   report({.what = What::priority, .at = now, .advert = {.sender = {}, .priority = effective, .interval = {}}});
   Step step{.now = now, .effects = effects};
+  const bool falls = effective < vars_.priority;
   change_priority(effective, step);
+  if (falls && vars_.config.fast_failover && is_steady_master(now)) advertise(step);
 }
 
 void Router::set_own_address(const base::IpAddress &address) {
@@ -213,11 +216,13 @@ bool Router::accepts_advert(const HeardAdvert &advert) const {
   return advert.priority != vars_.priority && advert.priority != base::resign_priority;
 }
 
-/// In init, in fault and during the startup delay an advert can only change `knows_peer` or end an owner conflict.
+/// In init, in fault and during the startup delay an advert can only change what is known of the peers, or end an
+/// owner conflict.
 bool Router::should_record(const HeardAdvert &advert, Instant now) const {
   const bool listens =
       now >= vars_.startup_delay_ends && (vars_.state == State::backup || vars_.state == State::master);
-  return listens || vars_.conflict || vars_.knows_peer != (advert.priority != base::resign_priority);
+  return listens || vars_.conflict || is_new_peer(advert) ||
+         vars_.knows_peer != (advert.priority != base::resign_priority);
 }
 
 // Init and fault.
@@ -369,31 +374,16 @@ void Router::note(Step &step, Why why, State from) const {
     decision.their_priority = step.advert->priority;
     decision.sender = step.advert->sender;
   }
+  note(step, decision);
+}
+
+void Router::note(Step &step, const Explain &decision) const {
   step.effects.push_back(decision);
   if (observer_ != nullptr) observer_->note_decision(decision, step.now);
 }
 
 void Router::announce(unsigned rounds, Step &step) const {
   if (rounds > 0) step.effects.push_back(Announce{rounds});
-}
-
-void Router::arm(Timer timer, Instant deadline, Step &step) {
-  deadline_of(timer) = deadline;
-  step.effects.push_back(SetTimer{timer, deadline});
-}
-
-void Router::shift(Timer timer, Duration by, Step &step) {
-  const auto current = deadline(timer);
-  if (current && by.count() != 0) arm(timer, *current + by, step);
-}
-
-void Router::disarm(Timer timer, Step &step) {
-  if (std::exchange(deadline_of(timer), never) != never) step.effects.push_back(CancelTimer{timer});
-}
-
-void Router::disarm_all(Step &step) {
-  vars_.next_burst.reset();
-  for (std::size_t timer = 0; timer < timer_count; ++timer) disarm(static_cast<Timer>(timer), step);
 }
 
 }  // namespace sempervivum::vrrp

@@ -27,6 +27,8 @@
 /// After a manual failover (router_reserve.cpp) the router is a held backup: it does not preempt until it has been
 /// master again. Its skew time is longer than that of any ordinary backup, unless it has a single unicast peer.
 ///
+/// With `fast_failover` a master advertises a lower priority at once, and a backup waits less (router_fast.cpp).
+///
 /// RemoveAddresses is also the first effect of start() unless the router becomes master at once, because a previous run
 /// may have left VIPs behind.
 #pragma once
@@ -88,6 +90,11 @@ class Router {
   /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
   void set_link_passes(bool passes, base::Instant now, Effects &effects);
   bool awaits_link() const { return vars_.link_blocked_at != never; }
+
+  /// Returns the time of the event that caused RunScripts, for as long as their result can shorten the wait.
+  std::optional<base::Instant> scripts_wanted_at() const;
+  /// Every track script has passed in a run that began at or after scripts_wanted_at().
+  void confirm_scripts(base::Instant now, Effects &effects);
 
   /// Sets the effective priority (1..254). An owner's 255 never changes.
   void set_priority(base::Priority effective, base::Instant now, Effects &effects);
@@ -255,6 +262,16 @@ class Router {
   void await_group(Step &step);
   void take_over(Step &step);
 
+  // Fast failover.
+  bool is_new_peer(const HeardAdvert &advert) const;
+  void count_peer(const HeardAdvert &advert);
+  bool is_one_of_pair() const { return vars_.config.unicast_peers <= 1 && !vars_.heard_several; }
+  bool has_master_fallen(const HeardAdvert &advert) const;
+  bool hurries() const { return vars_.scripts_wanted_at != never || vars_.full_deadline != never; }
+  void hurry_after_resignation(Why why, Step &step);
+  void hurry(Step &step);
+  void shorten_wait(Step &step);
+
   // Master.
   void answer_resignation(Step &step);
   void stay_master(Step &step);
@@ -317,6 +334,7 @@ class Router {
   base::Duration silence() const { return listens() ? master_down_interval() : vars_.config.advert_interval; }
   base::Duration down_wait() const { return vars_.resigned ? skew_time() : master_down_interval(); }
   void note(Step &step, Why why, State from) const;
+  void note(Step &step, const Explain &decision) const;
   void announce(unsigned rounds, Step &step) const;
   void arm(Timer timer, base::Instant deadline, Step &step);
   void shift(Timer timer, base::Duration by, Step &step);

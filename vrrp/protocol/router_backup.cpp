@@ -19,6 +19,8 @@ void Router::await_lost(Step &step) {
 }
 
 void Router::wait_skew_time(Why why, Step &step) {
+  // A repeated resignation must not undo the shorter wait.
+  if (vars_.resigned && hurries()) return;
   vars_.resigned = true;
   vars_.master_lost = why == Why::master_lost;
   vars_.awaits_other = false;
@@ -26,6 +28,7 @@ void Router::wait_skew_time(Why why, Step &step) {
   vars_.listened = false;
   vars_.preempting.reset();
   arm(Timer::master_down, step.now + skew_time(), step);
+  if (vars_.config.fast_failover) return hurry_after_resignation(why, step);
   note(step, why, vars_.state);
 }
 
@@ -38,8 +41,11 @@ void Router::follow(Step &step) {
 void Router::weigh_lower(Step &step) {
   if (vars_.config.nopreempt || vars_.reserve) return accept(step);
   if (vars_.config.preempt_delay.count() == 0 || vars_.may_preempt) {
+    const bool has_fallen = has_master_fallen(*step.advert);
     vars_.preempting = *step.advert;
-    return note(step, Why::preempting, vars_.state);
+    note(step, Why::preempting, vars_.state);
+    if (has_fallen) hurry(step);
+    return;
   }
   if (!deadline(Timer::preempt_delay)) arm(Timer::preempt_delay, step.now + vars_.config.preempt_delay, step);
   accept(step);

@@ -51,6 +51,10 @@ struct RouterConfig {
   std::uint8_t unicast_peers = 0;
   /// The driver sets current_revision. Reports that do not have the field were written under 0.
   std::uint8_t revision = 0;
+  /// The option --fast-failover (router_fast.cpp).
+  bool fast_failover = false;
+  /// With `fast_failover`: the instance has track scripts, which run before an early takeover. The driver sets it.
+  bool tracks_scripts = false;
 
   bool operator==(const RouterConfig &) const = default;
 };

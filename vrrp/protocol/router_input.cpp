@@ -29,6 +29,7 @@ constexpr std::array<std::string_view, router_input_count> input_words{
     "end reserve",
     "preempt",
     "link passes",
+    "scripts pass",
     "recall reserve",
 };
 
@@ -59,6 +60,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::release_hold: return router.release_hold(now, effects);
     case What::preempt: return router.preempt(now, effects);
     case What::link_passes: return router.set_link_passes(input.yes, now, effects);
+    case What::scripts_pass: return router.confirm_scripts(now, effects);
     case What::restore_hold: return router.restore_hold(input.yes);
     case What::reload: break;
   }

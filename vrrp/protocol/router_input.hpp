@@ -39,6 +39,7 @@ struct RouterInput {
     release_hold,
     preempt,
     link_passes,
+    scripts_pass,
     restore_hold,
   };
   What what = What::start;

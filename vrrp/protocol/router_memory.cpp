@@ -14,6 +14,8 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   vars_.resigned = before.resigned;
   vars_.may_preempt = before.may_preempt;
   vars_.knows_peer = before.knows_peer || before.master;
+  vars_.heard_several = before.heard_several;
+  if (before.master) count_peer(*before.master);
   if (vars_.state == State::master && before.phase == MasterPhase::listening) vars_.phase = MasterPhase::listening;
   if (vars_.state == State::fault) forget_master();
   for (std::size_t timer = 0; timer < timer_count; ++timer)

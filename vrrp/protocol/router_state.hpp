@@ -77,6 +77,13 @@ struct RouterState {
   bool reserve = false;
   /// After a forced failover: it must not take over until another router has been master.
   bool awaits_other = false;
+  /// With fast_failover: the first other router that was heard, and whether another one has been heard since.
+  std::optional<base::IpAddress> first_peer{};
+  bool heard_several = false;
+  /// When the master resigned or fell below us, while the backup waits for its own scripts; otherwise `never`.
+  base::Instant scripts_wanted_at = never;
+  /// While the master down timer is shortened: the deadline that it had before; otherwise `never`.
+  base::Instant full_deadline = never;
 };
 static_assert(timer_count == 6, "every deadline starts as `never`");
 

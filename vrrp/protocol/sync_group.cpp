@@ -93,6 +93,10 @@ void SyncGroup::set_link_passes(std::size_t member, bool passes, Instant now, Gr
   pass(member, effects, [&](Router &router, Effects &own) { router.set_link_passes(passes, now, own); });
 }
 
+void SyncGroup::confirm_scripts(std::size_t member, Instant now, GroupEffects &effects) {
+  pass(member, effects, [&](Router &router, Effects &own) { router.confirm_scripts(now, own); });
+}
+
 void SyncGroup::set_priority(std::size_t member, base::Priority effective, Instant now, GroupEffects &effects) {
   pass(member, effects, [&](Router &router, Effects &own) { router.set_priority(effective, now, own); });
 }

@@ -30,6 +30,15 @@ int sum(const Facts &facts) {
   return total;
 }
 
+/// Returns how much the first results of the trackers that have none can add to the priority.
+int pending_gain(const Facts &facts) {
+  int gain = 0;
+  for (const auto &track : facts.tracks)
+    if (track.verdict == Verdict::unknown || track.verdict == Verdict::assumed_bad)
+      gain += std::max(track.reverse ? -track.weight : track.weight, 0);
+  return gain;
+}
+
 base::Priority clamp(base::Priority base_priority, int total) {
   if (base_priority == base::owner_priority) return base_priority;
   return base::Priority{static_cast<std::uint8_t>(std::clamp(total, 1, 254))};
@@ -70,6 +79,10 @@ bool ScriptTracker::report(bool success) {
   return std::exchange(verdict_, verdict) != verdict;
 }
 
+Verdict ScriptTracker::settled_verdict() const {
+  return result_ == (verdict_ == Verdict::good ? maximum() : 0) ? verdict_ : Verdict::unknown;
+}
+
 void ScriptTracker::set_limits(unsigned rise, unsigned fall) {
   if (rise == rise_ && fall == fall_) return;
   rise_ = rise;
@@ -92,7 +105,8 @@ Health evaluate(const Facts &facts) {
           .unclamped = total,
           .faults = collect(facts),
           .ready = std::ranges::none_of(facts.tracks, is_pending),
-          .sound = facts.interface.up && std::ranges::all_of(facts.tracks, is_sound)};
+          .sound = facts.interface.up && std::ranges::all_of(facts.tracks, is_sound),
+          .best_case = clamp(facts.base_priority, total + pending_gain(facts))};
 }
 
 }  // namespace sempervivum::vrrp

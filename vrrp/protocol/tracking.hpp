@@ -35,6 +35,8 @@ class ScriptTracker {
   void recall(Verdict verdict);
 
   Verdict verdict() const { return verdict_; }
+  /// Returns verdict(), or `unknown` while the last runs contradict it and `rise` or `fall` is not yet reached.
+  Verdict settled_verdict() const;
   unsigned result() const { return result_; }
 
  private:
@@ -88,6 +90,8 @@ struct Health {
   bool ready = true;
   /// The interface is up, and no tracker of any weight fails or is unknown.
   bool sound = true;
+  /// The highest priority that the first results of the trackers without a result can give.
+  base::Priority best_case{};
 
   bool operator==(const Health &) const = default;
 };

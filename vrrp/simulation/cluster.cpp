@@ -68,8 +68,10 @@ void Cluster::strike(const NodeEvent &node_event) {
     case Kind::wakes: return node.wake(now_);
     case Kind::link_fails: return node.set_link(object, false, now_);
     case Kind::link_returns: return node.set_link(object, true, now_);
-    case Kind::script_fails: return node.set_script(object, false, now_ + node_event.next_run);
-    case Kind::script_recovers: return node.set_script(object, true, now_ + node_event.next_run);
+    case Kind::script_fails:
+    case Kind::script_recovers:
+      node.set_script(object, node_event.kind == Kind::script_recovers, now_ + node_event.next_run);
+      return node.note_port_change(now_);
     case Kind::process_ends: return node.set_process(object, false, now_);
     case Kind::process_returns: return node.set_process(object, true, now_);
     case Kind::file_says_one: return node.set_file(object, 1, now_);

@@ -79,6 +79,7 @@ void Node::begin_checks(Instant now) {
 void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<State> &groups) {
   orders_.emplace(order_site());
   waiter_.emplace(waiter_site());
+  if (plan_->fast_failover) early_.emplace(*plan_->fast_failover, early_site());
   startup_delay_ends_ = now_ + plan_->startup_delay;
   orders_->recall(stored_orders_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
@@ -107,13 +108,19 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
   orders_->retain(now_);
 }
 
+std::vector<vrrp::InstanceDriver *> Node::drivers() {
+  std::vector<vrrp::InstanceDriver *> all;
+  for (auto &one : instances_) all.push_back(&one);
+  return all;
+}
+
+std::size_t Node::script_index(const std::string &script) const {
+  const auto &all = plan_->scripts;
+  return static_cast<std::size_t>(std::ranges::find(all, script, &vrrp::ScriptPlan::name) - all.begin());
+}
+
 vrrp::CommandExecutor::Site Node::order_site() {
-  const auto drivers = [this] {
-    vrrp::CommandExecutor::Instances all;
-    for (auto &one : instances_) all.push_back(&one);
-    return all;
-  };
-  return {.instances = drivers,
+  return {.instances = [this] { return drivers(); },
           .time_of_day = [](Instant now) { return base::in_seconds(now.time_since_epoch()); },
           .refresh = [this](Instant) { refresh(); },
           .keep = [this](const vrrp::InstanceOverrides &orders) { stored_orders_ = orders; }};
@@ -125,6 +132,7 @@ void Node::kill() {
   frozen_ = false;
   orders_.reset();
   waiter_.reset();
+  early_.reset();
   groups_.clear();
   instances_.clear();
   checks_.clear();
@@ -141,6 +149,7 @@ void Node::crash() {
 
 void Node::stop(Instant now) {
   handle(now, [&] {
+    early_.reset();
     checks_.clear();
     stopping_ = true;
     const auto hold = effective_hold(vrrp::Hold::unless_notified, *plan_);
@@ -170,6 +179,7 @@ void Node::hand_over(Instant now) {
 
 void Node::reload(Instant now) {
   handle(now, [&] {
+    if (early_) early_->note_reload(now);
     for (std::size_t at = 0; at < instances_.size(); ++at) instances_[at].reconfigure(plan_->instances[at], now);
     refresh();
   });
@@ -251,8 +261,8 @@ vrrp::Health Node::judge(std::size_t instance) const {
   const auto &plan = plan_->instances[instance];
   const auto is_up = [this](const std::string &name) { return counts_as_up(links_, name); };
   const auto script = [this](const std::string &name) {
-    const auto at = std::ranges::find(plan_->scripts, name, &vrrp::ScriptPlan::name) - plan_->scripts.begin();
-    return std::cmp_less(at, checks_.size()) ? checks_[static_cast<std::size_t>(at)].tracker.verdict() : Verdict::good;
+    const auto at = script_index(name);
+    return at < checks_.size() ? checks_[at].tracker.verdict() : Verdict::good;
   };
   const auto file = [this](const std::string &name) {
     const auto at = files_.find(name);
@@ -289,7 +299,7 @@ void Node::refresh() {
 Instant Node::next() {
   if (!running_ || frozen_) return Instant::max();
   auto earliest = std::min(timers_.next().value_or(Instant::max()), orders_->deadline().value_or(Instant::max()));
-  earliest = std::min(earliest, waiter_->deadline().value_or(earliest));
+  earliest = std::min({earliest, waiter_->deadline().value_or(earliest), early_deadline()});
   for (const auto &check : checks_) earliest = std::min(earliest, check.next);
   for (const auto *debounced : {&links_, &processes_})
     for (const auto &[name, one] : *debounced) earliest = std::min(earliest, one.deadline().value_or(earliest));
@@ -309,13 +319,16 @@ void Node::run(Instant now) {
       if (one.expire(now)) return look(now);
   for (std::size_t at = 0; at < checks_.size(); ++at)
     if (checks_[at].next <= now) return run_check(at, now);
+  if (early_deadline() <= now) handle(now, [&] { update_early_checks(now); });
 }
 
 void Node::run_check(std::size_t script, Instant now) {
   const auto &plan = plan_->scripts[script];
   auto &check = checks_[script];
   check.next = now + plan.interval;
+  check.last = now;
   if (check.tracker.report(!failing_.contains(plan.name))) look(now);
+  if (early_) early_->note_result(now);
 }
 
 // Effects.
@@ -327,7 +340,11 @@ void Node::carry_out(std::size_t instance, const vrrp::Effect &effect) {
   if (const auto *cancel = std::get_if<CancelTimer>(&effect)) return timers_.cancel(key_of(instance, cancel->timer));
   if (std::holds_alternative<AddAddresses>(effect)) has_addresses_[instance] = true;
   if (std::holds_alternative<RemoveAddresses>(effect)) has_addresses_[instance] = false;
-  if (const auto *decision = std::get_if<Explain>(&effect)) decisions_.push_back({now_, instance, *decision});
+  if (early_ && std::holds_alternative<RunScripts>(effect)) early_->request(instances_[instance], now_);
+  const auto *decision = std::get_if<Explain>(&effect);
+  if (decision == nullptr) return;
+  decisions_.push_back({now_, instance, *decision});
+  if (early_ && decision->from != decision->to) early_->note_state(now_);
 }
 
 // Queries.

@@ -13,7 +13,8 @@
 ///
 /// test/sim uses tell(), set_fault() and an observer for cases that a plan cannot express.
 ///
-/// A check runs at its interval and takes no time.
+/// A check runs at its interval and takes no time. For --fast-failover each script checks a service with a port of its
+/// own, which is closed while the script fails.
 #pragma once
 
 #include <cstddef>
@@ -29,6 +30,7 @@
 
 #include "base/bfd_event.hpp"
 #include "event/deadline_queue.hpp"
+#include "vrrp/driver/early_checks.hpp"
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/link_waiter.hpp"
 #include "vrrp/driver/order_executor.hpp"
@@ -84,6 +86,8 @@ class Node {
   void set_gateway(bool answers) { gateway_answers_ = answers; }
   /// Sets the result of a script from now on. It runs at `next`, and then at its interval.
   void set_script(const std::string &script, bool succeeds, base::Instant next);
+  /// The port of a script's service has opened or closed with set_script().
+  void note_port_change(base::Instant now);
   void set_file(const std::string &file, int number, base::Instant now);
   void set_process(const std::string &process, bool runs, base::Instant now);
   void set_session(const std::string &session, base::BfdEvent event, base::Instant now);
@@ -139,6 +143,7 @@ class Node {
   struct Check {
     vrrp::ScriptTracker tracker;
     base::Instant next{};
+    base::Instant last = base::Instant::min();
   };
   struct Backlog {
     std::size_t instance;
@@ -149,7 +154,12 @@ class Node {
   void handle(base::Instant now, Input input);
   void begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<vrrp::State> &groups);
   void begin_checks(base::Instant now);
+  std::vector<vrrp::InstanceDriver *> drivers();
+  std::size_t script_index(const std::string &script) const;
   vrrp::CommandExecutor::Site order_site();
+  vrrp::EarlyChecks::Site early_site();
+  base::Instant early_deadline() const;
+  void update_early_checks(base::Instant now);
   vrrp::LinkWaiter::Site waiter_site();
   void await_link(vrrp::InstanceDriver &instance);
   void probe_links(base::Instant now);
@@ -185,6 +195,9 @@ class Node {
   std::deque<vrrp::GroupDriver> groups_;
   std::optional<vrrp::CommandExecutor> orders_;
   std::optional<vrrp::LinkWaiter> waiter_;
+  std::optional<vrrp::EarlyChecks> early_;
+  /// The next poll of the ports that can find a change. The others are left out.
+  base::Instant ports_poll_ = vrrp::never;
   /// The interface and the target of each probe that is on its way.
   std::vector<std::pair<std::string, base::IpAddress>> probes_;
   base::Instant startup_delay_ends_{};

@@ -55,6 +55,7 @@ vrrp::Plan PlanIndex::excerpt(std::span<const std::size_t> instances) const {
   vrrp::Plan part;
   part.has_notify_fifo = plan_->has_notify_fifo;
   part.startup_delay = plan_->startup_delay;
+  part.fast_failover = plan_->fast_failover;
   part.trackers.delays = trackers.delays;
   std::set<std::size_t> groups;
   for (const auto index : instances) {

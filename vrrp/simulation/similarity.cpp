@@ -13,6 +13,9 @@ namespace {
 struct Behaviour {
   vrrp::InstancePlan settings;
   bool notifies_stop = false;
+  /// The value of --fast-failover, and whether the instance then knows of more than one peer.
+  std::optional<base::Duration> fast_failover{};
+  bool has_several_peers = false;
   /// The down and up delay of its interface.
   std::pair<base::Duration, base::Duration> link_delays{};
 
@@ -32,6 +35,9 @@ Behaviour behaviour_of(const vrrp::Plan &plan, const vrrp::InstancePlan &instanc
   kept.processes = instance.processes;
   kept.bfds = instance.bfds;
   kept.fast_takeover = instance.fast_takeover;
+  kept.await_link = instance.await_link;
+  behaviour.fast_failover = plan.fast_failover;
+  behaviour.has_several_peers = plan.fast_failover && instance.peers.size() > 1;
   for (const auto &delay : plan.trackers.delays)
     if (delay.interface == instance.base_interface.view()) behaviour.link_delays = {delay.down, delay.up};
   return behaviour;

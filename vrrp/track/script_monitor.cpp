@@ -50,6 +50,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   unsigned result() const { return tracker_.result(); }
   bool is_running() const { return running_; }
   const std::optional<VerdictChange> &turn() const { return turn_; }
+  ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_}; }
+  std::uint64_t early_runs() const { return early_runs_; }
 
   void recall(Verdict verdict) { tracker_.recall(verdict); }
 
@@ -66,6 +68,12 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (interval != plan_.interval) next_run_.arm(due_ += plan_.interval - interval);
     const bool ok = verdict() == Verdict::good;
     monitor_.log_.info(fmt::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
+  }
+
+  void run_now(base::Instant now) {
+    if (running_) return;
+    ++early_runs_;
+    begin(plan_.interval, now);
   }
 
   void stop() {
@@ -85,6 +93,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (running_) return monitor_.log_.info(messages::script_skipped, plan_.name);
     running_ = true;
     reported_ = false;
+    began_ = now;
     timeout_.arm(now + plan_.timeout);
     monitor_.runner_.run(plan_.command, plan_.timeout, [weak = weak_from_this()](const base::RunResult &result) {
       if (const auto self = weak.lock()) self->ended(result);
@@ -102,7 +111,12 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (std::exchange(reported_, true)) return;
     if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code))
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
-    if (!tracker_.report(result.ok())) return;
+    result_from_ = began_;
+    if (tracker_.report(result.ok())) report_change(result);
+    if (monitor_.on_result_) monitor_.on_result_();
+  }
+
+  void report_change(const base::RunResult &result) {
     turn_ = {result, base::seconds_since_1970()};
     monitor_.log_.info(messages::script_verdict, plan_.name, result.ok() ? "succeeded" : failure(result));
     monitor_.changed_(plan_.name);
@@ -114,6 +128,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   event::Alarm next_run_;
   event::Alarm timeout_;
   base::Instant due_;
+  base::Instant began_;
+  base::Instant result_from_ = base::Instant::min();
+  std::uint64_t early_runs_ = 0;
   bool running_ = false;
   bool reported_ = false;
   int last_status_ = 0;
@@ -149,6 +166,10 @@ std::map<std::string, Verdict> ScriptMonitor::verdicts() const {
   return found;
 }
 
+void ScriptMonitor::run_now(const std::string &script, base::Instant now) {
+  if (const auto at = watched_.find(script); at != watched_.end()) at->second->run_now(now);
+}
+
 void ScriptMonitor::stop() {
   for (const auto &[name, watched] : watched_) watched->stop();
 }
@@ -167,6 +188,16 @@ unsigned ScriptMonitor::result(const std::string &script) const {
 bool ScriptMonitor::is_running(const std::string &script) const {
   const auto at = watched_.find(script);
   return at != watched_.end() && at->second->is_running();
+}
+
+ScriptState ScriptMonitor::state(const std::string &script) const {
+  const auto at = watched_.find(script);
+  return at == watched_.end() ? ScriptState{} : at->second->state();
+}
+
+std::uint64_t ScriptMonitor::early_runs(const std::string &script) const {
+  const auto at = watched_.find(script);
+  return at == watched_.end() ? 0 : at->second->early_runs();
 }
 
 std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {

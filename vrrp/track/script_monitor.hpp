@@ -7,17 +7,20 @@
 /// Thread: the protocol thread only. Nothing waits for a script.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/script.hpp"
 #include "event/timers.hpp"
+#include "vrrp/driver/early_checks.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
@@ -50,6 +53,10 @@ class ScriptMonitor {
   void recall(std::map<std::string, Verdict> verdicts) { recalled_ = std::move(verdicts); }
   /// Returns the verdicts of the watched scripts.
   std::map<std::string, Verdict> verdicts() const;
+  /// Runs a script ahead of its schedule, which begins anew. Does nothing if it is running or not watched.
+  void run_now(const std::string &script, base::Instant now);
+  /// Sets the function that is called after each result, and after `Changed`. It may be empty.
+  void on_result(std::function<void()> callback) { on_result_ = std::move(callback); }
   /// Starts no more runs, and keeps the verdicts.
   void stop();
 
@@ -58,6 +65,9 @@ class ScriptMonitor {
   /// Returns the rise and fall counter (tracking.hpp), or 0 for a script that is not watched.
   unsigned result(const std::string &script) const;
   bool is_running(const std::string &script) const;
+  ScriptState state(const std::string &script) const;
+  /// Returns the number of runs that run_now() has started.
+  std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
   std::optional<VerdictChange> turn(const std::string &script) const;
 
@@ -68,6 +78,7 @@ class ScriptMonitor {
   event::Timers &timers_;
   base::Log log_;
   Changed changed_;
+  std::function<void()> on_result_;
   std::map<std::string, std::shared_ptr<Watched>> watched_;
   std::map<std::string, Verdict> recalled_;
 };

@@ -60,12 +60,13 @@ class SomeFiles final : public FileReader {
   MemoryFiles files_;
 };
 
-Loaded check(const std::string &conf, const std::string &file = "main.conf") {
+Loaded check(const std::string &conf, const std::string &file = "main.conf", bool fast_failover = false) {
   const SomeHost host;
   SomeFiles files{conf};
   LoadOptions options;
   options.source.file = file;
   options.host = &host;
+  options.fast_failover = fast_failover;
   return load(options, files);
 }
 
@@ -348,9 +349,10 @@ const std::multimap<std::string_view, std::string> good{
 }  // namespace
 
 TEST_CASE("every kind of finding is reported for its example") {
-  std::set<std::string_view> found{"file-unreadable", "several-files"};
+  std::set<std::string_view> found{"file-unreadable", "several-files", "fast-failover-limited"};
   CHECK(parse::found(check("", "other.conf"), "file-unreadable"));
   CHECK(parse::found(check("", "*.conf"), "several-files"));
+  CHECK(parse::found(check(parse::instance(""), "main.conf", true), "fast-failover-limited"));
   for (const auto &[name, conf] : examples) {
     const auto loaded = check(conf);
     CAPTURE(name, conf, parse::rendered(loaded));
@@ -369,6 +371,20 @@ TEST_CASE("every kind of finding is reported for its example") {
     CHECK(found.contains(kind.name));
     CHECK(kind.meaning.ends_with('.'));
   }
+}
+
+TEST_CASE("what limits --fast-failover is reported only with that option") {
+  const auto limited = [](const std::string &conf) {
+    CHECK_FALSE(parse::found(check(conf), "fast-failover-limited"));
+    return parse::found(check(conf, "main.conf", true), "fast-failover-limited");
+  };
+  CHECK(limited(script("fall 2") + parse::instance(tracking)));
+  CHECK(limited(script("interval 61") + parse::instance(tracking)));
+  CHECK(limited(script("") + parse::instance(tracking + "unicast_peer {\n 192.0.2.5\n 192.0.2.6\n}")));
+  CHECK(limited(script("weight -60") + parse::instance(tracking + "preempt_delay 5")));
+  CHECK_FALSE(
+      limited(script("interval 60") + parse::instance(tracking + "preempt_delay 5\nunicast_peer {\n 192.0.2.5\n}")));
+  CHECK_FALSE(limited(script("fall 2")));
 }
 
 TEST_CASE("similar valid configurations do not cause the finding") {

@@ -121,6 +121,34 @@ TEST_CASE("a forced failover without a successor is reproduced in a replay") {
   CHECK(words(decisions, base::Instant{}) == words(replay(lives.at(0)), epoch));
 }
 
+TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from any point of the record") {
+  using What = RouterInput::What;
+  const std::vector<RouterInput> inputs{
+      {.what = What::start, .yes = true, .at = beginning},
+      {.what = What::link_passes, .yes = false, .at = beginning},
+      {.what = What::link_passes, .yes = true, .at = beginning + 1s},
+      {.what = What::advert, .at = beginning + 2s, .advert = {rival, base::Priority{150}, 1s}},
+      {.what = What::advert, .at = beginning + 2500ms, .advert = {rival, base::Priority{90}, 1s}},
+      {.what = What::scripts_pass, .at = beginning + 2510ms},
+      {.what = What::timer, .timer = vrrp::Timer::master_down, .at = beginning + 2540ms}};
+  const auto first_recorded = GENERATE(range(std::size_t{0}, std::size_t{6}));
+  Recorder recorder;
+  vrrp::RouterConfig config;
+  config.fast_failover = config.tracks_scripts = true;
+  vrrp::Router router{config, own};
+  vrrp::Effects effects;
+  for (std::size_t at = 0; at < inputs.size(); ++at) {
+    if (at == first_recorded) router.set_observer(&recorder);
+    tell(router, inputs[at], effects);
+  }
+  const auto report = read_report(report_of(daemon::to_lines(recorder.record.lives(), epoch)));
+  REQUIRE(report);
+  const auto text = words(replay(report->lives.at(0)), base::Instant{});
+  CHECK(text == words(replay(recorder.record.lives().at(0)), epoch));
+  CHECK_THAT(text, Catch::Contains("preempts 10.0.0.7 at once: its priority fell from 150 to 90, ours is 100"));
+  CHECK_THAT(text, Catch::EndsWith("preempts 10.0.0.7: priority 90 < 100\n"));
+}
+
 TEST_CASE("a truncated or damaged report loses only the affected part") {
   const auto lines = daemon::to_lines(full_life(), epoch);
   const auto cut = read_report(report_of(lines.substr(0, lines.size() - 20)));

@@ -3,6 +3,7 @@ unit_tests += {'vrrp_core': {
     'protocol/advert_reject_test.cpp',
     'protocol/advert_test.cpp',
     'protocol/announcement_frame_test.cpp',
+    'protocol/fast_failover_test.cpp',
     'protocol/file_number_test.cpp',
     'protocol/handover_state_test.cpp',
     'protocol/heard_routers_test.cpp',

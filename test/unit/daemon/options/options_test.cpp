@@ -93,6 +93,7 @@ TEST_CASE("wrong options are all reported in keepalived's words") {
       {{"--log"}, {"Unknown option --log"}},
       {{"--signum=FOO"}, {"Unknown sigfunc FOO"}},
       {{"--check=xml"}, {"Unknown style --check=xml"}},
+      {{"--fast-failover=11"}, {"--fast-failover takes a number of seconds from 0 to 10, not '11'"}},
       {{"-T"}, {"--genhash has to be the first option"}},
   };
   for (const auto &wrong : cases) {

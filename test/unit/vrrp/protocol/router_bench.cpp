@@ -53,7 +53,12 @@ constexpr std::array<std::string_view, why_count> why_names{"started",
                                                             "master_lost",
                                                             "relieved",
                                                             "unrelieved",
-                                                            "master_left"};
+                                                            "master_left",
+                                                            "checks_first",
+                                                            "resigned_short_skew",
+                                                            "lost_short_skew",
+                                                            "fell_short_skew",
+                                                            "fell_whole_skew"};
 
 template <class Names, class Enum>
 std::string_view name_of(const Names &names, Enum value) {
@@ -77,6 +82,7 @@ struct Text {
   std::string operator()(const AddAddresses &) const { return "+addresses"; }
   std::string operator()(const RemoveAddresses &) const { return "-addresses"; }
   std::string operator()(const Announce &effect) const { return fmt::format("announce {}", effect.rounds); }
+  std::string operator()(const RunScripts &) const { return "run scripts"; }
   std::string operator()(const Notify &effect) const {
     return fmt::format("notify {}", name_of(event_names, effect.event));
   }
@@ -159,6 +165,7 @@ void Bench::input(std::string_view line) {
          router_.set_priority(base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(1)))}, now_, effects_);
        }},
       {"lose", [&] { router_.lose_master(now_, effects_); }},
+      {"pass", [&] { router_.confirm_scripts(now_, effects_); }},
       {"yield", [&] { router_.yield(now_, effects_); }},
       {"stop", [&] { router_.stop(Event::stop, now_, effects_); }},
       {"retire", [&] { router_.stop_gracefully(Event::stop, now_, effects_); }},

@@ -147,6 +147,14 @@ TEST_CASE("a reload with other limits keeps the verdict") {
   CHECK(failing.result() == 0);
 }
 
+TEST_CASE("the best case adds the weights that scripts without a result can still give") {
+  const std::vector<Track> tracks{script(60, Verdict::unknown), script(5, Verdict::assumed_bad),
+                                  script(-20, Verdict::unknown), script(30, Verdict::bad)};
+  const auto health = evaluate({base::Priority{100}, {.name = "eth0"}, tracks, {}});
+  CHECK(health.priority.value() == 100);
+  CHECK(health.best_case.value() == 165);
+}
+
 TEST_CASE("tracked objects become a priority, faults and readiness") {
   const auto &row = GENERATE(from_range(weighings));
   INFO(row.what);

@@ -64,6 +64,24 @@ TEST_CASE("a script runs every interval, and changes are logged as in keepalived
   CHECK(bench.changed.size() == 2);
 }
 
+TEST_CASE("an early run is counted, unless the script is running") {
+  Bench bench;
+  auto plan = script("chk", 1h);
+  plan.fall = 2;
+  bench.watch({plan});
+  bench.monitor.run_now("chk", base::Clock::now());
+  bench.runner.end();
+  CHECK(bench.monitor.early_runs("chk") == 0);
+  CHECK(bench.monitor.state("chk").verdict == Verdict::good);
+  const auto now = base::Clock::now();
+  bench.monitor.run_now("chk", now);
+  bench.runner.end({Kind::exited, 1});
+  CHECK(bench.monitor.early_runs("chk") == 1);
+  CHECK(bench.monitor.state("chk").result_from == now);
+  CHECK(bench.monitor.state("chk").verdict == Verdict::unknown);
+  CHECK(bench.monitor.verdict("chk") == Verdict::good);
+}
+
 TEST_CASE("a run that is still going is left alone") {
   Bench bench;
   bench.watch({script("slow")});

@@ -1,0 +1,212 @@
+// The option --fast-failover: the early runs of scripts alone, and in simulated clusters.
+#include "vrrp/driver/early_checks.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "catch.hpp"
+#include "simulation/files.hpp"
+#include "vrrp/simulation/similarity.hpp"
+
+namespace early_checks_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using Kind = simulation::NodeEvent::Kind;
+using vrrp::State;
+using vrrp::Verdict;
+using Times = std::vector<base::Duration>;
+
+namespace {
+
+const std::string tracking = "state BACKUP\n track_script { chk }\n";
+
+simulation::ClusterPlan pair_of(const std::string &check, std::optional<base::Duration> grace = 250ms) {
+  auto plan =
+      Files{{script(check) + instance(tracking + "priority 150"), script(check) + instance(tracking)}}.plans().at(0);
+  for (auto &node : plan.nodes) vrrp::set_fast_failover(node.plan, grace);
+  return plan;
+}
+
+struct Scratch {
+  vrrp::Effects effects;
+};
+
+/// One instance of priority 100 with its EarlyChecks, under a clock that moves in steps of 25 ms.
+class Bench final : private Scratch, public vrrp::InstanceDriver {
+ public:
+  explicit Bench(State state) : InstanceDriver{pair_of("").instance({1, 0}), effects} {
+    set_initial_health(health_of(100, 100), now);
+    start(now);
+    if (state == State::master) apply({.what = vrrp::RouterInput::What::join_master, .at = now});
+    if (state == State::backup) hear_priority(150);
+    checks.note_state(now);
+    checks.update(now);
+  }
+
+  static vrrp::Health health_of(std::uint8_t priority, std::uint8_t best_case) {
+    vrrp::Health health;
+    health.priority = base::Priority{priority};
+    health.best_case = base::Priority{best_case};
+    return health;
+  }
+
+  void hear_priority(std::uint8_t priority) {
+    hear({*base::IpAddress::parse("10.9.9.9"), base::Priority{priority}, 1s}, now);
+  }
+
+  /// Returns when the script was started, counted from the first step.
+  Times run(base::Duration length) {
+    const auto first = now + 25ms;
+    for (const auto end = now + length; now < end;) checks.update(now += 25ms);
+    Times times;
+    for (const auto at : std::exchange(runs, {})) times.push_back(at - first);
+    return times;
+  }
+
+  base::Instant now{1h};
+  std::optional<std::vector<vrrp::ListeningPort>> ports{{{22}, {80}, {8080}}};
+  vrrp::ScriptState check{.verdict = Verdict::good, .interval = 2s};
+  int listings = 0;
+  std::vector<base::Instant> runs;
+  std::vector<std::string> log;
+  std::vector<int> adverts;
+  vrrp::EarlyChecks checks{250ms,
+                           {.instances = [this] { return std::vector<vrrp::InstanceDriver *>{this}; },
+                            .ports =
+                                [this] {
+                                  ++listings;
+                                  return ports;
+                                },
+                            .script = [this](const auto &) { return check; },
+                            .run = [this](const auto &, base::Instant at) { runs.push_back(at); },
+                            .report = [this](const auto &, const std::string &text) { log.push_back(text); }}};
+
+ private:
+  void carry_out(const vrrp::Effect &effect) override {
+    if (std::holds_alternative<vrrp::RunScripts>(effect)) checks.request(*this, now);
+    if (const auto *advert = std::get_if<vrrp::SendAdvert>(&effect)) adverts.push_back(advert->priority.value());
+  }
+};
+
+simulation::Range takeover_after_failure(const simulation::ClusterPlan &plan) {
+  const auto all = simulation::outlooks({plan}).at(0).forecasts;
+  const auto failure =
+      std::ranges::find(all, "chk fails on lb1", [](const simulation::Forecast &one) { return one.scenario.name; });
+  REQUIRE(failure != all.end());
+  return failure->after.value();
+}
+
+}  // namespace
+
+TEST_CASE("a closed port runs a script four times while it succeeds, and once in each interval") {
+  Bench bench{State::master};
+  bench.ports->pop_back();
+  CHECK(bench.run(1s) == Times{250ms, 300ms, 400ms, 650ms});
+  CHECK(bench.log == std::vector<std::string>{"port 8080 has been closed for 0.25 s: running chk now"});
+  bench.ports->pop_back();
+  CHECK(bench.run(2s).empty());
+  bench.ports->pop_back();
+  CHECK(bench.run(1s).size() == 4);
+  CHECK_FALSE(bench.checks.deadline());
+}
+
+TEST_CASE("a failed run or the return of the port ends the series") {
+  Bench bench{State::master};
+  bench.ports->pop_back();
+  CHECK(bench.run(275ms) == Times{250ms});
+  if (GENERATE(false, true))
+    bench.check.verdict = Verdict::unknown;
+  else
+    bench.ports->push_back({8080});
+  CHECK(bench.run(1s).empty());
+}
+
+TEST_CASE("a port is reported once a minute") {
+  Bench bench{State::master};
+  for (int round = 0; round < 7; ++round) {
+    bench.ports->pop_back();
+    CHECK(bench.run(1s).size() == 4);
+    bench.ports->push_back({8080});
+    bench.run(9s);
+  }
+  CHECK(bench.log.size() == 2);
+}
+
+TEST_CASE("a closed port does not run a script that fails or has a long interval") {
+  Bench bench{State::master};
+  bench.check = GENERATE(vrrp::ScriptState{Verdict::bad, 2s}, vrrp::ScriptState{Verdict::good, 61s});
+  bench.ports->clear();
+  CHECK(bench.run(1s).empty());
+}
+
+TEST_CASE("ports that cannot be listed do not count as closed") {
+  Bench bench{State::master};
+  bench.ports.reset();
+  CHECK(bench.run(1s).empty());
+}
+
+TEST_CASE("a backup lists no ports, and needs a run that began after the advert") {
+  Bench bench{State::backup};
+  bench.check.result_from = bench.now - 1ms;
+  bench.hear_priority(90);
+  CHECK(bench.run(25ms).size() == 1);
+  CHECK(bench.router().scripts_wanted_at());
+  bench.check.result_from = bench.now;
+  CHECK(bench.run(25ms).empty());
+  CHECK(bench.router().deadline(vrrp::Timer::master_down) == bench.now);
+  CHECK(bench.listings == 0);
+}
+
+TEST_CASE("a master keeps its priority while a new weighted script has no result") {
+  Bench bench{State::master};
+  bench.adverts.clear();
+  bench.set_health(Bench::health_of(40, 100), bench.now);
+  CHECK(bench.router().priority().value() == 100);
+  bench.set_health(Bench::health_of(30, 90), bench.now);
+  bench.set_health(Bench::health_of(30, 30), bench.now);
+  CHECK(bench.adverts == std::vector{90, 30});
+}
+
+TEST_CASE("the forecast shows a takeover within a third of a second, with and without a weight") {
+  const auto *weight = GENERATE("", "weight -60", "weight 60");
+  CHECK(takeover_after_failure(pair_of(weight)).most < 333ms);
+  CHECK(takeover_after_failure(pair_of(weight, 0s)).most < 100ms);
+  CHECK(takeover_after_failure(pair_of(weight, std::nullopt)).most > 2500ms);
+  CHECK(takeover_after_failure(pair_of(std::string{weight} + "\n fall 2")).least > 2s);
+}
+
+TEST_CASE("a service that dies on both nodes does not make the backup master") {
+  const auto plan = pair_of(GENERATE("", "weight -60"));
+  simulation::Cluster cluster{plan};
+  simulation::prepare(cluster, {});
+  for (std::size_t node = 0; node < 2; ++node)
+    cluster.inject({.kind = Kind::script_fails, .node = node, .object = "chk", .next_run = 2s});
+  cluster.run_for(10s);
+  for (const auto &decision : cluster.node(1).decisions()) CHECK(decision.explanation.to != State::master);
+}
+
+TEST_CASE("a sync group takes over after the short skew time") {
+  const auto node = [](const std::string &priority) {
+    return script("") + instance("state BACKUP\n" + priority) + instance(tracking + priority, "VI_2", 52) +
+           "vrrp_sync_group G { group { VI_1\n VI_2 } }";
+  };
+  auto plan = Files{{node("priority 150"), node("priority 100")}}.plans().at(0);
+  for (auto &one : plan.nodes) vrrp::set_fast_failover(one.plan, 250ms);
+  CHECK(takeover_after_failure(plan).most < 333ms);
+}
+
+TEST_CASE("clusters that differ in an option are not simulated as one") {
+  CHECK(are_alike(pair_of(""), pair_of("")));
+  CHECK_FALSE(are_alike(pair_of(""), pair_of("", 0s)));
+  CHECK_FALSE(are_alike(pair_of(""), pair_of("", std::nullopt)));
+  auto waiting = pair_of("");
+  waiting.nodes[0].plan.instances[0].await_link = vrrp::AwaitLink::always;
+  CHECK_FALSE(are_alike(pair_of(""), waiting));
+}
+
+}  // namespace early_checks_test

@@ -1,0 +1,100 @@
+#include "vrrp/track/early_runner.hpp"
+
+#include <netinet/tcp.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace sempervivum::vrrp {
+
+EarlyRunner::EarlyRunner(base::Duration grace, Services services)
+    : services_{std::move(services)},
+      checks_{grace, site()},
+      alarm_{services_.timers, [this](base::Instant now) { update(now); }} {
+  services_.scripts.on_result([this] {
+    checks_.note_result(base::Clock::now());
+    schedule();
+  });
+  const auto listed = list_ports();
+  can_list_ = listed.has_value();
+  if (!can_list_)
+    services_.log.warning("--fast-failover cannot watch the ports, so a master runs its scripts at their interval: {}",
+                          listed.error().message());
+}
+
+EarlyRunner::~EarlyRunner() { services_.scripts.on_result({}); }
+
+EarlyChecks::Site EarlyRunner::site() {
+  const auto report = [this](const std::string &instance, const std::string &text) {
+    services_.log.info("({}) {}", instance, text);
+    services_.observer.note({Remark::Kind::check, instance, text});
+  };
+  return {.instances = services_.instances,
+          .ports = [this] { return poll_ports(); },
+          .script = [this](const std::string &script) { return services_.scripts.state(script); },
+          .run = [this](const std::string &script, base::Instant now) { services_.scripts.run_now(script, now); },
+          .report = report};
+}
+
+void EarlyRunner::note_state() {
+  checks_.note_state(base::Clock::now());
+  schedule();
+}
+
+void EarlyRunner::note_reload() {
+  checks_.note_reload(base::Clock::now());
+  schedule();
+}
+
+void EarlyRunner::request(InstanceDriver &instance) {
+  checks_.request(instance, base::Clock::now());
+  schedule();
+}
+
+base::SystemResult<std::vector<ListeningPort>> EarlyRunner::list_ports() {
+  if (!sock_diag_) {
+    auto opened = netlink::SockDiag::open();
+    if (!opened) return base::unexpected(opened.error());
+    sock_diag_ = std::move(*opened);
+  }
+  std::vector<ListeningPort> ports;
+  for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
+    const auto sockets = sock_diag_->tcp_sockets(family, 1U << TCP_LISTEN);
+    if (!sockets) {
+      sock_diag_.reset();
+      return base::unexpected(sockets.error());
+    }
+    for (const auto &one : *sockets) ports.push_back({one.local_port(), one.local_address()});
+  }
+  return ports;
+}
+
+std::optional<std::vector<ListeningPort>> EarlyRunner::poll_ports() {
+  if (!can_list_) return std::nullopt;
+  auto ports = list_ports();
+  if (!ports) {
+    if (error_lines_.admit(base::Clock::now()))
+      services_.log.warning("--fast-failover misses closed ports for now: {}", ports.error().message());
+    return std::nullopt;
+  }
+  listeners_ = ports->size();
+  if (listeners_ > PortWatch::many_listeners && !std::exchange(reported_many_, true))
+    services_.log.info("--fast-failover: {} sockets are listening, so the ports are polled only every {} ms",
+                       listeners_, PortWatch::poll_interval(listeners_).count());
+  return std::move(*ports);
+}
+
+void EarlyRunner::update(base::Instant now) {
+  checks_.update(now);
+  next_poll_ = can_list_ && checks_.watches_ports() ? now + PortWatch::poll_interval(listeners_) : never;
+  schedule();
+}
+
+void EarlyRunner::schedule() {
+  const auto next = std::min(next_poll_, checks_.deadline().value_or(never));
+  if (next == never) return alarm_.cancel();
+  alarm_.arm(next);
+}
+
+}  // namespace sempervivum::vrrp
