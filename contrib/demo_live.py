@@ -1,5 +1,7 @@
 """A live failover of the setup in test/data/article: nginx stops on the master, and the VIP moves.
 
+It runs twice: without options, and with --fast-failover.
+
 Everything is observed from outside the daemons: their states from syslog, the master
 from captured adverts, the VIP from netlink, and the requests from a web client.
 """
@@ -7,6 +9,7 @@ from captured adverts, the VIP from netlink, and the requests from a web client.
 import argparse
 import pathlib
 import re
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -24,6 +27,7 @@ STATE = re.compile(r"Entering (MASTER|BACKUP|FAULT) STATE|^(Stopped)")
 STATE_LABELS = {"MASTER": "MASTER", "BACKUP": "backup", "FAULT": "fault", "Stopped": "stopped"}
 # The states of A and B, and the node that holds the VIP.
 Snapshot = tuple[str, str, str]
+FAST = "--fast-failover"
 MIN_OUTAGE = 0.1
 MERGE_WINDOW = 0.03
 DIAGRAM = """
@@ -46,8 +50,8 @@ def state_of(balancer: Balancer) -> str:
 class Show:
     """Draws a row whenever a state changes or the VIP moves."""
 
-    def __init__(self, lab: Laboratory, article: Article, screen: Screen) -> None:
-        self.lab, self.article, self.screen = lab, article, screen
+    def __init__(self, lab: Laboratory, article: Article, screen: Screen, fast: bool) -> None:
+        self.lab, self.article, self.screen, self.fast = lab, article, screen, fast
         self.begin = time.time()
         self.shown: Snapshot | None = None  # the snapshot in the last row
         self.changed: float | None = None  # when the first change after that row was seen
@@ -123,7 +127,7 @@ def run_scenario(show: Show) -> None:
     article, (a, b) = show.article, show.balancers()
     show.row("service keepalived start, on A and B")
     show.shown = None
-    article.start()
+    article.start(FAST if show.fast else "")
     show.until(lambda: show.now()[:2] == ("backup", "backup"), 10, "both daemons up")
     show.row("both begin as backup and listen")
     show.until(lambda: a.node.holds(VIRTUAL_ADDRESS), 15, "the VIP on A")
@@ -162,9 +166,11 @@ def summary(show: Show, finished: bool) -> bool:
 def reason(show: Show, begin: float, end: float) -> str:
     """Explains an outage by whether it was before, during or after the failover."""
     first = min((advert.stamp for advert in show.lab.capture.adverts(node="B")), default=float("inf"))
-    if end < first:
-        return "nginx is down until the next check (interval 2)"
-    return "failover; B's skew time is 609 ms" if begin < first else "a slow response on a busy host"
+    if begin >= first:
+        return "a slow response on a busy host"
+    if show.fast:
+        return "port 80 is closed for 250 ms, then the check runs"
+    return "nginx is down until the next check (interval 2)" if end < first else "failover; B's skew time is 609 ms"
 
 
 def evaluate(show: Show, finished: bool) -> Iterator[tuple[bool, str]]:
@@ -187,16 +193,17 @@ def arguments() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def main() -> int:
-    options = arguments()
-    screen = Screen(options.plain)
-    screen.line()
-    screen.line(screen.paint("  Sempervivum: a live failover between two nodes", "head"))
-    screen.line(DIAGRAM)
-    screen.line()
+def knows_fast_failover(daemon: str) -> bool:
+    """keepalived, which --daemon may name, lacks the option."""
+    shown = subprocess.run([daemon, "--help"], capture_output=True, text=True, check=False)
+    return FAST in shown.stdout + shown.stderr
+
+
+def perform(daemon: str, screen: Screen, fast: bool) -> tuple[bool, float]:
+    """Runs the failover once. Returns whether it went as described, and the seconds without an answer."""
     with Laboratory() as lab:
-        article = Article(lab, options.daemon, ROOT / "contrib/sysv/keepalived")
-        show = Show(lab, article, screen)
+        article = Article(lab, daemon, ROOT / "contrib/sysv/keepalived")
+        show = Show(lab, article, screen, fast)
         screen.heading()
         try:
             run_scenario(show)
@@ -208,6 +215,26 @@ def main() -> int:
         if show.client:
             show.client.close()
         article.close()
+    return good, sum(end - begin for begin, end, _ in gaps(show.client.requests if show.client else [], 0))
+
+
+def main() -> int:
+    options = arguments()
+    screen = Screen(options.plain)
+    screen.line()
+    screen.line(screen.paint("  Sempervivum: a live failover between two nodes", "head"))
+    screen.line(DIAGRAM)
+    screen.line()
+    good, outage = perform(options.daemon, screen, fast=False)
+    if not good or not knows_fast_failover(options.daemon):
+        return 0 if good else 1
+    screen.line()
+    screen.line(screen.paint(f'  The same failure and the same files, with SEMPERVIVUM_ARGS="{FAST}"', "head"))
+    screen.line()
+    good, fast_outage = perform(options.daemon, screen, fast=True)
+    screen.line()
+    screen.figure("no answer", f"{outage * 1000:,.0f} ms", "without options")
+    screen.figure("no answer", f"{fast_outage * 1000:,.0f} ms", f"with {FAST}")
     return 0 if good else 1
 
 

@@ -93,8 +93,10 @@ class Article:
             balancer.start_nginx()
         self.client = lab.node("client", addresses=("192.168.11.50/24",), interface=INTERFACE)
 
-    def start(self):
+    def start(self, options=""):
+        """`options` go into SEMPERVIVUM_ARGS."""
         for balancer in (self.a, self.b):
+            balancer.namespace.write("/etc/default/sempervivum", f'SEMPERVIVUM_ARGS="{options}"\n')
             balancer.service("start")
 
     def request(self):

@@ -1,6 +1,6 @@
 """A client that requests one page over and over, a connection for each.
 
-Run as `web_client.py ADDRESS`, it writes a line for each request: when it was
+Run as `web_client.py ADDRESS PERIOD`, it writes a line for each request: when it was
 made, when it ended, and the page's first line, or `-` if there was no answer.
 """
 
@@ -19,12 +19,12 @@ class WebClient:
     """Requests from `namespace` until closed; `requests` are (begin, end, page) tuples,
     the page being None for a lost one."""
 
-    def __init__(self, namespace, address, watch):
+    def __init__(self, namespace, address, watch, period=PERIOD):
         self.requests = []
         self._rest = b""
         self._watch = watch
         self._process = subprocess.Popen(
-            namespace.command_from_outside(sys.executable, "-u", __file__, address),
+            namespace.command_from_outside(sys.executable, "-u", __file__, address, period),
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
         watch.add(self._process.stdout, self._read)
 
@@ -69,14 +69,14 @@ def fetch(address):
     return body.split(b"\n")[0].decode() if b" 200 " in head[:16] else "-"
 
 
-def request_for_ever(address):
+def request_for_ever(address, period):
     while True:
         begin = time.time()
         page = fetch(address)
         end = time.time()
         print(f"{begin:.6f} {end:.6f} {page}")
-        time.sleep(max(0.0, begin + PERIOD - end))
+        time.sleep(max(0.0, begin + period - end))
 
 
 if __name__ == "__main__":
-    request_for_ever(sys.argv[1])
+    request_for_ever(sys.argv[1], float(sys.argv[2]))
