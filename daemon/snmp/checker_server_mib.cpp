@@ -1,5 +1,6 @@
 // The `check` subtree of KEEPALIVED-MIB: real servers and sorry servers.
 
+#include "checkers/plan/plan_check.hpp"
 #include "daemon/snmp/checker_view.hpp"
 #include "daemon/snmp/ipvs_statistics_cache.hpp"
 
@@ -7,9 +8,6 @@ namespace sempervivum::daemon {
 namespace {
 
 using enum SnmpType;
-
-constexpr std::chrono::seconds server_delay_loop{60};
-constexpr std::chrono::seconds server_timeout{5};
 
 /// The plan, configuration and status of a real server.
 struct RealRow {
@@ -76,8 +74,8 @@ TimingRow timing_of(const RealRow &row) {
       .retry = inherited(own.retry, services.retry, 0U),
       .retry_delay = inherited(own.delay_before_retry, services.delay_before_retry, base::Duration{0}),
       .warmup = inherited(own.warmup, services.warmup, base::Duration{0}),
-      .delay_loop = inherited(own.delay_loop, services.delay_loop, base::Duration{server_delay_loop}),
-      .connect_timeout = inherited(own.connect_timeout, services.connect_timeout, base::Duration{server_timeout}),
+      .delay_loop = inherited(own.delay_loop, services.delay_loop, checkers::default_delay_loop),
+      .connect_timeout = inherited(own.connect_timeout, services.connect_timeout, checkers::default_connect_timeout),
   };
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "checkers/plan/plan_check.hpp"
 #include "daemon/snmp/checker_view.hpp"
 #include "daemon/snmp/ipvs_statistics_cache.hpp"
 
@@ -12,9 +13,6 @@ namespace {
 
 using enum SnmpType;
 using parser::Service;
-
-constexpr std::chrono::seconds service_delay_loop{60};
-constexpr std::chrono::seconds service_timeout{5};
 
 using Row = ServiceRow;
 
@@ -93,7 +91,10 @@ base::Duration time_of(const Row &row, base::Duration fallback) {
 }
 
 using Timing = parser::CheckTiming;
-base::Duration delay_loop(const Row &row) { return time_of<&Timing::delay_loop>(row, service_delay_loop); }
+base::Duration delay_loop(const Row &row) { return time_of<&Timing::delay_loop>(row, checkers::default_delay_loop); }
+base::Duration connect_timeout(const Row &row) {
+  return time_of<&Timing::connect_timeout>(row, checkers::default_connect_timeout);
+}
 base::Duration retry_delay(const Row &row) { return time_of<&Timing::delay_before_retry>(row, base::Duration::zero()); }
 base::Duration warmup(const Row &row) { return time_of<&Timing::warmup>(row, base::Duration::zero()); }
 
@@ -143,7 +144,7 @@ constexpr auto columns = std::to_array<Column<Row>>({
     {64, gauge, [](const auto &row) { return microseconds(delay_loop(row)); }},
     {65, gauge, [](const auto &row) { return microseconds(retry_delay(row)); }},
     {66, gauge, [](const auto &row) { return microseconds(warmup(row)); }},
-    {67, gauge, [](const auto &row) { return microseconds(time_of<&Timing::connect_timeout>(row, service_timeout)); }},
+    {67, gauge, [](const auto &row) { return microseconds(connect_timeout(row)); }},
     {68, integer, [](const auto &row) { return tunnel_type(default_forwarding(row)); }},
     {69, gauge, [](const auto &row) { return tunnel_port(default_forwarding(row)); }},
     {70, integer, [](const auto &row) { return tunnel_checksum(default_forwarding(row)); }},
