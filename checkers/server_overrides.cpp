@@ -9,20 +9,14 @@
 #include <set>
 #include <utility>
 
+#include "base/text.hpp"
+
 namespace sempervivum::checkers {
 namespace {
 
-/// Returns the text up to the separator, and removes both from `rest`.
-std::string_view cut(std::string_view &rest, char separator) {
-  const auto end = std::min(rest.find(separator), rest.size());
-  const auto part = rest.substr(0, end);
-  rest.remove_prefix(std::min(end + 1, rest.size()));
-  return part;
-}
-
 std::optional<RealServerOverride> order_of(std::string_view line) {
   std::array<std::string_view, 5> fields;
-  for (auto &field : fields) field = cut(line, '\t');
+  for (auto &field : fields) field = base::take_field(line, '\t');
   const auto [state, service, server, at, by] = fields;
   const auto parsed_state = admin_state(state);
   RealServerOverride order{std::string{service}, std::string{server}, parsed_state.value_or(AdminState::ready),
@@ -36,7 +30,7 @@ std::optional<RealServerOverride> order_of(std::string_view line) {
 
 RealServerOverrides::RealServerOverrides(std::string_view text) {
   while (!text.empty())
-    if (auto order = order_of(cut(text, '\n'))) take(std::move(*order));
+    if (auto order = order_of(base::take_field(text, '\n'))) take(std::move(*order));
 }
 
 const RealServerOverride *RealServerOverrides::find(std::string_view service, std::string_view server) const {

@@ -59,8 +59,7 @@ std::string_view take_word(std::string_view &line) {
 }
 
 std::string_view take_line(std::string_view &text) {
-  const auto line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(line.size() + 1, text.size()));
+  const auto line = base::take_field(text, '\n');
   return line.substr(0, line.find('#'));
 }
 

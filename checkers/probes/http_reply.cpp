@@ -25,14 +25,6 @@ char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + '
 /// `name` is in lower case.
 bool is_named(std::string_view field, std::string_view name) { return std::ranges::equal(field, name, {}, lower); }
 
-/// Removes the first line from `text` and returns it.
-std::string_view next_line(std::string_view &text) {
-  const auto end = text.find('\n');
-  const auto line = text.substr(0, end);
-  text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-  return line;
-}
-
 /// Returns the second word of the status line as a number, or 0. The first word is ignored.
 unsigned status_of(std::string_view line) {
   line.remove_prefix(std::min(line.find_first_of(blanks), line.size()));
@@ -66,10 +58,10 @@ bool is_interim(const HttpPage &page, unsigned status) {
 }  // namespace
 
 HttpHeader read_header(std::string_view header) {
-  HttpHeader found{status_of(next_line(header)), {}};
+  HttpHeader found{status_of(base::take_field(header, '\n')), {}};
   bool ambiguous = false;
   while (!header.empty()) {
-    const auto line = next_line(header);
+    const auto line = base::take_field(header, '\n');
     const auto colon = line.find(':');
     const auto name = colon == std::string_view::npos ? std::string_view{} : line.substr(0, colon);
     if (is_named(name, "transfer-encoding")) ambiguous = true;

@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "base/text.hpp"
 #include "daemon/host/daemonise.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -328,11 +329,7 @@ std::string parent_dump(const Configuration &configuration, const Options &optio
 }
 
 void log_dump(const base::Log &log, std::string_view text) {
-  while (!text.empty()) {
-    const auto line = text.substr(0, text.find('\n'));
-    log.info("{}", line);
-    text.remove_prefix(std::min(text.size(), line.size() + 1));
-  }
+  while (!text.empty()) log.info("{}", base::take_field(text, '\n'));
 }
 
 }  // namespace sempervivum::daemon

@@ -4,6 +4,8 @@
 
 #include <array>
 
+#include "base/local_time.hpp"
+
 namespace sempervivum::daemon {
 namespace {
 
@@ -12,25 +14,19 @@ constexpr std::array<std::string_view, 7> days{"Sun", "Mon", "Tue", "Wed", "Thu"
 constexpr std::array<std::string_view, 12> months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                                   "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
 
-std::tm local(std::time_t when) {
-  std::tm fields{};
-  localtime_r(&when, &fields);
-  return fields;
-}
-
 std::string_view day_in_stamp(const std::tm &fields) { return days[static_cast<std::size_t>(fields.tm_wday)]; }
 std::string_view month_of(const std::tm &fields) { return months[static_cast<std::size_t>(fields.tm_mon)]; }
 
 }  // namespace
 
 std::string stamped_line(std::time_t when, std::string_view text) {
-  const auto at = local(when);
+  const auto at = base::local_time(when);
   return fmt::format("{} {} {:2} {:02}:{:02}:{:02} {}: {}\n", day_in_stamp(at), month_of(at), at.tm_mday, at.tm_hour,
                      at.tm_min, at.tm_sec, at.tm_year + 1900, text);
 }
 
 std::string syslog_stamp(std::time_t when) {
-  const auto at = local(when);
+  const auto at = base::local_time(when);
   return fmt::format("{} {:2} {:02}:{:02}:{:02}", month_of(at), at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec);
 }
 

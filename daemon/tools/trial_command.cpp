@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "base/escape.hpp"
+#include "base/text.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/server_choice.hpp"
@@ -61,11 +62,9 @@ std::string masked_dialogue_line(std::string_view line) {
 std::vector<std::string> lines_of(std::string_view text) {
   std::vector<std::string> lines;
   while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    auto line = text.substr(0, end);
+    auto line = base::take_field(text, '\n');
     if (line.ends_with('\r')) line.remove_suffix(1);
     lines.push_back(masked_dialogue_line(line));
-    text.remove_prefix(std::min(end + 1, text.size()));
   }
   return lines;
 }
