@@ -52,11 +52,4 @@ const json::array &get_array(const json::object &object, std::string_view key) {
   return array == nullptr ? none : *array;
 }
 
-const json::object &called(const json::array &list, std::string_view key, std::string_view text) {
-  static const json::object none;
-  for (const auto &one : list)
-    if (get_string(as_object(one), key) == text) return as_object(one);
-  return none;
-}
-
 }  // namespace sempervivum

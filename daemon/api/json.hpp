@@ -21,7 +21,4 @@ const boost::json::array &get_array(const boost::json::object &object, std::stri
 /// Returns the value as an object, or an empty object if it has another type.
 const boost::json::object &as_object(const boost::json::value &value);
 
-/// Returns the first object of the list whose member `key` equals `text`, or an empty object.
-const boost::json::object &called(const boost::json::array &list, std::string_view key, std::string_view text);
-
 }  // namespace sempervivum

@@ -35,11 +35,11 @@ HttpAnswer live(const StatusPage &page, std::string_view) { return probe(page, p
 HttpAnswer ready(const StatusPage &page, std::string_view) { return probe(page, page.ready); }
 
 constexpr std::array table{
-    Route{"/v1/status", "everything, as JSON", whole_page},
-    Route{"/metrics", "the same for Prometheus", metrics, true},
-    Route{"/livez", "200 unless a process hangs", live, true},
-    Route{"/readyz", "200 if the node serves or could take over", ready, true},
-    Route{"/master/", "200 if this node is master of an instance or address, else 503", master, true},
+    Route{"/v1/status", whole_page},   // Everything, as JSON.
+    Route{"/metrics", metrics, true},  // The same for Prometheus.
+    Route{"/livez", live, true},       // 200 unless a process hangs.
+    Route{"/readyz", ready, true},     // 200 if the node serves or could take over.
+    Route{"/master/", master, true},   // 200 if this node is master of an instance or VIP, else 503.
 };
 
 std::string_view without_query(std::string_view target) { return target.substr(0, target.find('?')); }
@@ -57,8 +57,6 @@ std::string percent_decoded(std::string_view text) {
 }
 
 }  // namespace
-
-std::span<const Route> routes() { return table; }
 
 const Route *find_route(std::string_view target) {
   const auto path = without_query(target);

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <span>
 #include <string_view>
 
 #include "daemon/api/http_server.hpp"
@@ -13,14 +12,11 @@ namespace sempervivum::daemon {
 struct Route {
   /// A path that ends in '/' is followed by a name.
   std::string_view path;
-  std::string_view what;
   /// `page` comes from status_page(), and `name` is the text after the path.
   HttpAnswer (*answer)(const StatusPage &page, std::string_view name);
   /// Whether `keepalivedctl metrics --listen` also serves it over TCP.
   bool over_tcp = false;
 };
-
-std::span<const Route> routes();
 
 /// Returns the route of a request's target, ignoring the query, or null.
 const Route *find_route(std::string_view target);

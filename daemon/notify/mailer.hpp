@@ -52,10 +52,6 @@ class Mailer {
 
  private:
   class Delivery;
-  struct Waiting {
-    std::string subject;
-    std::string message;
-  };
 
   void deliver_next();
   void delivered();
@@ -63,7 +59,8 @@ class Mailer {
   boost::asio::io_context &io_;
   base::Log log_;
   MailSettings settings_;
-  std::deque<Waiting> queue_;
+  /// The composed messages.
+  std::deque<std::string> queue_;
   std::uint64_t lost_ = 0;
   /// The delivery of the first mail in the queue.
   std::unique_ptr<Delivery> delivery_;
