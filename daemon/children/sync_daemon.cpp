@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "daemon/config/configuration.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "daemon/log/messages.hpp"
 
@@ -54,8 +55,7 @@ std::optional<SyncPlan> sync_plan(const parser::Config &config) {
 std::optional<ChildKind> sync_owner(const parser::Config &config, const Options &options) {
   const auto plan = sync_plan(config);
   if (!plan) return std::nullopt;
-  if (plan->instance.empty() && options.run_checkers && (options.run_all || !config.virtual_servers.empty()))
-    return ChildKind::checkers;
+  if (plan->instance.empty() && needs_checkers(config, options)) return ChildKind::checkers;
   if (options.run_vrrp && find(config, plan->instance) != nullptr) return ChildKind::vrrp;
   return std::nullopt;
 }

@@ -262,7 +262,7 @@ std::string VrrpProcess::dump_text(DumpKind kind) const {
 // The script of notify_fifo is run once: by the checker process where there is one.
 void VrrpProcess::set_up_messenger(const Configuration &configuration) {
   const auto &config = configuration.config;
-  const bool checkers = options_.run_checkers && (options_.run_all || !config.virtual_servers.empty());
+  const bool checkers = needs_checkers(config, options_);
   messenger_.configure(messenger_settings(configuration, config.global.vrrp_notify_fifo, !checkers));
 }
 

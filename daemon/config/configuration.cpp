@@ -165,6 +165,10 @@ bool files_differ(const Options &options, const Configuration &running) {
   return digest_of(parser::read_source(reading, files, ignored)) != running.digest;
 }
 
+bool needs_checkers(const parser::Config &config, const Options &options) {
+  return options.run_checkers && (options.run_all || !config.virtual_servers.empty());
+}
+
 KnownSessions known_sessions(const Configuration &configuration, const Options &options) {
   if (options.run_bfd) return configuration.sessions;
   KnownSessions sessions;

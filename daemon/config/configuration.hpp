@@ -69,6 +69,9 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
 /// Reads the files and returns whether their statements differ from those of `running`. It may wait for a disk.
 bool files_differ(const Options &options, const Configuration &running);
 
+/// Returns whether the daemon runs a checker process with this configuration.
+bool needs_checkers(const parser::Config &config, const Options &options);
+
 /// Returns the initial session states for the BFD trackers. Without BFD (option -B) all sessions count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);
 

@@ -184,7 +184,7 @@ class GlobalPage {
   }
 
   void write_fifos() {
-    const bool has_checkers = options_.run_checkers && (options_.run_all || !config_.virtual_servers.empty());
+    const bool has_checkers = needs_checkers(config_, options_);
     write_fifo("Global notify fifo", global_.notify_fifo, !in_vrrp_ || !has_checkers);
     write_fifo("VRRP notify fifo", global_.vrrp_notify_fifo);
     write_fifo("LVS notify fifo", global_.lvs_notify_fifo);

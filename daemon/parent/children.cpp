@@ -32,8 +32,7 @@ Child &Children::operator[](ChildKind kind) { return *std::ranges::find(all_, ki
 bool Children::is_needed(ChildKind kind) const {
   const auto &config = configurations_.upcoming()->config;
   if (kind == ChildKind::bfd) return options_.run_bfd && !config.bfd_instances.empty();
-  if (kind == ChildKind::checkers)
-    return options_.run_checkers && (options_.run_all || !config.virtual_servers.empty());
+  if (kind == ChildKind::checkers) return needs_checkers(config, options_);
   const bool has_statics =
       !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
   return options_.run_vrrp && (options_.run_all || !config.instances.empty() || has_statics);
