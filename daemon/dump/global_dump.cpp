@@ -13,6 +13,7 @@
 
 #include "base/text.hpp"
 #include "daemon/host/daemonise.hpp"
+#include "daemon/host/smtp_defaults.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "vrrp/dump/dump_page.hpp"
@@ -92,7 +93,7 @@ class GlobalPage {
     const auto &names = configuration_.names;
     if (global_.smtp_server) {
       page_.line(" Smtp server = {}", names.mail_server ? names.mail_server->to_string() : *global_.smtp_server);
-      page_.line(" Smtp server port = {}", global_.smtp_server_port.value_or(25));
+      page_.line(" Smtp server port = {}", global_.smtp_server_port.value_or(default_smtp_port));
     }
     // keepalived applies the mail defaults only if a server is configured.
     const bool mails = global_.smtp_server.has_value();
@@ -100,7 +101,7 @@ class GlobalPage {
       page_.line(" Smtp HELO name = {}", global_.smtp_helo_name.value_or(names.host));
     if (mails || global_.smtp_connect_timeout)
       page_.line(" Smtp server connection timeout = {}",
-                 global_.smtp_connect_timeout ? truncated_seconds(global_.smtp_connect_timeout) : 30);
+                 truncated_seconds(global_.smtp_connect_timeout.value_or(default_smtp_timeout)));
     if (mails || global_.notification_email_from) {
       page_.line(" Email notification from = {}",
                  global_.notification_email_from.value_or(fmt::format("{}@{}", names.user, names.host)));

@@ -19,15 +19,16 @@
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
+#include "daemon/host/smtp_defaults.hpp"
 
 namespace sempervivum::daemon {
 
 struct MailSettings {
   /// Empty until the server's name is resolved.
   std::optional<base::IpAddress> server;
-  std::uint16_t port = 25;
+  std::uint16_t port = default_smtp_port;
   /// The timeout for connecting and for each reply.
-  base::Duration timeout = std::chrono::seconds{30};
+  base::Duration timeout = default_smtp_timeout;
   /// The router_id, which prefixes every subject.
   std::string router;
   /// The name in HELO.

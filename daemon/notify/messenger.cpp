@@ -8,9 +8,6 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::uint16_t default_smtp_port = 25;
-constexpr std::chrono::seconds default_smtp_timeout{30};
-
 void add_fifo(std::vector<FifoSettings> &fifos, const parser::NotifyFifo &fifo, bool read,
               const Configuration &configuration) {
   const auto &owners = configuration.names.fifo_owners;

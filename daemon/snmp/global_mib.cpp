@@ -1,4 +1,5 @@
 // The `global` subtree of KEEPALIVED-MIB: the scalars of the process, and the mail recipients.
+#include "daemon/host/smtp_defaults.hpp"
 #include "daemon/snmp/process_snmp_data.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 
@@ -50,13 +51,13 @@ constexpr auto mail_columns = std::to_array<Column<ProcessSnmpData>>({
     {3, gauge,
      [](const auto &site) -> Cell {
        const auto timeout = global(site).smtp_connect_timeout;
-       return timeout ? seconds(*timeout) : site.mail_server ? 30 : 0;
+       return timeout ? seconds(*timeout) : site.mail_server ? seconds(default_smtp_timeout) : 0;
      }},
     {4, octets, [](const auto &site) { return if_any(site.mail_from); }},
     {6, gauge,
      [](const auto &site) -> Cell {
        const auto port = global(site).smtp_server_port;
-       return port ? *port : site.mail_server ? 25 : 0;
+       return port ? *port : site.mail_server ? default_smtp_port : 0;
      }},
     {7, integer, [](const auto &site) { return !global(site).no_email_faults; }},
     {8, integer, [](const auto &site) { return choice(global(site).smtp_alert); }},
