@@ -43,8 +43,6 @@ class Mailer {
   static constexpr std::size_t max_queued = 100;
 
   Mailer(boost::asio::io_context &io, base::Log log);
-  Mailer(const Mailer &) = delete;
-  Mailer &operator=(const Mailer &) = delete;
   ~Mailer();
 
   /// Replaces the settings. Queued mails go to the new server.
