@@ -22,6 +22,23 @@ bool begins_same_block(std::span<const Source::Line> lines, std::size_t block, s
          first_word(lines[at].text) == first_word(lines[block].text);
 }
 
+/// Calls `visit` with the index of each statement directly inside the block that starts at `block`, up to but not
+/// including the line `end`. Returns whether the block ends before that line.
+bool walk_block(std::span<const Source::Line> lines, std::size_t block, std::size_t end, auto visit) {
+  std::size_t depth = 0;
+  for (auto at = block + 1; at < std::min(end, lines.size()); ++at) {
+    const auto text = lines[at].text;
+    if (lines[at].hidden) continue;
+    if (text == "{")
+      ++depth;
+    else if (depth == 0 || (text == "}" && --depth == 0) || begins_same_block(lines, block, at))
+      return true;
+    else if (depth == 1 && text != "}")
+      visit(at);
+  }
+  return false;
+}
+
 }  // namespace
 
 SourceSpan SettingLocator::of(SourceSpan block, std::string_view keyword) const {
@@ -50,35 +67,21 @@ SourceSpan SettingLocator::anywhere(std::string_view block, std::string_view key
 }
 
 std::string_view SettingLocator::keyword_at(SourceSpan block, std::uint32_t line) const {
+  const auto lines = source_.lines();
   std::string_view keyword;
-  std::size_t depth = 0;
-  for (std::size_t at = std::size_t{block.line} + 1; at <= line && at < source_.lines().size(); ++at) {
-    const auto text = source_.lines()[at].text;
-    if (source_.lines()[at].hidden) continue;
-    if (text == "{")
-      ++depth;
-    else if (depth == 0 || (text == "}" && --depth == 0) || begins_same_block(source_.lines(), block.line, at))
-      return {};
-    else if (depth == 1 && text != "}")
-      keyword = first_word(text);
-  }
-  return keyword;
+  const auto remember = [&](std::size_t at) { keyword = first_word(lines[at].text); };
+  const bool ended = walk_block(lines, block.line, std::size_t{line} + 1, remember);
+  return ended ? std::string_view{} : keyword;
 }
 
 SourceSpan SettingLocator::find(SourceSpan block, std::string_view keyword) const {
+  if (!block.is_set()) return {};
   const auto lines = source_.lines();
   SourceSpan found;
-  std::size_t depth = 0;
-  for (std::size_t at = block.is_set() ? std::size_t{block.line} + 1 : lines.size(); at < lines.size(); ++at) {
+  walk_block(lines, block.line, lines.size(), [&](std::size_t at) {
     const auto text = lines[at].text;
-    if (lines[at].hidden) continue;
-    if (text == "{")
-      ++depth;
-    else if (depth == 0 || (text == "}" && --depth == 0) || begins_same_block(lines, block.line, at))
-      break;
-    else if (depth == 1 && text != "}" && first_word(text) == keyword)
-      found = value_in(static_cast<std::uint32_t>(at), text, keyword);
-  }
+    if (first_word(text) == keyword) found = value_in(static_cast<std::uint32_t>(at), text, keyword);
+  });
   return found;
 }
 
