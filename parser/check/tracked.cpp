@@ -11,8 +11,6 @@ namespace sempervivum::parser {
 
 namespace {
 
-constexpr int max_track_weight = 253;
-
 void ignore_weight(Tracked &tracked) {
   tracked.ignored = tracked.weight.value != 0;
   tracked.weight = {};

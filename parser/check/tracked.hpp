@@ -19,6 +19,9 @@
 
 namespace sempervivum::parser {
 
+/// The largest magnitude of a weight; a greater one is clamped.
+inline constexpr int max_track_weight = 253;
+
 /// Keyed by the name of the tracked object.
 using Weights = std::map<std::string_view, Weight>;
 

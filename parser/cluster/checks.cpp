@@ -200,13 +200,12 @@ class FailoverCheck {
 
   /// Returns the smallest weight whose loss puts the master below the next node, or 0 if there is none.
   static int needed_weight(const Participant &master, const Tracked &tracked, const Participant &next) {
-    constexpr int max_weight = 253;
     const auto &theirs = next.priorities.tracked();
     const auto same = std::ranges::find(theirs, tracked.name(), &Tracked::name);
     const int own = master.priorities.without_weight_of(tracked);
     const int other = same == theirs.end() ? next.priorities.highest() : next.priorities.without_weight_of(*same);
     const int weight = own - other + 1;
-    return other < 2 || weight > max_weight ? 0 : std::max(weight, 1);
+    return other < 2 || weight > max_track_weight ? 0 : std::max(weight, 1);
   }
 
   std::vector<Participant> participants_;
