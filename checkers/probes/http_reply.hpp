@@ -10,16 +10,34 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/rare.hpp"
-#include "checkers/probes/md5.hpp"
 #include "checkers/probes/page_search.hpp"
 #include "checkers/probes/probe.hpp"
 
+struct evp_md_ctx_st;
+
 namespace sempervivum::checkers {
+
+/// Incremental MD5, for the digest of a page.
+class Md5 {
+ public:
+  Md5();
+
+  void add(std::string_view bytes);
+  /// Returns the digest of all data so far as 32 lower-case hexadecimal digits.
+  std::string hex() const;
+
+ private:
+  struct Free {
+    void operator()(evp_md_ctx_st *context) const;
+  };
+  std::unique_ptr<evp_md_ctx_st, Free> context_;
+};
 
 struct HttpHeader {
   /// 0 if there is no valid status.
