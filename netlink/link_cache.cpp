@@ -81,7 +81,12 @@ void LinkCache::remove(const Link &link, Changes &changes) {
 
 void LinkCache::remove(const Address &address, Changes &changes) {
   const auto at = addresses_.find(address.key());
-  if (at == addresses_.end()) return;
+  if (at == addresses_.end()) {
+    // The kernel reports a new IPv6 address from a work queue, and not at all if it is removed before that runs.
+    // Whoever added it must still learn that it is gone.
+    if (address.address.family() == base::Family::ipv6) changes.push_back(AddressRemoved{address});
+    return;
+  }
   changes.push_back(AddressRemoved{at->second.value});
   addresses_.erase(at);
 }

@@ -107,7 +107,14 @@ TEST_CASE("addresses are added, changed and removed") {
   CHECK(scene.address(RTM_NEWADDR, address) == "~addr fd00::1");
   CHECK(scene.picture.address(address.key())->has(AddressFlag::home));
   CHECK(scene.address(RTM_DELADDR, address) == "-addr fd00::1");
-  CHECK(scene.address(RTM_DELADDR, address) == "");
+  CHECK(scene.picture.address(address.key()) == nullptr);
+}
+
+TEST_CASE("the removal of an address that was never reported is a change only for IPv6") {
+  Scene scene;
+  CHECK(scene.address(RTM_DELADDR, plain_address(InterfaceIndex{2}, ip("fd00::1"), 64)) == "-addr fd00::1");
+  CHECK(scene.address(RTM_DELADDR, plain_address(InterfaceIndex{2}, ip("10.0.0.1"), 24)) == "");
+  CHECK(scene.picture.address_count() == 0);
 }
 
 TEST_CASE("a lifetime that runs down is no change but is remembered") {
