@@ -110,6 +110,20 @@ def test_a_renamed_instance_is_the_same_instance(master):
     assert changes(master) == [] and 0 not in {advert.priority for advert in master.lab.capture.adverts()}
 
 
+def test_a_master_stays_when_unicast_src_ip_is_added_or_removed(node):
+    peers = config.block("unicast_peer", "10.9.0.9")
+    node.run("ip", "address", "add", "10.9.0.7/24", "dev", "eth0")
+    node.run("ip", "neighbour", "add", "10.9.0.9", "lladdr", "02:00:00:00:00:09", "dev", "eth0")
+    node.start(config.whole(instance(peers)))
+    node.wait_holds(ADDRESS)
+    for lines, source in ((("unicast_src_ip 10.9.0.7",), "10.9.0.7"), ((), "10.9.0.1")):
+        reload(node, config.whole(instance(peers, *lines)))
+        node.lab.capture.clear()
+        node.lab.wait_adverts(2)
+        assert node.lab.capture.adverts()[-1].source == source
+    assert node.daemon.states() == ["BACKUP", "MASTER"]
+
+
 @pytest.mark.parametrize("text", (
     "vrrp_instance VI_1 {\n  bogus\n}\n",
     "vrrp_instance VI_1 {\n",

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace sempervivum::vrrp {
 namespace {
@@ -23,6 +24,36 @@ void match(const std::vector<std::size_t> &before, const std::vector<std::size_t
   result.added.insert(result.added.end(), after.begin() + static_cast<std::ptrdiff_t>(kept), after.end());
 }
 
+InstanceKey without_source(InstanceKey key) {
+  key.unicast_source.reset();
+  return key;
+}
+
+/// Pairs the removed and added unicast instances that differ only in that one of them leaves its source address to
+/// the interface. The address in unicast_src_ip is usually that same one.
+void match_default_sources(const std::vector<InstanceKey> &before, const std::vector<InstanceKey> &after,
+                           PlanDiff &result) {
+  Index added;
+  for (const auto at : result.added)
+    if (after[at].unicast) added[without_source(after[at])].push_back(at);
+  std::vector<bool> is_paired(after.size());
+  std::vector<std::size_t> removed;
+  for (const auto old : result.removed) {
+    const auto &candidates = added[without_source(before[old])];
+    const auto fresh = std::ranges::find_if(candidates, [&](std::size_t at) {
+      return !is_paired[at] && (!before[old].unicast_source || !after[at].unicast_source);
+    });
+    if (fresh == candidates.end()) {
+      removed.push_back(old);
+      continue;
+    }
+    is_paired[*fresh] = true;
+    result.kept.emplace_back(old, *fresh);
+  }
+  result.removed = std::move(removed);
+  std::erase_if(result.added, [&](std::size_t at) -> bool { return is_paired[at]; });
+}
+
 }  // namespace
 
 std::vector<InstanceKey> keys_of(const std::vector<InstancePlan> &instances) {
@@ -42,6 +73,7 @@ PlanDiff diff(const std::vector<InstanceKey> &before, const std::vector<Instance
   }
   for (const auto &[key, fresh] : new_index)
     if (!old_index.contains(key)) match(none, fresh, result);
+  match_default_sources(before, after, result);
   return result;
 }
 

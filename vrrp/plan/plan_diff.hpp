@@ -1,7 +1,7 @@
 /// Computes which instances a reload removes, adds and keeps. Pure.
 ///
 /// Instances are matched by InstanceKey (VRID, family, interface, unicast or not) and never by name, so renaming an
-/// instance causes no failover.
+/// instance causes no failover. Neither does adding or removing unicast_src_ip.
 #pragma once
 
 #include <cstddef>

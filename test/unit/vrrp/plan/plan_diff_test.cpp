@@ -51,4 +51,26 @@ TEST_CASE("unicast instances that share everything but their peers are matched i
   CHECK(more.added == std::vector<std::size_t>{1});
 }
 
+TEST_CASE("a unicast instance is kept when unicast_src_ip is added or removed, but not when it changes") {
+  const auto from = [](const char *source) {
+    auto plan = instance("A", 1);
+    plan.peers = {{sempervivum::test::ip_address("192.0.2.2")}};
+    plan.source.reset();
+    if (source != nullptr) plan.source = sempervivum::test::ip_address(source);
+    return plan.key();
+  };
+  using Pairs = std::vector<std::pair<std::size_t, std::size_t>>;
+  const auto unset = from(nullptr);
+  const auto one = from("192.0.2.1");
+  const auto other = from("192.0.2.7");
+  const auto gained = diff({unset}, {one});
+  CHECK(gained.kept == Pairs{{0, 0}});
+  CHECK(gained.added.empty());
+  CHECK(gained.removed.empty());
+  CHECK(diff({one}, {unset}).kept == Pairs{{0, 0}});
+  CHECK(diff({one}, {other}).kept.empty());
+  CHECK(diff({unset}, {one, unset}).kept == Pairs{{0, 1}});
+  CHECK(diff({one, other}, {unset}).removed == std::vector<std::size_t>{1});
+}
+
 }  // namespace plan_diff_test
