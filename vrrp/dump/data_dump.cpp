@@ -103,9 +103,16 @@ class InstancePage {
     return settings_.garp_extra_if ? settings_.garp_extra_if : view_.config.global.vrrp_garp_extra_if;
   }
 
+  /// keepalived does not show the global vrrp_check_unicast_src with each instance.
+  bool checks_source_itself() const {
+    return settings_.check_unicast_src && !view_.config.global.vrrp_check_unicast_src;
+  }
+
   void write_flags() {
-    const bool unicast_option = plan_.unicast() || settings_.check_unicast_src || settings_.unicast_src_ip ||
-                                settings_.unicast_fault_no_peer || settings_.unicast_ttl;
+    // keepalived does not count unicast_ttl among these options.
+    const bool unicast_option = plan_.unicast() || checks_source_itself() || settings_.unicast_src_ip ||
+                                settings_.unicast_fault_no_peer ||
+                                settings_.old_unicast_checksum != parser::OldUnicastChecksum::automatic;
     const bool any = unicast_option || plan_.source || !plan_.track_primary || link_ != nullptr ||
                      plan_.skip_check_addresses || plan_.promote_secondaries || router_.config().nopreempt ||
                      settings_.use_vmac_addr || settings_.linkbeat_use_polling ||
@@ -236,7 +243,7 @@ class InstancePage {
     if (settings_.unicast_ttl || plan_.family == base::Family::ipv4) page_.line("   Unicast TTL = {}", plan_.ttl);
     const auto has_limits = [](const parser::UnicastPeer &peer) { return peer.min_ttl || peer.max_ttl; };
     page_.line("   Check unicast src : {}",
-               yes_no(settings_.check_unicast_src || std::ranges::any_of(settings_.unicast_peer, has_limits)));
+               yes_no(checks_source_itself() || std::ranges::any_of(settings_.unicast_peer, has_limits)));
     page_.line("   Unicast Peer :");
     for (const auto &peer : plan_.peers)
       page_.line("     {} min_ttl {} max_ttl {}", peer.address.to_string(), peer.min_ttl, peer.max_ttl);

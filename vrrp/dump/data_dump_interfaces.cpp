@@ -172,9 +172,10 @@ class InterfacePages {
   void note_instance(const Instance &instance) {
     const auto &plan = instance.plan();
     const auto *group = group_settings(view_, instance.group());
-    const int weight = plan.track_primary ? 0 : untracked_weight;
-    note_user(instance, {plan.base_interface.text(), weight, false});
-    note_user(instance, {shown_interface(view_, instance), weight, false});
+    for (const auto &name : {plan.base_interface.text(), shown_interface(view_, instance)}) {
+      const bool is_tracked = plan.track_primary || plan.tracks(TrackKind::interface, name);
+      note_user(instance, {name, is_tracked ? 0 : untracked_weight, false});
+    }
     for (const auto &track : plan.interfaces)
       if (group == nullptr || own_tracks({track}, group->track_interface).empty()) note_user(instance, track);
     if (plan.promote_secondaries && own_link(view_, instance) == nullptr) ++uses_[plan.interface.text()].promoters;

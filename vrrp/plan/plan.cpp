@@ -319,9 +319,12 @@ Resources InstancePlan::resources() const {
 
 void track_resources(InstancePlan &instance, std::string_view own_link) {
   auto interfaces = instance.interfaces;
+  // As in keepalived, dont_track_primary covers the VIPs on the instance's interface, but not its routes and rules.
+  const auto routed = tracked_interfaces(Resources{{}, instance.routes, instance.rules});
   for (auto &name : tracked_interfaces(instance.resources())) {
-    const bool is_primary = name == own_link || name == instance.base_interface;
-    if (name == instance.interface || (is_primary && !instance.track_primary)) continue;
+    const bool is_primary = name == instance.interface || name == own_link || name == instance.base_interface;
+    const bool is_exempt = is_primary && std::ranges::find(routed, name) == routed.end();
+    if (instance.track_primary ? name == instance.interface : is_exempt) continue;
     std::erase_if(interfaces, [&](const TrackedInterface &tracked) { return tracked.name == name; });
     interfaces.push_back({std::move(name), 0, false});
   }

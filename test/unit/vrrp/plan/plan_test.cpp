@@ -90,6 +90,14 @@ TEST_CASE("VIPs on a VMAC's base interface do not override dont_track_primary") 
   CHECK(instance_of(conf + "dont_track_primary").interfaces.empty());
 }
 
+TEST_CASE("a tracked route or rule on the instance's interface overrides dont_track_primary") {
+  const auto conf = one_address + "dont_track_primary\n";
+  const std::vector<TrackedInterface> own{{"eth0", 0, false}};
+  CHECK(instance_of(conf + "virtual_routes {\n 10.1.0.0/16 dev eth0\n}\n").interfaces == own);
+  CHECK(instance_of(conf + "virtual_rules {\n iif eth0 table 7\n}\n").interfaces == own);
+  CHECK(instance_of(conf + "virtual_routes {\n 10.1.0.0/16 dev eth0 no_track\n}\n").interfaces.empty());
+}
+
 TEST_CASE("unicast uses its own source, peers and TTL") {
   const auto plan = instance_of(one_address + R"(
     unicast_src_ip 192.0.2.7
