@@ -112,6 +112,13 @@ def test_the_detailed_log_names_the_interfaces_own_address_and_no_vip(balancer):
     assert not daemon.said(f"ssigned address {config.V3.virtual_address}")
 
 
+def test_a_backup_stops_the_master_sync_daemon_of_a_killed_process(balancer):
+    balancer.kernel.daemons["master"] = 8
+    in_fault = config.instance("unicast_fault_no_peer", config.block("virtual_ipaddress", config.V3.virtual_address))
+    balancer.start(config.whole(in_fault, globals_=(SYNC_WITH_INSTANCE,)), WHOLE)
+    wait_daemons(balancer, {"backup": 8})
+
+
 def test_a_reload_moves_the_sync_daemons_between_the_two_forms(balancer):
     balancer.start(director("lvs_sync_daemon eth0"), WHOLE)
     wait_daemons(balancer, {"master": 0, "backup": 0})

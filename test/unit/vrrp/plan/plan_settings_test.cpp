@@ -87,6 +87,12 @@ TEST_CASE("a setting is an instance's own or comes from global_defs") {
   CHECK(holds(plan_of("", "").instances.front()) == is_default);
 }
 
+TEST_CASE("vrrp_min_garp does not silence a configured garp_master_refresh") {
+  const auto policy = announce(plan_of("vrrp_min_garp", "garp_master_refresh 60").instances.front());
+  CHECK(policy.refresh == 60s);
+  CHECK(policy.refresh_repeat == 1);
+}
+
 TEST_CASE("owner_ignore_adverts can be set per instance or globally") {
   const std::string owner = "priority 255\n state MASTER\n";
   CHECK_FALSE(plan_of("", owner).instances.front().router.owner_ignore_adverts);
