@@ -23,23 +23,25 @@ class BfdNeighbour:
         self._sender.bind(("", SOURCE_PORT))
         self._sender.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, 255)
         self.silent = False
-        self.state, self._theirs, self._due = DOWN, 0, 0.0
+        self.state, self._theirs, self._due, self._expires = DOWN, 0, 0.0, 0.0
 
-    def hear(self) -> bool:
+    def hear(self, now: float) -> bool:
         """Takes one packet, and returns whether the state has changed."""
-        _, flags, _, _, theirs, *_ = PACKET.unpack_from(self.listener.recv(256))
+        _, flags, multiplier, _, theirs, _, interval, *_ = PACKET.unpack_from(self.listener.recv(256))
         if self.silent:
             return False
         before, self._theirs = self.state, theirs
+        self._expires = now + multiplier * max(INTERVAL, interval / 1e6)
         self.state = NEXT[before][flags >> 6]
         if flags & POLL:
             self._send(FINAL)
         return self.state != before
 
     def speak(self, now: float) -> None:
-        if self.silent:
+        """The session ends when the detection time has passed without a packet (section 6.8.4)."""
+        if self.silent or now >= self._expires:
             self.state, self._theirs = DOWN, 0
-        elif now >= self._due:
+        if not self.silent and now >= self._due:
             self._due = now + 0.75 * INTERVAL
             self._send(0)
 

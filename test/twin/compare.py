@@ -7,7 +7,7 @@ import ipaddress
 import pathlib
 import re
 
-from configuration import Line, instances, parse
+from configuration import Line, instances, parse, sync_instance
 from generate import Case
 from host import Checkpoint, head
 from rules import broken
@@ -134,6 +134,7 @@ def belongings(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:
     items = [line for block in root.all("vrrp_instance") if block.value in moved
              for name in POSSESSIONS for line in block.items(name)]
     words += [rf"\b{re.escape(network(found[0]))}" for line in items if (found := re.search(r"[0-9a-f.:]+/\d+", line))]
+    words += ["^table: sync daemon "] if sync_instance(root) in moved else []
     return re.compile("|".join([*words, "GROUP "])) if moved else None
 
 

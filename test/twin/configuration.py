@@ -101,6 +101,12 @@ def instances(root: Line) -> list[Instance]:
     return [instance(line, version) for line in root.all("vrrp_instance")]
 
 
+def sync_instance(root: Line) -> str:
+    """Returns the name of the instance that lvs_sync_daemon follows, or ""."""
+    found = re.search(r"lvs_sync_daemon \S+ inst (\S+)", render(root))
+    return found[1] if found else ""
+
+
 def instance(line: Line, version: int) -> Instance:
     items = line.items("virtual_ipaddress")
     interface = line.get("interface", "eth0")

@@ -94,6 +94,7 @@ class Host:
         self.last: dict[tuple[int, int], tuple[float, Advert, str]] = {}
         self.told: dict[str, list[str]] = {FIFO: [], CALLS: []}
         self._seen_calls = 0
+        self._exit_codes: dict[int, int] = {}
         self._touched = time.monotonic()
         self._ports: dict[str, socket.socket] = {}
         self._netlink, self._monitor = rtnetlink.open_socket(), rtnetlink.open_monitor()
@@ -273,6 +274,16 @@ class Host:
         while not predicate() and time.monotonic() < end:
             self._step(end)
 
+    def run(self, *command: str) -> subprocess.CompletedProcess[str]:
+        """Runs a command while the other routers and the BFD neighbour go on sending."""
+        paths = {number: f"{PLACE}/output{number}" for number in (1, 2)}
+        output = [(os.POSIX_SPAWN_OPEN, number, path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644) for number, path in paths.items()]
+        pid = os.posix_spawn(command[0], command, os.environ, file_actions=output)
+        self.until(lambda: pid in self._exit_codes, CUT_OFF * self.patience)
+        if pid not in self._exit_codes:
+            return subprocess.CompletedProcess(command, 1, "", f"{command[0]} does not end")
+        return subprocess.CompletedProcess(command, self._exit_codes.pop(pid), read(paths[1]), read(paths[2]))
+
     def rest(self, quiet: float) -> None:
         """Until nothing has happened for `quiet` seconds."""
         never = any(not (one.hears and one.is_heard) for one in self.rivals)
@@ -288,16 +299,21 @@ class Host:
         return max(silence, CHECKED if self.servers else 0, SESSION if self.neighbour else 0)
 
     def _step(self, end: float) -> None:
+        """Reads first: after a command that blocked, no peer may time out on packets that are still queued."""
+        self._read(0)
         now = time.monotonic()
         for rival in self.rivals:
             self._let_speak(rival, now)
         if self.neighbour:
             self.neighbour.speak(now)
         next_time = min([end, now + 0.1, *(rival.deadline for rival in self.rivals)])
-        for descriptor, _ in self._poll.poll(max(0.001, next_time - now)):
+        self._read(max(0.001, next_time - now))
+        self._reap()
+
+    def _read(self, timeout: float) -> None:
+        for descriptor, _ in self._poll.poll(timeout):
             if descriptor in self._readers:
                 self._readers[descriptor]()
-        self._reap()
 
     def _let_speak(self, rival: Rival, now: float) -> None:
         before, frame = rival.master, rival.due(now)
@@ -313,9 +329,10 @@ class Host:
     def _reap(self) -> None:
         try:
             while (found := os.waitpid(-1, os.WNOHANG))[0]:
+                self._exit_codes[found[0]] = os.waitstatus_to_exitcode(found[1])
                 if found[0] == self.pid:
                     self.pid, self._touched = None, time.monotonic()
-                    self.ended.append(f"ends with {os.waitstatus_to_exitcode(found[1])}")
+                    self.ended.append(f"ends with {self._exit_codes[found[0]]}")
         except ChildProcessError:
             return
 
@@ -339,7 +356,7 @@ class Host:
             self._touched = time.monotonic()
 
     def _hear_bfd(self) -> None:
-        if self.neighbour and self.neighbour.hear():
+        if self.neighbour and self.neighbour.hear(time.monotonic()):
             self._touched = time.monotonic()
 
     def _hear_lines(self, path: str, pipe: int) -> None:

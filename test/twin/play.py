@@ -26,7 +26,7 @@ def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoi
     found = []
     compares_dumps = binary is not None and not balances(case.configuration)
     for event in (*case.events, END):
-        again = difference(binary) if binary and event is END and host.pid is not None else ""
+        again = difference(host, binary) if binary and event is END and host.pid is not None else ""
         event.happen(host)
         host.rest(event.quiet(host) if binary and host.pid is not None else 0.02)
         checkpoint = host.checkpoint(str(event))

@@ -4,9 +4,8 @@ import itertools
 import json
 import operator
 import pathlib
-import subprocess
 
-from host import PARENT_PID, PLACE, read
+from host import PARENT_PID, PLACE, Host, read
 
 REPORT, SOCKET = f"{PLACE}/report", PARENT_PID.replace(".pid", ".sock")
 # A report's times are rounded.
@@ -19,13 +18,13 @@ def moves(events: list[dict]) -> dict[str, list[dict]]:
     return {name: list(some) for name, some in itertools.groupby(changed, operator.itemgetter("name"))}
 
 
-def difference(binary: str) -> str:
+def difference(host: Host, binary: str) -> str:
     """Describes the first difference, or returns "". A restarted process has fewer events than its parent reported."""
     if not pathlib.Path(SOCKET).exists():  # Debian's, which records nothing
         return ""
-    program = pathlib.Path(binary).parent / "ctl/keepalivedctl"
-    kept = subprocess.run([program, f"--socket={SOCKET}", "report", REPORT], check=False, capture_output=True, text=True)
-    done = subprocess.run([program, "simulate", f"--replay={REPORT}", "--json"], check=False, capture_output=True, text=True)
+    program = str(pathlib.Path(binary).parent / "ctl/keepalivedctl")
+    kept = host.run(program, f"--socket={SOCKET}", "report", REPORT)
+    done = host.run(program, "simulate", f"--replay={REPORT}", "--json")
     if kept.returncode or done.returncode:
         return (kept.stderr or done.stderr).strip()
     told = moves([line["event"] for line in map(json.loads, read(REPORT).splitlines()) if line.get("kind") == "event"])

@@ -8,7 +8,7 @@ import dataclasses
 import re
 from collections.abc import Iterator
 
-from configuration import Instance, instances, parse
+from configuration import Instance, instances, parse, sync_instance
 from host import INTERFACES, Checkpoint, own_addresses
 
 KERNEL = ("links", "settings", "addresses", "first", "routes", "rules", "table")
@@ -33,6 +33,7 @@ def broken(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
             yield from source_of(one, here, bare)
         yield from fault_without_reason(here, found)
         yield from nobody_answers(here, found)
+        yield from sync_daemons(here)
     else:
         yield from left_behind(here, bare, virtual)
 
@@ -150,6 +151,16 @@ def nobody_answers(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
         router = one.vrid, one.family
         if here.states.get(one.name) == "BACKUP" and router not in here.rivals and router not in here.lonely:
             yield f"{one.name} is backup of nobody"
+
+
+def sync_daemons(here: Checkpoint) -> Iterator[str]:
+    """The master sync daemon runs while its instance is master, and the backup one otherwise."""
+    name = sync_instance(parse(here.configuration))
+    if name not in here.states:
+        return
+    roles = [line.split()[2] for line in here.lines["table"] if line.startswith("sync daemon ")]
+    if roles != ["master" if here.states[name] == "MASTER" else "backup"]:
+        yield f"{name} is {here.states[name]} with the sync daemons {roles}"
 
 
 def left_behind(here: Checkpoint, bare: Checkpoint, virtual: set[str]) -> Iterator[str]:
