@@ -31,6 +31,8 @@ BfdEvent Outcome::current_event(const Session &session, base::Instant now) {
 
 std::optional<BfdEvent> Outcome::next_event(const Session &session, base::Instant now) {
   const auto event = current_event(session, now);
+  const bool is_up = session.state() == State::up;
+  if (!std::exchange(was_up_, is_up) && is_up) grace_until_ = now;
   waits_ = !is_good(event) && now < grace_until_;
   // A change from one kind of failure to the other is not reported.
   if (waits_ || reported_ == event || (reported_ && !is_good(*reported_) && !is_good(event))) return std::nullopt;

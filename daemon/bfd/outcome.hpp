@@ -23,7 +23,7 @@ class Outcome {
   /// `reported` is the last event that a previous process reported, if any.
   Outcome(std::optional<base::BfdEvent> reported, base::Instant now);
 
-  /// Starts the grace period, during which a failure is not reported.
+  /// Starts the grace period, during which a failure is not reported. It ends early when the session comes up.
   void start_grace_period(base::Instant now) { grace_until_ = now + grace_period; }
   /// Sets whether the session has a listening socket; initially it has. Without one the session counts as up.
   void watch(bool watched, base::Instant now);
@@ -39,6 +39,8 @@ class Outcome {
   std::optional<base::BfdEvent> reported_;
   base::Instant grace_until_{};
   bool watched_ = true;
+  /// The session was up at the last call. A resumed one starts so, without having heard its neighbour.
+  bool was_up_ = true;
   /// A failure is waiting for the end of the grace period.
   bool waits_ = false;
   /// The neighbour's last packet had the state AdminDown.

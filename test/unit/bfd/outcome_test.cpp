@@ -86,6 +86,16 @@ TEST_CASE("a new process gives sessions a grace period to come back up") {
   CHECK(quick.next() == Instant::max());
 }
 
+TEST_CASE("the grace period ends when the session comes up, but not for one that was only resumed") {
+  Outcome outcome{BfdEvent::up, start_time};
+  outcome.next_event(silent, start_time);
+  outcome.next_event(up, start_time + 1s);
+  CHECK(outcome.next_event(expired(up), start_time + 2s) == BfdEvent::expired);
+  Outcome resumed{BfdEvent::up, start_time};
+  resumed.next_event(up, start_time);
+  CHECK_FALSE(resumed.next_event(down, start_time + 1s));
+}
+
 TEST_CASE("a stalled process gives sessions the same grace period") {
   Outcome outcome{std::nullopt, start_time};
   outcome.next_event(up, start_time);
