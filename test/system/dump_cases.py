@@ -78,7 +78,8 @@ VMACS = config.whole(
 
 FLAGS = config.whole(
     instance(0, "unicast_ttl 64"), instance(1, "old_unicast_checksum never"), instance(2, block("unicast_peer", "10.9.0.77")),
-    instance(3, "dont_track_primary", block("virtual_routes", "10.77.0.0/24 dev eth0")), globals_=("vrrp_check_unicast_src",))
+    instance(3, "dont_track_primary", block("virtual_routes", "10.77.0.0/24 dev eth0")),
+    instance(4, block("track_interface", "lo weight -60"), state="MASTER", priority=255), globals_=("vrrp_check_unicast_src",))
 
 GLOBALS = config.whole(instance(0), block("garp_group", "garp_interval 0.01", block("interfaces", "lo")), globals_=(
     "script_user root", 'startup_script "/usr/bin/true a"', 'shutdown_script "/usr/bin/true b"', "shutdown_script_timeout 3",
@@ -96,7 +97,7 @@ CASES = {
     "everything": DumpCase(EVERYTHING, held(0, 2, 3, 4)),
     "routes and rules": DumpCase(ROUTING, held(0)),
     "VMACs": DumpCase(VMACS, (*held(0, 1, 3, 4, 5), "fd00:9::102")),
-    "unicast options and a tracked route": DumpCase(FLAGS, held(0, 1, 2, 3)),
+    "unicast options and tracked interfaces": DumpCase(FLAGS, held(0, 1, 2, 3, 4)),
     "global definitions": DumpCase(GLOBALS, held(0)),
     "BFD": DumpCase(BFD, held(0)),
     "backup and fault": DumpCase(

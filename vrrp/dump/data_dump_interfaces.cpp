@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "netlink/sysctl.hpp"
+#include "parser/model/defaults.hpp"
 #include "vrrp/dump/data_dump_objects.hpp"
 #include "vrrp/dump/dump_words.hpp"
 #include "vrrp/dump/shown_instance.hpp"
@@ -168,6 +169,15 @@ class InterfacePages {
     uses_[track.name].users.push_back({instance.plan().name, track.weight, track.reverse});
   }
 
+  /// keepalived ignores the weighted interfaces of an address owner, but lists the owner with them.
+  void note_ignored_tracks(const Instance &instance) {
+    const auto &settings = settings_of(view_, instance);
+    if (!parser::is_owner(settings)) return;
+    for (const auto &line : settings.track_interface)
+      if (line.weight && line.weight->value != 0)
+        note_user(instance, {line.name, line.weight->value, line.weight->reverse});
+  }
+
   /// Interfaces that only the sync group tracks are added later, because keepalived lists them last.
   void note_instance(const Instance &instance) {
     const auto &plan = instance.plan();
@@ -178,6 +188,7 @@ class InterfacePages {
     }
     for (const auto &track : plan.interfaces)
       if (group == nullptr || own_tracks({track}, group->track_interface).empty()) note_user(instance, track);
+    note_ignored_tracks(instance);
     if (plan.promote_secondaries && own_link(view_, instance) == nullptr) ++uses_[plan.interface.text()].promoters;
     for (const auto &planned : plan.resources().addresses) {
       virtual_addresses_.insert(planned.address.address);
