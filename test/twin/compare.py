@@ -107,7 +107,7 @@ def different(here: Checkpoint, there: Checkpoint, called: dict[str, set[str]]) 
 def dump_lines(path: str, text: str) -> list[str]:
     """Returns the lines of the dumps, each with its file and the object that it is about."""
     found, subject = [], ""
-    for line in text.replace(UNRECOGNISED, "").replace(',"', ',\n"').split("\n"):
+    for line in re.sub(r',(?=\{?")', ",\n", text.replace(UNRECOGNISED, "")).split("\n"):
         if re.match(r' (VRRP [\w ]+|Name) = |VRRP Instance: |-+<|.*"iname"', line):
             subject = line.strip()
         found.append(f"{pathlib.Path(path).name}: {subject}: {line}")
