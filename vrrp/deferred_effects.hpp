@@ -51,6 +51,7 @@ class DeferredEffects {
   void forget(const Executor &executor);
   /// Calls `done` when the queues are empty, or at once if they already are.
   void then(std::function<void()> done);
+  bool idle() const { return for_clients_.idle() && afterwards_.idle(); }
 
  private:
   struct Deferred {
@@ -69,7 +70,6 @@ class DeferredEffects {
   };
   static constexpr base::Duration budget = std::chrono::milliseconds{2};
 
-  bool idle() const { return for_clients_.idle() && afterwards_.idle(); }
   void run_until(base::Instant end);
 
   std::function<void()> before_;

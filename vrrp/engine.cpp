@@ -111,6 +111,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 .ended = ended_,
                 .decided = decided_,
                 .run_scripts = run_scripts_,
+                .reset_changed = reset_changed_,
                 .effects = effects_},
       scripts_{runner, timers_, log,
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},

@@ -38,6 +38,7 @@
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/announcement_listener.hpp"
 #include "vrrp/announce/link_prober.hpp"
+#include "vrrp/connection_resetter.hpp"
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/dump_view.hpp"
 #include "vrrp/examiner.hpp"
@@ -118,7 +119,9 @@ class Engine {
   void announce(std::string_view instance);
   /// Operator commands (orders.hpp). unknown() returns a name that does not exist; such a command must not be executed.
   std::optional<std::string> unknown(const OperatorCommand &order) const { return orders_.unknown(order); }
-  void obey(OperatorCommand order, CommandRunner::Done done) { orders_.obey(std::move(order), std::move(done)); }
+  void obey(OperatorCommand order, CommandRunner::Done done) {
+    orders_.obey(std::move(order), resetter_.with_resets(std::move(done)));
+  }
   /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
 
@@ -205,6 +208,7 @@ class Engine {
   const std::function<void(InstanceDriver &)> run_scripts_ = [this](InstanceDriver &instance) {
     if (early_runner_) early_runner_->request(instance);
   };
+  const std::function<void(const Instance &)> reset_changed_ = [this](const Instance &one) { resetter_.note(one); };
   Services services_;
   ScriptMonitor scripts_;
   Trackers trackers_;
@@ -215,6 +219,7 @@ class Engine {
   std::optional<EarlyRunner> early_runner_;
   CommandRunner orders_;
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_}};
+  ConnectionResetter resetter_{{io_, services_, instances_, plan_.links, host_setup_.settings()}};
   /// The number of instances created since the start.
   unsigned made_ = 0;
   Groups groups_;

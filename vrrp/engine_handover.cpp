@@ -16,6 +16,7 @@ HandoverState Engine::hand_over() {
   orders_.cancel_switchovers(base::Clock::now());
   early_runner_.reset();
   examiner_.stop();
+  resetter_.abort();
   deferred_effects_.finish();
   for (const auto &instance : instances_) instance->send_advert_now();
   sockets_.flush();

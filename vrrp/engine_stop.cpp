@@ -50,7 +50,8 @@ void Engine::finish_if_all_stopped() {
   const auto holds = [](const auto &instance) { return instance->router().in_graceful_stop(); };
   if (!stopped_ || ending_ || std::ranges::any_of(instances_, holds)) return;
   ending_ = true;
-  deferred_effects_.then([this] { await_end(); });
+  // The resets may need the static addresses and routes.
+  resetter_.when_idle([this] { deferred_effects_.then([this] { await_end(); }); });
 }
 
 void Engine::await_end() {

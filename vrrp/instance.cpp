@@ -137,6 +137,11 @@ void Instance::repeat_state() {
     services_.notifier.repeat({{Subject::Kind::instance, plan().name}, *event, router().priority()}, plan().notify);
 }
 
+void Instance::finish_reset(std::uint64_t connections) {
+  counters_.connections_reset += connections;
+  reset_tracker().finish(connections);
+}
+
 void Instance::apply_binding(const Binding &place) {
   const bool fell_silent = port_.apply_binding(place);
   router().set_own_address(port_.source());

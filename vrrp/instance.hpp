@@ -40,6 +40,8 @@
 
 namespace sempervivum::vrrp {
 
+class Instance;
+
 /// The dependencies that all instances share. They must outlive the instances.
 struct Services {
   base::Log log;
@@ -61,6 +63,8 @@ struct Services {
   const std::function<void()> &decided;
   /// Carries out RunScripts.
   const std::function<void(InstanceDriver &instance)> &run_scripts;
+  /// Called when an instance's ResetTracker has changed.
+  const std::function<void(const Instance &instance)> &reset_changed;
   /// The shared buffer for the effects of one input.
   Effects &effects;
 };
@@ -131,6 +135,8 @@ class Instance final : public InstanceDriver,
   void announce_once();
   /// Writes the state to the FIFOs once more.
   void repeat_state();
+  /// Ends the reset of its connections, and counts them.
+  void finish_reset(std::uint64_t connections);
 
  private:
   struct Incidents {
@@ -147,6 +153,7 @@ class Instance final : public InstanceDriver,
   void on_resigning() override;
   void on_hold_ending(const HeardAdvert &master) override;
   void on_advert_changed() override { services_.decided(); }
+  void on_reset_changed() override { services_.reset_changed(*this); }
   void on_timer(Timer timer, base::Instant now);
   void note_lag(base::Duration lag);
   void hear(const HeardAdvert &advert, base::Instant now) override;

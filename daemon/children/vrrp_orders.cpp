@@ -76,8 +76,13 @@ CommandReply to_reply(const std::vector<vrrp::Outcome> &outcomes) {
   const bool all = std::ranges::all_of(outcomes, &vrrp::Outcome::done);
   parser::JsonWriter json;
   json.begin_object().key("ok").boolean(all).key("outcomes").begin_array();
-  for (const auto &[instance, done, text] : outcomes)
-    json.begin_object().member("instance", instance).key("done").boolean(done).member("text", text).end_object();
+  for (const auto &outcome : outcomes) {
+    json.begin_object().member("instance", outcome.instance).key("done").boolean(outcome.done);
+    json.member("text", outcome.text);
+    if (outcome.no_successor) json.key("no_successor").boolean(true);
+    if (outcome.reset) json.key("reset").raw(std::to_string(*outcome.reset));
+    json.end_object();
+  }
   json.end_array().end_object();
   return {all ? 200U : 409U, json.take() + "\n"};
 }

@@ -16,7 +16,8 @@ namespace sempervivum::daemon {
 /// Parses the command, or returns an error message.
 base::Expected<vrrp::OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &order);
 
-/// {"ok":true,"outcomes":[{"instance":"VI_1","done":true,"text":"..."}]}
+/// {"ok":true,"outcomes":[{"instance":"VI_1","done":true,"text":"...","reset":12}]}
+/// The keys "reset" and "no_successor" are present only where they apply.
 CommandReply to_reply(const std::vector<vrrp::Outcome> &outcomes);
 
 }  // namespace sempervivum::daemon

@@ -59,6 +59,7 @@ netlink::IprouteNames route_names(const parser::Config &config) {
 
 vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
   vrrp::set_fast_failover(plan, options.fast_failover);
+  for (auto &instance : plan.instances) instance.reset_connections = options.reset_connections;
   for (auto &instance : plan.instances) instance.await_link = options.await_link;
   return plan;
 }

@@ -21,9 +21,8 @@ namespace json = boost::json;
 constexpr std::chrono::minutes failover_timeout{10};
 constexpr unsigned http_insufficient_storage = 507;
 
-/// Matches the text that vrrp/driver/order_executor.cpp writes.
 bool no_peer_took_over(const json::value &outcome) {
-  return get_string(as_object(outcome), "text").starts_with("nobody took over");
+  return get_bool(as_object(outcome), "no_successor").value_or(false);
 }
 
 int print_outcomes(const Invocation &invocation, const Reply &reply, std::string_view if_none) {
@@ -44,9 +43,7 @@ int print_outcomes(const Invocation &invocation, const Reply &reply, std::string
     else
       print_error(line);
   }
-  if (!invocation.force && std::ranges::any_of(outcomes, no_peer_took_over))
-    print_error(
-        "--force gives the addresses up even if no peer takes over; 'keepalivedctl doctor' looks for the cause\n");
+  if (std::ranges::any_of(outcomes, no_peer_took_over)) print_error("'keepalivedctl doctor' looks for the cause\n");
   if (reply.status == http_insufficient_storage)
     print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
   return ok ? exit_yes : exit_no;

@@ -103,6 +103,13 @@ void apply_hold(Parsed &parsed, Value value) {
     parsed.errors.push_back(fmt::format("--hold-addresses takes always or auto, not '{}'", value));
 }
 
+void apply_reset_connections(Parsed &parsed, Value value) {
+  const auto mode = vrrp::parse_reset_connections(value);
+  if (!mode)
+    return parsed.errors.push_back(fmt::format("--reset-connections takes auto, always or never, not '{}'", value));
+  parsed.options.reset_connections = *mode;
+}
+
 void apply_await_link(Parsed &parsed, Value value) {
   const auto mode = vrrp::parse_await_link(value);
   if (!mode) return parsed.errors.push_back(fmt::format("--await-link takes nopreempt or always, not '{}'", value));
@@ -210,6 +217,10 @@ constexpr std::array table{
               "run the track scripts when a listening port has been closed for SECONDS (0.25), and take over early "
               "from a master that resigns or lowers its priority",
               apply_fast_failover},
+    OptionRow{0, "reset-connections", required, "auto|always|never",
+              "reset the TCP connections to VIPs that a peer has taken over: (auto) after keepalivedctl failover and "
+              "maintenance, after every failover, or never",
+              apply_reset_connections},
     OptionRow{0, "await-link", optional, "nopreempt|always",
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
               "instances with nopreempt or preempt_delay, or all",

@@ -21,6 +21,7 @@
 #include "base/command_line.hpp"
 #include "daemon/options/install_paths.hpp"
 #include "vrrp/protocol/await_link.hpp"
+#include "vrrp/protocol/reset_tracker.hpp"
 
 namespace sempervivum::daemon {
 
@@ -69,6 +70,7 @@ struct Options {
   bool always_hold_addresses = false;
   /// --fast-failover: how long a port may be closed before the track scripts run.
   std::optional<base::Duration> fast_failover;
+  vrrp::ResetConnections reset_connections = vrrp::ResetConnections::automatic;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// False with -I: at stop the services and servers stay in IPVS.
   bool release_ipvs = true;

@@ -47,7 +47,7 @@ def test_the_only_daemon_is_found(node, line, options, pid_file):
     node.start(line + MASTER, options=(*OPTIONS, *options)).wait_state("MASTER")
     assert ctl(node, "master", "VI_1") == (0, "MASTER\n")
     status, text = ctl(node, "maintenance", "on")
-    assert status == 1 and "nobody took over" in text and "--force" in text
+    assert status == 1 and "nobody took over" in text and text.count("--force") == 1 and "keepalivedctl doctor" in text
     status, text = ctl(node, "-s", "/run/lab/typo.sock", "maintenance", "on")
     assert status == 1 and "were not put in maintenance:\n  -s /run/" in text
     node.namespace.write(CONF, line + MASTER + "}}{{")

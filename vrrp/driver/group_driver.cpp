@@ -47,7 +47,7 @@ void GroupDriver::apply(std::size_t member, const RouterInput &input) {
       carry_out(one.effect);
     }
     if (one.member)
-      members_[*one.member]->carry_out(one.effect);
+      members_[*one.member]->pass_on(one.effect);
     else
       carry_out(one.effect);
   }

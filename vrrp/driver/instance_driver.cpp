@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "vrrp/driver/group_driver.hpp"
@@ -48,8 +49,24 @@ void InstanceDriver::apply(const RouterInput &input) {
   auto effects = std::exchange(scratch_, {});
   effects.clear();
   tell(router_, input, effects);
-  for (const auto &effect : effects) carry_out(effect);
+  for (const auto &effect : effects) pass_on(effect);
   scratch_ = std::move(effects);
+}
+
+void InstanceDriver::pass_on(const Effect &effect) {
+  const auto *decision = std::get_if<Explain>(&effect);
+  if (decision != nullptr && reset_tracker_.note_decision(*decision, plan_.reset_connections)) on_reset_changed();
+  carry_out(effect);
+}
+
+std::optional<Instant> InstanceDriver::reset_time() const {
+  auto time = reset_tracker_.due();
+  if (!time || group_ == nullptr) return time;
+  for (const auto *member : group_->members()) {
+    if (member->router_.in_switchover()) return std::nullopt;
+    time = std::max(time, member->reset_tracker_.due());
+  }
+  return time;
 }
 
 void InstanceDriver::set_initial_health(const Health &health, Instant now) {
@@ -84,6 +101,8 @@ void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
   apply({.what = What::advert, .at = now, .advert = advert});
   if (advert.priority == base::resign_priority) return;
   last_advert_at_ = now;
+  if (advert.sender != router_.snapshot().own_address && reset_tracker_.note_master(advert.sender, now))
+    on_reset_changed();
   const bool differs = std::exchange(last_advert_, advert) != advert;
   if (differs) peers_.note(advert, weights_of(plan_));
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
@@ -139,7 +158,10 @@ void InstanceDriver::lose(const base::IpAddress &neighbour, Instant now) {
 
 void InstanceDriver::begin_switchover(const Switchover &room, Instant now) {
   if (router_.state() == State::master && !router_.in_switchover())
-    for (auto *member : group_members_of(*this)) member->on_resigning();
+    for (auto *member : group_members_of(*this)) {
+      member->on_resigning();
+      if (member->router_.state() == State::master) member->reset_tracker_.note_switchover();
+    }
   apply({.what = What::begin_switchover, .at = now, .room = room});
 }
 

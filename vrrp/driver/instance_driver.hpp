@@ -14,6 +14,7 @@
 
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/peer_health.hpp"
+#include "vrrp/protocol/reset_tracker.hpp"
 #include "vrrp/protocol/router.hpp"
 #include "vrrp/protocol/sync_group.hpp"
 #include "vrrp/protocol/tracking.hpp"
@@ -49,6 +50,11 @@ class InstanceDriver {
   bool seems_to_fail(const HeardAdvert &advert) const;
   /// The same for a sender that is known to have been healthy at the priority `before`.
   bool has_failed_since(base::Priority before, const HeardAdvert &advert) const;
+  const ResetTracker &reset_tracker() const { return reset_tracker_; }
+  ResetTracker &reset_tracker() { return reset_tracker_; }
+  /// When its connections are to be reset, if at all. The members of a sync group wait for the last one, because the
+  /// failover may still be undone.
+  std::optional<base::Instant> reset_time() const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void set_initial_health(const Health &health, base::Instant now);
@@ -102,11 +108,14 @@ class InstanceDriver {
   virtual void on_hold_ending(const HeardAdvert & /*master*/) {}
   /// Called after an advert that differs from the one before: the CommandExecutor has to be polled.
   virtual void on_advert_changed() {}
+  /// Called when the ResetTracker has changed, in the same call as the decision or the advert.
+  virtual void on_reset_changed() {}
 
  private:
   friend GroupDriver;
 
   Health without_dip(Health health) const;
+  void pass_on(const Effect &effect);
 
   InstancePlan plan_;
   Router router_;
@@ -120,6 +129,7 @@ class InstanceDriver {
   base::Instant last_advert_at_{};
   bool watches_advert_ = false;
   PeerHealth peers_;
+  ResetTracker reset_tracker_;
 };
 
 }  // namespace sempervivum::vrrp

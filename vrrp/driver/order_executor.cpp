@@ -103,6 +103,12 @@ std::string describe_rejected_failover(const HeardAdvert &successor, const Route
 
 }  // namespace
 
+void Outcome::note_reset(std::uint64_t connections) {
+  reset = connections;
+  if (connections > 0)
+    text += fmt::format("; {} {} reset", connections, connections == 1 ? "connection was" : "connections were");
+}
+
 void CommandExecutor::recall(InstanceOverrides orders, Instant now) {
   standing_ = std::move(orders);
   expire(now);
@@ -246,10 +252,13 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
   if (waiting.rejected) return {name, false, describe_rejected_failover(*waiting.rejected, router)};
   if (router.state() == State::master)
-    return {name, false,
-            fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs; use "
-                        "--force to release them anyway",
-                        after)};
+    return {
+        .instance = name,
+        .done = false,
+        .text = fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs; use "
+                            "--force to release them anyway",
+                            after),
+        .no_successor = true};
   if (kind == OperatorCommand::Kind::maintenance) record_maintenance(pending, name, now);
   if (!waiting.was_master)
     return {name, true,
@@ -257,9 +266,11 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   const auto &successor = instance.last_advert();
   if (!successor || instance.last_advert_at() <= *waiting.begun)
     return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
-  return {name, true,
-          fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
-                      successor->priority.value(), after)};
+  return {.instance = name,
+          .done = true,
+          .text = fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
+                              successor->priority.value(), after),
+          .reset = 0};
 }
 
 /// Undoes a failover to a peer whose checks fail, for the whole sync group. A forced one accepts the peer as it is.

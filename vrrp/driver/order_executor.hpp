@@ -45,6 +45,13 @@ struct Outcome {
   bool done = false;
   /// A text such as "10.0.0.8 is master now (90), after 0.65 s".
   std::string text;
+  /// The command has failed because no peer took over.
+  bool no_successor = false;
+  /// The number of connections that were reset; empty unless the command has moved the VIPs to a peer.
+  std::optional<std::uint64_t> reset{};
+
+  /// Sets `reset`, and adds it to the text unless it is 0.
+  void note_reset(std::uint64_t connections);
 };
 
 class CommandExecutor {

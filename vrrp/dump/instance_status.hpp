@@ -114,10 +114,11 @@ struct CounterStatus {
   double worst_lag = 0;
   /// Has only the reasons that have occurred.
   std::map<RejectReason, std::uint64_t> rejected{};
+  std::uint64_t connections_reset = 0;
 
   std::uint64_t of(RejectReason reason) const { return rejected.contains(reason) ? rejected.at(reason) : 0; }
 };
-BOOST_DESCRIBE_STRUCT(CounterStatus, (), (near_failovers, second_masters, worst_lag, rejected))
+BOOST_DESCRIBE_STRUCT(CounterStatus, (), (near_failovers, second_masters, worst_lag, rejected, connections_reset))
 
 /// keepalived's counters, with the names and in the order of keepalived.json.
 struct Statistics {

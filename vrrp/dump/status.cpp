@@ -66,6 +66,7 @@ std::optional<OverrideStatus> override_status(const InstanceOverride *order) {
 CounterStatus counter_status(const Counters &counters) {
   CounterStatus status{counters.near_failovers, counters.second_masters,
                        base::rounded(base::in_seconds(counters.worst_lag), 1e4)};
+  status.connections_reset = counters.connections_reset;
   for (std::size_t index = 0; index < reject_reason_count; ++index) {
     const auto reason = static_cast<RejectReason>(index);
     if (counters.of(reason) > 0) status.rejected[reason] = counters.of(reason);

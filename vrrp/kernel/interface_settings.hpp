@@ -42,6 +42,10 @@ class InterfaceSettings {
   /// While `needed`, sets all/rp_filter to 0 and moves its value to each interface. The kernel uses the higher of the
   /// two values, so this is the only way to turn the filter off on a VMAC.
   void move_rp_filter_to_interfaces(bool needed);
+  /// Until unrestrict_arp(), each interface uses only its own addresses in ARP requests and replies. It applies to all
+  /// interfaces, because any of them may be on the clients' segment. On failure nothing is changed.
+  base::SystemResult<void> restrict_arp();
+  void unrestrict_arp();
   /// Sets the interfaces that carry another daemon's VMACs. The sysctls that those VMACs need are never restored.
   void share(std::set<std::string> interfaces) { shared_ = std::move(interfaces); }
   /// Reads the file of a killed process, and restores or inherits its original values. Call it once, after want().

@@ -28,6 +28,7 @@
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/await_link.hpp"
+#include "vrrp/protocol/reset_tracker.hpp"
 #include "vrrp/protocol/router.hpp"
 
 namespace sempervivum::vrrp {
@@ -128,6 +129,8 @@ struct InstancePlan {
   std::vector<TrackedScript> bfds;
   /// The trackers that the configuration names and that have no effect, such as a script that must not run.
   std::vector<std::string> dropped_trackers;
+  /// The option --reset-connections.
+  ResetConnections reset_connections = ResetConnections::automatic;
   /// fast_takeover: the master counts as down when the BFD session with it goes down.
   bool fast_takeover = false;
   /// The option --await-link, whether or not it applies to this instance.

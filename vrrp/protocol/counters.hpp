@@ -29,6 +29,8 @@ struct Counters {
   std::uint64_t second_master_adverts = 0;
   /// The times that a second master appeared.
   std::uint64_t second_masters = 0;
+  /// The TCP connections that were reset after the VIPs had moved.
+  std::uint64_t connections_reset = 0;
   /// The longest delay with which a timer of the instance has fired.
   base::Duration worst_lag{0};
   /// Rejected packets by reason; allocated at the first rejection.

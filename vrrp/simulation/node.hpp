@@ -119,6 +119,7 @@ class Node {
   /// These require a running daemon.
   const vrrp::Router &router(std::size_t instance) const { return instances_[instance].router(); }
   const vrrp::Health &health(std::size_t instance) const { return instances_[instance].health(); }
+  std::optional<base::Instant> reset_time(std::size_t instance) const { return instances_[instance].reset_time(); }
   base::Priority priority(std::size_t instance) const { return router(instance).priority(); }
   /// Returns the priorities of all instances; empty while the daemon is not running.
   std::vector<base::Priority> priorities() const;

@@ -42,6 +42,7 @@ unit_tests += {'vrrp': {
     'doctor/frames_test.cpp',
     'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
+    'kernel/stale_connections_test.cpp',
     'notify/notice_test.cpp',
     'notify/notifier_test.cpp',
     'plan/firewall_plan_test.cpp',

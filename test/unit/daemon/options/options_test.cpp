@@ -175,6 +175,15 @@ TEST_CASE("SNMP can be asked for without the configuration") {
   CHECK(options.snmp_socket == "tcp:x");
 }
 
+TEST_CASE("--reset-connections takes auto, always or never") {
+  using sempervivum::vrrp::ResetConnections;
+  CHECK(parse({}).options.reset_connections == ResetConnections::automatic);
+  CHECK(parse({"--reset-connections=always"}).options.reset_connections == ResetConnections::always);
+  CHECK(parse({"--reset-connections=never"}).options.reset_connections == ResetConnections::off);
+  CHECK(parse({"--reset-connections=on"}).errors ==
+        std::vector<std::string>{"--reset-connections takes auto, always or never, not 'on'"});
+}
+
 TEST_CASE("the table names each option once, with a help line, and the help shows all of them") {
   const auto usage = usage_text();
   std::vector<std::string> seen;

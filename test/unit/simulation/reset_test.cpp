@@ -1,0 +1,158 @@
+// When the option --reset-connections makes a reset due, in simulated clusters.
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "catch.hpp"
+#include "simulation/files.hpp"
+#include "vrrp/simulation/scenarios.hpp"
+
+namespace reset_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using Incident = simulation::NodeEvent::Kind;
+using Command = vrrp::OperatorCommand::Kind;
+using Mode = vrrp::ResetConnections;
+using vrrp::State;
+using vrrp::Why;
+
+namespace {
+
+std::string checked(int priority, const std::string &weight = "") {
+  return script(weight) + instance("priority " + std::to_string(priority) + "\n track_script { chk }");
+}
+
+simulation::ClusterPlan plan_with(const std::vector<std::string> &texts, Mode mode) {
+  auto plan = Files{texts}.plans().at(0);
+  for (auto &node : plan.nodes)
+    for (auto &one : node.plan.instances) one.reset_connections = mode;
+  return plan;
+}
+
+/// A pair at rest whose first node is master. The simulation ends no connections, so a reset stays due.
+struct Pair {
+  explicit Pair(Mode mode, const std::vector<std::string> &texts = {checked(150), checked(100)})
+      : plan{plan_with(texts, mode)}, cluster{plan} {
+    simulation::prepare(cluster, {});
+  }
+
+  void execute(const vrrp::OperatorCommand &order, base::Duration wait = 10s) {
+    const auto done = [this](const std::vector<vrrp::Outcome> &outcomes) { outcome = outcomes.at(0); };
+    cluster.act(0, [&](simulation::Node &it, base::Instant now) { it.execute(order, done, now); });
+    cluster.run_for(wait);
+  }
+
+  void suffer(Incident incident, std::size_t node) {
+    cluster.inject({incident, node, "chk"});
+    cluster.run_for(15s);
+  }
+
+  std::optional<base::Instant> due(std::size_t instance = 0) const { return cluster.node(0).reset_time(instance); }
+
+  simulation::ClusterPlan plan;
+  simulation::Cluster cluster;
+  vrrp::Outcome outcome;
+};
+
+vrrp::Explain decision(Why why, State from, State to) { return {why, from, to, {}, {}, std::nullopt}; }
+
+}  // namespace
+
+TEST_CASE("a reset is due 20 ms after the successor's advert that ends a failover or maintenance") {
+  const auto mode = GENERATE(Mode::automatic, Mode::always, Mode::off);
+  Pair pair{mode};
+  pair.execute({.kind = GENERATE(Command::failover, Command::maintenance)});
+  const auto &moved = pair.cluster.node(0).decisions();
+  const auto relieved = std::ranges::find(moved, Why::relieved, [](const auto &one) { return one.explanation.why; });
+  REQUIRE(relieved != moved.end());
+  CHECK(pair.due() == (mode == Mode::off ? std::nullopt : std::optional{relieved->at + 20ms}));
+  CHECK(pair.outcome.reset == 0U);
+}
+
+TEST_CASE("a fault or a better router makes a reset due only with always, until the VIPs come back") {
+  const auto mode = GENERATE(Mode::automatic, Mode::always);
+  const std::string weight = GENERATE("", "weight -60");
+  Pair pair{mode, {checked(150, weight), checked(100, weight)}};
+  pair.suffer(Incident::script_fails, 0);
+  CHECK(pair.due().has_value() == (mode == Mode::always));
+  pair.suffer(Incident::script_recovers, 0);
+  CHECK_FALSE(pair.due());
+}
+
+TEST_CASE("a failover without a successor makes no reset due, not even at a later fault") {
+  Pair pair{Mode::automatic};
+  pair.suffer(Incident::dies, 1);
+  pair.execute({});
+  CHECK(pair.outcome.no_successor);
+  CHECK_FALSE(pair.outcome.reset);
+  pair.suffer(Incident::starts, 1);
+  pair.suffer(Incident::script_fails, 0);
+  CHECK_FALSE(pair.due());
+}
+
+TEST_CASE("after a forced failover the reset waits for a successor") {
+  Pair pair{Mode::automatic};
+  pair.suffer(Incident::dies, 1);
+  pair.execute({.forced = true});
+  CHECK_FALSE(pair.due());
+  pair.suffer(Incident::starts, 1);
+  CHECK(pair.due());
+}
+
+TEST_CASE("a failover that is undone makes no reset due") {
+  Pair pair{Mode::always, {checked(150, "weight -60"), checked(100, "weight -60")}};
+  pair.suffer(Incident::script_fails, 1);
+  pair.execute({});
+  CHECK_FALSE(pair.outcome.done);
+  CHECK_FALSE(pair.outcome.no_successor);
+  CHECK_FALSE(pair.due());
+}
+
+TEST_CASE("the members of a sync group are reset together") {
+  const auto grouped = [](const std::string &lines) {
+    return "vrrp_sync_group G { group { VI_1\n VI_2 } }\n" + instance(lines) + instance(lines, "VI_2", 52);
+  };
+  Pair pair{Mode::automatic, {grouped("priority 150"), grouped("priority 100")}};
+  pair.execute({.names = {"VI_1"}});
+  CHECK(pair.due(0));
+  CHECK(pair.due(0) == pair.due(1));
+}
+
+TEST_CASE("at a stop a reset is due only if the successor was heard while the VIPs were held") {
+  const auto why = GENERATE(Why::succeeded, Why::not_succeeded, Why::stopped);
+  vrrp::ResetTracker tracker;
+  tracker.note_decision(decision(why, State::master, State::init), Mode::always);
+  CHECK(tracker.note_master({}, {}) == (why == Why::succeeded));
+}
+
+TEST_CASE("a reset runs once, and stops when the instance becomes master") {
+  vrrp::ResetTracker tracker;
+  tracker.note_decision(decision(Why::higher_priority, State::master, State::backup), Mode::always);
+  REQUIRE(tracker.note_master({}, {}));
+  tracker.begin();
+  SECTION("finished") {
+    tracker.finish(12);
+    CHECK(tracker.connections() == 12);
+  }
+  SECTION("master again") {
+    CHECK(tracker.note_decision(decision(Why::preempted, State::backup, State::master), Mode::always));
+  }
+  CHECK_FALSE(tracker.is_pending());
+  CHECK_FALSE(tracker.note_master({}, {}));
+}
+
+TEST_CASE("the text of an outcome has the number of connections unless it is 0") {
+  const auto text_with = [](std::uint64_t connections) {
+    vrrp::Outcome outcome{"VI_1", true, "moved"};
+    outcome.note_reset(connections);
+    return outcome.text;
+  };
+  CHECK(text_with(0) == "moved");
+  CHECK(text_with(1) == "moved; 1 connection was reset");
+  CHECK(text_with(2) == "moved; 2 connections were reset");
+}
+
+}  // namespace reset_test

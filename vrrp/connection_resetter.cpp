@@ -1,0 +1,210 @@
+#include "vrrp/connection_resetter.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <boost/asio/post.hpp>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "event/side_thread.hpp"
+#include "vrrp/kernel/connection_sweep.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+/// How long a round is put off while VIPs are still being removed.
+constexpr std::chrono::milliseconds removal_wait{2};
+
+std::set<base::InterfaceIndex> vmac_indexes(const std::vector<VirtualLinkPlan> &links,
+                                            const netlink::LinkCache &picture) {
+  std::set<base::InterfaceIndex> indexes;
+  for (const auto &planned : links)
+    if (const auto *link = picture.link(planned.name); link && std::holds_alternative<netlink::Macvlan>(planned.kind))
+      indexes.insert(link->index);
+  return indexes;
+}
+
+}  // namespace
+
+/// While a step runs, its thread alone touches `sweep` and `result`, and reads `job_of_vip`.
+struct ConnectionResetter::Round {
+  struct Job {
+    std::string instance;
+    base::IpAddress successor;
+    std::atomic<bool> cancelled{false};
+    std::uint64_t connections = 0;
+  };
+
+  /// A reload may destroy an instance, so the keys are only compared.
+  std::map<const Instance *, Job> jobs;
+  std::map<base::IpAddress, Job *> job_of_vip;
+  std::optional<ConnectionSweep> sweep;
+  base::SystemResult<void> result;
+  std::optional<event::SideThread> thread;
+  base::Lifeline lifeline;
+
+  ~Round() { stop(); }
+
+  void stop() {
+    for (auto &[instance, job] : jobs) job.cancelled = true;
+    if (thread) thread->join();
+  }
+};
+
+ConnectionResetter::ConnectionResetter(const Site &site)
+    : site_{site}, alarm_{site.services.timers, [this](base::Instant now) { look(now); }} {}
+
+ConnectionResetter::~ConnectionResetter() = default;
+
+void ConnectionResetter::note(const Instance &instance) {
+  if (round_ && !instance.reset_tracker().is_running())
+    if (const auto job = round_->jobs.find(&instance); job != round_->jobs.end()) job->second.cancelled = true;
+  look_at(base::Clock::now() + ResetTracker::delay);
+}
+
+void ConnectionResetter::look_at(base::Instant time) {
+  if (armed_for_ && *armed_for_ <= time) return;
+  armed_for_ = time;
+  alarm_.arm(time);
+}
+
+void ConnectionResetter::look(base::Instant now) {
+  armed_for_.reset();
+  alarm_.cancel();
+  send_answers(true);
+  if (round_) return;
+  std::vector<Instance *> due;
+  for (const auto &instance : site_.instances) {
+    const auto time = instance->reset_time();
+    if (time && *time <= now) due.push_back(instance.get());
+    if (time && *time > now) look_at(*time);
+  }
+  if (due.empty()) {
+    if (on_idle_ && !armed_for_) std::exchange(on_idle_, nullptr)();
+  } else if (site_.services.deferred_effects.idle() && site_.services.netlink.idle()) {
+    begin(due);
+  } else {
+    look_at(now + removal_wait);
+  }
+}
+
+void ConnectionResetter::begin(const std::vector<Instance *> &due) {
+  round_ = std::make_unique<Round>();
+  std::set<base::IpAddress> vips;
+  for (auto *instance : due) {
+    auto &job = round_->jobs[instance];
+    job.instance = instance->plan().name;
+    job.successor = instance->reset_tracker().successor();
+    instance->reset_tracker().begin();
+    for (const auto *addresses : {&instance->plan().addresses, &instance->plan().excluded})
+      for (const auto &planned : *addresses) {
+        vips.insert(planned.address.address);
+        round_->job_of_vip.emplace(planned.address.address, &job);
+      }
+  }
+  const auto is_back = [round = round_.get()](const auto &vip) { return round->job_of_vip.at(vip)->cancelled.load(); };
+  auto &sweep =
+      round_->sweep.emplace(std::move(vips), vmac_indexes(site_.links, site_.services.monitor.picture()), is_back);
+  run_step([&sweep] { return sweep.find(); }, &ConnectionResetter::end_connections);
+}
+
+/// Runs `step` in a side thread, and then `then` in the protocol thread.
+void ConnectionResetter::run_step(std::function<base::SystemResult<void>()> step, void (ConnectionResetter::*then)()) {
+  auto done = round_->lifeline.guard([this, then] {
+    round_->thread->join();
+    (this->*then)();
+  });
+  auto work = [round = round_.get(), &io = site_.io, step = std::move(step), done]() mutable {
+    round->result = step();
+    boost::asio::post(io, std::move(done));
+  };
+  const auto begun = round_->thread.emplace().begin(std::move(work), "reset");
+  if (begun) return;
+  round_->result = begun;
+  boost::asio::post(site_.io, std::move(done));
+}
+
+void ConnectionResetter::end_connections() {
+  auto &sweep = *round_->sweep;
+  if (!round_->result || !sweep.has_connections()) return finish();
+  bool use_routes = sweep.needs_routes();
+  if (const auto restricted = use_routes ? site_.settings.restrict_arp() : base::SystemResult<void>{}; !restricted) {
+    warn_once(fmt::format("IPv4 connections are ended on this host, but clients on other hosts get no reset: {}",
+                          restricted.error().message()));
+    use_routes = false;
+  }
+  run_step([&sweep, use_routes] { return sweep.end(use_routes); }, &ConnectionResetter::finish);
+}
+
+void ConnectionResetter::finish() {
+  close_round();
+  look(base::Clock::now());
+}
+
+void ConnectionResetter::close_round() {
+  const auto round = std::move(round_);
+  round->stop();
+  site_.settings.unrestrict_arp();
+  if (!round->result)
+    warn_once("Cannot reset connections after a failover, so idle clients wait for their own timeout: " +
+              round->result.error().message());
+  for (const auto &[vip, count] : round->sweep->ended()) {
+    auto &job = *round->job_of_vip.at(vip);
+    job.connections += count;
+    site_.services.log.info("({}) reset {} connection{} to {}, which is at {} now", job.instance, count,
+                            count == 1 ? "" : "s", vip.to_string(), job.successor.to_string());
+  }
+  for (const auto &instance : site_.instances)
+    if (const auto job = round->jobs.find(instance.get()); job != round->jobs.end())
+      instance->finish_reset(job->second.connections);
+}
+
+CommandExecutor::Done ConnectionResetter::with_resets(CommandExecutor::Done done) {
+  return [this, done = std::move(done)](const std::vector<Outcome> &outcomes) {
+    answers_.push_back({outcomes, done});
+    send_answers(true);
+  };
+}
+
+/// With `wait`, keeps the answers for which a reset is still pending.
+void ConnectionResetter::send_answers(bool wait) {
+  if (answers_.empty()) return;
+  std::map<std::string_view, const ResetTracker *> trackers;
+  for (const auto &instance : site_.instances) trackers.emplace(instance->plan().name, &instance->reset_tracker());
+  const auto tracker_of = [&trackers](const Outcome &outcome) {
+    const auto found = trackers.find(outcome.instance);
+    return outcome.reset && found != trackers.end() ? found->second : nullptr;
+  };
+  const auto is_pending = [&](const Outcome &one) { return tracker_of(one) && tracker_of(one)->is_pending(); };
+  for (auto &answer : std::exchange(answers_, {})) {
+    if (wait && std::ranges::any_of(answer.outcomes, is_pending)) {
+      answers_.push_back(std::move(answer));
+      continue;
+    }
+    for (auto &outcome : answer.outcomes)
+      if (const auto *tracker = tracker_of(outcome)) outcome.note_reset(tracker->connections());
+    answer.done(answer.outcomes);
+  }
+}
+
+void ConnectionResetter::when_idle(std::function<void()> then) {
+  on_idle_ = std::move(then);
+  look(base::Clock::now());
+}
+
+void ConnectionResetter::abort() {
+  if (round_) close_round();
+  send_answers(false);
+}
+
+void ConnectionResetter::warn_once(const std::string &line) {
+  if (warnings_.insert(line).second) site_.services.log.warning("{}", line);
+}
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,76 @@
+/// Resets the TCP connections that moved VIPs have left on this host, so that their clients reconnect to the new
+/// master.
+///
+/// protocol/reset_tracker.hpp decides when, and kernel/connection_sweep.hpp does the work. All instances that are due
+/// share one round: one sweep, and one change of the ARP sysctls. A failure never affects the move, and is logged once.
+///
+/// Thread: the protocol thread. Each step of a sweep runs in a thread that ends with it.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/lifeline.hpp"
+#include "base/log.hpp"
+#include "event/timers.hpp"
+#include "vrrp/driver/order_executor.hpp"
+#include "vrrp/instance.hpp"
+#include "vrrp/kernel/interface_settings.hpp"
+
+namespace sempervivum::vrrp {
+
+class ConnectionResetter {
+ public:
+  /// All members must outlive the ConnectionResetter.
+  struct Site {
+    boost::asio::io_context &io;
+    const Services &services;
+    const std::vector<std::unique_ptr<Instance>> &instances;
+    const std::vector<VirtualLinkPlan> &links;
+    InterfaceSettings &settings;
+  };
+
+  explicit ConnectionResetter(const Site &site);
+  ~ConnectionResetter();
+
+  /// The instance's ResetTracker has changed. It must be called before a new master sets its VIPs.
+  void note(const Instance &instance);
+  /// Returns a callback that waits for the resets of the moved instances, and passes their numbers on to `done`.
+  CommandExecutor::Done with_resets(CommandExecutor::Done done);
+  /// Calls `then` when no reset is due or running, or at once if there is none.
+  void when_idle(std::function<void()> then);
+  /// Before a handover: stops the round, removes its routes, restores the sysctls, and answers the waiting commands.
+  void abort();
+
+ private:
+  struct Round;
+  struct Answer {
+    std::vector<Outcome> outcomes;
+    CommandExecutor::Done done;
+  };
+
+  void look_at(base::Instant time);
+  void look(base::Instant now);
+  void begin(const std::vector<Instance *> &due);
+  void run_step(std::function<base::SystemResult<void>()> step, void (ConnectionResetter::*then)());
+  void end_connections();
+  void finish();
+  void close_round();
+  void send_answers(bool wait);
+  void warn_once(const std::string &line);
+
+  Site site_;
+  event::Alarm alarm_;
+  std::optional<base::Instant> armed_for_;
+  std::unique_ptr<Round> round_;
+  std::vector<Answer> answers_;
+  std::function<void()> on_idle_;
+  std::set<std::string> warnings_;
+};
+
+}  // namespace sempervivum::vrrp

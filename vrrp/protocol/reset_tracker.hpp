@@ -1,0 +1,68 @@
+/// Decides when the TCP connections to an instance's VIPs are reset (--reset-connections).
+///
+/// They are reset once for each move, when the VIPs are gone from this host and another router has been heard as
+/// master. If nobody takes over, or the VIPs come back first, the connections may still be of use and are left alone.
+///
+/// Pure: the time is an argument.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "base/address.hpp"
+#include "base/clock.hpp"
+#include "vrrp/protocol/effect.hpp"
+
+namespace sempervivum::vrrp {
+
+/// The moves after which connections are reset. `automatic` is after `keepalivedctl failover` and `maintenance on`.
+enum class ResetConnections : std::uint8_t { automatic, always, off };
+
+/// Reads the value of the option.
+constexpr std::optional<ResetConnections> parse_reset_connections(std::string_view value) {
+  if (value == "auto") return ResetConnections::automatic;
+  if (value == "always") return ResetConnections::always;
+  if (value == "never") return ResetConnections::off;
+  return std::nullopt;
+}
+
+class ResetTracker {
+ public:
+  /// The time that the successor gets to set and announce the VIPs, so that a client that reconnects reaches it.
+  static constexpr std::chrono::milliseconds delay{20};
+
+  /// An operator has asked this master to give up its VIPs.
+  void note_switchover() { phase_ = Phase::switching_over; }
+  /// These two return whether anything has changed.
+  bool note_decision(const Explain &decision, ResetConnections mode);
+  /// `master` has sent an advert other than a resignation.
+  bool note_master(const base::IpAddress &master, base::Instant now);
+
+  /// When the reset may begin; empty if none is waiting.
+  std::optional<base::Instant> due() const { return phase_ == Phase::due ? std::optional{due_} : std::nullopt; }
+  /// The router that has the VIPs. Valid once a reset is due.
+  const base::IpAddress &successor() const { return successor_; }
+  void begin() { phase_ = Phase::running; }
+  /// False after begin() if the VIPs have come back: the work has to stop.
+  bool is_running() const { return phase_ == Phase::running; }
+  void finish(std::uint64_t connections);
+  /// Whether a reset is due or running.
+  bool is_pending() const { return phase_ == Phase::due || is_running(); }
+  /// The number of connections that were reset after the last move.
+  std::uint64_t connections() const { return connections_; }
+
+ private:
+  /// `released`: the VIPs are gone, and no successor has been heard yet.
+  enum class Phase : std::uint8_t { idle, switching_over, released, due, running };
+
+  Phase phase_after(const Explain &decision, ResetConnections mode) const;
+
+  Phase phase_ = Phase::idle;
+  base::IpAddress successor_;
+  base::Instant due_{};
+  std::uint64_t connections_ = 0;
+};
+
+}  // namespace sempervivum::vrrp
