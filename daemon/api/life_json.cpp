@@ -111,14 +111,14 @@ class Reader {
 // The keys of version 1, for both directions. The value is const for a Writer.
 
 template <class Fields, class T>
-void describe_config(Fields &fields, T &config) {
+void describe_config(Fields &fields, T &config, std::string_view preempt_delay_key = "preempt_delay") {
   fields("version", config.version);
   fields("vrid", config.vrid);
   fields("base_priority", config.priority);
   fields("advert_interval", config.advert_interval);
   fields("down_timer_adverts", config.down_timer_adverts);
   fields("nopreempt", config.nopreempt);
-  fields("preempt_delay", config.preempt_delay);
+  fields(preempt_delay_key, config.preempt_delay);
   fields("lower_priority_no_advert", config.lower_priority_no_advert);
   fields("higher_priority_send_advert", config.higher_priority_send_advert);
   fields("owner_ignore_adverts", config.owner_ignore_adverts);
@@ -133,7 +133,8 @@ void describe_config(Fields &fields, T &config) {
 
 template <class Fields, class T>
 void describe_router(Fields &fields, T &router) {
-  describe_config(fields, router.config);
+  // In a router, the key "preempt_delay" is the deadline of the timer.
+  describe_config(fields, router.config, "configured_preempt_delay");
   fields("source", router.own_address);
   fields("priority", router.priority);
   fields("place", router.place);

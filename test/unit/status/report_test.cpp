@@ -149,6 +149,27 @@ TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from a
   CHECK_THAT(text, Catch::EndsWith("preempts 10.0.0.7: priority 90 < 100\n"));
 }
 
+TEST_CASE("a report keeps both the preempt delay and the deadline of its timer") {
+  const bool timer_runs = GENERATE(false, true);
+  Recorder recorder;
+  vrrp::RouterConfig config;
+  config.preempt_delay = 7s;
+  vrrp::Router router{config, own};
+  vrrp::Effects effects;
+  const vrrp::HeardAdvert lower{rival, base::Priority{50}, 1s};
+  if (!timer_runs) router.set_observer(&recorder);
+  router.start(true, false, beginning, effects);
+  router.hear(lower, beginning + 1s, effects);
+  router.set_observer(&recorder);
+  router.expire(vrrp::Timer::master_down, router.deadline(vrrp::Timer::master_down).value(), effects);
+
+  const auto runs = recorder.record.lives();
+  const auto report = read_report(report_of(daemon::to_lines(runs, epoch)));
+  REQUIRE(report);
+  CHECK(report->damaged == 0);
+  CHECK(words(replay(report->lives.at(0)), base::Instant{}) == words(replay(runs.at(0)), epoch));
+}
+
 TEST_CASE("a truncated or damaged report loses only the affected part") {
   const auto lines = daemon::to_lines(full_life(), epoch);
   const auto cut = read_report(report_of(lines.substr(0, lines.size() - 20)));
