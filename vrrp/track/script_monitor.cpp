@@ -16,7 +16,7 @@ std::string failure(const base::RunResult &result) {
     case RunKind::exited: return fmt::format("failed (exited with status {})", result.code);
     case RunKind::signalled: return fmt::format("failed (due to signal {})", result.code);
     case RunKind::timed_out: return "timed_out";
-    case RunKind::not_started: return fmt::format("failed (cannot be started: error {})", result.code);
+    case RunKind::not_started: return fmt::format("failed (cannot be started: {})", base::errno_text(result.code));
   }
   return "failed";
 }
