@@ -9,7 +9,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-bool is_local_address(const base::IpAddress &address, const netlink::LinkCache &host) {
+bool is_local_address(const base::IpAddress &address, const netlink::Picture &host) {
   bool found = false;
   host.for_each_link([&](const netlink::Link &link) {
     host.for_each_address(link.index, [&](const netlink::Address &own) { found = found || own.address == address; });

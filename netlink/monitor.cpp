@@ -64,7 +64,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   base::SystemResult<void> follow_routes();
   bool knows_routes() const { return routes_read_; }
 
-  LinkCache picture;
+  Picture picture;
   RouteCache routes{keepalived_protocol};
   Counters counters;
   Observers<Change> observers;
@@ -302,7 +302,7 @@ base::SystemResult<Monitor> Monitor::open(boost::asio::io_context &loop, const O
   return Monitor{std::move(impl)};
 }
 
-const LinkCache &Monitor::picture() const { return impl_->picture; }
+const Picture &Monitor::picture() const { return impl_->picture; }
 
 Subscription Monitor::observe(Observer observer) { return impl_->observers.add(std::move(observer)); }
 

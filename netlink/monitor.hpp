@@ -24,7 +24,7 @@
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "netlink/route_cache.hpp"
 
 namespace sempervivum::netlink {
@@ -80,7 +80,7 @@ class Monitor {
   Monitor &operator=(const Monitor &) = delete;
   ~Monitor();
 
-  const LinkCache &picture() const;
+  const Picture &picture() const;
   const Link *link(base::InterfaceIndex index) const { return picture().link(index); }
   const Link *link(std::string_view name) const { return picture().link(name); }
 

@@ -26,12 +26,12 @@ bool has_hop(const Route &route, const NextHop &hop) {
                              [&hop](const NextHop &own) { return own.gateway == hop.gateway && own.link == hop.link; });
 }
 
-bool is_up(const LinkCache &picture, base::InterfaceIndex index) {
+bool is_up(const Picture &picture, base::InterfaceIndex index) {
   const auto *link = picture.link(index);
   return link != nullptr && link->has(LinkFlag::up);
 }
 
-bool has_ipv4(const LinkCache &picture, base::InterfaceIndex link) {
+bool has_ipv4(const Picture &picture, base::InterfaceIndex link) {
   bool found = false;
   picture.for_each_address(
       link, [&found](const Address &address) { found |= address.address.family() == base::Family::ipv4; });
@@ -39,14 +39,14 @@ bool has_ipv4(const LinkCache &picture, base::InterfaceIndex link) {
 }
 
 // The kernel removes an IPv4 route when all its hops are dead, or when the link of any hop is deleted.
-bool is_lost(const Route &route, base::InterfaceIndex link, const LinkCache &picture) {
+bool is_lost(const Route &route, base::InterfaceIndex link, const Picture &picture) {
   if (!is_ipv4(route) || !uses_link(route, link)) return false;
   if (picture.link(link) == nullptr) return true;
   return std::ranges::all_of(
       route.hops, [&](const NextHop &hop) { return !is_up(picture, hop.link) || !has_ipv4(picture, hop.link); });
 }
 
-bool is_local(const base::IpAddress &wanted, const LinkCache &picture) {
+bool is_local(const base::IpAddress &wanted, const Picture &picture) {
   bool found = false;
   picture.for_each_link([&](const Link &link) {
     picture.for_each_address(link.index, [&](const Address &address) { found |= address.address == wanted; });
@@ -162,18 +162,18 @@ void RouteCache::remove_others(const Route &route, RouteChanges &changes) {
   });
 }
 
-void RouteCache::lose_routes_over(base::InterfaceIndex link, const LinkCache &picture, RouteChanges &changes) {
+void RouteCache::lose_routes_over(base::InterfaceIndex link, const Picture &picture, RouteChanges &changes) {
   remove_if(changes, [&](const Known &known) { return is_lost(known.route, link, picture); });
 }
 
-void RouteCache::lose_address(const Address &address, const LinkCache &picture, RouteChanges &changes) {
+void RouteCache::lose_address(const Address &address, const Picture &picture, RouteChanges &changes) {
   if (address.address.family() != base::Family::ipv4) return;
   if (!has_ipv4(picture, address.link)) lose_routes_over(address.link, picture, changes);
   if (is_local(address.address, picture)) return;
   remove_if(changes, [&](const Known &known) { return known.route.preferred_source == address.address; });
 }
 
-void RouteCache::infer_removals(const Change &change, const LinkCache &picture, RouteChanges &changes) {
+void RouteCache::infer_removals(const Change &change, const Picture &picture, RouteChanges &changes) {
   if (routes_.empty()) return;
   if (const auto *removed = std::get_if<LinkRemoved>(&change))
     return lose_routes_over(removed->link.index, picture, changes);

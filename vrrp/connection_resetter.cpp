@@ -22,7 +22,7 @@ namespace {
 constexpr std::chrono::milliseconds removal_wait{2};
 
 std::set<base::InterfaceIndex> vmac_indexes(const std::vector<VirtualLinkPlan> &links,
-                                            const netlink::LinkCache &picture) {
+                                            const netlink::Picture &picture) {
   std::set<base::InterfaceIndex> indexes;
   for (const auto &planned : links)
     if (const auto *link = picture.link(planned.name); link && std::holds_alternative<netlink::Macvlan>(planned.kind))

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "parser/model/model.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/instance.hpp"
@@ -33,7 +33,7 @@ struct DumpView {
   const Groups &groups;
   const ScriptMonitor &scripts;
   const Trackers &trackers;
-  const netlink::LinkCache &picture;
+  const netlink::Picture &picture;
   const Plan &plan;
   const parser::Config &config;
   const decltype(IndexedConfig::instances) &settings;

@@ -34,7 +34,7 @@ base::Duration since_boot() {
 }
 
 /// With -D, logs the addresses that the instances' interfaces have at the start.
-void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::LinkCache &picture,
+void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Picture &picture,
                        const OwnAddresses &own) {
   if (!log.detailed()) return;
   std::set<const netlink::Link *> seen{nullptr};

@@ -34,7 +34,7 @@ class Examiner {
     base::Log log;
     const std::vector<std::unique_ptr<Instance>> &instances;
     const std::vector<VirtualLinkPlan> &links;
-    const netlink::LinkCache &picture;
+    const netlink::Picture &picture;
     const OwnAddresses &own;
   };
 

@@ -9,7 +9,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-std::optional<std::string> link_name(const netlink::LinkCache &picture, base::InterfaceIndex index) {
+std::optional<std::string> link_name(const netlink::Picture &picture, base::InterfaceIndex index) {
   const auto *link = picture.link(index);
   return link == nullptr ? std::nullopt : std::optional{link->name};
 }
@@ -30,7 +30,7 @@ struct LinkLine {
 BOOST_DESCRIBE_STRUCT(LinkLine, (),
                       (kind, name, index, type, up, flags, mtu, hardware_address, master, lower, addresses))
 
-std::string to_lines(const netlink::LinkCache &picture) {
+std::string to_lines(const netlink::Picture &picture) {
   std::string all;
   picture.for_each_link([&](const netlink::Link &link) {
     LinkLine line{LineKind::link,

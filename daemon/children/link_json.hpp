@@ -3,10 +3,10 @@
 
 #include <string>
 
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 
 namespace sempervivum::daemon {
 
-std::string to_lines(const netlink::LinkCache &picture);
+std::string to_lines(const netlink::Picture &picture);
 
 }  // namespace sempervivum::daemon

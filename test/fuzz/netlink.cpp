@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <span>
 
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "netlink/route.hpp"
 #include "netlink/route_cache.hpp"
 #include "netlink/rule.hpp"
@@ -43,7 +43,7 @@ void write_again(Rule rule) {
   expect(parse_rule(only_request(batch)) == rule);
 }
 
-void take_in(const Message &message, const LinkCache &picture, const Changes &news, RouteCache &routes) {
+void take_in(const Message &message, const Picture &picture, const Changes &news, RouteCache &routes) {
   RouteChanges changes;
   const auto most = 2 * (routes.route_count() + routes.rule_count()) + news.size() + 1;
   for (const auto &change : news) routes.infer_removals(change, picture, changes);
@@ -54,7 +54,7 @@ void take_in(const Message &message, const LinkCache &picture, const Changes &ne
     expect(routes.find(*route) != nullptr);
 }
 
-void take_in(const Message &message, LinkCache &picture, RouteCache &routes) {
+void take_in(const Message &message, Picture &picture, RouteCache &routes) {
   Changes changes;
   const auto most = picture.address_count() + 1;  // a link goes with its addresses
   picture.apply(message, changes);
@@ -72,7 +72,7 @@ void take_in(const Message &message, LinkCache &picture, RouteCache &routes) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size) {
-  LinkCache picture;
+  Picture picture;
   RouteCache routes{keepalived_protocol};
   auto datagram = std::as_bytes(std::span{data, size});
   while (!datagram.empty()) {

@@ -20,7 +20,7 @@
 
 #include "base/log.hpp"
 #include "base/rare.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"

@@ -41,7 +41,7 @@ struct OwnerWatch::Listening {
 };
 
 OwnerWatch::OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
-                       const netlink::LinkCache &picture, const OwnAddresses &own)
+                       const netlink::Picture &picture, const OwnAddresses &own)
     : loop_{loop}, timers_{timers}, sockets_{sockets}, picture_{picture}, own_{own} {}
 
 OwnerWatch::~OwnerWatch() = default;

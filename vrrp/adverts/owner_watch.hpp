@@ -16,7 +16,7 @@
 #include <span>
 
 #include "event/timers.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -26,8 +26,8 @@ namespace sempervivum::vrrp {
 class OwnerWatch {
  public:
   /// All arguments outlive the watch. An owner's adverts are passed to the instances through `sockets`.
-  OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
-             const netlink::LinkCache &picture, const OwnAddresses &own);
+  OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets, const netlink::Picture &picture,
+             const OwnAddresses &own);
   OwnerWatch(const OwnerWatch &) = delete;
   OwnerWatch &operator=(const OwnerWatch &) = delete;
   ~OwnerWatch();
@@ -47,7 +47,7 @@ class OwnerWatch {
   boost::asio::io_context &loop_;
   event::Timers &timers_;
   SocketPool &sockets_;
-  const netlink::LinkCache &picture_;
+  const netlink::Picture &picture_;
   const OwnAddresses &own_;
   /// The longest advert interval of the watched instances; 0 if there are none.
   base::Duration interval_{};

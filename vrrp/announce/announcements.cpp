@@ -28,7 +28,7 @@ bool forwards_ipv6(const std::string &interface) {
 
 class Builder {
  public:
-  Builder(const netlink::LinkCache &picture, std::size_t most) : picture_{picture} { list_.reserve(most); }
+  Builder(const netlink::Picture &picture, std::size_t most) : picture_{picture} { list_.reserve(most); }
 
   void add(const PlannedAddress &planned) {
     const auto *link = look_up(planned.interface);
@@ -58,7 +58,7 @@ class Builder {
     return forwards_;
   }
 
-  const netlink::LinkCache &picture_;
+  const netlink::Picture &picture_;
   const netlink::Link *link_ = nullptr;
   bool forwards_ = false;
   bool asked_ = false;
@@ -71,7 +71,7 @@ bool has_hardware_address(const netlink::Link &link) {
   return !link.has(netlink::LinkFlag::no_arp) && !link.address.bytes().empty() && !link.broadcast.bytes().empty();
 }
 
-Announcer::Addresses announcements(const InstancePlan &plan, const netlink::LinkCache &picture) {
+Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture) {
   Builder builder{picture, plan.addresses.size() + plan.excluded.size()};
   for (const auto &planned : plan.addresses) builder.add(planned);
   for (const auto &planned : plan.excluded) builder.add(planned);
@@ -79,7 +79,7 @@ Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Link
 }
 
 Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
-                                         const netlink::LinkCache &picture) {
+                                         const netlink::Picture &picture) {
   Builder builder{picture, 1};
   const auto *link = picture.link(plan.base_interface.view());
   if (link != nullptr && picture.can_send(link->index, source))
@@ -88,7 +88,7 @@ Announcer::Addresses source_announcement(const InstancePlan &plan, const base::I
 }
 
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
-                                   const netlink::LinkCache &picture) {
+                                   const netlink::Picture &picture) {
   std::vector<Announcement> found;
   for (const auto &interface : interfaces) {
     const auto *link = picture.link(interface);

@@ -8,7 +8,7 @@
 
 #include "base/clock.hpp"
 #include "event/timers.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "netlink/socket.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/pacer.hpp"
@@ -20,15 +20,15 @@ namespace sempervivum::vrrp {
 bool has_hardware_address(const netlink::Link &link);
 
 /// Returns the advertised and excluded VIPs whose interface exists and has a hardware address, in the plan's order.
-Announcer::Addresses announcements(const InstancePlan &plan, const netlink::LinkCache &picture);
+Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture);
 
 /// Returns the source address of the adverts, if it is configured on the instance's base interface.
 Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
-                                         const netlink::LinkCache &picture);
+                                         const netlink::Picture &picture);
 
 /// Returns the first announcement of `all` on each of `interfaces`.
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
-                                   const netlink::LinkCache &picture);
+                                   const netlink::Picture &picture);
 
 /// Deletes the neighbour entries of the peers, and with them the packets that wait for address resolution. The kernel
 /// would otherwise send those packets however old they are (arp(7), unres_qlen). Peers that are not on the link have no

@@ -15,8 +15,8 @@
 
 #include "base/log.hpp"
 #include "event/timers.hpp"
-#include "netlink/link_cache.hpp"
 #include "netlink/next_hops.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/driver/link_waiter.hpp"
@@ -30,7 +30,7 @@ class LinkProber {
   struct Services {
     boost::asio::io_context &loop;
     event::Timers &timers;
-    const netlink::LinkCache &picture;
+    const netlink::Picture &picture;
     const OwnAddresses &own;
     Announcer &announcer;
     base::Log log;

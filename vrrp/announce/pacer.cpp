@@ -54,7 +54,7 @@ class Pacer::Lane {
   event::Alarm turn_;
 };
 
-Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &picture)
+Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture)
     : timers_{timers}, announcer_{announcer}, picture_{picture} {}
 
 Pacer::~Pacer() = default;

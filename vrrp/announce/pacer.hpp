@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "event/timers.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -32,7 +32,7 @@ class Pacer {
     std::vector<std::shared_ptr<Job>> later;
   };
 
-  Pacer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &picture);
+  Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture);
   Pacer(const Pacer &) = delete;
   Pacer &operator=(const Pacer &) = delete;
   ~Pacer();
@@ -57,7 +57,7 @@ class Pacer {
 
   event::Timers &timers_;
   Announcer &announcer_;
-  const netlink::LinkCache &picture_;
+  const netlink::Picture &picture_;
   std::vector<GarpIntervals> paces_;
   std::map<Key, std::unique_ptr<Lane>> lanes_;
 };

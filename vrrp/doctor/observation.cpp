@@ -9,20 +9,20 @@ namespace sempervivum::vrrp {
 namespace {
 
 using netlink::Link;
-using netlink::LinkCache;
 using netlink::LinkFlag;
+using netlink::Picture;
 
 constexpr std::size_t max_probed_addresses = 4;
 
 /// Returns the interface below a virtual link, which need not exist yet, or else the named interface; null if missing.
 /// Nothing may be sent from a VMAC, because switches would learn its MAC at a backup's port.
-const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const LinkCache &picture) {
+const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const Picture &picture) {
   const auto planned = std::ranges::find(links, name, &VirtualLinkPlan::name);
   const auto *link = picture.link(planned == links.end() ? name : std::string_view{planned->base});
   return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? picture.link(link->lower) : link;
 }
 
-std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const LinkCache &picture,
+std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const Picture &picture,
                                       const OwnAddresses &own) {
   if (link == nullptr || !link->is_up() || link->has(LinkFlag::no_arp) || link->hardware_type != ARPHRD_ETHER ||
       is_virtual_mac(link->address))
@@ -40,7 +40,7 @@ std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link
 }
 
 /// A VIP that is the host's own address is present in every state, so it does not show that the host is master.
-bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const LinkCache &picture) {
+bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Picture &picture) {
   const auto *link = picture.link(vip.interface);
   const auto &address = vip.address.address;
   if (link == nullptr || link->has(LinkFlag::loopback) || plan.router.priority == base::owner_priority ||
@@ -56,7 +56,7 @@ bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Li
 }  // namespace
 
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
-                                   const LinkCache &picture, const OwnAddresses &own) {
+                                   const Picture &picture, const OwnAddresses &own) {
   ExaminedInstance examined{.plan = plan, .link_name = plan.base_interface.text()};
   const auto *link = real_link(plan.base_interface.view(), links, picture);
   examined.link_is_up = link == nullptr ? plan.base_interface.empty() : link->is_up();
@@ -84,7 +84,7 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
   return examined;
 }
 
-std::vector<base::HardwareAddress> own_hardware_addresses(const LinkCache &picture) {
+std::vector<base::HardwareAddress> own_hardware_addresses(const Picture &picture) {
   std::vector<base::HardwareAddress> addresses;
   picture.for_each_link([&](const Link &link) {
     if (link.hardware_type == ARPHRD_ETHER && !is_virtual_mac(link.address)) addresses.push_back(link.address);

@@ -11,7 +11,7 @@
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -50,10 +50,10 @@ struct ExaminedInstance {
 
 /// Looks an instance up in the host's interfaces. `links` are the virtual links of the whole plan.
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
-                                   const netlink::LinkCache &picture, const OwnAddresses &own);
+                                   const netlink::Picture &picture, const OwnAddresses &own);
 
 /// Returns the hardware addresses that are unique to this host, which excludes virtual MACs.
-std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::LinkCache &picture);
+std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::Picture &picture);
 
 /// Another router, described by its last advert that reached an interface. The values are not validated.
 struct SeenRouter {

@@ -17,7 +17,7 @@ std::optional<double> shown_time(std::optional<base::Instant> at) {
   return at ? shown_time(base::wall_time(*at)) : std::nullopt;
 }
 
-AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::LinkCache &picture) {
+AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::Picture &picture) {
   auto key = planned.address.key();
   const auto *link = picture.link(planned.interface.view());
   if (link != nullptr) key.link = link->index;

@@ -11,7 +11,7 @@
 
 #include "base/fd.hpp"
 #include "base/log.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -25,7 +25,7 @@ struct StaleResources {
 
 /// Returns the macvlans with a standard virtual MAC, the virtual links with a marked address, and the marked addresses.
 /// It does not check whether they are in use.
-StaleResources marked_as_virtual(const netlink::LinkCache &picture);
+StaleResources marked_as_virtual(const netlink::Picture &picture);
 
 /// Marks a raw socket as listen-only, so that a starting daemon does not mistake it for another daemon's socket. The
 /// mark is an unused owner uid, because /proc shows the owner. Without CAP_CHOWN the socket stays unmarked.
@@ -38,7 +38,7 @@ bool has_vrrp_socket(std::string_view raw_sockets);
 bool is_vrrp_daemon_running();
 
 /// Returns the marked links and addresses, unless a VRRP daemon runs here. Call it before opening our own sockets.
-StaleResources find_stale_resources(const netlink::LinkCache &picture);
+StaleResources find_stale_resources(const netlink::Picture &picture);
 
 /// Removes the stale VIPs, links, routes and rules, and restores the sysctls recorded in the file `settings_memory`. It
 /// is for a start that fails: another node has the VIPs by now, and nothing else would remove them here. Blocks until

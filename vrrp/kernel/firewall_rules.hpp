@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "netlink/batch.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/plan/firewall_plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -24,7 +24,7 @@ enum class VmacRules : std::uint8_t {
 };
 
 /// Elements that need the index of an interface that `links` does not have are left out.
-void add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan, const netlink::LinkCache &links,
+void add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan, const netlink::Picture &links,
                          VmacRules vmac_rules);
 
 }  // namespace sempervivum::vrrp

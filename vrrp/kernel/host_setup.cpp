@@ -27,7 +27,7 @@ bool has_address(const Plan &plan, const netlink::Address &address, std::string_
 }
 
 /// Returns the VIPs that are on an ipvlan although the plan has them on its base. Earlier releases put them there.
-std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::LinkCache &picture) {
+std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::Picture &picture) {
   std::vector<netlink::Address> found;
   for (const auto &planned : plan.links) {
     const auto *link = picture.link(planned.name);

@@ -6,7 +6,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// Returns 0 for a link that is in no VRF.
-base::InterfaceIndex vrf_of(const netlink::Link &link, const netlink::LinkCache &picture) {
+base::InterfaceIndex vrf_of(const netlink::Link &link, const netlink::Picture &picture) {
   const auto *master = picture.link(link.master);
   return master != nullptr && master->kind == "vrf" ? master->index : base::InterfaceIndex{};
 }
@@ -24,7 +24,7 @@ netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
 }
 
 std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &plan, const netlink::Link &link,
-                                                        const netlink::LinkCache &picture) {
+                                                        const netlink::Picture &picture) {
   const auto *base = picture.link(plan.base);
   if (base == nullptr) return std::nullopt;
   netlink::LinkSettings settings;

@@ -28,7 +28,7 @@ bool is_foreign_secondary(const netlink::Address &address) {
 
 std::set<netlink::Prefix> networks_with_primary_vip(base::InterfaceIndex link,
                                                     const std::set<netlink::AddressKey> &ours,
-                                                    const netlink::LinkCache &picture) {
+                                                    const netlink::Picture &picture) {
   std::map<netlink::Prefix, Precedence> networks;
   picture.for_each_address(link, [&](const netlink::Address &address) {
     if (address.address.family() != base::Family::ipv4) return;
@@ -43,7 +43,7 @@ std::set<netlink::Prefix> networks_with_primary_vip(base::InterfaceIndex link,
   return usurped;
 }
 
-bool is_hosts_own(const netlink::Address &address, const netlink::LinkCache &picture) {
+bool is_hosts_own(const netlink::Address &address, const netlink::Picture &picture) {
   if (is_marked_virtual(address) || is_foreign_secondary(address)) return false;
   if (address.prefix_length < base::full_prefix(address.address.family())) return true;
   bool alone = true;

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -25,7 +25,7 @@ namespace sempervivum::vrrp {
 class OwnAddresses {
  public:
   /// `picture` must outlive this object.
-  explicit OwnAddresses(const netlink::LinkCache &picture) : picture_{picture} {}
+  explicit OwnAddresses(const netlink::Picture &picture) : picture_{picture} {}
   OwnAddresses(const OwnAddresses &) = delete;
   OwnAddresses &operator=(const OwnAddresses &) = delete;
 
@@ -49,7 +49,7 @@ class OwnAddresses {
 
   const netlink::Address *primary(const LinkAndFamily &place) const;
 
-  const netlink::LinkCache &picture_;
+  const netlink::Picture &picture_;
   /// The kernel supports IFA_PROTO.
   bool marks_ = false;
   /// This vector and the next are sorted.

@@ -44,7 +44,7 @@ InterfaceFacts interface_facts(const InstancePlan &plan, const Binding &place, c
 
 }  // namespace
 
-std::vector<Track> tracks(const InstancePlan &plan, const netlink::LinkCache &picture, const TrackerResults &results) {
+std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results) {
   return tracks(
       plan, [&](const std::string &name) { return is_up(picture.link(name), results); }, results);
 }

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/standing_orders.hpp"
@@ -28,7 +28,7 @@ struct TrackerResults {
 
 /// The current state of the host.
 struct Host {
-  const netlink::LinkCache &picture;
+  const netlink::Picture &picture;
   const OwnAddresses &own;
   /// Returns whether ip_nonlocal_bind is set, which allows a source address that the host does not have.
   std::function<bool(base::Family family)> sends_from_anywhere = [](base::Family) { return false; };
@@ -37,7 +37,7 @@ struct Host {
 /// Returns the instance's trackers with their current results. They hold views into the plan.
 std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(const std::string &)> &is_link_up,
                           const TrackerResults &results);
-std::vector<Track> tracks(const InstancePlan &plan, const netlink::LinkCache &picture, const TrackerResults &results);
+std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results);
 
 /// Other causes of a fault.
 struct OtherFaultCauses {

@@ -11,10 +11,10 @@ namespace {
 
 using netlink::Address;
 using netlink::Link;
-using netlink::LinkCache;
+using netlink::Picture;
 
 /// Prefers a link that is up.
-const Link *link_with_address(const base::IpAddress &wanted, const LinkCache &picture) {
+const Link *link_with_address(const base::IpAddress &wanted, const Picture &picture) {
   const Link *found = nullptr;
   picture.for_each_link([&](const Link &link) {
     if (picture.can_send(link.index, wanted) && (found == nullptr || !found->is_up())) found = picture.link(link.index);
@@ -23,13 +23,13 @@ const Link *link_with_address(const base::IpAddress &wanted, const LinkCache &pi
 }
 
 /// Returns the interface with the instance's own addresses, which is below any virtual link.
-const Link *base_link(const InstancePlan &plan, const LinkCache &picture) {
+const Link *base_link(const InstancePlan &plan, const Picture &picture) {
   return picture.link(plan.base_interface.empty() ? plan.interface : plan.base_interface);
 }
 
 }  // namespace
 
-Binding find_binding(const InstancePlan &plan, const LinkCache &picture, const OwnAddresses &own) {
+Binding find_binding(const InstancePlan &plan, const Picture &picture, const OwnAddresses &own) {
   const auto *vrf = plan.vrf.empty() ? nullptr : picture.link(plan.vrf);
   const bool anywhere = plan.interface.empty() && (vrf != nullptr || plan.vrf.empty());
   Binding place{.link = nullptr, .bound = !anywhere, .vrf = vrf, .source = plan.source};
@@ -46,7 +46,7 @@ Binding find_binding(const InstancePlan &plan, const LinkCache &picture, const O
   return place;
 }
 
-bool has_configured_source(const InstancePlan &plan, const LinkCache &picture) {
+bool has_configured_source(const InstancePlan &plan, const Picture &picture) {
   const auto *base = base_link(plan, picture);
   if (!plan.source || (base != nullptr && picture.can_send(base->index, *plan.source))) return true;
   const bool must_be_there = base != nullptr && plan.source->is_link_local();
@@ -64,7 +64,7 @@ std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &c
   return tells ? std::optional{removed->address.link} : std::nullopt;
 }
 
-std::vector<std::string> changed_interfaces(const netlink::Change &change, const LinkCache &picture) {
+std::vector<std::string> changed_interfaces(const netlink::Change &change, const Picture &picture) {
   if (const auto *address = changed_address(change)) {
     const auto *link = picture.link(address->link);
     return {link == nullptr ? std::string{} : link->name};
@@ -75,7 +75,7 @@ std::vector<std::string> changed_interfaces(const netlink::Change &change, const
   return before.name == after.name ? std::vector{after.name} : std::vector{before.name, after.name};
 }
 
-void log_change(const base::Log &log, const netlink::Change &change, const LinkCache &picture, bool log_addresses) {
+void log_change(const base::Log &log, const netlink::Change &change, const Picture &picture, bool log_addresses) {
   if (const auto *removed = std::get_if<netlink::LinkRemoved>(&change))
     log.info(messages::link_gone, removed->link.name);
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
@@ -91,7 +91,7 @@ void log_change(const base::Log &log, const netlink::Change &change, const LinkC
   if (!name.empty()) log.write(base::Severity::info, fmt::runtime(text), address.address.to_string(), name);
 }
 
-void InterfaceChanges::note(const netlink::Change &change, const netlink::LinkCache &picture, const OwnAddresses &own) {
+void InterfaceChanges::note(const netlink::Change &change, const netlink::Picture &picture, const OwnAddresses &own) {
   if (const auto *address = changed_address(change)) {
     if (!own.matters(*address)) return;
     moved_.insert(address->address);

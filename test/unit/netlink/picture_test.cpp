@@ -1,3 +1,5 @@
+#include "netlink/picture.hpp"
+
 #include <linux/if_link.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -5,7 +7,6 @@
 #include <string>
 
 #include "catch.hpp"
-#include "netlink/link_cache.hpp"
 
 namespace picture_test {
 
@@ -19,7 +20,7 @@ IpAddress ip(std::string_view text) { return IpAddress::parse(text).value(); }
 
 /// Feeds messages to a cache and returns the changes as text: "+link eth0, ~addr 10.0.0.1, -link eth0".
 struct Scene {
-  LinkCache picture;
+  Picture picture;
 
   /// The following messages are part of a dump.
   bool dumping = false;

@@ -109,7 +109,7 @@ class World {
     return words(route_changes);
   }
 
-  LinkCache picture_;
+  Picture picture_;
 };
 
 Route foreign(Route route) {

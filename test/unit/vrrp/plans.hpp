@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "netlink/link_cache.hpp"
+#include "netlink/picture.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -81,7 +81,7 @@ class Painter {
     return feed(batch);
   }
 
-  const netlink::LinkCache &picture() const { return picture_; }
+  const netlink::Picture &picture() const { return picture_; }
   const netlink::Changes &changes() const { return changes_; }
 
  private:
@@ -91,13 +91,13 @@ class Painter {
     return *this;
   }
 
-  netlink::LinkCache picture_;
+  netlink::Picture picture_;
   netlink::Changes changes_;
 };
 
 /// The host's own addresses where these instances run.
 struct Own {
-  Own(const netlink::LinkCache &picture, std::vector<vrrp::InstancePlan> instances) : addresses{picture} {
+  Own(const netlink::Picture &picture, std::vector<vrrp::InstancePlan> instances) : addresses{picture} {
     vrrp::Plan plan;
     plan.instances = std::move(instances);
     addresses.adopt(plan);

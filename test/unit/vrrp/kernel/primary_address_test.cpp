@@ -41,7 +41,7 @@ class Street {
   bool is_own(const netlink::AddressKey &key) const { return is_hosts_own(*picture.address(key), picture); }
 
   base::InterfaceIndex link{7};
-  netlink::LinkCache picture = sempervivum::test::Painter{}.link(7, "eth0").picture();
+  netlink::Picture picture = sempervivum::test::Painter{}.link(7, "eth0").picture();
 };
 
 }  // namespace

@@ -78,7 +78,7 @@ TEST_CASE("an address that the daemon has set is not a source, whichever instanc
   Painter painter;
   painter.link(2, "eth0");
   netlink::Changes changes;
-  netlink::LinkCache picture = painter.picture();
+  netlink::Picture picture = painter.picture();
   auto address = netlink::plain_address(eth0, test::ip_address("192.0.2.1"), 24);
   address.protocol = netlink::keepalived_protocol;
   netlink::Batch batch;

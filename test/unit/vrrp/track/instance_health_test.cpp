@@ -20,7 +20,7 @@ const TrackerResults all_good{.script = [](const std::string &) { return Verdict
                               .bfd = [](const std::string &) { return Verdict::good; }};
 
 /// Returns the health of the instance if it is the only one.
-Health judge(const InstancePlan &plan, const netlink::LinkCache &picture, const TrackerResults &results,
+Health judge(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results,
              const std::string &socket_trouble = {}) {
   test::Own own{picture, {plan}};
   return vrrp::judge(plan, {.picture = picture, .own = own.addresses}, results, {.socket = socket_trouble});

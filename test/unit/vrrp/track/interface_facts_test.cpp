@@ -13,7 +13,7 @@ namespace {
 
 const auto source = test::ip_address("192.0.2.1");
 
-netlink::LinkCache host() {
+netlink::Picture host() {
   Painter painter;
   painter.link(2, "eth0").link(3, "eth1");
   return painter.picture();
