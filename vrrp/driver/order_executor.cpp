@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 #include "vrrp/driver/group_driver.hpp"
@@ -32,10 +33,23 @@ bool is_switching_over(InstanceDriver &instance) {
                              [](const InstanceDriver *it) { return it->router().in_switchover(); });
 }
 
-InstanceDriver *instance_named(const CommandExecutor::Instances &all, std::string_view name) {
-  const auto found = std::ranges::find_if(all, [name](const InstanceDriver *one) { return one->plan().name == name; });
-  return found == all.end() ? nullptr : *found;
-}
+/// Finds instances by name. A command may concern thousands, and is polled whenever one of them changes.
+class InstancesByName {
+ public:
+  explicit InstancesByName(const CommandExecutor::Instances &all) {
+    by_name_.reserve(all.size());
+    for (auto *instance : all) by_name_.emplace(instance->plan().name, instance);
+  }
+
+  /// Returns null if there is no such instance.
+  InstanceDriver *find(std::string_view name) const {
+    const auto found = by_name_.find(name);
+    return found == by_name_.end() ? nullptr : found->second;
+  }
+
+ private:
+  std::unordered_map<std::string_view, InstanceDriver *> by_name_;
+};
 
 /// Describes the state of an instance that is not master.
 std::string describe_non_master(const Router &router, std::string_view when) {
@@ -115,9 +129,9 @@ void CommandExecutor::recall(InstanceOverrides orders, Instant now) {
 }
 
 void CommandExecutor::restore_holds(Instant now) {
-  const auto all = site_.instances();
+  const InstancesByName all{site_.instances()};
   for (const auto &order : standing_.held())
-    if (auto *instance = instance_named(all, order.instance); instance != nullptr && !is_master(*instance))
+    if (auto *instance = all.find(order.instance); instance != nullptr && !is_master(*instance))
       instance->router().restore_hold(order.awaits_other);
   review_holds(now);
 }
@@ -222,10 +236,10 @@ void CommandExecutor::poll(Instant now) {
 
 /// Returns whether the command is complete.
 bool CommandExecutor::advance(Pending &pending, Instant now) {
-  const auto all = site_.instances();
+  const InstancesByName all{site_.instances()};
   for (auto &waiting : pending.instances) {
     if (waiting.told) continue;
-    auto *instance = instance_named(all, waiting.instance);
+    auto *instance = all.find(waiting.instance);
     if (instance != nullptr && !waiting.begun) switch_over(pending, waiting, *instance, now);
     if (instance != nullptr && (!waiting.begun || is_switching_over(*instance))) continue;
     waiting.told = true;
@@ -291,8 +305,9 @@ void CommandExecutor::check_successor(Pending &pending, InstanceDriver &instance
     }
   }
   if (!rejected) return;
+  const InstancesByName group{members};
   for (auto &waiting : pending.instances) {
-    auto *member = instance_named(members, waiting.instance);
+    auto *member = group.find(waiting.instance);
     if (member == nullptr) continue;
     waiting.rejected = rejected;
     if (waiting.was_master)
@@ -316,16 +331,17 @@ void CommandExecutor::record_maintenance(Pending &pending, const std::string &in
 
 /// Ends the holds whose master fails, drops those of routers that have become master, and updates the others.
 void CommandExecutor::review_holds(Instant now) {
-  const auto all = site_.instances();
+  if (standing_.held().empty()) return;
+  const InstancesByName all{site_.instances()};
   const auto held = standing_.held();
   for (const auto &hold : held) {
-    auto *instance = instance_named(all, hold.instance);
+    auto *instance = all.find(hold.instance);
     if (instance == nullptr || !instance->router().is_held_backup() || is_switching_over(*instance)) continue;
     if (const auto master = failing_master(hold, *instance))
       for (auto *member : group_members_of(*instance)) member->end_hold(*master, now);
   }
   for (const auto &hold : held) {
-    const auto *instance = instance_named(all, hold.instance);
+    const auto *instance = all.find(hold.instance);
     if (instance == nullptr) continue;
     if (!instance->router().is_held_backup())
       standing_.release(hold.instance);
@@ -356,8 +372,8 @@ void CommandExecutor::expire(Instant now) {
 }
 
 void CommandExecutor::retain(Instant now) {
-  const auto all = site_.instances();
-  standing_.retain([&all](std::string_view instance) { return instance_named(all, instance) != nullptr; });
+  const InstancesByName all{site_.instances()};
+  standing_.retain([&all](std::string_view instance) { return all.find(instance) != nullptr; });
   publish(now);
 }
 
