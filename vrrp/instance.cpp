@@ -190,7 +190,8 @@ void Instance::announce(unsigned rounds) {
   });
 }
 
-/// A unicast master that has lost our neighbour entry would not reach us before our master down timer expires.
+/// Sends a GARP or neighbour advertisement for the source address of a unicast backup. If the master no longer knows
+/// our MAC address, its adverts would otherwise not arrive before our master down timer expires.
 void Instance::announce_source() {
   if (!plan().unicast() || router().state() == State::master) return;
   burst_ = services_.pacer.announce(source_announcement(plan(), port_.source(), services_.monitor.picture()), 1);

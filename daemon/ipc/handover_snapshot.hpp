@@ -1,5 +1,5 @@
-/// The encoding of a configuration snapshot in version 1 of the handover protocol: its size as a 32-bit number in host
-/// byte order, followed by a zlib stream (RFC 1950).
+/// The encoding of a configuration snapshot in version 1 of the handover protocol: its uncompressed size as a 32-bit
+/// number in host byte order, followed by a zlib stream (RFC 1950).
 #pragma once
 
 #include <optional>

@@ -182,7 +182,8 @@ class LineMasker {
     return at;
   }
 
-  /// A brace or `#` that touches a word may be meant as part of it, and so may any comment after a password.
+  /// Returns where the text to mask ends. A brace or `#` that touches a word is masked too, and so is a comment after a
+  /// password, because the author may have meant them as part of the secret.
   std::size_t end_of_values(std::size_t begin, Secret part) const {
     const auto is_brace = [](char c) { return c == '{' || c == '}'; };
     bool quoted = false;

@@ -321,7 +321,7 @@ class Router {
   void change_priority(base::Priority effective, Step &step);
   void leave_master(Step &step);
 
-  // Reload.
+  // The steps of reconfigure().
   base::Priority rebased(base::Priority old_base) const;
   void move_refresh(base::Duration old_refresh, Step &step);
   void move_preempt_delay(base::Duration old_delay, Step &step);
