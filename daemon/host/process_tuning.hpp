@@ -53,7 +53,7 @@ class AutoPriority {
  public:
   AutoPriority(const parser::GlobalDefs &global, base::Log log) : log_{log} { configure(global); }
 
-  /// A changed vrrp_rt_priority replaces the priority that was reached.
+  /// A changed vrrp_rt_priority replaces the priority to which late timers have raised the process.
   void configure(const parser::GlobalDefs &global);
   /// Handles a timer that fired late by `lag`.
   void note(base::Duration lag);

@@ -279,8 +279,8 @@ bool Reconciler::is_there(const PlannedAddress &planned) const {
   return monitor_.picture().address(planned.address.key()) != nullptr;
 }
 
-// Routes and rules count as present until the monitor has read them. Those of another protocol are never found, but
-// setting one twice is harmless.
+// Routes and rules are assumed to be present while the monitor has not yet read them. It caches only those with
+// keepalived's protocol number, so the others always seem to be missing; setting one twice is harmless.
 bool Reconciler::is_there(const PlannedRoute &planned) const {
   return !monitor_.knows_routes() || monitor_.routes().find(planned.route) != nullptr;
 }

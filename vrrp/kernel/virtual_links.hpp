@@ -42,7 +42,8 @@ class VirtualLinks {
   void resolve_name_conflicts(Plan &plan);
   /// Records the links that an earlier run has left as ours, so that their names can be reused.
   void recognise(const std::set<base::InterfaceIndex> &left) { ours_.insert(left.begin(), left.end()); }
-  /// Removes the links of `left` that `plans` do not name. The others are reused or replaced later.
+  /// Of the links that an earlier run has `left`, removes those that `plans` do not name. The others are reused or
+  /// replaced later.
   void remove_unplanned(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans);
   /// Returns whether this run or an earlier one created the link.
   bool is_ours(const netlink::Link &link) const { return ours_.contains(link.index); }

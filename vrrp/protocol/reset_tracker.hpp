@@ -42,7 +42,7 @@ class ResetTracker {
 
   /// When the reset may begin; empty if none is waiting.
   std::optional<base::Instant> due() const { return phase_ == Phase::due ? std::optional{due_} : std::nullopt; }
-  /// The router that has the VIPs. Valid once a reset is due.
+  /// The router that has the VIPs. Valid once the TCP connections are due to be reset.
   const base::IpAddress &successor() const { return successor_; }
   void begin() { phase_ = Phase::running; }
   /// False after begin() if the VIPs have come back: the work has to stop.

@@ -78,7 +78,8 @@ class SyncGroup {
   void stop_gracefully(Event event, base::Instant now, GroupEffects &effects);
   // The inputs of Router, for all members.
   void begin_switchover(const Switchover &room, base::Instant now, GroupEffects &effects);
-  /// Ends the hold, and takes over at once if every member has a higher priority than its master.
+  /// Ends the hold after a manual failover, and takes over at once if every member has a higher priority than its
+  /// master.
   void fail_back(base::Instant now, GroupEffects &effects);
 
   State state() const { return state_; }
