@@ -20,6 +20,7 @@ namespace {
 
 /// How long a round is put off while VIPs are still being removed.
 constexpr std::chrono::milliseconds removal_wait{2};
+constexpr std::chrono::seconds max_idle_wait{1};
 
 std::set<base::InterfaceIndex> vmac_indexes(const std::vector<VirtualLinkPlan> &links,
                                             const netlink::Picture &picture) {
@@ -58,7 +59,9 @@ struct ConnectionResetter::Round {
 };
 
 ConnectionResetter::ConnectionResetter(const Site &site)
-    : site_{site}, alarm_{site.services.timers, [this](base::Instant now) { look(now); }} {}
+    : site_{site},
+      alarm_{site.services.timers, [this](base::Instant now) { look(now); }},
+      idle_timeout_{site.services.timers, [this](base::Instant) { stop_waiting(); }} {}
 
 ConnectionResetter::~ConnectionResetter() = default;
 
@@ -194,8 +197,19 @@ void ConnectionResetter::send_answers(bool wait) {
 }
 
 void ConnectionResetter::when_idle(std::function<void()> then) {
+  const auto now = base::Clock::now();
   on_idle_ = std::move(then);
-  look(base::Clock::now());
+  idle_timeout_.arm(now + max_idle_wait);
+  look(now);
+}
+
+void ConnectionResetter::stop_waiting() {
+  if (!on_idle_) return;
+  site_.services.log.warning("Not all connections were reset within {} s of the stop", max_idle_wait.count());
+  const auto then = std::exchange(on_idle_, nullptr);
+  abort();
+  alarm_.cancel();
+  then();
 }
 
 void ConnectionResetter::abort() {

@@ -42,8 +42,10 @@ class ConnectionResetter {
   void note(const Instance &instance);
   /// Returns a callback that waits for the resets of the moved instances, and passes their numbers on to `done`.
   CommandExecutor::Done with_resets(CommandExecutor::Done done);
-  /// Calls `then` when no reset is due or running, or at once if there is none.
+  /// Calls `then` when no reset is due or running, or at once if there is none. After a second it aborts
+  /// the resets, so that a stop can clean up before the parent kills the process.
   void when_idle(std::function<void()> then);
+  bool is_running() const { return round_ != nullptr; }
   /// Before a handover: stops the round, removes its routes, restores the sysctls, and answers the waiting commands.
   void abort();
 
@@ -60,12 +62,14 @@ class ConnectionResetter {
   void run_step(std::function<base::SystemResult<void>()> step, void (ConnectionResetter::*then)());
   void end_connections();
   void finish();
+  void stop_waiting();
   void close_round();
   void send_answers(bool wait);
   void warn_once(const std::string &line);
 
   Site site_;
   event::Alarm alarm_;
+  event::Alarm idle_timeout_;
   std::optional<base::Instant> armed_for_;
   std::unique_ptr<Round> round_;
   std::vector<Answer> answers_;

@@ -16,10 +16,15 @@ HandoverState Engine::hand_over() {
   orders_.cancel_switchovers(base::Clock::now());
   early_runner_.reset();
   examiner_.stop();
+  const auto restart_peer_timers = [this] {
+    for (const auto &instance : instances_) instance->send_advert_now();
+    sockets_.flush();
+  };
+  // Aborting waits for a list of the host's sockets, if one is being read.
+  if (resetter_.is_running()) restart_peer_timers();
   resetter_.abort();
   deferred_effects_.finish();
-  for (const auto &instance : instances_) instance->send_advert_now();
-  sockets_.flush();
+  restart_peer_timers();
   HandoverState handover_state;
   handover_state.scripts = scripts_.verdicts();
   handover_state.settings = host_setup_.settings().originals();

@@ -99,6 +99,7 @@ base::SystemResult<void> ConnectionSweep::find() {
 
 base::SystemResult<void> ConnectionSweep::list() {
   found_.clear();
+  std::erase_if(vips_, is_back_);
   if (auto erased = erase_host_addresses(vips_); !erased || vips_.empty()) return erased;
   auto diag = netlink::SockDiag::open();
   if (!diag) return base::unexpected(diag.error());

@@ -63,8 +63,8 @@ void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   links_.resolve_name_conflicts(plan);
   remove_unplanned(left, plan);
   if (first) remove(misplaced_addresses(plan, monitor_.picture()), plan);
-  // These routes must be gone before the ARP sysctls are restored.
-  if (first) remove_stale_reset_routes(log_);
+  // These routes exist only while ARP is restricted, and must be gone before the sysctls are restored.
+  if (first && InterfaceSettings::is_arp_restricted()) remove_stale_reset_routes(log_);
   settings_.share(shared_interfaces());
   settings_.want(wanted_settings(plan));
   if (first) settings_.load_originals();

@@ -46,6 +46,8 @@ class InterfaceSettings {
   /// interfaces, because any of them may be on the clients' segment. On failure nothing is changed.
   base::SystemResult<void> restrict_arp();
   void unrestrict_arp();
+  /// Returns whether the sysctls have the values of restrict_arp(), whichever process has set them.
+  static bool is_arp_restricted();
   /// Sets the interfaces that carry another daemon's VMACs. The sysctls that those VMACs need are never restored.
   void share(std::set<std::string> interfaces) { shared_ = std::move(interfaces); }
   /// Reads the file of a killed process, and restores or inherits its original values. Call it once, after want().
