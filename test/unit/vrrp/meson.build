@@ -34,12 +34,18 @@ unit_tests += {'vrrp_auth': {
   'dependencies': [vrrp_auth_dep],
 }}
 
+unit_tests += {'vrrp_doctor': {
+  'sources': files(
+    'doctor/diagnosis_test.cpp',
+    'doctor/frames_test.cpp',
+  ),
+  'dependencies': [vrrp_dep, boost],
+}}
+
 unit_tests += {'vrrp': {
   'sources': files(
     'adverts/incoming_test.cpp',
     'deferred_effects_test.cpp',
-    'doctor/diagnosis_test.cpp',
-    'doctor/frames_test.cpp',
     'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
     'kernel/stale_connections_test.cpp',
