@@ -274,12 +274,14 @@ def all_steps():
     yield from thorough_steps("--first-cases")
     yield tidy_step()
     yield twin_step(TWIN)
-    # The emulated machine leaves much CPU time unused, and these steps do not depend on timing.
+    # The machine's step configures the build for a Debian package, so the RPM comes first.
+    yield rpm_step()
+    # The emulated machine leaves much CPU time unused, and the syntax check does not depend on timing.
     with concurrent.futures.ThreadPoolExecutor(1, initializer=os.sched_setscheduler,
                                                initargs=(0, os.SCHED_IDLE, os.sched_param(0))) as background:
-        others = [background.submit(portability_step, "syntax on Debian 13", "syntax"), background.submit(rpm_step)]
+        syntax = background.submit(portability_step, "syntax on Debian 13", "syntax")
         yield vm_step(*IN_BRIEF)
-        yield from (one.result() for one in others)
+        yield syntax.result()
 
 
 def long_steps():
