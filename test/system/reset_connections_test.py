@@ -26,6 +26,7 @@ ALWAYS = (*OPTIONS, "--reset-connections=always")
 ARP_SETTINGS = ("sysctl", "-n", "net.ipv4.conf.all.arp_announce", "net.ipv4.conf.all.arp_ignore")
 # Classic BPF: accepts the frames whose Ethernet type is ARP.
 ONLY_ARP = ((0x28, 0, 0, 12), (0x15, 0, 1, 0x806), (0x06, 0, 0, 128), (0x06, 0, 0, 0))
+ARP_REPLY = 2
 NETLINK_SOCK_DIAG, SOCK_DESTROY, REQUEST_WITH_ACK = 4, 21, 5
 
 
@@ -69,7 +70,9 @@ class Site:
         return ends
 
     def tap_arp(self):
-        """Returns a function that lists the sender addresses of the ARP frames that the master has sent since."""
+        """Returns a function that lists the sender addresses of the ARP frames that the master has sent since.
+
+        While both nodes have the VIP, the kernel may reply to the successor's GARP. That reply reaches no client."""
         with self.master.namespace.network():
             tap = self._sockets.enter_context(socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(ETH_P_ALL)))
         attach_filter(tap, ONLY_ARP)
@@ -78,7 +81,8 @@ class Site:
             found = []
             while ended([tap]):
                 frame, (_, _, direction, *_) = tap.recvfrom(128)
-                if direction == socket.PACKET_OUTGOING and frame[12:14] == b"\x08\x06":
+                answers_garp = frame[21] == ARP_REPLY and frame[38:42] == frame[28:32]
+                if direction == socket.PACKET_OUTGOING and frame[12:14] == b"\x08\x06" and not answers_garp:
                     found.append(socket.inet_ntoa(frame[28:32]))
             return found
         return senders
