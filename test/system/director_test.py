@@ -89,7 +89,8 @@ def test_the_table_is_emptied_after_vrrp_has_ended_if_no_successor_comes(balance
     old = leave(balancer)
     balancer.wait(None)
     old.wait_exit()
-    assert not balancer.kernel.daemons and not balancer.node.holds(config.V3.virtual_address)
+    assert not balancer.node.holds(config.V3.virtual_address)
+    wait_daemons(balancer, {})
 
 
 def test_the_table_stays_for_a_successor_that_knows_no_handover(balancer, binaries):

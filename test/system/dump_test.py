@@ -123,6 +123,8 @@ def test_asking_for_the_status_adds_no_process_called_keepalived(node, binaries,
     node.start(config.pair(config.V3, 1, 100))
     node.wait_holds(ADDRESS)
     assert "VI_1" in Operator(binaries["ours"], tmp_path).ask(node)[1]
+    # A side process, such as the one that compares the configuration with its files, may not have ended yet.
+    node.lab.watch.look(lambda: len(children(node.daemon.pid)) == 2, 5, "only the lasting processes are left")
     names = [pathlib.Path(f"/proc/{pid}/comm").read_text().strip() for pid in children(node.daemon.pid)]
     assert sorted(names) == ["keepalived", "vrrp_status"]
 

@@ -115,7 +115,7 @@ def test_a_start_that_is_refused_removes_what_a_killed_daemon_left(node, edit):
     text = config.whole(instance("use_vmac", config.block("virtual_routes", "blackhole 172.16.5.0/24"),
                                  config.block("virtual_rules", "from 172.16.0.0/16 table 77")))
     node.start(text)
-    node.wait_holds("10.9.0.100")
+    node.lab.watch.look(lambda: "172.16" in node.run("ip", "rule"), 10, "the VIP, the route and the rule are set")
     node.daemon.kill()
     assert arp(node) == ["1", "1"] and "172.16.5.0" in node.run("ip", "route")
     node.start(text.replace(*edit))
