@@ -43,8 +43,8 @@ void Instance::count_second_master(std::string text) {
 
 void Instance::note_findings(std::vector<DoctorFinding> findings) {
   if (findings.empty() && !incidents_) return;
-  const auto before = std::exchange(incidents_.made().findings, findings);
-  for (const auto &finding : findings) {
+  const auto before = std::exchange(incidents_.made().findings, std::move(findings));
+  for (const auto &finding : incidents_->findings) {
     // The health check reports a second master for an hour, so it needs the time of each detection.
     if (finding.is_error) incidents_->rivals.appears(base::Clock::now(), {});
     const auto known = std::ranges::find_if(

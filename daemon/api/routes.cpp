@@ -74,7 +74,7 @@ HttpAnswer answer(const StatusPage &page, std::string_view target) {
 }
 
 std::string headline(const StatusPage &page) {
-  const std::string level{to_words(page.health)};
+  std::string level{to_words(page.health)};
   if (!page.problems.empty()) {
     const auto more = page.problems.size() > 1 ? fmt::format(", and {} more", page.problems.size() - 1) : "";
     return fmt::format("{}, {}{}", level, page.problems.front().text, more);

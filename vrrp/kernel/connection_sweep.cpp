@@ -139,7 +139,7 @@ base::SystemResult<void> ConnectionSweep::end_with_routes() {
     netlink::remove_route(removals, reset_route(connection.vip));
   }
   BlockingNetlink routing{NETLINK_ROUTE};
-  const auto added = routing.execute(std::move(additions), EEXIST, "add a local route for a VIP");
+  auto added = routing.execute(std::move(additions), EEXIST, "add a local route for a VIP");
   const auto destroyed = without_exceptions([&] { return destroy(remote, base::Clock::now() + longest_route_life); });
   const auto removed = routing.execute(std::move(removals), ESRCH, "remove the local route of a VIP");
   if (!added) return added;

@@ -111,7 +111,7 @@ bool OwnedResources::hold(const Resources &wanted, const std::string &owner) {
   reconciler_.exclude_kept(removed);
   auto added = held_ ? share(difference(contents(found.held), held())) : found.held;
   const bool new_address = !contents(added).addresses.empty();
-  reconciler_.send(*this, {share(std::move(removed)), std::move(added)}, owner);
+  reconciler_.send(*this, {share(removed), std::move(added)}, owner);
   take(std::move(found));
   return new_address;
 }
