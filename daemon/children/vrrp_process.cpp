@@ -284,7 +284,7 @@ vrrp::Plan VrrpProcess::plan(const Configuration &configuration) {
 }
 
 vrrp::Hold VrrpProcess::hold_policy(const parser::Config &config) const {
-  if (!vrrp::has_time_to_hold(config)) return vrrp::Hold::never;
+  if (!vrrp::has_time_to_hold(config)) return vrrp::Hold::off;
   return options_.always_hold_addresses ? vrrp::Hold::always : vrrp::Hold::unless_notified;
 }
 

@@ -77,7 +77,7 @@ class VrrpProcess final : public Engine {
   std::unique_ptr<vrrp::Engine> engine_;
   /// The interfaces of the instances that run now, or that ran in an earlier VRRP process.
   std::set<std::string> interfaces_;
-  vrrp::Hold hold_ = vrrp::Hold::never;
+  vrrp::Hold hold_ = vrrp::Hold::off;
   /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::optional<vrrp::IndexedConfig> indexed_config_;

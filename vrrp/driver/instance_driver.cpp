@@ -37,7 +37,7 @@ std::vector<int> weights_of(const InstancePlan &plan) {
 }  // namespace
 
 Hold effective_hold(Hold hold, const Plan &plan) {
-  return hold == Hold::unless_notified && plan.has_notify_fifo ? Hold::never : hold;
+  return hold == Hold::unless_notified && plan.has_notify_fifo ? Hold::off : hold;
 }
 
 InstanceDriver::InstanceDriver(InstancePlan plan, Effects &scratch)

@@ -25,7 +25,7 @@ class GroupDriver;
 
 /// When a stop leaves the VIPs in place until another router has taken over. `unless_notified`: only if no
 /// script or FIFO is notified of the stop, because those may rely on running before the peer's scripts.
-enum class Hold : std::uint8_t { never, unless_notified, always };
+enum class Hold : std::uint8_t { off, unless_notified, always };
 
 /// Returns the policy that applies under this plan, whose FIFOs concern all instances.
 Hold effective_hold(Hold hold, const Plan &plan);

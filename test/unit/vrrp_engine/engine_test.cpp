@@ -50,7 +50,7 @@ TEST_CASE("an owner adds its VIPs at once and removes them at stop") {
   CHECK(site.wait_for("192.0.2.101"));
   CHECK(site.has("192.0.2.100"));
   bool stopped = false;
-  site.engine->stop(vrrp::Hold::never, [&] { stopped = true; });
+  site.engine->stop(vrrp::Hold::off, [&] { stopped = true; });
   CHECK(run_until(site.io, [&] { return stopped; }));
   CHECK(site.wait_without("192.0.2.100"));
   CHECK_FALSE(site.has("192.0.2.101"));
@@ -73,7 +73,7 @@ TEST_CASE("routes and rules follow the VIPs, and are restored when another proce
   ip("rule del preference 500");
   CHECK(site.wait_line("(VI_1) rule 500 was removed by another process: restoring it"));
   CHECK(run_until(site.io, has_both));
-  site.engine->stop(vrrp::Hold::never, [] {});
+  site.engine->stop(vrrp::Hold::off, [] {});
   CHECK(run_until(site.io,
                   [&] { return site.monitor.routes().route_count() + site.monitor.routes().rule_count() == 0; }));
 }

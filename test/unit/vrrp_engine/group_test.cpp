@@ -116,7 +116,7 @@ TEST_CASE("a new member joins a master group without an election") {
 TEST_CASE("members resign together at stop") {
   AT_GROUP_SITE;
   bool stopped = false;
-  site.engine->stop(vrrp::Hold::never, [&] { stopped = true; });
+  site.engine->stop(vrrp::Hold::off, [&] { stopped = true; });
   while (site.runner.running() > 0) site.runner.end();
   CHECK(sempervivum::test::run_until(site.io, [&] { return stopped; }));
   CHECK(site.both(false));
