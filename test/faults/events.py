@@ -1,0 +1,88 @@
+"""What happens to the daemon while the failure lasts."""
+
+import dataclasses
+import os
+import signal
+from collections.abc import Callable
+
+from scenarios import Situation
+
+USUAL = Situation()
+HANDOVER = ("--handover=4",)
+
+
+@dataclasses.dataclass(frozen=True)
+class Event:
+    """A change from one situation to another, and perhaps an action on the stage."""
+
+    name: str
+    before: Situation = USUAL
+    after: Situation = USUAL
+    action: Callable = lambda stage: None
+    # The words of keepalivedctl that replace SIGHUP.
+    reload: tuple = ()
+    # The daemon's options.
+    options: tuple = ()
+    # Whether the daemon sets up sockets, watches or files, and whether it serves a client.
+    sets_up: bool = False
+    serves: bool = False
+
+
+def both_ways(forth, back, sets_up=False, serves=False, **changes):
+    changed = USUAL.but(**changes)
+    return (Event(forth, USUAL, changed, sets_up=sets_up, serves=serves), Event(back, changed, USUAL, sets_up=sets_up, serves=serves))
+
+
+def kill(role):
+    return lambda stage: os.kill(stage.process(role), signal.SIGKILL)
+
+
+def remove_vip(stage):
+    """It may be gone already, as a result of the failure."""
+    stage.a.run("ip", "address", "flush", "to", min(stage.scenario.vips), check=False)
+
+
+def hand_over(stage):
+    """Restarts as a service manager does. The failure affects the predecessor only."""
+    old = stage.a.daemon
+    old.signal(signal.SIGTERM)
+    stage.lab.watch.look(lambda: old.exit_code is not None, 15, "the old parent exits", 0.02)
+    stage.start()
+
+
+def query(stage):
+    """The answers may be failures. What counts is that later queries are answered."""
+    for words in (("health",), ("show", "--json"), ("reload", "--dry-run")):
+        stage.ask(*words)
+
+
+def dump(stage):
+    for number in (signal.SIGUSR1, signal.SIGUSR2):
+        stage.a.daemon.signal(number)
+
+
+EXTENDED = USUAL.but(extended=True)
+EVENTS = {one.name: one for one in (
+    Event("nothing"),
+    Event("peer-stops", USUAL.but(peer="strong"), USUAL.but(peer="absent")),
+    Event("peer-preempts", USUAL.but(peer="absent"), USUAL.but(peer="strong")),
+    *both_ways("file-fails", "file-recovers", file_fails=True),
+    *both_ways("script-fails", "script-recovers", script_fails=True),
+    *both_ways("link-fails", "link-recovers", unplugged=True),
+    *both_ways("gateway-fails", "gateway-recovers", gateway_silent=True),
+    *both_ways("tcp-fails", "tcp-recovers", tcp_fails=True),
+    *both_ways("misc-fails", "misc-recovers", misc_fails=True),
+    *both_ways("reload-adds", "reload-removes", sets_up=True, extended=True),
+    *both_ways("ctl-failover", "ctl-failback", serves=True, held=True),
+    *both_ways("ctl-maintenance-on", "ctl-maintenance-off", serves=True, maintenance=True),
+    *both_ways("ctl-drain", "ctl-ready", serves=True, drained=True),
+    Event("ctl-reload-adds", USUAL, EXTENDED, reload=("reload",), sets_up=True, serves=True),
+    Event("ctl-reload-removes", EXTENDED, USUAL, reload=("reload",), sets_up=True, serves=True),
+    Event("ctl-status", action=query, serves=True),
+    Event("dump", action=dump, serves=True),
+    Event("link-is-replaced", action=lambda stage: stage.renew_link(), sets_up=True),
+    Event("vip-is-removed", action=remove_vip),
+    *(Event(f"{role}-crashes", action=kill(role), sets_up=True) for role in ("vrrp", "checkers", "bfd")),
+    Event("handover", action=hand_over, options=HANDOVER, serves=True),
+    Event("stop", after=USUAL.but(running=False)),
+)}

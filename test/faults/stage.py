@@ -1,0 +1,197 @@
+"""The machines of a scenario: puts them into a situation, and observes node a."""
+
+import contextlib
+import os
+import pathlib
+import re
+import signal
+import socket
+import subprocess
+
+import scenarios
+from balancer import KERNEL, LIBRARY, PRELOADED
+from ipvs_stand_in import WEIGHT, IpvsStandIn, number
+from lab import kernel
+from lab.daemon import OPTIONS
+from lab.namespace import children
+from scenarios import FILES, Situation
+
+CTL = "/run/lab/keepalivedctl"
+MAIN = f"{FILES}/main.conf"
+QUIET = (*OPTIONS, "--no-syslog")
+PID_FILES = {"parent": "keepalived", "vrrp": "vrrp", "checkers": "checkers", "bfd": "bfd"}
+STATUS_PROCESS = "vrrp_status"
+# keepalivedctl's words that set and clear each order.
+ORDERS = {
+    "held": (("failover",), ("failover", "--back")),
+    "maintenance": (("maintenance", "on"), ("maintenance", "off")),
+    "drained": tuple(("server", verb, scenarios.SERVICE, scenarios.STEADY_SERVER) for verb in ("drain", "ready")),
+}
+COMMAND_LIMIT = 30
+# It changes when the link is replaced.
+PORT_INDEX = re.compile(r'"link_index": \d+, ')
+GONE = (FileNotFoundError, ProcessLookupError)
+
+
+def descendants(pid):
+    return [one for child in children(pid) for one in (child, *descendants(child))]
+
+
+def status_of(pid):
+    """The fields of /proc/PID/status; none if the process is gone."""
+    try:
+        lines = pathlib.Path(f"/proc/{pid}/status").read_text().splitlines()
+    except GONE:
+        return {}
+    return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}
+
+
+class Stage:
+    """`folder` is an outer directory for this stage alone, and already has the library of the IPVS stand-in."""
+
+    def __init__(self, lab, scenario, binary, folder, options=()):
+        self.lab, self.scenario, self.folder = lab, scenario, folder
+        self.situation = Situation(running=False, peer="absent")
+        # Each command of keepalivedctl, with its exit status and output.
+        self.commands = []
+        self._binary, self._options, self._listeners = binary, (*QUIET, *options), {}
+        self._table = IpvsStandIn(folder) if scenario.director else None
+        binds = {CTL: binary.parent / "ctl/keepalivedctl"}
+        if self._table:
+            binds |= {LIBRARY: self._table.environment["LD_PRELOAD"], KERNEL: self._table.environment["IPVS_STAND_IN"]}
+        self.a, self.b = lab.node("a", binary, addresses=(), binds=binds, layers=("/var/lib",)), lab.node("b", binary)
+        self._configure_link()
+        self.a.run("sh", "-c", f"mkdir {FILES} && mount -t tmpfs -o mode=755 tmpfs {FILES}")
+        self.a.namespace.write(scenarios.NOTIFY, f'#!/bin/sh\necho "$2 $3" >> {scenarios.TOLD}\n', 0o755)
+        self.a.namespace.write(scenarios.TOLD, "")
+        self.a.namespace.write(scenarios.TRACKED, "0\n")
+        if scenario.director:
+            for server in (scenarios.STEADY_SERVER, scenarios.TCP_SERVER, scenarios.ADDED_SERVER):
+                self._serve(server, True)
+        if scenario.sessions:
+            self._gateway = lab.node("gateway", binary)
+            self._gateway.run("ip", "route", "add", "local", scenarios.NEIGHBOURS, "dev", "lo")
+            self._gateway.start(scenario.gateway_text(), QUIET)
+
+    def move(self, wanted, reload=None):
+        """Changes the situation, without waiting for the effects. `reload` are the words of keepalivedctl that replace
+        SIGHUP. Returns whether all commands have reported success."""
+        was, self.situation = self.situation, wanted
+        changed = {name for name, value in vars(wanted).items() if value != getattr(was, name)}
+        self._move_surroundings(changed, wanted)
+        commands = [words[not getattr(wanted, name)] for name, words in ORDERS.items() if name in changed]
+        if "running" in changed and wanted.running:
+            self.start()
+        elif "running" in changed:
+            self.a.daemon.signal(signal.SIGTERM)
+        elif changed & {"extended", "marked"}:
+            self.a.namespace.write(MAIN, self.scenario.text(wanted))
+            if reload:
+                commands.append(reload)
+            else:
+                self.a.daemon.reload()
+        return all([self.ask(*words) == 0 for words in commands])
+
+    def start(self):
+        self.a.namespace.write(MAIN, self.scenario.text(self.situation))
+        self.a.start(f"include {MAIN}\n", self._options, prefix=PRELOADED if self._table else ())
+
+    def ask(self, *words):
+        """Runs keepalivedctl, which suffers no failure itself, and returns its exit status."""
+        with open(self.folder / "answer", "w+") as answer:
+            process = subprocess.Popen(self.a.namespace.command(CTL, *words), stdin=subprocess.DEVNULL, stdout=answer, stderr=answer)
+            self.lab.watch.look(lambda: process.poll() is not None, COMMAND_LIMIT, f"keepalivedctl {' '.join(words)} ends", 0.02)
+            answer.seek(0)
+            self.commands.append(f"keepalivedctl {' '.join(words)}: status {process.returncode}: {answer.read(400).strip()}")
+        return process.returncode
+
+    def renew_link(self):
+        self.a.run("ip", "link", "delete", "eth0")
+        self.lab.network.attach(self.a.namespace, "eth0", ())
+        self._configure_link()
+
+    def facts(self):
+        """What can be seen without starting a program, in the words of Scenario.facts()."""
+        watched = {*self.scenario.vips, *scenarios.ADDED_ROUTER.vips, scenarios.ADDED_VIP, scenarios.MARKER}
+        found = {f"{node.name} holds {vip}" for node in (self.a, self.b) for vip in node.addresses.held & watched}
+        told = dict(line.split() for line in self.a.namespace.path(scenarios.TOLD).read_text().splitlines())
+        found |= {f"{router.name} was told {told[router.name]}" for router in self.scenario.routers if router.name in told}
+        for key, (_, servers) in (self._table.snapshot() if self._table else {}).items():
+            service = f"IPVS has {key.removeprefix('tcp ')}"
+            found |= {service, *(f"{service} > {name} weight {number(server[WEIGHT])}" for name, server in servers.items())}
+        if self.a.daemons and self.a.daemon.exit_code is None:
+            found.add("a runs")
+        elif self.processes():
+            found.add("a process outlives the parent")
+        return found
+
+    def picture(self):
+        """The links, addresses, routes, rules, nftables rules, multicast groups and sysctls of node a, as a set of texts."""
+        return {f"{kind} {PORT_INDEX.sub('', line)}" for kind, lines in kernel.state(self.a).items() for line in lines}
+
+    def processes(self):
+        """The outer ids of the processes in node a that run the daemon's program."""
+        def is_daemon(pid):
+            with contextlib.suppress(*GONE):
+                return os.path.samefile(f"/proc/{pid}/exe", self._binary)
+        parents = [pid for daemon in self.a.daemons if daemon.exit_code is None and (pid := daemon.pid)]
+        below = [pid for root in (*parents, self.a.namespace.pid) for pid in descendants(root)]
+        return list(filter(is_daemon, (*parents, *below)))
+
+    def process(self, role):
+        """The outer id of the parent, or of the child with this role; None if there is none."""
+        if role == "status":
+            return next((pid for pid in self.processes() if status_of(pid).get("Name") == STATUS_PROCESS), None)
+        with contextlib.suppress(FileNotFoundError):
+            inner = self.a.namespace.path(f"/run/{PID_FILES[role]}.pid").read_text().split()
+            return next((pid for pid in self.processes() if status_of(pid).get("NSpid", "").split()[-1:] == inner), None)
+
+    def close(self):
+        """Ends all processes at once, because a daemon that is in a wrong state may not stop."""
+        for node in self.lab.nodes.values():
+            node.namespace.close()
+        for listener in self._listeners.values():
+            listener.close()
+        if self._table:
+            self._table.close()
+
+    def _move_surroundings(self, changed, wanted):
+        if "file_fails" in changed:
+            self.a.namespace.write(scenarios.TRACKED, f"{int(wanted.file_fails)}\n")
+        for name, path in (("script_fails", scenarios.SCRIPT_FAILS), ("misc_fails", scenarios.MISC_FAILS)):
+            if getattr(wanted, name):
+                self.a.namespace.path(path).touch()
+            else:
+                self.a.namespace.path(path).unlink(missing_ok=True)
+        if "tcp_fails" in changed:
+            self._serve(scenarios.TCP_SERVER, not wanted.tcp_fails)
+        if "unplugged" in changed:
+            (self.lab.network.cut if wanted.unplugged else self.lab.network.mend)(self.a)
+        if "gateway_silent" in changed:
+            (self.lab.network.part if wanted.gateway_silent else self.lab.network.join)(self._gateway)
+        if "peer" in changed and self.scenario.paired:
+            self._move_peer(wanted)
+
+    def _move_peer(self, wanted):
+        if wanted.peer == "absent":
+            self.b.daemon.signal(signal.SIGTERM)
+            return
+        if self.b.daemons:
+            self.b.daemon.stop()
+        self.b.start(self.scenario.peer_text(wanted), QUIET)
+
+    def _serve(self, server, listening):
+        """A TCP check only connects, so the kernel's backlog is server enough."""
+        if not listening:
+            self._listeners.pop(server).close()
+            return
+        address, port = server.split(":")
+        with self.a.namespace.network():
+            self._listeners[server] = socket.create_server((address, int(port)), backlog=1024)
+
+    def _configure_link(self):
+        """With a fixed MAC address and no generated link-local address, the pictures of different runs are equal."""
+        lines = ["link set eth0 down", "link set eth0 address 02:00:00:00:00:01 addrgenmode none", "link set eth0 up",
+                 "address add 10.9.0.1/24 dev eth0", "address add fe80::1/64 dev eth0 nodad", "address add fd00:9::1/64 dev eth0 nodad",
+                 f"route add {scenarios.NEIGHBOURS} via 10.9.0.3"]
+        self.a.run("ip", "-batch", "-", input="\n".join(lines))
