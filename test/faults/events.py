@@ -1,5 +1,6 @@
 """What happens to the daemon while the failure lasts."""
 
+import contextlib
 import dataclasses
 import os
 import signal
@@ -34,7 +35,12 @@ def both_ways(forth, back, sets_up=False, serves=False, **changes):
 
 
 def kill(role):
-    return lambda stage: os.kill(stage.process(role), signal.SIGKILL)
+    def action(stage):
+        """The failure may have ended the process already."""
+        if pid := stage.process(role):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+    return action
 
 
 def remove_vip(stage):

@@ -130,14 +130,15 @@ class FailingCalls(Failure):
 
 
 class DescriptorLimit(Failure):
-    """RLIMIT_NOFILE at the lowest descriptor that each process has free."""
+    """RLIMIT_NOFILE at the lowest descriptor that each process has free. The status process is left out: it belongs
+    to another user, so its limit needs CAP_SYS_RESOURCE, which containers lack."""
 
     name = "rlimit-nofile"
 
     @contextlib.contextmanager
     def applied(self, stage):
         with traced(stage, " EMFILE ", "-Z") as struck:
-            pids = [stage.process(role) for role in stage.scenario.processes]
+            pids = [stage.process(role) for role in stage.scenario.processes if role != "status"]
             before = {pid: self._limit(pid) for pid in pids}
             lowered = {self._lower(pid) for pid in pids}
             try:
@@ -156,7 +157,7 @@ class DescriptorLimit(Failure):
 
     @staticmethod
     def _limit(pid):
-        with contextlib.suppress(*GONE):
+        with contextlib.suppress(*GONE, PermissionError):
             return resource.prlimit(pid, resource.RLIMIT_NOFILE)[0]
 
     @staticmethod

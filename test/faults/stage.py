@@ -126,8 +126,10 @@ class Stage:
         return found
 
     def picture(self):
-        """The links, addresses, routes, rules, nftables rules, multicast groups and sysctls of node a, as a set of texts."""
-        return {f"{kind} {PORT_INDEX.sub('', line)}" for kind, lines in kernel.state(self.a).items() for line in lines}
+        """The links, addresses, routes, rules, nftables rules and sysctls of node a, as a set of texts. Multicast groups
+        are left out, because a new master joins some for a few seconds."""
+        found = kernel.state(self.a)
+        return {f"{kind} {PORT_INDEX.sub('', line)}" for kind in found.keys() - {"groups"} for line in found[kind]}
 
     def processes(self):
         """The outer ids of the processes in node a that run the daemon's program."""

@@ -98,8 +98,13 @@ class Trial:
         # A reload could repair what no longer reacts, so the way back comes first.
         self.step = "when the event is undone"
         self._go_to(event.before, before)
+        if self._scenario.paired and event.before.state == "MASTER":
+            self.step = "when the peer preempts later"
+            self._go_to(event.before.but(peer="strong"))
+            self.step = "when the peer stops later"
+            self._go_to(event.before.but(peer="absent"))
         self.step = "after a later reload"
-        self._go_to(event.before.but(marked=True))
+        self._go_to(stage.situation.but(marked=True))
         self.step = "after the final stop"
         self._go_to(stage.situation.but(running=False, unplugged=False), untouched)
 
