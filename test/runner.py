@@ -276,12 +276,14 @@ def all_steps():
     yield twin_step(TWIN)
     # The machine's step configures the build for a Debian package, so the RPM comes first.
     yield rpm_step()
-    # The emulated machine leaves much CPU time unused, and the syntax check does not depend on timing.
+    # The emulated machine leaves much CPU time unused, and the syntax checks do not depend on timing.
     with concurrent.futures.ThreadPoolExecutor(1, initializer=os.sched_setscheduler,
                                                initargs=(0, os.SCHED_IDLE, os.sched_param(0))) as background:
         syntax = background.submit(portability_step, "syntax on Debian 13", "syntax")
+        release = background.submit(counting_step, "syntax with the release's compiler", [ROOT / "test/release/syntax"])
         yield vm_step(*IN_BRIEF)
         yield syntax.result()
+        yield release.result()
 
 
 def long_steps():

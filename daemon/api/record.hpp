@@ -136,7 +136,7 @@ bool read(const boost::json::value &json, T &value);
 
 template <class T>
 bool read_number(const boost::json::value &json, T &value) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto number = json.to_number<T>(error);
   if (!error) value = number;
   return !error;
