@@ -5,19 +5,17 @@
 #include <linux/rtnetlink.h>
 #include <poll.h>
 
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <cstddef>
 #include <utility>
 
+#include "base/descriptor.hpp"
 #include "netlink/channel.hpp"
 
 namespace sempervivum::netlink {
 
 namespace {
-
-using boost::asio::posix::stream_descriptor;
 
 constexpr std::size_t notification_buffer_size = 65536;
 /// The number of datagrams that are read before other handlers may run.
@@ -52,8 +50,7 @@ constexpr sock_filter return_bytes(std::uint32_t bytes) { return {BPF_RET | BPF_
 class Monitor::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(boost::asio::io_context &loop, Channel channel)
-      : channel_{std::move(channel)}, waiter_{loop, channel_.fd().number()}, timer_{loop} {}
-  ~Impl() { waiter_.release(); }
+      : channel_{std::move(channel)}, waiter_{loop, channel_.fd()}, timer_{loop} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -92,7 +89,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   void on_readable();
 
   Channel channel_;
-  stream_descriptor waiter_;
+  base::Descriptor waiter_;
   boost::asio::steady_timer timer_;
   ReceiveBuffer buffer_ = ReceiveBuffer(notification_buffer_size);
   Changes changes_;
@@ -280,10 +277,7 @@ void Monitor::Impl::on_readable() {
 }
 
 void Monitor::Impl::wait() {
-  waiter_.async_wait(stream_descriptor::wait_read, [weak = weak_from_this()](const boost::system::error_code &error) {
-    const auto self = weak.lock();
-    if (self && !error) self->on_readable();
-  });
+  waiter_.when_readable([this] { shared_from_this()->on_readable(); });
 }
 
 Monitor::Monitor(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}

@@ -3,7 +3,6 @@
 #include <linux/netlink.h>
 
 #include <algorithm>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cerrno>
@@ -12,14 +11,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/message.hpp"
 
 namespace sempervivum::netlink {
 namespace {
-
-using boost::asio::posix::stream_descriptor;
 
 /// The initial buffer size. A reply has only an error code, the request's header and a short text.
 constexpr std::size_t initial_buffer_size = 4096;
@@ -49,9 +47,8 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
         channel_{std::move(channel)},
         options_{options},
         slice_{options.slice},
-        waiter_{loop, channel_.fd().number()},
+        waiter_{loop, channel_.fd()},
         timer_{loop} {}
-  ~Impl() { waiter_.release(); }
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -78,7 +75,7 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   Channel channel_;
   Options options_;
   std::size_t slice_;
-  stream_descriptor waiter_;
+  base::Descriptor waiter_;
   boost::asio::steady_timer timer_;
   ReceiveBuffer buffer_ = ReceiveBuffer(initial_buffer_size);
   std::deque<Job> jobs_;
@@ -245,12 +242,10 @@ void Socket::Impl::deliver(const std::weak_ptr<Impl> &weak) {
 }
 
 void Socket::Impl::wait() {
-  waiter_.async_wait(stream_descriptor::wait_read, [weak = weak_from_this()](const boost::system::error_code &error) {
-    const auto self = weak.lock();
-    if (!self || error) return;
-    self->receive_replies();
-    if (!self->turn_posted_) self->send_pending();
-    self->wait();
+  waiter_.when_readable([this] {
+    receive_replies();
+    if (!turn_posted_) send_pending();
+    wait();
   });
 }
 

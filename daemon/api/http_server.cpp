@@ -166,24 +166,19 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
 };
 
 HttpServer::HttpServer(boost::asio::io_context &io, base::UniqueFd listener, HttpLimits limits, Handler handler)
-    : io_{io}, listener_{io, listener.release()}, limits_{limits}, handler_{std::move(handler)} {
+    : io_{io}, listener_{io, std::move(listener)}, limits_{limits}, handler_{std::move(handler)} {
   wait();
 }
 
 void HttpServer::wait() {
   if (connections_ >= limits_.connections)
     return lifeline_.call_after(idle_timer_, idle_timeout, [this] { close_idle(); });
-  if (std::exchange(waiting_, true)) return;
-  listener_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                       lifeline_.guard([this](const boost::system::error_code &error) {
-                         waiting_ = false;
-                         if (!error) accept_all();
-                       }));
+  listener_.when_readable([this] { accept_all(); });
 }
 
 void HttpServer::accept_all() {
   while (connections_ < limits_.connections) {
-    base::UniqueFd connection{accept4(listener_.native_handle(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
+    base::UniqueFd connection{accept4(listener_.number(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
     if (!connection && errno != ECONNABORTED && errno != EINTR) break;
     if (connection) begin(std::move(connection));
   }

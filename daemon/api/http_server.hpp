@@ -11,7 +11,6 @@
 #include <sys/types.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <functional>
@@ -21,6 +20,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "base/descriptor.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 
@@ -78,15 +78,13 @@ class HttpServer {
   void on_session_end(uid_t user);
 
   boost::asio::io_context &io_;
-  boost::asio::posix::stream_descriptor listener_;
+  base::Descriptor listener_;
   HttpLimits limits_;
   Handler handler_;
   std::size_t connections_ = 0;
   std::map<uid_t, std::size_t> users_;
   std::vector<std::weak_ptr<Session>> sessions_;
   boost::asio::steady_timer idle_timer_{io_};
-  /// A wait for new connections is pending. None is started while all connections are in use.
-  bool waiting_ = false;
   base::Lifeline lifeline_;
 };
 

@@ -2,12 +2,22 @@
 ///
 /// This wraps `tl::expected`, because the supported compilers lack `std::expected`. Exceptions are only for errors that
 /// should stop the process.
+///
+/// The compiler reports an ignored result. A caller that has no use for one assigns it to std::ignore, and a comment
+/// says why.
 #pragma once
 
 #include <string>
 #include <system_error>
-#include <tl/expected.hpp>
 #include <utility>
+
+// Older versions of tl::expected lack this attribute. It must precede the definition.
+namespace tl {
+template <class T, class E>
+class [[nodiscard]] expected;
+}
+
+#include <tl/expected.hpp>
 
 namespace sempervivum::base {
 

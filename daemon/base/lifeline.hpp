@@ -35,14 +35,6 @@ class Lifeline {
     }));
   }
 
-  /// Calls `work` once, when an Asio descriptor is readable or at end of file.
-  template <class Descriptor, class Work>
-  void when_readable(Descriptor &descriptor, Work work) const {
-    descriptor.async_wait(Descriptor::wait_read, guard([work = std::move(work)](const auto &cancelled) mutable {
-                            if (!cancelled) work();
-                          }));
-  }
-
   /// Returns a function that reports whether the object still exists.
   auto watch() const {
     return [alive = std::weak_ptr<const char>{token_}] { return !alive.expired(); };

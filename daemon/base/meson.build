@@ -3,6 +3,7 @@
 base_lib = static_library('base',
   'address.cpp',
   'command_line.cpp',
+  'descriptor.cpp',
   'escape.cpp',
   'fd.cpp',
   'host_name.cpp',
@@ -10,13 +11,15 @@ base_lib = static_library('base',
   'messenger.cpp',
   'process.cpp',
   'process_identity.cpp',
+  'retry.cpp',
+  'shortage.cpp',
   'socket_options.cpp',
   'whole_file.cpp',
   include_directories: include_roots['base'],
   implicit_include_directories: false,
-  dependencies: [fmt, expected])
+  dependencies: [boost, fmt, expected, threads])
 
 base_dep = declare_dependency(
   link_with: base_lib,
   include_directories: include_roots['base'],
-  dependencies: [fmt, expected])
+  dependencies: [boost, fmt, expected, threads])

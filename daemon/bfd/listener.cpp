@@ -113,13 +113,9 @@ Listener::Listener(boost::asio::io_context &io, event::Timers &timers, base::Uni
   watch();
 }
 
-Listener::~Listener() {
-  if (watched_.is_open()) watched_.release();
-}
-
 void Listener::watch() {
-  if (!watched_.is_open()) watched_.assign(socket_.number());
-  lifeline_.when_readable(watched_, [this] { serve(base::Clock::now() - served_ < batch_interval); });
+  if (!watched_.is_open()) watched_.assign(socket_.borrow());
+  watched_.when_readable([this] { serve(base::Clock::now() - served_ < batch_interval); });
 }
 
 void Listener::serve(bool busy) {
@@ -127,7 +123,7 @@ void Listener::serve(bool busy) {
   served_ = base::Clock::now();
   if (!came || !busy) return watch();
   // Remove the socket from epoll, where each packet would wake the process.
-  if (watched_.is_open()) watched_.release();
+  watched_.close();
   poll_timer_.arm(served_ - served_.time_since_epoch() % batch_interval + batch_interval);
 }
 

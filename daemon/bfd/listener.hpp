@@ -7,7 +7,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -15,9 +14,9 @@
 #include <span>
 
 #include "base/address.hpp"
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
-#include "base/lifeline.hpp"
 #include "event/timers.hpp"
 
 namespace sempervivum::bfd {
@@ -42,7 +41,6 @@ class Listener {
                                                             base::Family family, std::uint16_t port, Receiver receiver);
   Listener(boost::asio::io_context &io, event::Timers &timers, base::UniqueFd socket, base::Family family,
            Receiver receiver);
-  ~Listener();
 
   /// Receives all pending packets, and returns whether there were any.
   bool drain();
@@ -56,12 +54,11 @@ class Listener {
 
   base::UniqueFd socket_;
   /// Borrows `socket_` while the event loop waits for it.
-  boost::asio::posix::stream_descriptor watched_;
+  base::Descriptor watched_;
   event::Alarm poll_timer_;
   base::Instant served_{};
   base::Family family_;
   Receiver receiver_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::bfd

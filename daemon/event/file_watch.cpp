@@ -68,7 +68,7 @@ base::SystemResult<void> FileWatch::open() {
   if (inotify_.is_open()) return {};
   const int inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
   if (inotify < 0) return base::unexpected(base::SystemError{errno, "inotify"});
-  inotify_.assign(inotify);
+  inotify_.assign(base::UniqueFd{inotify});
   wait();
   return {};
 }
@@ -96,13 +96,13 @@ void FileWatch::keep_only(const std::set<std::string> &paths) {
 }
 
 int FileWatch::watch_directory(const std::string &directory) {
-  return inotify_add_watch(inotify_.native_handle(), directory.c_str(), watched_events);
+  return inotify_add_watch(inotify_.number(), directory.c_str(), watched_events);
 }
 
 /// Removes the watch unless another file needs it.
 void FileWatch::release(int directory) {
   const auto uses = [directory](const auto &file) { return file.second.directory == directory; };
-  if (directory >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.native_handle(), directory);
+  if (directory >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.number(), directory);
 }
 
 /// Watches the file's directory or, while that is missing, its nearest existing ancestor.
@@ -132,7 +132,7 @@ std::string FileWatch::watch_nearest_directory(const std::string &path, Watch &w
 }
 
 void FileWatch::wait() {
-  lifeline_.when_readable(inotify_, [this] {
+  inotify_.when_readable([this] {
     wait();
     read_events();
   });
@@ -141,12 +141,12 @@ void FileWatch::wait() {
 // The callbacks run at the end, because they may change the set of watched files.
 void FileWatch::read_events() {
   alignas(inotify_event) std::array<char, 4096> buffer{};
-  const auto size = read(inotify_.native_handle(), buffer.data(), buffer.size());
+  const auto size = read(inotify_.number(), buffer.data(), buffer.size());
   std::map<std::string, std::string> changes;
   for (std::size_t at = 0; size > 0 && at < static_cast<std::size_t>(size);) {
     inotify_event event{};
     std::memcpy(&event, buffer.data() + at, sizeof event);
-    if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.native_handle(), event.wd);
+    if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.number(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
     for (auto &[path, watch] : files_)
       if (concerns(event, leaf, path, watch)) changes[path] = watch.directory < 0 ? base::errno_text(errno) : "";

@@ -11,15 +11,14 @@
 #include <sys/inotify.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
-#include "base/lifeline.hpp"
 
 namespace sempervivum::event {
 
@@ -67,10 +66,9 @@ class FileWatch {
   void read_events();
   bool concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Watch &watch);
 
-  boost::asio::posix::stream_descriptor inotify_;
+  base::Descriptor inotify_;
   Changed changed_;
   std::map<std::string, Watch> files_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::event

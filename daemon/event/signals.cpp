@@ -8,12 +8,12 @@
 namespace sempervivum::event {
 namespace {
 
-int open_signalfd(std::span<const int> numbers) {
+base::UniqueFd open_signalfd(std::span<const int> numbers) {
   sigset_t set;
   sigemptyset(&set);
   for (const auto number : numbers) sigaddset(&set, number);
-  const int fd = signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC);
-  if (fd < 0) throw std::system_error{errno, std::generic_category(), "signalfd"};
+  base::UniqueFd fd{signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC)};
+  if (!fd) throw std::system_error{errno, std::generic_category(), "signalfd"};
   return fd;
 }
 
@@ -44,13 +44,13 @@ SignalWatcher::SignalWatcher(boost::asio::io_context &io, std::span<const int> n
 }
 
 void SignalWatcher::wait() {
-  lifeline_.when_readable(descriptor_, [this] { read_one(); });
+  descriptor_.when_readable([this] { read_one(); });
 }
 
 // Reads one signal per wake-up, because the callback may destroy this object. Remaining signals cause another wake-up.
 void SignalWatcher::read_one() {
   signalfd_siginfo info{};
-  const bool got = read(descriptor_.native_handle(), &info, sizeof info) == sizeof info;
+  const bool got = read(descriptor_.number(), &info, sizeof info) == sizeof info;
   wait();
   if (got) callback_(info);
 }

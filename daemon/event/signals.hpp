@@ -5,11 +5,10 @@
 #include <sys/signalfd.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <functional>
 #include <span>
 
-#include "base/lifeline.hpp"
+#include "base/descriptor.hpp"
 
 namespace sempervivum::event {
 
@@ -37,9 +36,8 @@ class SignalWatcher {
   void wait();
   void read_one();
 
-  boost::asio::posix::stream_descriptor descriptor_;
+  base::Descriptor descriptor_;
   Callback callback_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::event

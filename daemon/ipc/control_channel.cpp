@@ -39,7 +39,7 @@ base::SystemResult<std::pair<base::UniqueFd, base::UniqueFd>> make_channel() {
 }
 
 ControlChannel::ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers)
-    : socket_{io, socket.release()}, handlers_{std::move(handlers)} {
+    : socket_{io, std::move(socket)}, handlers_{std::move(handlers)} {
   wait();
 }
 
@@ -73,19 +73,15 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
 }
 
 void ControlChannel::wait() {
-  lifeline_.when_readable(socket_, [this] { receive(); });
+  socket_.when_readable([this] { receive(); });
 }
 
-bool ControlChannel::send(const ControlMessage &message) {
-  return send_message(base::Fd{socket_.native_handle()}, message);
-}
+bool ControlChannel::send(const ControlMessage &message) { return send_message(socket_.borrow(), message); }
 
-base::UniqueFd ControlChannel::duplicate() {
-  return base::UniqueFd{fcntl(socket_.native_handle(), F_DUPFD_CLOEXEC, 0)};
-}
+base::UniqueFd ControlChannel::duplicate() { return base::UniqueFd{fcntl(socket_.number(), F_DUPFD_CLOEXEC, 0)}; }
 
 void ControlChannel::receive() {
-  auto message = receive_message(base::Fd{socket_.native_handle()});
+  auto message = receive_message(socket_.borrow());
   const bool try_again = !message && (message.error().code == EAGAIN || message.error().code == EINTR);
   if (!message && !try_again) return handlers_.closed();
   wait();

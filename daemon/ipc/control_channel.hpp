@@ -24,16 +24,15 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
-#include "base/lifeline.hpp"
 
 namespace sempervivum::daemon {
 
@@ -89,9 +88,8 @@ class ControlChannel {
   void wait();
   void receive();
 
-  boost::asio::posix::stream_descriptor socket_;
+  base::Descriptor socket_;
   Handlers handlers_;
-  base::Lifeline lifeline_;
 };
 
 /// Creates an anonymous file with these contents.

@@ -74,19 +74,19 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
 
 HandoverServer::HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd service_socket,
                                Handlers handlers)
-    : io_{io}, listener_{io, socket.release()}, limit_{io}, pid_file_timer_{io}, handlers_{std::move(handlers)} {
-  if (service_socket) service_socket_.emplace(io, service_socket.release());
+    : io_{io}, listener_{io, std::move(socket)}, limit_{io}, pid_file_timer_{io}, handlers_{std::move(handlers)} {
+  if (service_socket) service_socket_.emplace(io, std::move(service_socket));
   listen();
   watch_service_socket();
 }
 
 void HandoverServer::listen() {
-  lifeline_.when_readable(listener_, [this] { accept(); });
+  listener_.when_readable([this] { accept(); });
 }
 
 // Only one successor is served at a time. The next is accepted when this one has disconnected.
 void HandoverServer::accept() {
-  base::UniqueFd socket{accept4(listener_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)};
+  base::UniqueFd socket{accept4(listener_.number(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)};
   successor_ = socket ? peer(socket.borrow()) : 0;
   if (successor_ == 0) return listen();
   channel_ = std::make_unique<ControlChannel>(
@@ -115,7 +115,7 @@ void HandoverServer::hand_over() {
 /// No data is ever sent on this socket, so it becomes readable only when the service manager closes its end.
 void HandoverServer::watch_service_socket() {
   if (!service_socket_) return;
-  lifeline_.when_readable(*service_socket_, [this] { give_up(); });
+  service_socket_->when_readable([this] { give_up(); });
 }
 
 // A successor connects just after it has written the pid file, so the file must be found taken twice in a row.

@@ -15,7 +15,6 @@
 #include <sys/types.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
@@ -23,6 +22,7 @@
 #include <optional>
 #include <string>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
@@ -63,8 +63,8 @@ class HandoverServer {
   void give_up();
 
   boost::asio::io_context &io_;
-  boost::asio::posix::stream_descriptor listener_;
-  std::optional<boost::asio::posix::stream_descriptor> service_socket_;
+  base::Descriptor listener_;
+  std::optional<base::Descriptor> service_socket_;
   boost::asio::steady_timer limit_;
   boost::asio::steady_timer pid_file_timer_;
   Handlers handlers_;

@@ -60,7 +60,7 @@ base::SystemResult<std::unique_ptr<SideProcess>> SideProcess::begin(boost::asio:
 SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, base::UniqueFd result, pid_t process,
                          Done done)
     : owner_{getpid()},
-      done_pipe_{io, done_pipe.release()},
+      done_pipe_{io, std::move(done_pipe)},
       limit_{io},
       result_{std::move(result)},
       process_{process},
@@ -69,12 +69,12 @@ SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, 
 // Only the side process has the other end of the pipe. While that is open the process has not
 // been reaped, so its pid cannot belong to another one.
 SideProcess::~SideProcess() {
-  pollfd pipe{done_pipe_.native_handle(), 0, 0};
+  pollfd pipe{done_pipe_.number(), 0, 0};
   if (owner_ == getpid() && poll(&pipe, 1, 0) == 0) kill(process_, SIGKILL);
 }
 
 void SideProcess::wait(base::Duration limit) {
-  lifeline_.when_readable(done_pipe_, [this] { finish(true); });
+  done_pipe_.when_readable([this] { finish(true); });
   lifeline_.call_after(limit_, limit, [this] { finish(false); });
 }
 
@@ -82,7 +82,7 @@ void SideProcess::finish(bool in_time) {
   limit_.cancel();
   char flag = 'n';
   std::optional<std::string> found;
-  if (in_time && read(done_pipe_.native_handle(), &flag, 1) == 1 && flag == 'y') {
+  if (in_time && read(done_pipe_.number(), &flag, 1) == 1 && flag == 'y') {
     auto read = read_memory_file(result_.borrow());
     if (read) found = std::move(*read);
   }

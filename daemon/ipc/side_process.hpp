@@ -9,7 +9,6 @@
 #include <sys/types.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
@@ -17,6 +16,7 @@
 #include <string>
 
 #include "base/clock.hpp"
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
@@ -40,7 +40,7 @@ class SideProcess {
 
   /// The process that created this object. A forked copy of it must not kill the side process.
   pid_t owner_;
-  boost::asio::posix::stream_descriptor done_pipe_;
+  base::Descriptor done_pipe_;
   boost::asio::steady_timer limit_;
   base::UniqueFd result_;
   pid_t process_;

@@ -158,19 +158,14 @@ SyslogPump::SyslogPump(boost::asio::io_context &io, SyslogSink &sink) : sink_{si
 
 SyslogPump::~SyslogPump() { sink_.when_waiting({}); }
 
-// Waits on a duplicate, because asio closes the descriptor that it is given. A datagram sink keeps its socket when it
-// reconnects.
+// Waits on a duplicate, because a stream sink replaces its socket when it reconnects. If there is no descriptor for the
+// duplicate, the next line flushes the queue.
 void SyslogPump::wait() {
-  socket_.close();
-  const int copy = fcntl(sink_.socket().number(), F_DUPFD_CLOEXEC, 0);
-  if (copy < 0) return;
-  socket_.assign(copy);
-  socket_.async_wait(boost::asio::posix::stream_descriptor::wait_write,
-                     lifeline_.guard([this](const boost::system::error_code &error) {
-                       if (error) return;
-                       sink_.flush();
-                       if (sink_.waiting() > 0) wait();
-                     }));
+  socket_.assign(base::UniqueFd{fcntl(sink_.socket().number(), F_DUPFD_CLOEXEC, 0)});
+  socket_.when_writable([this] {
+    sink_.flush();
+    if (sink_.waiting() > 0) wait();
+  });
 }
 
 }  // namespace sempervivum::daemon

@@ -9,7 +9,6 @@
 #include <sys/types.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -19,8 +18,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/descriptor.hpp"
 #include "base/fd.hpp"
-#include "base/lifeline.hpp"
 #include "base/log.hpp"
 
 namespace sempervivum::daemon {
@@ -91,8 +90,7 @@ class SyslogPump {
   void wait();
 
   SyslogSink &sink_;
-  boost::asio::posix::stream_descriptor socket_;
-  base::Lifeline lifeline_;
+  base::Descriptor socket_;
 };
 
 }  // namespace sempervivum::daemon

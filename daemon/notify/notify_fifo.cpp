@@ -73,12 +73,12 @@ void FifoReader::begin(base::SystemResult<base::Spawned> spawned) {
   pid_ = spawned ? spawned->pid : 0;
   if (is_restarting()) return end_script();
   if (!spawned || !spawned->pidfd) return;
-  pidfd_.assign(spawned->pidfd.release());
+  pidfd_.assign(std::move(spawned->pidfd));
   wait();
 }
 
 void FifoReader::wait() {
-  lifeline_.when_readable(pidfd_, [this] { ended(); });
+  pidfd_.when_readable([this] { ended(); });
 }
 
 void FifoReader::ended() {
@@ -96,7 +96,7 @@ NotifyFifo::NotifyFifo(boost::asio::io_context &io, base::Log log, ScriptStarter
     log_.error("Cannot use notify FIFO {}: cannot {}", settings_.path, fifo.error().message());
     return;
   }
-  fifo_.assign(fifo->release());
+  fifo_.assign(std::move(*fifo));
   if (settings_.reader) reader_.emplace(io, log_, starter, with_path(*settings_.reader, settings_.path));
 }
 
@@ -139,7 +139,7 @@ void NotifyFifo::restart_reader() {
 
 /// A line is shorter than PIPE_BUF, so the write is atomic.
 bool NotifyFifo::put(std::string_view bytes) {
-  while (::write(fifo_.native_handle(), bytes.data(), bytes.size()) < 0) {
+  while (::write(fifo_.number(), bytes.data(), bytes.size()) < 0) {
     if (errno == EINTR) continue;
     return false;
   }
@@ -156,12 +156,11 @@ void NotifyFifo::queue(std::string line) {
 }
 
 void NotifyFifo::wait() {
-  fifo_.async_wait(boost::asio::posix::stream_descriptor::wait_write,
-                   lifeline_.guard([this](const boost::system::error_code &error) {
-                     if (error || is_paused()) return;
-                     flush();
-                     if (!queued_.empty()) wait();
-                   }));
+  fifo_.when_writable([this] {
+    if (is_paused()) return;
+    flush();
+    if (!queued_.empty()) wait();
+  });
 }
 
 void NotifyFifo::flush() {

@@ -11,7 +11,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <deque>
@@ -20,6 +19,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
@@ -57,7 +57,7 @@ class FifoReader {
   base::Log log_;
   ScriptStarter &starter_;
   base::Command command_;
-  boost::asio::posix::stream_descriptor pidfd_;
+  base::Descriptor pidfd_;
   boost::asio::steady_timer timer_;
   std::function<void()> ended_;
   bool starting_ = false;
@@ -103,7 +103,7 @@ class NotifyFifo {
   base::Log log_;
   FifoSettings settings_;
   bool created_ = false;
-  boost::asio::posix::stream_descriptor fifo_;
+  base::Descriptor fifo_;
   std::deque<std::string> queued_;
   std::uint64_t lost_ = 0;
   std::optional<FifoReader> reader_;

@@ -49,7 +49,7 @@ bool ReloadScheduler::watch(const std::string &path) {
     log_.error(messages::reload_time_unwatched, path, followed.error().why);
     return false;
   }
-  timer_.assign(clock.release());
+  timer_.assign(std::move(clock));
   wait_for_time();
   return true;
 }
@@ -85,12 +85,11 @@ void ReloadScheduler::arm(std::optional<WallTime> moment) {
 void ReloadScheduler::set_timer() {
   itimerspec when{};
   if (moment_) when.it_value.tv_sec = static_cast<std::time_t>(moment_->time_since_epoch().count());
-  timerfd_settime(timer_.native_handle(), TFD_TIMER_ABSTIME | base::kernel::timer_cancel_on_set, &when, nullptr);
+  timerfd_settime(timer_.number(), TFD_TIMER_ABSTIME | base::kernel::timer_cancel_on_set, &when, nullptr);
 }
 
 void ReloadScheduler::wait_for_time() {
-  lifeline_.when_readable(timer_, [this] {
-    if (!timer_.is_open()) return;
+  timer_.when_readable([this] {
     wait_for_time();
     on_timer();
   });
@@ -98,7 +97,7 @@ void ReloadScheduler::wait_for_time() {
 
 void ReloadScheduler::on_timer() {
   std::uint64_t times = 0;
-  const bool reached = read(timer_.native_handle(), &times, sizeof times) == sizeof times;
+  const bool reached = read(timer_.number(), &times, sizeof times) == sizeof times;
   // The system clock has been set.
   if (!reached) return read_file();
   moment_.reset();

@@ -7,12 +7,11 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <functional>
 #include <optional>
 #include <string>
 
-#include "base/lifeline.hpp"
+#include "base/descriptor.hpp"
 #include "base/log.hpp"
 #include "daemon/parent/reload_time.hpp"
 #include "event/file_watch.hpp"
@@ -45,9 +44,8 @@ class ReloadScheduler {
   bool repeat_ = false;
   std::optional<ReloadTime> time_;
   std::optional<WallTime> moment_;
-  boost::asio::posix::stream_descriptor timer_;
+  base::Descriptor timer_;
   event::FileWatch file_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::daemon

@@ -62,19 +62,19 @@ void StatusService::open(const SocketSpec &place) {
     return log_.warning("Cannot open the status socket, so keepalivedctl cannot query this daemon: {}",
                         socket.error().message());
   file_ = SocketFile{place.path};
-  listener_.emplace(io_, socket->release());
+  listener_.emplace(io_, std::move(*socket));
   wait();
 }
 
 void StatusService::wait() {
-  lifeline_.when_readable(*listener_, [this] { start(); });
+  listener_->when_readable([this] { start(); });
 }
 
 void StatusService::start() {
   auto ends = make_channel();
   const auto parent = getpid();
   const auto pid = ends ? fork() : -1;
-  if (pid == 0) exec_status_server(base::Fd{listener_->native_handle()}, ends->second.borrow(), parent);
+  if (pid == 0) exec_status_server(listener_->borrow(), ends->second.borrow(), parent);
   started_ = base::Clock::now();
   has_asked_ = false;
   if (pid < 0) return end();

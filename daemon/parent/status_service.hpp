@@ -8,7 +8,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
@@ -16,6 +15,7 @@
 #include <string>
 
 #include "base/clock.hpp"
+#include "base/descriptor.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
@@ -45,7 +45,7 @@ class StatusService {
   base::Log log_;
   Wanted wanted_;
   SocketFile file_;
-  std::optional<boost::asio::posix::stream_descriptor> listener_;
+  std::optional<base::Descriptor> listener_;
   /// The channel to the status process, while that runs.
   std::unique_ptr<ControlChannel> server_;
   base::Instant started_{};

@@ -4,11 +4,12 @@
 #include <unistd.h>
 
 #include <array>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <string_view>
 #include <utility>
+
+#include "base/descriptor.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -35,7 +36,7 @@ struct ScriptRunner::Run {
   pid_t pid;
   Done done;
   bool timed_out = false;
-  boost::asio::posix::stream_descriptor pidfd;
+  base::Descriptor pidfd;
   boost::asio::steady_timer timer;
   base::Lifeline lifeline;
 };
@@ -61,7 +62,7 @@ void ScriptRunner::run(const base::Command &command, base::Duration timeout, Don
 void ScriptRunner::begin(base::Spawned spawned, base::Duration timeout, Done done) {
   const auto run = runs_.emplace(runs_.end(), io_, spawned.pid, std::move(done));
   if (spawned.pidfd) {
-    run->pidfd.assign(spawned.pidfd.release());
+    run->pidfd.assign(std::move(spawned.pidfd));
     watch(run);
   } else {
     watch_sigchld();
@@ -70,7 +71,7 @@ void ScriptRunner::begin(base::Spawned spawned, base::Duration timeout, Done don
 }
 
 void ScriptRunner::watch(Position run) {
-  run->lifeline.when_readable(run->pidfd, [this, run] {
+  run->pidfd.when_readable([this, run] {
     if (!collect(run)) watch(run);
   });
 }

@@ -51,8 +51,7 @@ struct ScriptStarter::Channel {
 };
 
 ScriptStarter::ScriptStarter(boost::asio::io_context &io)
-    : channel_{std::make_shared<Channel>()},
-      results_{io, fcntl(channel_->results.descriptor().number(), F_DUPFD_CLOEXEC, 0)} {}
+    : channel_{std::make_shared<Channel>()}, results_{io, channel_->results.descriptor()} {}
 
 ScriptStarter::~ScriptStarter() {
   channel_->jobs.put(std::nullopt);
@@ -78,7 +77,7 @@ base::SystemResult<void> ScriptStarter::start_thread() {
 }
 
 void ScriptStarter::listen() {
-  lifeline_.when_readable(results_, [this] { dispatch_results(); });
+  results_.when_readable([this] { dispatch_results(); });
 }
 
 // The wait is renewed only while a start is pending, so an idle event loop can return. A callback may call start().

@@ -9,13 +9,12 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <chrono>
 #include <deque>
 #include <functional>
 #include <memory>
 
-#include "base/lifeline.hpp"
+#include "base/descriptor.hpp"
 #include "base/process.hpp"
 #include "event/side_thread.hpp"
 
@@ -40,11 +39,10 @@ class ScriptStarter {
   void dispatch_results();
 
   std::shared_ptr<Channel> channel_;
-  boost::asio::posix::stream_descriptor results_;
+  base::Descriptor results_;
   /// The callbacks of the pending jobs, in order.
   std::deque<Started> pending_;
   event::SideThread thread_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::daemon

@@ -32,7 +32,7 @@ bool Followers::has_room_for(uid_t user) const {
 
 void Followers::add(base::UniqueFd connection, uid_t user, std::string_view first) {
   if (!has_room_for(user)) return;
-  all_.push_back({boost::asio::posix::stream_descriptor{io_, connection.release()}, user});
+  all_.push_back({base::Descriptor{io_, std::move(connection)}, user});
   const auto follower = std::prev(all_.end());
   if (send_to(*follower, first))
     await_end(follower);
@@ -42,7 +42,7 @@ void Followers::add(base::UniqueFd connection, uid_t user, std::string_view firs
 
 /// A follower sends nothing after its request, so it is disconnected on EOF and on any data.
 void Followers::await_end(Position follower) {
-  lifeline_.when_readable(follower->connection, [this, follower] { all_.erase(follower); });
+  follower->connection.when_readable([this, follower] { all_.erase(follower); });
 }
 
 void Followers::broadcast(std::string_view text) {
@@ -51,7 +51,7 @@ void Followers::broadcast(std::string_view text) {
 
 bool Followers::send_to(Follower &follower, std::string_view text) {
   if (text.empty()) return true;
-  const auto sent = send(follower.connection.native_handle(), text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  const auto sent = send(follower.connection.number(), text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   return sent == static_cast<ssize_t>(text.size());
 }
 

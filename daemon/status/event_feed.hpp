@@ -9,7 +9,6 @@
 #include <sys/types.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -19,8 +18,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/descriptor.hpp"
 #include "base/fd.hpp"
-#include "base/lifeline.hpp"
 #include "daemon/api/http_server.hpp"
 
 namespace sempervivum::daemon {
@@ -46,7 +45,7 @@ class Followers {
 
  private:
   struct Follower {
-    boost::asio::posix::stream_descriptor connection;
+    base::Descriptor connection;
     uid_t user;
   };
   using Position = std::list<Follower>::iterator;
@@ -57,7 +56,6 @@ class Followers {
 
   boost::asio::io_context &io_;
   std::list<Follower> all_;
-  base::Lifeline lifeline_;
 };
 
 class EventFeed {

@@ -2,10 +2,10 @@
 
 #include <sys/socket.h>
 
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cerrno>
 #include <utility>
 
+#include "base/descriptor.hpp"
 #include "vrrp/adverts/incoming.hpp"
 #include "vrrp/adverts/outgoing.hpp"
 
@@ -15,8 +15,6 @@ namespace {
 using base::Family;
 using base::SystemError;
 using base::SystemResult;
-/// Uses the concrete executor, because a type-erased one doubles the cost of a wake-up.
-using Descriptor = boost::asio::posix::basic_stream_descriptor<boost::asio::io_context::executor_type>;
 
 constexpr std::size_t packets_at_once = 8;
 /// The number of batches that are read before other work runs.
@@ -34,8 +32,7 @@ using Batch = IncomingBatch<packets_at_once, packet_size>;
 class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(boost::asio::io_context &loop, base::UniqueFd fd, const Config &its_config, Receiver receiver)
-      : config{its_config}, fd_{std::move(fd)}, waiter_{loop, fd_.number()}, receiver_{std::move(receiver)} {}
-  ~Impl() { waiter_.release(); }
+      : config{its_config}, fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, receiver_{std::move(receiver)} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -62,7 +59,7 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
   ReadResult take(Batch &batch);
 
   base::UniqueFd fd_;
-  Descriptor waiter_;
+  base::Descriptor waiter_;
   Receiver receiver_;
   std::uint16_t identification_ = 0;
   /// The number of packets that the next read asks for.
@@ -86,9 +83,7 @@ SystemResult<void> AdvertSocket::Impl::make(OutgoingPacket &packet, std::span<co
 }
 
 void AdvertSocket::Impl::wait() {
-  waiter_.async_wait(Descriptor::wait_read, [weak = weak_from_this()](const boost::system::error_code &error) {
-    if (const auto self = error ? nullptr : weak.lock()) on_readable(self);
-  });
+  waiter_.when_readable([this] { on_readable(shared_from_this()); });
 }
 
 void AdvertSocket::Impl::on_readable(const KeepAlive &self) {

@@ -6,7 +6,6 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <cerrno>
 #include <cstddef>
@@ -14,12 +13,11 @@
 #include <deque>
 #include <utility>
 
+#include "base/descriptor.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
-
-using boost::asio::posix::stream_descriptor;
 
 /// The kernel accepts a hardware address that extends beyond the eight bytes of sockaddr_ll.
 constexpr socklen_t destination_size = offsetof(sockaddr_ll, sll_addr) + max_hardware_size;
@@ -40,8 +38,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   using Job = Burst::Job;
 
   Impl(boost::asio::io_context &loop, base::UniqueFd fd, const Options &options)
-      : loop_{loop}, fd_{std::move(fd)}, waiter_{loop, fd_.number()}, slice_{options.slice} {}
-  ~Impl() { waiter_.release(); }
+      : loop_{loop}, fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, slice_{options.slice} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -76,7 +73,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
 
   boost::asio::io_context &loop_;
   base::UniqueFd fd_;
-  stream_descriptor waiter_;
+  base::Descriptor waiter_;
   std::size_t slice_;
   Queue first_rounds_;
   Queue further_rounds_;
@@ -199,10 +196,7 @@ void Announcer::Impl::pause() {
 
 void Announcer::Impl::wait_until_writable() {
   pause_ = Pause::full;
-  waiter_.async_wait(stream_descriptor::wait_write, [weak = weak_from_this()](const boost::system::error_code &error) {
-    const auto self = weak.lock();
-    if (self && !error) self->resume();
-  });
+  waiter_.when_writable([this] { shared_from_this()->resume(); });
 }
 
 Announcer::Announcer(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}

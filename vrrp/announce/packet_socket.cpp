@@ -68,12 +68,12 @@ PacketSocket::Opened PacketSocket::open_icmpv6(boost::asio::io_context &loop, Fi
 }
 
 PacketSocket::PacketSocket(boost::asio::io_context &loop, base::UniqueFd fd, Receiver receiver)
-    : fd_{std::move(fd)}, waiter_{loop, fd_.number()}, receiver_{std::move(receiver)} {
+    : fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, receiver_{std::move(receiver)} {
   wait();
 }
 
 void PacketSocket::wait() {
-  lifeline_.when_readable(waiter_, [this] {
+  waiter_.when_readable([this] {
     for (std::size_t i = 0; i < frames_per_turn && read(); ++i) continue;
     wait();
   });

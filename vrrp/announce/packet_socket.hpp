@@ -6,16 +6,15 @@
 #include <linux/filter.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <span>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
-#include "base/lifeline.hpp"
 #include "base/strong.hpp"
 
 namespace sempervivum::vrrp {
@@ -42,16 +41,14 @@ class PacketSocket {
   PacketSocket(boost::asio::io_context &loop, base::UniqueFd fd, Receiver receiver);
   PacketSocket(const PacketSocket &) = delete;
   PacketSocket &operator=(const PacketSocket &) = delete;
-  ~PacketSocket() { waiter_.release(); }
 
  private:
   void wait();
   bool read();
 
   base::UniqueFd fd_;
-  boost::asio::posix::stream_descriptor waiter_;
+  base::Descriptor waiter_;
   Receiver receiver_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::vrrp

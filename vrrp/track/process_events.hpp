@@ -13,15 +13,14 @@
 #include <sys/types.h>
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <span>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
-#include "base/lifeline.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -57,9 +56,8 @@ class ProcessEvents {
   void receive();
   void take(std::span<const std::byte> datagram);
 
-  boost::asio::posix::stream_descriptor socket_;
+  base::Descriptor socket_;
   Callback callback_;
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::vrrp
