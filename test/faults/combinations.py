@@ -12,14 +12,14 @@ from scenarios import SCENARIOS, Scenario
 # Each scenario has the events that reach code which the scenarios before it do not.
 PAIRS = {
     "plain": """nothing peer-stops peer-preempts file-fails file-recovers script-fails script-recovers link-fails link-recovers
-                link-is-replaced vip-is-removed reload-adds reload-removes vrrp-crashes handover stop dump ctl-status
-                ctl-reload-adds ctl-failover ctl-failback ctl-maintenance-on ctl-maintenance-off""",
+                link-is-replaced vip-is-removed reload-adds reload-removes vrrp-crashes handover mid-handover stop dump
+                ctl-status ctl-reload-adds ctl-failover ctl-failback ctl-maintenance-on ctl-maintenance-off""",
     "group": "peer-stops peer-preempts file-fails script-recovers handover ctl-failover",
     "vmac": "peer-stops peer-preempts link-is-replaced reload-adds vrrp-crashes handover stop",
     "routes": "peer-stops file-fails link-recovers vip-is-removed ctl-reload-removes stop",
     "ipv6": "peer-stops peer-preempts link-is-replaced ctl-maintenance-on stop",
-    "director": """nothing tcp-fails tcp-recovers misc-fails misc-recovers reload-adds reload-removes checkers-crashes handover stop
-                   ctl-drain ctl-ready""",
+    "director": """nothing tcp-fails tcp-recovers misc-fails misc-recovers reload-adds reload-removes checkers-crashes handover
+                   mid-handover stop ctl-drain ctl-ready""",
     "bfd": "nothing gateway-fails gateway-recovers reload-adds reload-removes bfd-crashes handover",
     "burst": "gateway-fails gateway-recovers",
 }
@@ -31,7 +31,8 @@ SERVING = ("accept", "memory", "write")
 CHECKING = ("connect",)
 # Further kinds, by a pattern of the event's name.
 SPECIAL = {"*-crashes": ("inotify", "lock", "store", "stat", "read"), "*reload-*": ("stat", "read"), "file-*": ("read",),
-           "ctl-*": ("store",), "dump": ("store",), "stop": ("write", "option"), "peer-*": ("option", "memory")}
+           "ctl-*": ("store",), "mid-handover": ("accept", "connect", "lock", "inotify", "read"),
+           "dump": ("store",), "stop": ("write", "option"), "peer-*": ("option", "memory")}
 # Tracing hundreds of sessions is too slow for more.
 IN_A_BURST = ("vrrp-stalls", "parent-stalls", "bfd-stalls", "vrrp-dies", "bfd-dies", "send-ENOBUFS")
 # The parent can only be killed where the event does not need it.
@@ -67,7 +68,7 @@ def kinds_of_calls(scenario, event):
 
 
 def signals(scenario, event):
-    if event.name.endswith("-crashes"):
+    if event.name.endswith(("-crashes", "mid-handover")):
         return ["parent-stalls"]
     own = scenario.processes[3:]
     names = ["parent-stalls", *(f"{role}-{how}" for role in ("vrrp", *own) for how in ("stalls", "dies"))]

@@ -20,6 +20,8 @@ class Event:
     before: Situation = USUAL
     after: Situation = USUAL
     action: Callable = lambda stage: None
+    # Called just before the failure begins.
+    prelude: Callable = lambda stage: None
     # The words of keepalivedctl that replace SIGHUP.
     reload: tuple = ()
     # The daemon's options.
@@ -48,12 +50,30 @@ def remove_vip(stage):
     stage.a.run("ip", "address", "flush", "to", min(stage.scenario.vips), check=False)
 
 
-def hand_over(stage):
-    """Restarts as a service manager does. The failure affects the predecessor only."""
+def end_parent(stage):
     old = stage.a.daemon
     old.signal(signal.SIGTERM)
     stage.lab.watch.look(lambda: old.exit_code is not None, 15, "the old parent exits", 0.02)
+
+
+def hand_over(stage):
+    """Restarts as a service manager does. The failure affects the predecessor only."""
+    end_parent(stage)
     stage.start()
+
+
+def halt_handover(stage):
+    """Starts the successor while the predecessor is stopped, so that the failure affects both in mid-handover."""
+    end_parent(stage)
+    signal_all(stage, signal.SIGSTOP)
+    stage.start()
+    stage.a.daemon.wait_said("Starting VRRP child process")
+
+
+def signal_all(stage, number):
+    for pid in stage.processes():
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
 
 
 def query(stage):
@@ -90,5 +110,6 @@ EVENTS = {one.name: one for one in (
     Event("vip-is-removed", action=remove_vip),
     *(Event(f"{role}-crashes", action=kill(role), sets_up=True) for role in ("vrrp", "checkers", "bfd")),
     Event("handover", action=hand_over, options=HANDOVER, serves=True),
+    Event("mid-handover", prelude=halt_handover, action=lambda stage: signal_all(stage, signal.SIGCONT), options=HANDOVER, sets_up=True),
     Event("stop", after=USUAL.but(running=False)),
 )}

@@ -9,7 +9,6 @@ import dataclasses
 import errno
 import itertools
 import os
-import pathlib
 import resource
 import shutil
 import signal
@@ -50,7 +49,7 @@ CALLS = {
 FILES = (TRACKED, MAIN, "/run/vrrp.pid", "/run/checkers.pid", "/run/bfd.pid", "/run/vrrp.pid.kept", "/run/vrrp.pid.kept.new",
          *(f"/memfd:{name}" for name in ("keepalived.conf", "order", "orders", "report", "result", "estate")),
          *(f"/proc/sys/net/{setting.replace('*', link)}" for setting in SETTINGS for link in ("all", "eth0", "vrrp.1", "vrrp.250")))
-# The shell that runs the notify script needs descriptors 10 and 11, and scripts inherit the limit.
+# The shell that runs the notify script inherits the limit, and moves the script to descriptor 10.
 LOWEST_LIMIT = 12
 FILE_SYSTEMS = ("/run", "/tmp")
 
@@ -69,22 +68,28 @@ def why_not_here():
 
 
 def is_traced(pid, tracer):
-    threads = [status_of(task.name) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()]
-    return all(thread["TracerPid"] == str(tracer) for thread in threads if thread)
+    """Whether all of its threads are; None if it has ended."""
+    with contextlib.suppress(*GONE):
+        threads = [status_of(task) for task in os.listdir(f"/proc/{pid}/task")]
+        if living := [thread for thread in threads if thread.get("State", "Z")[0] not in "ZX"]:
+            return all(thread["TracerPid"] == str(tracer) for thread in living)
+
+
+def is_attached(pids, tracer):
+    found = [is_traced(pid, tracer) for pid in pids]
+    return any(found) and False not in found
 
 
 @contextlib.contextmanager
 def traced(stage, sign, *options):
     """Attaches strace to the daemon's processes and to those that they start, and collects its lines that contain `sign`.
     It detaches from a script at the exec, so a script that has started works."""
-    pids = {role: stage.process(role) for role in stage.scenario.processes}
-    assert all(pids.values()), f"a process is missing before the failure: {pids}"
+    pids = stage.lasting_processes()
     output, struck = stage.folder / "trace", []
     command = ["strace", "-f", "-b", "execve", "-qq", "-e", "signal=none", "-o", output, *options]
-    tracer = subprocess.Popen([*command, *(f"--attach={pid}" for pid in pids.values())], stdin=subprocess.DEVNULL,
-                              stderr=subprocess.DEVNULL)
+    tracer = subprocess.Popen([*command, *(f"--attach={pid}" for pid in pids)], stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
-        stage.lab.watch.look(lambda: all(is_traced(pid, tracer.pid) for pid in pids.values()), 10, "strace attaches", 0.01)
+        stage.lab.watch.look(lambda: is_attached(stage.lasting_processes(), tracer.pid), 10, "strace attaches", 0.01)
         yield struck
         assert tracer.poll() in (None, 0), f"strace has ended with status {tracer.returncode}"
     finally:
@@ -138,7 +143,7 @@ class DescriptorLimit(Failure):
     @contextlib.contextmanager
     def applied(self, stage):
         with traced(stage, " EMFILE ", "-Z") as struck:
-            pids = [stage.process(role) for role in stage.scenario.processes if role != "status"]
+            pids = [pid for pid in stage.lasting_processes() if self._limit(pid) and pid != stage.process("status")]
             before = {pid: self._limit(pid) for pid in pids}
             lowered = {self._lower(pid) for pid in pids}
             try:
@@ -150,7 +155,9 @@ class DescriptorLimit(Failure):
                         self._set(pid, before.get(pid, before[pids[0]]))
 
     def _lower(self, pid):
-        used = set(map(int, os.listdir(f"/proc/{pid}/fd")))
+        used = set()
+        with contextlib.suppress(*GONE):
+            used = set(map(int, os.listdir(f"/proc/{pid}/fd")))
         limit = max(LOWEST_LIMIT, next(number for number in itertools.count() if number not in used))
         self._set(pid, limit)
         return limit

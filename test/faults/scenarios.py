@@ -147,7 +147,7 @@ class Scenario:
         found = {f"b holds {vip}" for vip in self.vips if self.paired and situation.peer != "absent" and not master}
         states = dict.fromkeys((router.name for router in self.routers), situation.state if situation.running else "STOP")
         if situation.running:
-            own |= {ADDED_VIP, *ADDED_ROUTER.vips} if situation.extended else set()
+            own |= {*[ADDED_VIP] * master, *ADDED_ROUTER.vips} if situation.extended else set()
             own |= {MARKER} if situation.marked else set()
             found |= {"a runs", *(f"IPVS has {entry}" for entry in self._table(situation))}
         found |= {f"{name} was told {state}" for name, state in states.items() if self.paired}

@@ -27,6 +27,8 @@ ORDERS = {
     "maintenance": (("maintenance", "on"), ("maintenance", "off")),
     "drained": tuple(("server", verb, scenarios.SERVICE, scenarios.STEADY_SERVER) for verb in ("drain", "ready")),
 }
+# It may have inherited a lowered limit of descriptors.
+NOTIFY_SCRIPT = f'#!/bin/sh\nulimit -S -n 256\necho "$2 $3" >> {scenarios.TOLD}\n'
 COMMAND_LIMIT = 30
 # It changes when the link is replaced.
 PORT_INDEX = re.compile(r'"link_index": \d+, ')
@@ -46,6 +48,13 @@ def status_of(pid):
     return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}
 
 
+class Table(IpvsStandIn):
+    def close(self):
+        """Also ends the thread that accepts. After a signal it would go on with the next table's descriptor."""
+        self._listener.shutdown(socket.SHUT_RDWR)
+        super().close()
+
+
 class Stage:
     """`folder` is an outer directory for this stage alone, and already has the library of the IPVS stand-in."""
 
@@ -55,14 +64,14 @@ class Stage:
         # Each command of keepalivedctl, with its exit status and output.
         self.commands = []
         self._binary, self._options, self._listeners = binary, (*QUIET, *options), {}
-        self._table = IpvsStandIn(folder) if scenario.director else None
+        self._table = Table(folder) if scenario.director else None
         binds = {CTL: binary.parent / "ctl/keepalivedctl"}
         if self._table:
             binds |= {LIBRARY: self._table.environment["LD_PRELOAD"], KERNEL: self._table.environment["IPVS_STAND_IN"]}
         self.a, self.b = lab.node("a", binary, addresses=(), binds=binds, layers=("/var/lib",)), lab.node("b", binary)
         self._configure_link()
         self.a.run("sh", "-c", f"mkdir {FILES} && mount -t tmpfs -o mode=755 tmpfs {FILES}")
-        self.a.namespace.write(scenarios.NOTIFY, f'#!/bin/sh\necho "$2 $3" >> {scenarios.TOLD}\n', 0o755)
+        self.a.namespace.write(scenarios.NOTIFY, NOTIFY_SCRIPT, 0o755)
         self.a.namespace.write(scenarios.TOLD, "")
         self.a.namespace.write(scenarios.TRACKED, "0\n")
         if scenario.director:
@@ -139,6 +148,12 @@ class Stage:
         parents = [pid for daemon in self.a.daemons if daemon.exit_code is None and (pid := daemon.pid)]
         below = [pid for root in (*parents, self.a.namespace.pid) for pid in descendants(root)]
         return list(filter(is_daemon, (*parents, *below)))
+
+    def lasting_processes(self):
+        """The parent, its children and their predecessors, without those that are about to become scripts."""
+        found = self.processes()
+        children_of_others = {child for pid in found if pid != self.a.daemon.pid for child in children(pid)}
+        return [pid for pid in found if pid not in children_of_others]
 
     def process(self, role):
         """The outer id of the parent, or of the child with this role; None if there is none."""

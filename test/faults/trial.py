@@ -82,6 +82,7 @@ class Trial:
             self._go_to(situation)
         before = frozenset(stage.picture())
 
+        event.prelude(stage)
         self.step = "during the failure"
         succeeded = self._suffer()
         self.step = "after the failure"
