@@ -226,6 +226,14 @@ def twin_step(count):
                          [ROOT / "test/twin/twin", "--whole", "--jobs", "24", "--seeds", "0", str(count)])
 
 
+# How many combinations of test/faults take about two minutes.
+FAULTS = 220
+
+
+def faults_step(name, *arguments):
+    return counting_step(name, [ROOT / "test/faults/faults", *arguments])
+
+
 # Name and program of each test in a virtual machine.
 IN_MACHINES = (("traffic through IPVS", "traffic"), ("IPVS tables beside keepalived's", "tables"),
                ("every check beside keepalived's", "checks"), ("VRRP's roles beside keepalived's", "roles"),
@@ -274,6 +282,7 @@ def all_steps():
     yield from thorough_steps("--first-cases")
     yield tidy_step()
     yield twin_step(TWIN)
+    yield faults_step("injected failures, a sample", "--sample", FAULTS)
     # The machine's step configures the build for a Debian package, so the RPM comes first.
     yield rpm_step()
     # The emulated machine leaves much CPU time unused, and the syntax checks do not depend on timing.
@@ -290,6 +299,7 @@ def long_steps():
     yield from thorough_steps()
     yield tidy_step("--all")
     yield twin_step(TWIN_LONG)
+    yield faults_step("injected failures")
     built = build_step(CLANG)
     yield built
     if not built.failed:
