@@ -28,7 +28,7 @@ sigset_t handled_signals() {
 }
 
 void block_signals() {
-  signal(SIGPIPE, SIG_IGN);
+  for (const auto number : {SIGPIPE, SIGIO, SIGXFSZ}) signal(number, SIG_IGN);
   const auto set = handled_signals();
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
 }

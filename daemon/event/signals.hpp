@@ -16,8 +16,9 @@ namespace sempervivum::event {
 /// dump signals.
 sigset_t handled_signals();
 
-/// Blocks handled_signals() in this thread and the threads that it starts, and ignores SIGPIPE. A blocked signal stays
-/// pending until a SignalWatcher reads it.
+/// Blocks handled_signals() in this thread and the threads that it starts. A blocked signal stays pending until a
+/// SignalWatcher reads it. It also ignores the signals that a file operation can cause: SIGPIPE, SIGXFSZ, and SIGIO,
+/// which the kernel sends when another process opens a file on which we have a lease.
 void block_signals();
 
 /// Unblocks handled_signals(), for processes that need their default actions.
