@@ -29,8 +29,9 @@ struct InstancePreview {
   std::vector<std::string> scripts{};
   /// For an added instance: the removed one that had its name or one of its VIPs.
   std::optional<std::string> replaces{};
-  /// Whether it still exchanges adverts with peers that keep the previous settings; empty if that is not known.
-  std::optional<bool> keeps_peers{};
+  /// Whether it still exchanges adverts with peers that keep the previous settings; null if that is not known.
+  /// A daemon of an earlier release does not examine this, and sends no such key.
+  std::optional<bool> keeps_peers = true;
   /// For unicast: the peers with which it no longer does.
   std::vector<std::string> lost_peers{};
 };

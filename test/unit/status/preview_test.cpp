@@ -42,6 +42,17 @@ TEST_CASE("a priority change predicts the master as far as it is known") {
         "VI_1  priority 100 -> 90: stays master unless a backup has a higher priority");
 }
 
+TEST_CASE("a daemon that does not examine its peers causes no warning of a split brain") {
+  const auto warns = [](const std::string &keys) {
+    const auto preview = record::from_json<daemon::ReloadPreview>(
+        R"({"changes":1,"instances":[{"name":"VI_1","was":"VI_1","priority":[100,110])" + keys + "}]}");
+    return ctl::preview_text(preview.value(), {}).find("split brain") != std::string::npos;
+  };
+  CHECK_FALSE(warns(""));
+  CHECK(warns(R"(,"keeps_peers":null)"));
+  CHECK(warns(R"(,"keeps_peers":false)"));
+}
+
 TEST_CASE("only a master's addresses move") {
   const std::string gone = R"("change":"removed","lost_addresses":["10.0.0.1/24"])";
   CHECK(instance(gone, master) == "VI_1  is removed: resigns and releases 10.0.0.1/24");
