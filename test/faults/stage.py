@@ -48,13 +48,6 @@ def status_of(pid):
     return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}
 
 
-class Table(IpvsStandIn):
-    def close(self):
-        """Also ends the thread that accepts. After a signal it would go on with the next table's descriptor."""
-        self._listener.shutdown(socket.SHUT_RDWR)
-        super().close()
-
-
 class Stage:
     """`folder` is an outer directory for this stage alone, and already has the library of the IPVS stand-in."""
 
@@ -64,7 +57,7 @@ class Stage:
         # Each command of keepalivedctl, with its exit status and output.
         self.commands = []
         self._binary, self._options, self._listeners = binary, (*QUIET, *options), {}
-        self._table = Table(folder) if scenario.director else None
+        self._table = IpvsStandIn(folder) if scenario.director else None
         binds = {CTL: binary.parent / "ctl/keepalivedctl"}
         if self._table:
             binds |= {LIBRARY: self._table.environment["LD_PRELOAD"], KERNEL: self._table.environment["IPVS_STAND_IN"]}
