@@ -107,6 +107,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 .observer = options_.observer,
                 .inputs = inputs_,
                 .state_counter = state_counter_,
+                .lease = lease_,
                 .late = options_.late,
                 .ended = ended_,
                 .decided = decided_,
@@ -142,11 +143,6 @@ CommandExecutor::Site Engine::order_site() {
           .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
           .refresh = refresh_all,
           .keep = options_.keep_orders};
-}
-
-void Engine::start(Plan plan) {
-  const auto held = std::make_shared<Plan>(std::move(plan));
-  host_setup_.prepare(*held, [this, held] { start_instances(std::move(*held)); });
 }
 
 void Engine::start_instances(Plan plan) {

@@ -43,6 +43,7 @@
 #include "vrrp/dump_view.hpp"
 #include "vrrp/examiner.hpp"
 #include "vrrp/group.hpp"
+#include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/kernel/host_setup.hpp"
 #include "vrrp/kernel/reconciler.hpp"
@@ -76,6 +77,8 @@ class Engine {
     std::string settings_memory = {};
     /// The socket from ProcessEvents::open_socket(), if any. It must outlive the engine.
     base::Fd process_events = {};
+    /// The timer of the lease on the VIPs, if any. It must outlive the engine.
+    base::Fd lease = {};
     /// Receives the FIFO lines and the mails.
     base::Messenger &messenger = base::null_messenger();
     /// Receives the events for D-Bus, SNMP and the event history.
@@ -99,8 +102,12 @@ class Engine {
   Engine(const Engine &) = delete;
   Engine &operator=(const Engine &) = delete;
 
-  void start(Plan plan);
-  void reload(Plan plan);
+  /// Each applies the plan once its virtual links exist. A later call replaces a plan that still waits for them, and
+  /// stop() drops it.
+  void start(Plan plan) { prepare(std::move(plan)); }
+  void reload(Plan plan) { prepare(std::move(plan)); }
+  /// Calls `done` when the latest plan is in force and the kernel has answered its changes, unless stop() comes first.
+  void when_applied(std::function<void()> done);
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
   /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a
@@ -138,6 +145,9 @@ class Engine {
   void adopt_settings(Plan &plan);
   void distribute_plan(const Plan &plan);
 
+  void prepare(Plan plan);
+  void apply_prepared();
+  void confirm_applied();
   void change_instances(Plan plan);
   std::vector<InstanceKey> running_keys() const;
   void stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now);
@@ -209,11 +219,17 @@ class Engine {
     if (early_runner_) early_runner_->request(instance);
   };
   const std::function<void(const Instance &)> reset_changed_ = [this](const Instance &one) { resetter_.note(one); };
+  LeaseHolder lease_{
+      io_, timers_, Lease{options_.lease}, {[this] { return drivers(); }, [this] { reconciler_.compare(); }}};
   Services services_;
   ScriptMonitor scripts_;
   Trackers trackers_;
   /// The running plan, without the instances and groups, which have been moved out.
   Plan plan_;
+  /// The plan that waits for its virtual links.
+  std::optional<Plan> prepared_;
+  bool has_started_ = false;
+  std::vector<std::function<void()>> when_applied_;
   Instances instances_;
   /// Exists with --fast-failover, from the start until the stop.
   std::optional<EarlyRunner> early_runner_;

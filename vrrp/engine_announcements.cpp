@@ -63,6 +63,7 @@ void Engine::end_announced_holds(base::Instant now) {
 
 void Engine::note_state(std::string_view instance, State state) {
   if (options_.follower) options_.follower(instance, state);
+  lease_.on_change();
   if (early_runner_) early_runner_->note_state();
   examiner_.note_state(instance, state);
   if (state != State::backup) return;

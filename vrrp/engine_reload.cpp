@@ -7,9 +7,35 @@
 
 namespace sempervivum::vrrp {
 
-void Engine::reload(Plan plan) {
-  const auto held = std::make_shared<Plan>(std::move(plan));
-  host_setup_.prepare(*held, [this, held] { change_instances(std::move(*held)); });
+void Engine::prepare(Plan plan) {
+  host_setup_.prepare(prepared_.emplace(std::move(plan)), [this] { apply_prepared(); });
+}
+
+void Engine::apply_prepared() {
+  if (!prepared_) return;
+  auto plan = *std::exchange(prepared_, std::nullopt);
+  if (std::exchange(has_started_, true))
+    change_instances(std::move(plan));
+  else
+    start_instances(std::move(plan));
+  lease_.on_change();
+  confirm_applied();
+}
+
+void Engine::when_applied(std::function<void()> done) {
+  when_applied_.push_back(std::move(done));
+  confirm_applied();
+}
+
+void Engine::confirm_applied() {
+  if (prepared_ || when_applied_.empty()) return;
+  deferred_effects_.then([this] {
+    // An empty batch is answered after all earlier ones. A plan that has come meanwhile confirms for itself.
+    socket_.send({}, [this](auto) {
+      if (prepared_) return;
+      for (const auto &done : std::exchange(when_applied_, {})) done();
+    });
+  });
 }
 
 // The order matters: a removed instance releases its addresses and sockets before another one asks for them.

@@ -14,6 +14,8 @@ constexpr auto stop_grace = std::chrono::seconds{1};
 
 void Engine::stop(Hold hold, std::function<void()> done) {
   stopped_ = std::move(done);
+  prepared_.reset();
+  when_applied_.clear();
   hold = effective_hold(hold, plan_);
   early_runner_.reset();
   scripts_.stop();

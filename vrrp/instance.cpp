@@ -150,7 +150,10 @@ void Instance::apply_binding(const Binding &place) {
 
 // Effects.
 
-void Instance::perform(const SendAdvert &effect, base::Priority) { port_.send(effect.priority); }
+void Instance::perform(const SendAdvert &effect, base::Priority) {
+  port_.send(effect.priority);
+  services_.lease.on_advert(plan().router.advert_interval);
+}
 
 void Instance::perform(const SetTimer &effect, base::Priority) {
   auto &alarm = alarms_[static_cast<std::size_t>(effect.timer)];

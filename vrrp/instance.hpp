@@ -28,6 +28,7 @@
 #include "vrrp/doctor/finding.hpp"
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/instance_driver.hpp"
+#include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/notify/notifier.hpp"
 #include "vrrp/notify/observer.hpp"
@@ -56,6 +57,7 @@ struct Services {
   Observer &observer;
   InputRecord &inputs;
   StateCounter &state_counter;
+  LeaseHolder &lease;
   const std::function<void(base::Duration lag)> &late;
   /// Called when a master has stopped.
   const std::function<void()> &ended;

@@ -66,6 +66,12 @@ void HealthCheck::waiting(std::string_view name, std::string_view for_what, doub
 }
 
 void HealthCheck::process(const ProcessReport &process) {
+  for (const auto &problem : process.problems.value_or(std::vector<Problem>{})) {
+    if (problem.level == critical)
+      fail(problem.kind, problem.text);
+    else
+      warn(problem.kind, problem.text);
+  }
   if (process.silent_for) {
     health_.live = false;
     return fail(Kind::process_hangs, fmt::format("the {} process ({}) has not answered for {:.0f} s", process.name,

@@ -77,13 +77,11 @@ HttpAnswer method_not_allowed(const std::string &allowed) {
 
 class HttpServer::Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(HttpServer &server, base::UniqueFd connection, const Peer &peer)
+  Session(HttpServer &server, Socket socket, const Peer &peer)
       : peer_{peer},
-        socket_{server.io_},
+        socket_{std::move(socket)},
         timeout_timer_{server.io_},
         ended_{server.lifeline_.guard([&server, user = peer.user] { server.on_session_end(user); })} {
-    const int family = family_of(connection.borrow());
-    socket_.assign(boost::asio::generic::stream_protocol{family, 0}, connection.release());
     parser_.header_limit(max_request_size);
     parser_.body_limit(max_request_size);
   }
@@ -176,24 +174,37 @@ void HttpServer::wait() {
   listener_.when_readable([this] { accept_all(); });
 }
 
+// During a shortage the clients wait, in the kernel's backlog or in `accepted_`.
 void HttpServer::accept_all() {
   while (connections_ < limits_.connections) {
-    base::UniqueFd connection{accept4(listener_.number(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
-    if (!connection && errno != ECONNABORTED && errno != EINTR) break;
-    if (connection) begin(std::move(connection));
+    if (!accepted_)
+      accepted_ = base::UniqueFd{accept4(listener_.number(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
+    if (!accepted_ && (errno == ECONNABORTED || errno == EINTR)) continue;
+    if (!accepted_ && errno == EAGAIN) break;
+    if (!accepted_) return retry_.schedule();
+    serve_accepted();
+    if (accepted_) return retry_.schedule();
   }
+  retry_.reset();
   wait();
 }
 
-void HttpServer::begin(base::UniqueFd connection) {
-  const auto peer = peer_of(connection.borrow());
+/// Leaves the connection in `accepted_` if the event loop cannot take it.
+void HttpServer::serve_accepted() {
+  const auto peer = peer_of(accepted_.borrow());
   if (peer.known && users_[peer.user] >= limits_.per_user) {
     close_idle();
-    return reject_connection(connection.borrow());
+    reject_connection(accepted_.borrow());
+    return accepted_.close();
   }
+  Socket socket{io_};
+  boost::system::error_code error;
+  socket.assign(boost::asio::generic::stream_protocol{family_of(accepted_.borrow()), 0}, accepted_.number(), error);
+  if (error) return;
+  accepted_.release();
+  const auto session = std::make_shared<Session>(*this, std::move(socket), peer);
   ++users_[peer.user];
   ++connections_;
-  const auto session = std::make_shared<Session>(*this, std::move(connection), peer);
   std::erase_if(sessions_, [](const auto &one) { return one.expired(); });
   sessions_.push_back(session);
   session->begin(limits_.time, handler_);

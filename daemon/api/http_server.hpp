@@ -23,6 +23,7 @@
 #include "base/descriptor.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
+#include "base/retry.hpp"
 
 namespace sempervivum::daemon {
 
@@ -73,7 +74,7 @@ class HttpServer {
 
   void wait();
   void accept_all();
-  void begin(base::UniqueFd connection);
+  void serve_accepted();
   void close_idle();
   void on_session_end(uid_t user);
 
@@ -85,6 +86,9 @@ class HttpServer {
   std::map<uid_t, std::size_t> users_;
   std::vector<std::weak_ptr<Session>> sessions_;
   boost::asio::steady_timer idle_timer_{io_};
+  /// A connection that has no session yet.
+  base::UniqueFd accepted_;
+  base::Retry retry_{io_, [this] { accept_all(); }};
   base::Lifeline lifeline_;
 };
 

@@ -55,7 +55,9 @@ std::string state_file_text(const char *key, const InstanceOverrides::List &orde
 }
 
 base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &orders) {
-  if (orders.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT || errno == ENOTDIR)) return {};
+  // On a read-only file system unlink fails even if there is no such file.
+  if (orders.empty() && access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) return {};
+  if (orders.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
   if (orders.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   std::error_code ignored;
   std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), ignored);

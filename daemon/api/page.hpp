@@ -24,7 +24,7 @@ BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
 BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refused, lines_skipped, file_changed,
                         maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
                         split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
-                        address_in_use)
+                        address_in_use, vip_left, shortage, filter_missing)
 
 struct Problem {
   HealthLevel level = HealthLevel::warning;
@@ -86,8 +86,10 @@ struct ProcessReport {
   bool started = true;
   /// Set if the process has started and does not reply.
   std::optional<double> silent_for{};
+  /// What the process has failed to do on the host, and keeps trying.
+  Omittable<std::vector<Problem>> problems{};
 };
-BOOST_DESCRIBE_STRUCT(ProcessReport, (), (name, pid, started, silent_for))
+BOOST_DESCRIBE_STRUCT(ProcessReport, (), (name, pid, started, silent_for, problems))
 
 /// In this struct and the next, the optional members are empty until the parent has replied once.
 struct ReloadReport {

@@ -11,6 +11,8 @@ inline constexpr std::string_view events_name = "events";
 /// The parent sends this unrequested after a command has changed something, to invalidate cached reports.
 inline constexpr std::string_view outdated_name = "outdated";
 
+/// The problems that a child knows of. The name of the process follows.
+inline constexpr std::string_view problems_name = "problems of ";
 /// The dump that SIGJSON writes, without the arguments of commands.
 inline constexpr const char *json_dump_name = "keepalived.json";
 

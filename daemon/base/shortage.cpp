@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/fd.hpp"
@@ -9,6 +10,8 @@
 namespace sempervivum::base {
 
 SystemResult<void> probe_for_shortage() {
+  struct stat facts {};
+  if (stat("/dev/null", &facts) != 0 && is_shortage(errno)) return unexpected(SystemError{errno, "look up a file"});
   const UniqueFd file{open("/dev/null", O_RDONLY | O_CLOEXEC)};
   if (!file && is_shortage(errno)) return unexpected(SystemError{errno, "open a file"});
   char byte = 0;

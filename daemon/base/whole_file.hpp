@@ -10,7 +10,7 @@
 namespace sempervivum::base {
 
 /// Writes all of `text`, continuing after partial writes. Returns false with errno set on failure.
-bool write_all(Fd file, std::string_view text);
+[[nodiscard]] bool write_all(Fd file, std::string_view text);
 
 /// Replaces a file atomically with one of mode 0600, whose content is synced to disk. Concurrent readers see the old
 /// file, and a failure leaves it in place.

@@ -16,19 +16,26 @@ BfdProcess::BfdProcess(boost::asio::io_context &io, base::Log log, const Options
     : io_{io},
       log_{log},
       options_{options},
-      engine_{io, log, [this](const bfd::SessionPlan &session, base::BfdEvent event) {
-                parent_.report_session({.session = session.name,
-                                        .event = event,
-                                        .for_vrrp = session.for_vrrp,
-                                        .for_checkers = session.for_checkers,
-                                        .at = base::Clock::now()});
-              }} {}
+      engine_{io, log, [this](const bfd::SessionPlan &session, base::BfdEvent event) { publish(session, event); }} {}
+
+void BfdProcess::publish(const bfd::SessionPlan &session, base::BfdEvent event) const {
+  parent_.report_session({.session = session.name,
+                          .event = event,
+                          .for_vrrp = session.for_vrrp,
+                          .for_checkers = session.for_checkers,
+                          .at = base::Clock::now()});
+}
 
 int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   parent_ = std::move(parent);
   configuration_ = &configuration;
-  engine_.start(bfd::make_plan(configuration.config.bfd_instances), configuration.sessions,
-                options_.handover.has_value());
+  auto plans = bfd::make_plan(configuration.config.bfd_instances);
+  // The engine reports only changes of these states, and the trackers may have missed the last reports of its
+  // predecessor.
+  for (const auto &plan : plans)
+    if (const auto known = configuration.sessions.find(plan.name); known != configuration.sessions.end())
+      publish(plan, known->second);
+  engine_.start(std::move(plans), configuration.sessions, options_.handover.has_value());
   if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));
   return exit_ok;
 }

@@ -25,6 +25,7 @@ class BfdProcess final : public Engine {
   void dump(DumpKind kind) override;
 
  private:
+  void publish(const bfd::SessionPlan &session, base::BfdEvent event) const;
   std::string dump_text(vrrp::DumpTarget target) const;
 
   boost::asio::io_context &io_;

@@ -53,13 +53,18 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
 
 int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
-  const auto inherited = take_over(configuration);
+  auto predecessor = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
+  if (!predecessor) {
+    log_.error(messages::cannot_run, predecessor.error().message());
+    return exit_shortage;
+  }
+  const auto inherited = *predecessor ? take_over(**predecessor, configuration) : std::nullopt;
   if (inherited) sync_.inherit();
   auto engine = open(configuration.config);
   if (!engine) {
     log_.error(checkers::messages::no_ipvs, engine.error().message());
     if (engine.error().code == ENOENT) log_.error(checkers::messages::no_ipvs_hint);
-    return engine.error().code == EPERM ? exit_permission : exit_fatal;
+    return exit_status_for(engine.error().code);
   }
   engine_ = std::move(*engine);
   apply_configuration(configuration);
@@ -72,20 +77,19 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   return exit_ok;
 }
 
-/// Waits until the predecessor, if any, has exited. The IPVS table must not be read before that.
-std::optional<checkers::HandoverState> CheckersProcess::take_over(const Configuration &configuration) {
-  auto client = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
-  if (!client) return std::nullopt;
+/// Waits until the predecessor has exited. The IPVS table must not be read before that.
+std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient &client,
+                                                                  const Configuration &configuration) {
   std::optional<checkers::HandoverState> state;
-  if (client->send_configuration(configuration.snapshot))
-    state = record::from_json<checkers::HandoverState>(client->claim(table_claim_timeout));
+  if (client.send_configuration(configuration.snapshot))
+    state = record::from_json<checkers::HandoverState>(client.claim(table_claim_timeout));
   if (state && state->version != checkers::HandoverState::current_version) state.reset();
   if (state)
-    log_.info("Taking over from process {}: {} virtual servers keep their state", client->predecessor(),
+    log_.info("Taking over from process {}: {} virtual servers keep their state", client.predecessor(),
               state->services.size());
   else
-    log_.warning(messages::not_taken_over, client->predecessor());
-  client->wait_for_exit();
+    log_.warning(messages::not_taken_over, client.predecessor());
+  client.wait_for_exit();
   return state;
 }
 
@@ -164,10 +168,13 @@ void CheckersProcess::report(const std::string &, const ReportCallback &to) {
   reporter_.report(configuration_->config, engine_->status(), to);
 }
 
-/// Saves the overrides of real servers. If that fails they still apply, but only until this process exits.
+/// Saves the overrides of real servers. Until that succeeds they apply only for as long as this process runs.
 void CheckersProcess::save_overrides() {
-  if (const auto kept = orders_file_.write(engine_->orders()); !kept)
+  const auto kept = orders_file_.write(engine_->orders());
+  if (kept) return save_retry_.reset();
+  if (!save_retry_.is_failing())
     log_.warning("Overrides of real servers will be lost at a restart: cannot {}", kept.error().message());
+  save_retry_.schedule();
 }
 
 /// Replies once the kernel has applied the change.

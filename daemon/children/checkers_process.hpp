@@ -11,6 +11,7 @@
 #include <string>
 
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "base/script.hpp"
 #include "checkers/engine.hpp"
 #include "daemon/children/checkers_observer.hpp"
@@ -34,6 +35,7 @@ class CheckersProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
+  void when_applied(std::function<void()> done) override { engine_->when_settled(std::move(done)); }
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
@@ -45,7 +47,7 @@ class CheckersProcess final : public Engine {
 
  private:
   base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);
-  std::optional<checkers::HandoverState> take_over(const Configuration &configuration);
+  std::optional<checkers::HandoverState> take_over(HandoverClient &client, const Configuration &configuration);
   void apply_configuration(const Configuration &configuration);
   void note(const checkers::ReportStateChange &change);
   void note(const checkers::CheckLocation &place, const checkers::ProbeReport &report);
@@ -66,6 +68,7 @@ class CheckersProcess final : public Engine {
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
   DumpWriter dumps_{io_, log_};
   ServerOverridesFile orders_file_;
+  base::Retry save_retry_{io_, [this] { save_overrides(); }};
   /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::unique_ptr<checkers::Engine> engine_;

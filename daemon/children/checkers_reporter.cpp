@@ -86,13 +86,14 @@ void CheckersReporter::report(const parser::Config &config, checkers::Status sta
     auto reader = open_for_ipvs(config, netlink::IpvsReader::open);
     if (reader) figures_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
   }
+  const auto write = [status = std::make_shared<const checkers::Status>(std::move(status)), figures = figures_, to] {
+    to(services_json(*status, figures.get()));
+  };
   writer_ = std::make_unique<event::SideThread>();
-  const auto begun = writer_->begin([status = std::make_shared<const checkers::Status>(std::move(status)),
-                                     figures = figures_, to] { to(services_json(*status, figures.get())); },
-                                    "status");
-  if (begun) return;
+  if (writer_->begin(write, "status")) return;
+  // Without a thread the loop writes the report, because an empty one would pass for a healthy director.
   writer_.reset();
-  to({});
+  write();
 }
 
 }  // namespace sempervivum::daemon

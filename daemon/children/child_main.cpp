@@ -3,10 +3,15 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <boost/system/system_error.hpp>
 #include <cerrno>
 #include <memory>
 #include <optional>
+#include <system_error>
 
+#include "base/descriptor.hpp"
+#include "base/retry.hpp"
+#include "base/shortage.hpp"
 #include "daemon/children/bfd_process.hpp"
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/children/child_process.hpp"
@@ -34,10 +39,10 @@ constexpr std::chrono::milliseconds log_drain_timeout{200};
 constexpr std::chrono::seconds predecessor_timeout{5};
 
 std::unique_ptr<Engine> make_engine(ChildKind kind, boost::asio::io_context &io, base::Log log, ScriptRunner &runner,
-                                    Messenger &messenger, const Options &options, base::Fd process_events) {
+                                    Messenger &messenger, const Options &options, VrrpDescriptors descriptors) {
   if (kind == ChildKind::checkers) return std::make_unique<CheckersProcess>(io, log, runner, messenger, options);
   if (kind == ChildKind::bfd) return std::make_unique<BfdProcess>(io, log, options);
-  return std::make_unique<VrrpProcess>(io, log, runner, messenger, options, process_events);
+  return std::make_unique<VrrpProcess>(io, log, runner, messenger, options, descriptors);
 }
 
 /// Returns a closed descriptor if the kernel refuses the socket.
@@ -46,8 +51,25 @@ base::UniqueFd open_process_events() {
   return socket ? std::move(*socket) : base::UniqueFd{};
 }
 
+int cannot_run(base::Log log, const base::SystemError &error) {
+  log.error(messages::cannot_run, error.message());
+  return exit_status_for(error.code);
+}
+
+/// Writes a pid file that could not be written at the start. `pid_file` has no path once a handover has released it.
+void write_pid_file_again(PidFile &pid_file, base::Retry &retry) {
+  if (pid_file.path().empty()) return;
+  auto written = PidFile::write(pid_file.path());
+  if (written)
+    pid_file = std::move(*written);
+  else if (base::is_shortage(written.error().code))
+    retry.schedule();
+}
+
 int run_logged(const Options &options, ChildRole role, Logging &logging) {
   const auto log = logging.log();
+  // The start looks up interfaces and reads files. During a shortage they would seem to be missing.
+  if (const auto probe = base::probe_for_shortage(); !probe) return cannot_run(log, probe.error());
   const auto configuration = role.configuration;
   const auto path = child_pid_path(role.kind, options, configuration->config.process);
   wait_for_predecessor(path, predecessor_timeout);
@@ -58,15 +80,35 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   auto pid_file = written ? std::move(*written) : PidFile::missing(path);
   // Only this thread uses the descriptors. Other threads only post, or write to an eventfd.
   boost::asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};
+  if (const auto prepared = base::prepare_loop(io); !prepared) return cannot_run(log, prepared.error());
+  base::Retry pid_file_retry{io, [&] { write_pid_file_again(pid_file, pid_file_retry); }};
+  if (!written) pid_file_retry.schedule();
   std::optional<SyslogPump> pump;
   if (auto *syslog = logging.syslog()) pump.emplace(io, *syslog);
   ScriptRunner runner{io};
   Messenger messenger{io, log, runner.starter()};
   allow_many_files();
   const auto process_events = std::move(role.process_events);
-  const auto engine = make_engine(role.kind, io, log, runner, messenger, options, process_events.borrow());
+  const auto lease = std::move(role.lease);
+  const auto engine =
+      make_engine(role.kind, io, log, runner, messenger, options, {process_events.borrow(), lease.borrow()});
   ChildProcess process{io, log, std::move(role), *engine, pid_file, options};
   return process.run();
+}
+
+/// Asio and some constructors report a failed system call by an exception.
+int run_catching(const Options &options, ChildRole role, Logging &logging) {
+  const auto exit_after = [&logging](const auto &error) {
+    logging.log().error(messages::cannot_run, error.what());
+    return base::is_shortage(error.code().value()) ? exit_shortage : exit_internal;
+  };
+  try {
+    return run_logged(options, std::move(role), logging);
+  } catch (const std::system_error &error) {
+    return exit_after(error);
+  } catch (const boost::system::system_error &error) {
+    return exit_after(error);
+  }
 }
 
 }  // namespace
@@ -80,7 +122,7 @@ int run_child(const Options &options, ChildRole role) {
   int status = exit_ok;
   {
     Logging logging{options, syslog_ident(traits(role.kind).ident, options, config.process), Delivery::queued};
-    status = run_logged(options, std::move(role), logging);
+    status = run_catching(options, std::move(role), logging);
     if (!logging.drain(log_drain_timeout)) _exit(status);
   }
   if (event::other_threads_running()) _exit(status);

@@ -5,6 +5,8 @@
 
 #include <cerrno>
 
+#include "base/shortage.hpp"
+#include "daemon/api/record.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -34,33 +36,50 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
                                         [this] {
                                           engine_.lose_parent();
                                           if (!handover_server_) stop();
-                                        }}} {}
+                                        }}} {
+  if (kind_ == ChildKind::bfd) {
+    to_vrrp_.emplace(io_, std::move(role.vrrp_feed));
+    to_checkers_.emplace(io_, std::move(role.checkers_feed));
+  } else {
+    from_bfd_.emplace(io_, std::move(kind_ == ChildKind::vrrp ? role.vrrp_feed : role.checkers_feed),
+                      [this](const SessionReport &report) { engine_.on_bfd_report(report); });
+  }
+  wait_for_reports();
+}
 
 int ChildProcess::run() {
   tune();
-  const int status = engine_.start(
-      *configuration_, {.show_status =
-                            [this](const std::string &line) {
-                              channel_.send({ControlMessage::Kind::status, line});
-                            },
-                        .report_session =
-                            [this](const SessionReport &report) {
-                              channel_.send({ControlMessage::Kind::session, to_bytes(report)});
-                            },
-                        .keep_orders =
-                            [this](const std::string &orders) {
-                              auto file = memory_file("orders", orders);
-                              if (file) channel_.send({ControlMessage::Kind::standing_orders, {}, std::move(*file)});
-                            },
-                        .send_events =
-                            [this](const std::string &bytes) {
-                              return handover_server_ || channel_.send({ControlMessage::Kind::events, bytes});
-                            }});
+  const int status = engine_.start(*configuration_, parent_callbacks());
   if (status != exit_ok) return status;
-  channel_.send({ControlMessage::Kind::started});
+  engine_.when_applied(lifeline_.guard([this] { channel_.send({ControlMessage::Kind::started}); }));
   io_.run();
   log_.info(messages::child_stopped);
   return exit_ok;
+}
+
+ParentCallbacks ChildProcess::parent_callbacks() {
+  using Kind = ControlMessage::Kind;
+  return {
+      .show_status =
+          [this](const std::string &line) {
+            channel_.send_latest({Kind::status, line});
+          },
+      .report_session = [this](const SessionReport &report) { publish(report); },
+      .keep_orders =
+          [this](const std::string &orders) { channel_.send_latest({.kind = Kind::standing_orders, .body = orders}); },
+      .send_events =
+          [this](const std::string &bytes) {
+            if (handover_server_) return true;
+            if (!channel_.is_idle()) return false;
+            channel_.send({Kind::events, bytes});
+            return true;
+          }};
+}
+
+void ChildProcess::publish(const SessionReport &report) {
+  if (report.for_vrrp) to_vrrp_->publish(report);
+  if (report.for_checkers) to_checkers_->publish(report);
+  channel_.send_latest({ControlMessage::Kind::session, to_bytes(report)}, report.session);
 }
 
 void ChildProcess::on_signal(const signalfd_siginfo &info) {
@@ -73,32 +92,35 @@ void ChildProcess::on_signal(const signalfd_siginfo &info) {
 void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
   if (message.kind == ControlMessage::Kind::names) return update_names(message.text);
-  if (message.kind == ControlMessage::Kind::session)
-    if (const auto report = from_bytes<SessionReport>(message.text)) return engine_.on_bfd_report(*report);
   if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
   if (message.kind == ControlMessage::Kind::order) return obey(message);
-  if (message.kind == ControlMessage::Kind::ask) channel_.send({ControlMessage::Kind::alive});
-  if (message.kind != ControlMessage::Kind::reload || stopping_) return;
-  const auto done = reload(message);
-  channel_.send({ControlMessage::Kind::reloaded, done ? std::string{} : done.error()});
+  if (message.kind == ControlMessage::Kind::ask) return channel_.send_latest({ControlMessage::Kind::alive});
+  if (message.kind == ControlMessage::Kind::reload) reload(std::move(message));
 }
 
-base::Expected<void, std::string> ChildProcess::reload(const ControlMessage &message) {
-  auto snapshot = read_memory_file(message.file.borrow());
-  if (!snapshot) return base::unexpected(snapshot.error().message());
-  return reload(std::move(*snapshot), DnsResults::deserialise(message.text).value_or(DnsResults{}));
+// Planning looks up interfaces and reads files. During a shortage they would seem to be missing.
+void ChildProcess::reload(ControlMessage message) {
+  if (const auto probe = base::probe_for_shortage(); !probe)
+    return channel_.send({ControlMessage::Kind::reload_postponed, probe.error().message()});
+  reload(std::move(message.body), DnsResults::deserialise(message.text).value_or(DnsResults{}),
+         lifeline_.guard([this](const std::string &refusal) {
+           channel_.send({ControlMessage::Kind::reloaded, refusal});
+         }));
 }
 
-base::Expected<void, std::string> ChildProcess::reload(std::string snapshot, const DnsResults &names) {
+/// Does not call `done` if the process is stopping.
+void ChildProcess::reload(std::string snapshot, const DnsResults &names,
+                          std::function<void(const std::string &refusal)> done) {
+  if (stopping_) return;
   log_.info(messages::child_reloading);
-  if (handover_server_ && snapshot == configuration_->snapshot) return {};
+  if (handover_server_ && snapshot == configuration_->snapshot) return done({});
   auto configuration = from_snapshot(std::move(snapshot));
-  if (!configuration) return base::unexpected(std::move(configuration.error()));
+  if (!configuration) return done(configuration.error());
   (*configuration)->names.merge(names);
-  if (auto applied = engine_.reload(**configuration); !applied) return applied;
+  if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);
   tune();
-  return {};
+  engine_.when_applied([done = std::move(done)] { done({}); });
 }
 
 void ChildProcess::tune() { tuner_.apply(configuration_->config.global.*traits(kind_).tuning); }
@@ -110,13 +132,23 @@ void ChildProcess::update_names(const std::string &text) {
   engine_.update_names(*configuration_);
 }
 
+// Even an empty report is sent, because it shows that this process does not hang.
 void ChildProcess::report(const std::string &what) {
-  engine_.report(
-      what, [line = std::make_shared<const base::UniqueFd>(channel_.duplicate()), what](std::string_view json) {
-        // Even an empty reply is sent, because it shows that this process does not hang.
-        auto file = memory_file("report", json);
-        send_message(line->borrow(), {ControlMessage::Kind::report, what, file ? std::move(*file) : base::UniqueFd{}});
-      });
+  if (what.empty())
+    channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(engine_.problems())});
+  engine_.report(what, [reports = reports_, what](std::string json) {
+    reports->put({.kind = ControlMessage::Kind::report, .text = what, .body = std::move(json)});
+  });
+}
+
+void ChildProcess::wait_for_reports() {
+  reports_ready_.when_readable([this] {
+    wait_for_reports();
+    for (auto &report : reports_->take()) {
+      auto subject = report.text;
+      channel_.send_latest(std::move(report), std::move(subject));
+    }
+  });
 }
 
 /// A damaged message gets no reply. Only the parent writes to this channel.
@@ -139,9 +171,8 @@ void ChildProcess::hand_over(ControlMessage message) {
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
   const auto delay =
       message.text == stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
-  HandoverServer::Handlers handlers{[this](std::string snapshot) {
-                                      const auto done = reload(std::move(snapshot), {});
-                                      return done ? std::string{} : done.error();
+  HandoverServer::Handlers handlers{[this](std::string snapshot, std::function<void(const std::string &)> done) {
+                                      reload(std::move(snapshot), {}, std::move(done));
                                     },
                                     [this](std::function<void()> ready) {
                                       engine_.prepare_hand_over([this, ready = std::move(ready)] {
@@ -184,7 +215,8 @@ void ChildProcess::release_table(const std::string &pid_path) {
   }
   log_.info("Another process has the IPVS table now: leaving it as it is");
   stopping_ = true;
-  engine_.hand_over();
+  // The other process has read the table from the kernel, and needs no state.
+  std::ignore = engine_.hand_over();
   io_.stop();
 }
 

@@ -8,14 +8,19 @@
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
+#include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "daemon/api/page.hpp"
 #include "daemon/children/child_role.hpp"
+#include "daemon/children/session_feed.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/host/pid_file.hpp"
@@ -25,12 +30,13 @@
 #include "daemon/ipc/handover.hpp"
 #include "daemon/ipc/order.hpp"
 #include "daemon/options/options.hpp"
+#include "event/message_queue.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {
 
 /// Receives a status report as JSON, or an empty string if there is none. It is called once, from any thread.
-using ReportCallback = std::function<void(std::string_view json)>;
+using ReportCallback = std::function<void(std::string json)>;
 
 /// The callbacks through which an engine sends messages to the parent.
 struct ParentCallbacks {
@@ -55,6 +61,8 @@ class Engine {
   virtual int start(const Configuration &configuration, ParentCallbacks parent) = 0;
   /// Changes to a new configuration that the parent has accepted.
   virtual base::Expected<void, std::string> reload(const Configuration &configuration) = 0;
+  /// Calls `done`, at once or from the loop, when the latest configuration is in force. It may be dropped at a stop.
+  virtual void when_applied(std::function<void()> done) { done(); }
   /// Is called when DNS lookups have updated `configuration.names`.
   virtual void update_names(const Configuration &configuration) { std::ignore = configuration; }
   /// Handles a state change of a BFD session.
@@ -72,6 +80,8 @@ class Engine {
     std::ignore = what;
     to({});
   }
+  /// Returns what the process has failed to do on the host, for `health`.
+  virtual std::vector<Problem> problems() { return {}; }
   /// Executes a command from the control socket (ipc/order.hpp).
   virtual void obey(const ControlCommand &order, const ReplyCallback &answer) {
     answer({404, "this process cannot do " + order.path + "\n"});
@@ -93,10 +103,13 @@ class ChildProcess {
  private:
   void on_signal(const signalfd_siginfo &info);
   void on_message(ControlMessage message);
-  base::Expected<void, std::string> reload(const ControlMessage &message);
-  base::Expected<void, std::string> reload(std::string snapshot, const DnsResults &names);
+  ParentCallbacks parent_callbacks();
+  void publish(const SessionReport &report);
+  void reload(ControlMessage message);
+  void reload(std::string snapshot, const DnsResults &names, std::function<void(const std::string &refusal)> done);
   void update_names(const std::string &text);
   void report(const std::string &what);
+  void wait_for_reports();
   void obey(const ControlMessage &message);
   void hand_over(ControlMessage message);
   void on_unclaimed(const std::string &pid_path, base::Duration delay);
@@ -115,6 +128,14 @@ class ChildProcess {
   bool stopping_ = false;
   event::SignalWatcher signals_;
   ControlChannel channel_;
+  /// The BFD process publishes, and the others subscribe.
+  std::optional<SessionPublisher> to_vrrp_;
+  std::optional<SessionPublisher> to_checkers_;
+  std::optional<SessionSubscriber> from_bfd_;
+  /// The finished reports. Their thread may outlive this object.
+  std::shared_ptr<event::MessageQueue<ControlMessage>> reports_ =
+      std::make_shared<event::MessageQueue<ControlMessage>>();
+  base::Descriptor reports_ready_{io_, reports_->descriptor()};
   std::unique_ptr<HandoverServer> handover_server_;
   boost::asio::steady_timer release_timer_{io_};
   base::Lifeline lifeline_;

@@ -19,6 +19,11 @@ struct ChildRole {
   std::shared_ptr<Configuration> configuration;
   /// The socket for process events, which must be opened before privileges are dropped. It may be closed.
   base::UniqueFd process_events = {};
+  /// The sockets of the session feeds (session_feed.hpp). The BFD process has both, and a tracking child its own.
+  base::UniqueFd vrrp_feed = {};
+  base::UniqueFd checkers_feed = {};
+  /// Only the VRRP process has the timer of the lease on its VIPs (vrrp/guard/lease.hpp).
+  base::UniqueFd lease = {};
 };
 
 }  // namespace sempervivum::daemon

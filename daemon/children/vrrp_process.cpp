@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
 #include "daemon/api/report_names.hpp"
@@ -44,7 +45,9 @@ std::string_view dump_message(DumpKind kind) {
 bool is_missing(const std::string &interface) {
   std::array<char, IF_NAMESIZE> name{};
   const auto index = if_nametoindex(interface.c_str());
-  return index == 0 || if_indextoname(index, name.data()) == nullptr || interface != name.data();
+  // glibc turns the failure to open a socket into ENOENT.
+  if (index == 0 || if_indextoname(index, name.data()) == nullptr) return base::probe_for_shortage().has_value();
+  return interface != name.data();
 }
 
 /// Reads the names that iproute2 and this host define, but only if the configuration has routes or rules.
@@ -67,8 +70,8 @@ vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
 }  // namespace
 
 VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
-                         const Options &options, base::Fd process_events)
-    : io_{io}, log_{log}, runner_{runner}, messenger_{messenger}, options_{options}, process_events_{process_events} {}
+                         const Options &options, VrrpDescriptors descriptors)
+    : io_{io}, log_{log}, runner_{runner}, messenger_{messenger}, options_{options}, descriptors_{descriptors} {}
 
 int VrrpProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
@@ -78,6 +81,10 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
     log_.error(messages::cannot_run, obstacle);
     vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process));
     return exit_config;
+  }
+  if (const auto searched = find_predecessor(configuration); !searched) {
+    log_.error(messages::cannot_run, searched.error().message());
+    return exit_shortage;
   }
   auto_priority_.emplace(configuration.config.global, log_);
   const auto &buffers = configuration.config.global.vrrp_netlink;
@@ -89,7 +96,8 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
        .command_buffer = buffers.cmd.value_or(0),
        .monitor_buffer = buffers.monitor.value_or(0),
        .settings_memory = saved_settings_path(options_, configuration.config.process),
-       .process_events = process_events_,
+       .process_events = descriptors_.process_events,
+       .lease = descriptors_.lease,
        .messenger = messenger_,
        .observer = observer_,
        .report = std::move(parent.show_status),
@@ -101,14 +109,13 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
            [keep = std::move(parent.keep_orders)](const vrrp::InstanceOverrides &orders) { keep(to_json(orders)); }});
   if (!engine) {
     log_.error(messages::cannot_run, engine.error().message());
-    return engine.error().code == EPERM ? exit_permission : exit_fatal;
+    return exit_status_for(engine.error().code);
   }
   engine_ = std::move(*engine);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);
   hold_ = hold_policy(configuration.config);
   remember_interfaces(configuration.config);
-  handover_client_ = HandoverClient::find(child_pid_path(ChildKind::vrrp, options_, configuration.config.process));
   if (handover_client_ && !handover_client_->send_configuration(configuration.snapshot)) {
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
     handover_client_->wait_for_exit();
@@ -122,6 +129,13 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;
+}
+
+base::SystemResult<void> VrrpProcess::find_predecessor(const Configuration &configuration) {
+  auto found = HandoverClient::find(child_pid_path(ChildKind::vrrp, options_, configuration.config.process));
+  if (!found) return base::unexpected(std::move(found.error()));
+  handover_client_ = std::move(*found);
+  return {};
 }
 
 /// The delay lets the start or the reload finish first.

@@ -26,15 +26,21 @@
 
 namespace sempervivum::daemon {
 
+/// The descriptors for vrrp::Engine::Options. They must outlive the VrrpProcess.
+struct VrrpDescriptors {
+  base::Fd process_events;
+  base::Fd lease;
+};
+
 class VrrpProcess final : public Engine {
  public:
-  /// This class configures `messenger`, and passes it and the socket `process_events` to vrrp::Engine. The socket must
-  /// outlive this object.
+  /// This class configures `messenger`, and passes it to vrrp::Engine.
   VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
-              const Options &options, base::Fd process_events = {});
+              const Options &options, VrrpDescriptors descriptors);
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
+  void when_applied(std::function<void()> done) override { engine_->when_applied(std::move(done)); }
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
@@ -49,6 +55,7 @@ class VrrpProcess final : public Engine {
  private:
   VrrpObserver::Handlers observer_handlers();
   void answer(BusRequest request);
+  base::SystemResult<void> find_predecessor(const Configuration &configuration);
   void trim_heap_later();
   void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
@@ -67,7 +74,7 @@ class VrrpProcess final : public Engine {
   base::ScriptRunner &runner_;
   Messenger &messenger_;
   const Options &options_;
-  base::Fd process_events_;
+  VrrpDescriptors descriptors_;
   EventSender events_{io_};
   VrrpObserver observer_{io_, log_, options_, observer_handlers()};
   std::optional<AutoPriority> auto_priority_;

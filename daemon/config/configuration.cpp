@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/host_name.hpp"
+#include "base/shortage.hpp"
 #include "base/text.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/host/system_view.hpp"
@@ -112,21 +113,8 @@ const char *fixed_setting(const parser::ProcessSettings &before, const parser::P
   return before.instance != after.instance ? "instance" : nullptr;
 }
 
-}  // namespace
-
-parser::SourceOptions source_options(const Options &options) {
-  return {.file = options.config_file,
-          .all_config = options.all_config,
-          .working_directory = current_directory(),
-          .built_ins = {
-              .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
-              .environment = environment,
-              .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
-}
-
-LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
-                                       const Configuration *running) {
-  parser::DiskFiles files;
+LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles &files,
+                                       const std::optional<ResolvedNames> &earlier, const Configuration *running) {
   const auto reading = source_options(options);
   auto parsed = parser::load({.source = reading, .net_namespace = options.net_namespace}, files);
   LoadedConfiguration loaded;
@@ -157,12 +145,42 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   return loaded;
 }
 
-bool files_differ(const Options &options, const Configuration &running) {
+}  // namespace
+
+parser::SourceOptions source_options(const Options &options) {
+  return {.file = options.config_file,
+          .all_config = options.all_config,
+          .working_directory = current_directory(),
+          .built_ins = {
+              .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
+              .environment = environment,
+              .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
+}
+
+// Scripts and users are looked up by calls that report a shortage as "not found", so the host is probed before and
+// after.
+LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
+                                       const Configuration *running) {
+  LoadedConfiguration loaded;
+  parser::DiskFiles files;
+  auto probe = base::probe_for_shortage();
+  if (probe) {
+    loaded = read_configuration(options, files, earlier, running);
+    probe = base::probe_for_shortage();
+  }
+  if (probe && !files.shortage()) return loaded;
+  LoadedConfiguration postponed;
+  postponed.shortage = (probe ? *files.shortage() : probe.error()).message();
+  return postponed;
+}
+
+std::optional<bool> files_differ(const Options &options, const Configuration &running) {
   auto reading = source_options(options);
   reading.built_ins.random_seed = running.random_seed;
   parser::DiskFiles files;
   parser::Diagnostics ignored;
-  return digest_of(parser::read_source(reading, files, ignored)) != running.digest;
+  const auto digest = digest_of(parser::read_source(reading, files, ignored));
+  return files.shortage() ? std::nullopt : std::optional{digest != running.digest};
 }
 
 bool needs_checkers(const parser::Config &config, const Options &options) {

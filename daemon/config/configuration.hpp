@@ -56,6 +56,9 @@ struct LoadedConfiguration {
   int exit_status = 0;
   /// Describes what the errors would remove from the running configuration. It is empty if nothing would be lost.
   std::string loss;
+  /// Names a shortage of the host that may have hidden files, scripts or users. Nothing else is set then, and the
+  /// caller must read again later.
+  std::string shortage{};
 };
 
 /// Returns the parser's options for the files that the command line names.
@@ -67,7 +70,8 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
                                        const Configuration *running = nullptr);
 
 /// Reads the files and returns whether their statements differ from those of `running`. It may wait for a disk.
-bool files_differ(const Options &options, const Configuration &running);
+/// Returns nothing if a shortage leaves that unknown.
+std::optional<bool> files_differ(const Options &options, const Configuration &running);
 
 /// Returns whether the daemon runs a checker process with this configuration.
 bool needs_checkers(const parser::Config &config, const Options &options);

@@ -1,4 +1,4 @@
-/// A state change of a BFD session. The BFD process sends it through the parent to the processes that track the
+/// A state change of a BFD session. The BFD process sends it to the parent and to the processes that track the
 /// session.
 #pragma once
 

@@ -14,6 +14,7 @@
 #include <cstdlib>
 
 #include "base/passed_fd.hpp"
+#include "base/shortage.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::daemon {
@@ -58,29 +59,38 @@ ServiceManager::ServiceManager(std::string path)
   if (path_.front() == '@') path_.front() = '\0';
 }
 
-void ServiceManager::ready() const { notify(fmt::format("READY=1\nMAINPID={}", getpid())); }
+void ServiceManager::ready() { notify(fmt::format("READY=1\nMAINPID={}", getpid())); }
 
-void ServiceManager::reloading() const {
-  notify(fmt::format("RELOADING=1\nMONOTONIC_USEC={}", monotonic_microseconds()));
-}
+void ServiceManager::reloading() { notify(fmt::format("RELOADING=1\nMONOTONIC_USEC={}", monotonic_microseconds())); }
 
-void ServiceManager::stopping() const { notify("STOPPING=1"); }
-void ServiceManager::status(std::string_view text) const { notify(fmt::format("STATUS={}", text)); }
-void ServiceManager::alive() const { notify("WATCHDOG=1"); }
-void ServiceManager::failed(int error) const { notify(fmt::format("ERRNO={}", error)); }
+void ServiceManager::stopping() { notify("STOPPING=1"); }
+void ServiceManager::status(std::string_view text) { notify(fmt::format("STATUS={}", text)); }
+void ServiceManager::alive() { notify("WATCHDOG=1"); }
+void ServiceManager::failed(int error) { notify(fmt::format("ERRNO={}", error)); }
 
 base::UniqueFd ServiceManager::store_socket() const {
   std::array<int, 2> ends{};
   if (!socket_ || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) return {};
   const base::UniqueFd theirs{ends[0]};
   base::UniqueFd ours{ends[1]};
-  notify("FDSTORE=1\nFDNAME=handover", theirs.borrow());
-  return ours;
+  return send("FDSTORE=1\nFDNAME=handover", theirs.borrow()) ? std::move(ours) : base::UniqueFd{};
 }
 
-void ServiceManager::notify(std::string_view state, base::Fd file) const {
+void ServiceManager::notify(std::string state) {
+  const auto variable = state.substr(0, state.find('=') + 1);
+  std::erase_if(unsent_, [&variable](const std::string &older) { return older.starts_with(variable); });
+  unsent_.push_back(std::move(state));
+  flush();
+}
+
+void ServiceManager::flush() {
+  while (!unsent_.empty() && send(unsent_.front())) unsent_.pop_front();
+  if (!unsent_.empty() && on_unsent_) on_unsent_();
+}
+
+bool ServiceManager::send(std::string_view state, base::Fd file) const {
   sockaddr_un address{};
-  if (!socket_ || path_.size() > sizeof address.sun_path) return;
+  if (!socket_ || path_.size() > sizeof address.sun_path) return true;
   address.sun_family = AF_UNIX;
   std::copy(path_.begin(), path_.end(), address.sun_path);
   iovec text{const_cast<char *>(state.data()), state.size()};
@@ -91,7 +101,7 @@ void ServiceManager::notify(std::string_view state, base::Fd file) const {
   header.msg_iovlen = 1;
   base::PassedFd passed;
   if (file.number() >= 0) passed.attach(header, file);
-  std::ignore = sendmsg(socket_.number(), &header, MSG_NOSIGNAL);
+  return sendmsg(socket_.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0 || !base::is_shortage(errno);
 }
 
 }  // namespace sempervivum::daemon

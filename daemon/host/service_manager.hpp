@@ -1,10 +1,15 @@
 /// Reports the daemon's state to systemd with the sd_notify protocol, one datagram per message.
 ///
+/// It never blocks. Of the messages that cannot be sent yet, the latest of each kind waits for flush().
+///
 /// libsystemd is not used, because loading it would add noticeably to the startup time.
 #pragma once
 
+#include <deque>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/clock.hpp"
 #include "base/fd.hpp"
@@ -21,27 +26,35 @@ class ServiceManager {
   static ServiceManager from_environment();
 
   /// Reports that the startup or a reload is complete.
-  void ready() const;
-  void reloading() const;
-  void stopping() const;
+  void ready();
+  void reloading();
+  void stopping();
   /// Sets the line that `systemctl status` shows.
-  void status(std::string_view text) const;
+  void status(std::string_view text);
   /// Reports the errno with which the service fails.
-  void failed(int error) const;
+  void failed(int error);
   /// Returns the period within which alive() must be called, or zero if the watchdog is off.
   base::Duration watchdog() const { return watchdog_; }
-  void alive() const;
+  void alive();
   /// Puts one end of a socket pair into systemd's fd store (FileDescriptorStoreMax=) and returns the other. That end
   /// reaches end of file when the service is stopped, but not when it is restarted.
   base::UniqueFd store_socket() const;
 
+  /// Sets the callback for when a message is left waiting. It must see to a later call of flush().
+  void when_unsent(std::function<void()> callback) { on_unsent_ = std::move(callback); }
+  void flush();
+
  private:
   explicit ServiceManager(std::string path);
-  void notify(std::string_view state, base::Fd file = {}) const;
+  void notify(std::string state);
+  /// Returns false if a shortage has prevented it. After any other failure there is no service manager to notify.
+  [[nodiscard]] bool send(std::string_view state, base::Fd file = {}) const;
 
   std::string path_;
   base::UniqueFd socket_;
   base::Duration watchdog_{0};
+  std::deque<std::string> unsent_;
+  std::function<void()> on_unsent_;
 };
 
 }  // namespace sempervivum::daemon

@@ -18,6 +18,7 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::size_t max_message_text = 4096;
+constexpr std::size_t max_body_part = 32768;
 
 base::SystemError channel_error(const char *action) { return {errno, action}; }
 
@@ -29,6 +30,24 @@ base::UniqueFd unlinked_temporary_file() {
   return file;
 }
 
+base::SystemResult<void> send_datagram(base::Fd socket, ControlMessage::Kind kind, std::string_view text,
+                                       base::Fd file) {
+  // sendmsg does not modify the text, although the type of iov_base is not const.
+  std::array<iovec, 2> parts{iovec{&kind, sizeof kind}, iovec{const_cast<char *>(text.data()), text.size()}};
+  msghdr header{};
+  header.msg_iov = parts.data();
+  header.msg_iovlen = parts.size();
+  base::PassedFd passed;
+  if (file.is_open()) passed.attach(header, file);
+  if (sendmsg(socket.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
+    return base::unexpected(channel_error("send"));
+  return {};
+}
+
+bool has_gone(const base::SystemError &error) {
+  return error.code == EPIPE || error.code == ECONNRESET || error.code == ENOTCONN;
+}
+
 }  // namespace
 
 base::SystemResult<std::pair<base::UniqueFd, base::UniqueFd>> make_channel() {
@@ -38,27 +57,16 @@ base::SystemResult<std::pair<base::UniqueFd, base::UniqueFd>> make_channel() {
   return std::pair{base::UniqueFd{ends[0]}, base::UniqueFd{ends[1]}};
 }
 
-ControlChannel::ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers)
-    : socket_{io, std::move(socket)}, handlers_{std::move(handlers)} {
-  wait();
-}
-
-bool send_message(base::Fd socket, const ControlMessage &message) {
-  auto kind = message.kind;
-  auto text = message.text.substr(0, max_message_text);
-  std::array<iovec, 2> parts{iovec{&kind, sizeof kind}, iovec{text.data(), text.size()}};
-  msghdr header{};
-  header.msg_iov = parts.data();
-  header.msg_iovlen = parts.size();
-  base::PassedFd passed;
-  if (message.file) passed.attach(header, message.file.borrow());
-  return sendmsg(socket.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
+base::SystemResult<void> send_message(base::Fd socket, const ControlMessage &message) {
+  return send_datagram(socket, message.kind, std::string_view{message.text}.substr(0, max_message_text),
+                       message.file.borrow());
 }
 
 base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   ControlMessage message;
-  message.text.resize(max_message_text);
-  std::array<iovec, 2> parts{iovec{&message.kind, sizeof message.kind}, iovec{message.text.data(), max_message_text}};
+  // It is not initialised, so only the used part is touched.
+  std::array<char, max_body_part> text;
+  std::array<iovec, 2> parts{iovec{&message.kind, sizeof message.kind}, iovec{text.data(), text.size()}};
   msghdr header{};
   header.msg_iov = parts.data();
   header.msg_iovlen = parts.size();
@@ -67,25 +75,113 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   const auto size = recvmsg(socket.number(), &header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
   if (size < 0) return base::unexpected(channel_error("receive"));
   if (size == 0) return base::unexpected(base::SystemError{ECONNRESET, "receive"});
-  message.text.resize(static_cast<std::size_t>(size) - sizeof message.kind);
+  message.text.assign(text.data(), static_cast<std::size_t>(size) - sizeof message.kind);
   message.file = base::PassedFd::received_fd(header);
   return message;
 }
 
-void ControlChannel::wait() {
-  socket_.when_readable([this] { receive(); });
+ControlChannel::ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers)
+    : socket_{std::move(socket)},
+      watcher_{io, socket_.borrow()},
+      handlers_{std::move(handlers)},
+      send_retry_{io, [this] { flush(); }},
+      receive_retry_{io, [this] { wait(); }} {
+  wait();
 }
 
-bool ControlChannel::send(const ControlMessage &message) { return send_message(socket_.borrow(), message); }
+// Sending.
 
-base::UniqueFd ControlChannel::duplicate() { return base::UniqueFd{fcntl(socket_.number(), F_DUPFD_CLOEXEC, 0)}; }
+void ControlChannel::send(ControlMessage message) {
+  queue_.push_back({std::move(message)});
+  if (queue_.size() == 1) flush();
+}
 
+void ControlChannel::send_latest(ControlMessage message, std::string subject) {
+  Subject key{message.kind, std::move(subject)};
+  if (const auto waiting = replaceable_.find(key); waiting != replaceable_.end()) {
+    waiting->second->message = std::move(message);
+    return;
+  }
+  replaceable_.emplace(key, queue_.insert(queue_.end(), {std::move(message), key}));
+  if (queue_.size() == 1) flush();
+}
+
+void ControlChannel::flush() {
+  while (!queue_.empty()) {
+    const auto sent = send_next_piece();
+    if (sent) {
+      full_ = false;
+      send_retry_.reset();
+    } else if (has_gone(sent.error())) {
+      queue_.clear();
+      replaceable_.clear();
+    } else if (sent.error().code == EAGAIN && !std::exchange(full_, true)) {
+      return wait_for_space();
+    } else {
+      full_ = false;
+      return send_retry_.schedule();
+    }
+  }
+  // Asio never takes a wait for space out of epoll, so each message that the other process reads would wake this one.
+  if (!std::exchange(has_waited_for_space_, false)) return;
+  watcher_.assign(socket_.borrow());
+  wait();
+}
+
+/// Sends a part of the first message's body or, after the last part, the message itself.
+base::SystemResult<void> ControlChannel::send_next_piece() {
+  auto &first = queue_.front();
+  const auto part = std::string_view{first.message.body}.substr(first.sent, max_body_part);
+  auto sent = part.empty() ? send_message(socket_.borrow(), first.message)
+                           : send_datagram(socket_.borrow(), ControlMessage::Kind::body_part, part, {});
+  if (!sent) return sent;
+  if (const auto subject = std::exchange(first.subject, std::nullopt)) replaceable_.erase(*subject);
+  first.sent += part.size();
+  if (part.empty()) queue_.pop_front();
+  return {};
+}
+
+void ControlChannel::wait_for_space() {
+  has_waited_for_space_ = true;
+  watcher_.when_writable([this] { flush(); });
+}
+
+// Receiving.
+
+void ControlChannel::wait() {
+  watcher_.when_readable([this] { receive(); });
+}
+
+// Passes on one message per wake-up, because the handler may destroy this object.
 void ControlChannel::receive() {
-  auto message = receive_message(socket_.borrow());
-  const bool try_again = !message && (message.error().code == EAGAIN || message.error().code == EINTR);
-  if (!message && !try_again) return handlers_.closed();
+  auto message = receive_whole();
+  if (!message && has_gone(message.error())) return handlers_.closed();
+  if (!message && message.error().code != EAGAIN) return receive_retry_.schedule();
+  receive_retry_.reset();
   wait();
   if (message) handlers_.message(std::move(*message));
+}
+
+base::SystemResult<ControlMessage> ControlChannel::receive_whole() {
+  auto message = receive_message(socket_.borrow());
+  while (message && message->kind == ControlMessage::Kind::body_part && handlers_.accepts_bodies) {
+    body_ += message->text;
+    message = receive_message(socket_.borrow());
+  }
+  if (message) message->body = std::exchange(body_, {});
+  return message;
+}
+
+// If the other process has left messages unread, the kernel reports an error once before those that it has sent.
+std::vector<ControlMessage> ControlChannel::take_arrived() {
+  std::vector<ControlMessage> all;
+  for (int errors = 0; errors < 2;) {
+    if (auto message = receive_whole())
+      all.push_back(std::move(*message));
+    else
+      ++errors;
+  }
+  return all;
 }
 
 base::SystemResult<base::UniqueFd> memory_file(const char *name, std::string_view contents) {

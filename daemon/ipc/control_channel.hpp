@@ -1,8 +1,8 @@
-/// The channel between two of the daemon's processes: small messages over a socket pair, some with a file descriptor.
-/// End of file means that the other process has gone.
+/// The channel between two of the daemon's processes: messages over a socket pair. End of file means that the other
+/// process has gone. Until then no message is lost: what the socket does not take waits in a queue.
 ///
 /// From the parent to a child:
-/// - `reload`: a memory file holds the snapshot of the new configuration, and the text holds `DnsResults`.
+/// - `reload`: the body is the snapshot of the new configuration, and the text holds `DnsResults`.
 /// - `names`: `DnsResults` alone.
 /// - `ask`: a heartbeat request. The child replies with `alive`.
 /// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
@@ -11,28 +11,37 @@
 ///
 /// From a child to the parent:
 /// - `started`, and `status` with a line for the service manager.
-/// - `reloaded`: the text is empty on success, and otherwise gives the reason.
-/// - `session`: a SessionReport of the BFD process, which the parent forwards to the other children.
-/// - `standing_orders`: the VRRP process's holds and maintenance in a memory file, whenever they change.
+/// - `reloaded`: the text is empty once the configuration is applied, and otherwise says why it is refused.
+/// - `reload_postponed`: the text names a shortage. The parent sends the configuration again later.
+/// - `session`: a SessionReport of the BFD process.
+/// - `standing_orders`: the body has the VRRP process's holds and maintenance, whenever they change.
 /// - `events`: see ipc/events.hpp.
 ///
+/// The BFD process also sends each `session` straight to the children that track it. A child that starts asks for all
+/// of them with `report_wanted` (children/session_feed.hpp).
+///
 /// The status process sends `report_wanted` to the parent, which forwards it to the children. Its text names a dump, or
-/// is empty for the status. The reply is `report`, with a memory file.
+/// is empty for the status. The reply is `report`, with a body. A child's `problems` precede its status.
 ///
 /// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
-/// `handover_state` in a memory file.
+/// `handover_state`. Other releases know no bodies, so the snapshot and the state travel in memory files.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <functional>
+#include <list>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/retry.hpp"
 
 namespace sempervivum::daemon {
 
@@ -56,40 +65,81 @@ struct ControlMessage {
     order,
     command_reply,
     standing_orders,
-    events
+    events,
+    /// A piece of the body of the next message of another kind.
+    body_part,
+    reload_postponed,
+    problems
   };
   Kind kind = Kind::started;
+  /// At most 4096 bytes.
   std::string text{};
   base::UniqueFd file{};
+  /// Data of any length. Unlike a memory file, it needs no descriptor in either process. Only a ControlChannel sends
+  /// it.
+  std::string body{};
 };
 
 /// Returns both ends of a new channel.
 base::SystemResult<std::pair<base::UniqueFd, base::UniqueFd>> make_channel();
 
-/// Never blocks. Returns false if the other process has gone or is not reading.
-bool send_message(base::Fd socket, const ControlMessage &message);
+/// Never blocks. Fails with EAGAIN if the other process is not reading, and with EPIPE if it has gone.
+base::SystemResult<void> send_message(base::Fd socket, const ControlMessage &message);
 /// Never blocks. Fails with EAGAIN if no message is waiting, and with ECONNRESET if the other process has gone.
 base::SystemResult<ControlMessage> receive_message(base::Fd socket);
 
+/// Thread: that of the io_context.
 class ControlChannel {
  public:
   struct Handlers {
     std::function<void(ControlMessage)> message;
     std::function<void()> closed;
+    /// Clear it for an untrusted sender, which could fill our memory with a body.
+    bool accepts_bodies = true;
   };
 
   ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers);
 
-  bool send(const ControlMessage &message);
-  /// Duplicates this end's descriptor, so that another thread can send on it.
-  base::UniqueFd duplicate();
+  /// Sends the message after all earlier ones. It never blocks.
+  void send(ControlMessage message);
+  /// Like send(), for a state of which only the latest value matters. The message replaces a waiting one of the same
+  /// kind and subject, so the queue does not grow while the other process is not reading.
+  void send_latest(ControlMessage message, std::string subject = {});
+  /// Returns whether no message is waiting to be sent.
+  bool is_idle() const { return queue_.empty(); }
+
+  /// Returns the messages that have arrived, without calling the handlers.
+  std::vector<ControlMessage> take_arrived();
 
  private:
+  using Subject = std::pair<ControlMessage::Kind, std::string>;
+  struct Waiting {
+    ControlMessage message;
+    /// Is set while a later message may replace this one.
+    std::optional<Subject> subject{};
+    /// The number of bytes of the body that have been sent.
+    std::size_t sent = 0;
+  };
+
+  void flush();
+  base::SystemResult<void> send_next_piece();
+  void wait_for_space();
   void wait();
   void receive();
+  base::SystemResult<ControlMessage> receive_whole();
 
-  base::Descriptor socket_;
+  base::UniqueFd socket_;
+  base::Descriptor watcher_;
   Handlers handlers_;
+  std::list<Waiting> queue_;
+  std::map<Subject, std::list<Waiting>::iterator> replaceable_;
+  /// The socket was full, and has taken nothing since.
+  bool full_ = false;
+  bool has_waited_for_space_ = false;
+  /// The parts of the next message's body that have arrived.
+  std::string body_;
+  base::Retry send_retry_;
+  base::Retry receive_retry_;
 };
 
 /// Creates an anonymous file with these contents.

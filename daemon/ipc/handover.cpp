@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/ipc/handover_snapshot.hpp"
 
@@ -87,8 +88,11 @@ void HandoverServer::listen() {
 // Only one successor is served at a time. The next is accepted when this one has disconnected.
 void HandoverServer::accept() {
   base::UniqueFd socket{accept4(listener_.number(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)};
-  successor_ = socket ? peer(socket.borrow()) : 0;
+  if (!socket) return accept_retry_.schedule();
+  accept_retry_.reset();
+  successor_ = peer(socket.borrow());
   if (successor_ == 0) return listen();
+  connection_ = socket.borrow();
   channel_ = std::make_unique<ControlChannel>(
       io_, std::move(socket),
       ControlChannel::Handlers{[this](const ControlMessage &message) { answer(message); }, [this] { listen(); }});
@@ -98,15 +102,19 @@ void HandoverServer::answer(const ControlMessage &message) {
   if (message.kind == Kind::claim) return handlers_.prepare(lifeline_.guard([this] { hand_over(); }));
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
-  auto refusal = snapshot ? handlers_.reload(std::move(*snapshot)) : "a damaged snapshot";
-  const bool agreed = refusal.empty();
-  channel_->send({Kind::reloaded, std::move(refusal)});
-  if (!agreed) give_up();
+  const auto done = [this](const std::string &refusal) {
+    channel_->send({Kind::reloaded, refusal});
+    if (!refusal.empty()) give_up();
+  };
+  if (!snapshot) return done("a damaged snapshot");
+  handlers_.reload(std::move(*snapshot), lifeline_.guard(done));
 }
 
+// The state bypasses the queue, because this process may exit only if the successor has it.
 void HandoverServer::hand_over() {
-  auto file = memory_file("estate", handlers_.handover_state());
-  if (!file || !channel_->send({Kind::handover_state, {}, std::move(*file)})) return give_up();
+  auto file = memory_file("estate", {});
+  if (!file || !write_memory_file(file->borrow(), handlers_.handover_state())) return give_up();
+  if (!send_message(connection_, {Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
   service_socket_.reset();
   handlers_.handed_over(successor_);
@@ -135,12 +143,16 @@ void HandoverServer::give_up() {
   handlers_.unclaimed();
 }
 
-std::optional<HandoverClient> HandoverClient::find(const std::string &pid_file) {
+base::SystemResult<std::optional<HandoverClient>> HandoverClient::find(const std::string &pid_file) {
   const auto address = address_of(pid_file);
   if (!address) return std::nullopt;
   auto socket = make_socket();
   const auto *name = reinterpret_cast<const sockaddr *>(&address->address);
-  if (connect(socket.number(), name, address->size) != 0) return std::nullopt;
+  if (!socket || connect(socket.number(), name, address->size) != 0) {
+    // EAGAIN means that a predecessor does not accept connections, which may never end.
+    if (!base::is_shortage(errno) || errno == EAGAIN) return std::nullopt;
+    return base::unexpected(base::SystemError{errno, "look for a predecessor"});
+  }
   const auto who = peer(socket.borrow());
   if (who == 0) return std::nullopt;
   return HandoverClient{std::move(socket), who};

@@ -26,6 +26,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
+#include "base/retry.hpp"
 #include "daemon/ipc/control_channel.hpp"
 
 namespace sempervivum::daemon {
@@ -34,8 +35,9 @@ namespace sempervivum::daemon {
 class HandoverServer {
  public:
   struct Handlers {
-    /// Applies the snapshot of the successor's configuration. Returns an error message, or an empty string on success.
-    std::function<std::string(std::string snapshot)> reload;
+    /// Applies the snapshot of the successor's configuration, and then calls `done`, with an error message if it
+    /// cannot.
+    std::function<void(std::string snapshot, std::function<void(const std::string &refusal)> done)> reload;
     /// Calls `ready`, at once or later, when the state can be handed over.
     std::function<void(std::function<void()> ready)> prepare;
     /// Returns the serialised state. The process exits once that has been sent.
@@ -70,17 +72,20 @@ class HandoverServer {
   Handlers handlers_;
   pid_t successor_ = 0;
   std::unique_ptr<ControlChannel> channel_;
+  /// The connection of `channel_`.
+  base::Fd connection_;
+  base::Retry accept_retry_{io_, [this] { listen(); }};
   base::Lifeline lifeline_;
 };
 
 /// Runs in the successor. Its calls block, because the process has nothing else to do yet.
 class HandoverClient {
  public:
-  /// Returns nothing if no predecessor is waiting.
-  static std::optional<HandoverClient> find(const std::string &pid_file);
+  /// Returns nothing if no predecessor is waiting, and fails if a shortage leaves that unknown.
+  static base::SystemResult<std::optional<HandoverClient>> find(const std::string &pid_file);
 
   /// Sends the configuration and returns whether the old process has applied it. If it has not, it stops.
-  bool send_configuration(const std::string &snapshot);
+  [[nodiscard]] bool send_configuration(const std::string &snapshot);
   /// Returns the handover state, or an empty string if the old process sent none. That process exits afterwards.
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
   /// Waits until the old process has exited, for at most 6 s.

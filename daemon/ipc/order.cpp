@@ -12,17 +12,6 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// The record travels in a memory file, because a body may be longer than a message.
-ControlMessage file_message(ControlMessage::Kind kind, std::string_view bytes) {
-  auto file = memory_file("order", bytes);
-  return {kind, {}, file ? std::move(*file) : base::UniqueFd{}};
-}
-
-template <class Record>
-std::optional<Record> record_in(const ControlMessage &message) {
-  return from_bytes<Record>(read_memory_file(message.file.borrow()).value_or(""));
-}
-
 constexpr unsigned unavailable = 503;
 constexpr std::chrono::seconds begin_timeout{2};
 /// Allows for the acknowledgement of a child that began at the last moment.
@@ -35,15 +24,15 @@ CommandReply unavailable_reply(ChildKind kind, std::string_view how) {
 }  // namespace
 
 ControlMessage to_message(const NumberedCommand &order) {
-  return file_message(ControlMessage::Kind::order, to_bytes(order));
+  return {.kind = ControlMessage::Kind::order, .body = to_bytes(order)};
 }
 
 std::optional<NumberedCommand> decode_command(const ControlMessage &message) {
-  return record_in<NumberedCommand>(message);
+  return from_bytes<NumberedCommand>(message.body);
 }
 
 ControlMessage to_message(const NumberedReply &answer) {
-  return file_message(ControlMessage::Kind::command_reply, to_bytes(answer));
+  return {.kind = ControlMessage::Kind::command_reply, .body = to_bytes(answer)};
 }
 
 bool is_abandoned(const NumberedCommand &order, base::Instant now) {
@@ -53,8 +42,8 @@ bool is_abandoned(const NumberedCommand &order, base::Instant now) {
 
 void PendingCommands::submit(ChildKind kind, ControlChannel *channel, ControlCommand order, ReplyCallback answer) {
   const NumberedCommand numbered{++last_, std::move(order), base::Clock::now() + begin_timeout};
-  if (channel == nullptr || !channel->send(to_message(numbered)))
-    return answer(unavailable_reply(kind, "is not running"));
+  if (channel == nullptr) return answer(unavailable_reply(kind, "is not running"));
+  channel->send(to_message(numbered));
   const auto number = numbered.number;
   auto &pending =
       pending_.emplace(number, Pending{kind, std::move(answer), boost::asio::steady_timer{io_}}).first->second;
@@ -66,7 +55,7 @@ void PendingCommands::submit(ChildKind kind, ControlChannel *channel, ControlCom
 }
 
 void PendingCommands::on_reply(const ControlMessage &message) {
-  const auto reply = record_in<NumberedReply>(message);
+  const auto reply = from_bytes<NumberedReply>(message.body);
   const auto found = reply ? pending_.find(reply->number) : pending_.end();
   if (found == pending_.end()) return;
   if (reply->answer.status != command_begun) return finish(reply->number, reply->answer);

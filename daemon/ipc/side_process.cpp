@@ -20,7 +20,8 @@ namespace {
 /// chooses by size, as usual.
 void volunteer_for_oom_kill() {
   const base::UniqueFd score{open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)};
-  if (score) base::write_all(score.borrow(), "1000");
+  // The score is only a hint, so the work goes on without it.
+  if (score) std::ignore = base::write_all(score.borrow(), "1000");
 }
 
 /// The main function of the side process. It runs no destructors of the parent's objects.

@@ -42,13 +42,22 @@ void Logging::rename(std::string ident) {
 }
 
 bool Logging::drain(std::chrono::milliseconds limit) {
-  if (syslog_ != nullptr) syslog_->drain(limit);  // Unsent syslog lines cannot block the exit.
-  return std::ranges::all_of(queues_, [limit](AsyncSink *queue) { return queue->drain(limit); });
+  // Unsent syslog lines cannot block the exit.
+  if (syslog_ != nullptr) std::ignore = syslog_->drain(limit);
+  // Each sink is drained, also if an earlier one is stuck.
+  const auto is_stuck = [limit](auto *sink) { return !sink->drain(limit); };
+  return std::ranges::count_if(queues_, is_stuck) + std::ranges::count_if(relays_, is_stuck) == 0;
+}
+
+void Logging::start_relays() {
+  for (auto *relay : relays_) relay->start();
 }
 
 void Logging::add_stream(std::unique_ptr<StreamSink> stream, Delivery delivery) {
-  if (delivery == Delivery::direct) {
-    targets_.push_back(std::move(stream));
+  if (delivery == Delivery::relayed) {
+    auto relay = std::make_unique<RelaySink>(std::move(stream));
+    relays_.push_back(relay.get());
+    targets_.push_back(std::move(relay));
     return;
   }
   auto queue = std::make_unique<AsyncSink>(std::move(stream));

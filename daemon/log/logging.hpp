@@ -1,7 +1,7 @@
 /// The log targets of a process, as the options select them.
 ///
-/// The parent writes directly. A child must not block, so it writes through a queue: create the object after the fork,
-/// and drain it before exiting. Write errors of the log file are reported on the other targets.
+/// No process may block on its log, so threads write to the console and the file. A child creates the object after the
+/// fork. Each process drains it before exiting. Write errors of the log file are reported on the other targets.
 #pragma once
 
 #include <chrono>
@@ -11,14 +11,15 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "daemon/log/relay_sink.hpp"
 #include "daemon/log/stream_sink.hpp"
 #include "daemon/log/syslog_sink.hpp"
 #include "daemon/options/options.hpp"
 
 namespace sempervivum::daemon {
 
-/// Whether console and file are written by the caller or by a worker thread.
-enum class Delivery : unsigned char { direct, queued };
+/// Whether console and file are written through a RelaySink, as the parent needs it, or through an AsyncSink.
+enum class Delivery : unsigned char { relayed, queued };
 
 class Logging final : public base::LogSink {
  public:
@@ -29,6 +30,8 @@ class Logging final : public base::LogSink {
   void write(base::Severity severity, std::string_view line) noexcept override;
   base::Log log() { return base::Log{*this, detailed_}; }
 
+  /// Until this call, Delivery::relayed writes directly.
+  void start_relays();
   /// Changes the syslog identifier.
   void rename(std::string ident);
 
@@ -37,7 +40,7 @@ class Logging final : public base::LogSink {
 
   /// Returns true when all queued lines are written. If it returns false, a target is stuck, and the process must exit
   /// without running destructors.
-  bool drain(std::chrono::milliseconds limit);
+  [[nodiscard]] bool drain(std::chrono::milliseconds limit);
 
  private:
   void add_stream(std::unique_ptr<StreamSink> stream, Delivery delivery);
@@ -46,6 +49,7 @@ class Logging final : public base::LogSink {
 
   std::vector<std::unique_ptr<base::LogSink>> targets_;
   std::vector<AsyncSink *> queues_;
+  std::vector<RelaySink *> relays_;
   SyslogSink *syslog_ = nullptr;
   StreamSink *file_ = nullptr;
   std::string file_path_;

@@ -30,7 +30,7 @@ inline constexpr Text child_permanent = "pid {} exited with permanent error {}. 
 inline constexpr Text child_respawning = "{} child process({}) died: Respawning";                        // [k]
 inline constexpr Text child_exiting = "{} child process({}) died: Exiting";                              // [k]
 inline constexpr Text child_delayed = "Restart of {} process delayed {} seconds to limit respawn rate";  // [k]
-inline constexpr Text child_not_started = "Cannot start the {} child process: {}";
+inline constexpr Text child_not_started = "Cannot start the {} child process, trying again: {}";
 inline constexpr Text not_taken_over = "Process {} could not hand over: starting without its state";
 inline constexpr Text child_hangs = "{} child process({}) has not answered for {} s: killed";
 
@@ -39,6 +39,7 @@ inline constexpr Text reloading = "Reloading ...";          // [k] parent
 inline constexpr Text child_reloading = "Reloading";        // [k] child
 inline constexpr Text reload_complete = "Reload complete";  // [k]
 inline constexpr Text reload_failed = "Reload failed: {}; the running configuration stays";
+inline constexpr Text reload_delayed = "The reload is delayed and will be tried again: {}";
 inline constexpr Text reload_scheduled = "Scheduling reload for {}";                      // [k]
 inline constexpr Text reload_moved = "Reload time updated from {} to {}";                 // [k]
 inline constexpr Text reload_unscheduled = "Cancelling reload scheduled for {}";          // [k]

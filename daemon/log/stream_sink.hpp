@@ -1,6 +1,6 @@
 /// Writes log lines with a timestamp to the console or a file.
 ///
-/// Writing may block, so only the parent and the worker thread of an AsyncSink use a StreamSink directly.
+/// Writing may block, so a running daemon uses a StreamSink only through an AsyncSink or a RelaySink.
 #pragma once
 
 #include <atomic>
@@ -49,7 +49,7 @@ class AsyncSink final : public base::LogSink {
 
   /// Waits until all queued lines are written. If it returns false, the target is stuck and the destructor would block,
   /// so the process must exit without running it.
-  bool drain(std::chrono::milliseconds limit) { return worker_.drain(limit); }
+  [[nodiscard]] bool drain(std::chrono::milliseconds limit) { return worker_.drain(limit); }
 
  private:
   std::unique_ptr<StreamSink> target_;

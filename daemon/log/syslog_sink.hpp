@@ -38,7 +38,7 @@ class SyslogSink final : public base::LogSink {
   /// Sends queued lines until the socket is full.
   void flush();
   /// Flushes for at most `limit`. Returns false if lines are still queued.
-  bool drain(std::chrono::milliseconds limit);
+  [[nodiscard]] bool drain(std::chrono::milliseconds limit);
   /// Sets the callback for when the queue stops being empty.
   void when_waiting(std::function<void()> callback) { on_waiting_ = std::move(callback); }
   std::size_t waiting() const { return queue_.size() + (rest_.empty() ? 0 : 1); }

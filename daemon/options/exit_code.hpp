@@ -1,6 +1,10 @@
 /// The exit statuses of the daemon's processes.
 #pragma once
 
+#include <cerrno>
+
+#include "base/shortage.hpp"
+
 namespace sempervivum::daemon {
 
 enum ExitCode : int {
@@ -17,6 +21,14 @@ enum ExitCode : int {
   exit_no_config = 6,
   /// An internal error (EX_SOFTWARE).
   exit_internal = 70,
+  /// Only a child: the host is short of resources, so the parent starts it again soon (EX_TEMPFAIL).
+  exit_shortage = 75,
 };
+
+/// Returns the exit status of a child whose start has failed with this errno value.
+constexpr ExitCode exit_status_for(int error) {
+  if (base::is_shortage(error)) return exit_shortage;
+  return error == EPERM ? exit_permission : exit_fatal;
+}
 
 }  // namespace sempervivum::daemon

@@ -13,6 +13,7 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds max_respawn_delay{60};
+constexpr std::chrono::seconds healthy_lifetime{60};
 
 /// Returns keepalived's name for an exit status that a restart cannot fix, or an empty string.
 std::string_view permanent_name(int status) {
@@ -26,7 +27,8 @@ std::string_view permanent_name(int status) {
 
 }  // namespace
 
-std::chrono::seconds RespawnDelay::next() {
+std::chrono::seconds RespawnDelay::next(base::Duration lifetime) {
+  if (lifetime >= healthy_lifetime) delay_ = {};
   const auto delay = delay_;
   delay_ = std::clamp(delay_ * 2, std::chrono::seconds{1}, max_respawn_delay);
   return delay;
@@ -41,7 +43,7 @@ ChildDeath classify_exit(int pid, int wait_status) {
   if (status == exit_ok) return {};
   if (const auto name = permanent_name(status); !name.empty())
     return {fmt::format(messages::child_permanent, pid, name), status};
-  return {fmt::format(messages::child_ended, pid, status), 0};
+  return {fmt::format(messages::child_ended, pid, status), 0, status == exit_shortage};
 }
 
 Heartbeat::Action Heartbeat::beat(base::Instant now, base::Duration timeout) {

@@ -9,10 +9,11 @@
 
 namespace sempervivum::daemon {
 
-/// How long to wait before each restart of a child: 0, 1, 2, 4 ... 60 s.
+/// How long to wait before each restart of a child: 0, 1, 2, 4 ... 60 s. After a minute of running it starts anew.
 class RespawnDelay {
  public:
-  std::chrono::seconds next();
+  /// `lifetime` is how long the child has run.
+  std::chrono::seconds next(base::Duration lifetime);
 
  private:
   std::chrono::seconds delay_{0};
@@ -24,6 +25,8 @@ struct ChildDeath {
   std::string text;
   /// The parent's exit status if a restart cannot help, and otherwise 0.
   int permanent = 0;
+  /// The host was short of resources, which says nothing about the child or its configuration.
+  bool shortage = false;
 };
 
 /// Interprets a status from waitpid().

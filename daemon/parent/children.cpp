@@ -7,24 +7,35 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <system_error>
 #include <utility>
 
 #include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
+#include "daemon/options/exit_code.hpp"
 #include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::daemon {
 
 Children::Children(boost::asio::io_context &io, const Options &options, base::Log log,
-                   const Configurations &configurations, OnMessage on_message, std::function<void()> on_fatal)
+                   const Configurations &configurations, OnMessage on_message, base::Fd lease)
     : io_{io},
       options_{options},
       log_{log},
       configurations_{configurations},
       on_message_{std::move(on_message)},
-      on_fatal_{std::move(on_fatal)},
+      lease_{lease},
+      vrrp_feed_{make_feed()},
+      checkers_feed_{make_feed()},
       stop_timer_{io} {
-  for (const auto &row : child_table) all_.emplace_back(row.kind, io);
+  for (const auto &row : child_table)
+    all_.emplace_back(row.kind, io, [this, kind = row.kind] { spawn_if_missing((*this)[kind]); });
+}
+
+Children::Feed Children::make_feed() {
+  auto ends = make_channel();
+  if (!ends) throw std::system_error{ends.error().code, std::generic_category(), ends.error().action};
+  return {std::move(ends->first), std::move(ends->second)};
 }
 
 Child &Children::operator[](ChildKind kind) { return *std::ranges::find(all_, kind, &Child::kind); }
@@ -47,10 +58,7 @@ bool Children::any_running() const { return std::ranges::any_of(all_, &Child::ru
 
 void Children::spawn(Child &child) {
   auto ends = make_channel();
-  if (!ends) {
-    log_.error(messages::child_not_started, child.facts().name, ends.error().message());
-    return on_fatal_();
-  }
+  if (!ends) return retry_spawn(child, ends.error());
   const auto parent = getpid();
   io_.notify_fork(boost::asio::execution_context::fork_prepare);
   const auto pid = fork();
@@ -58,21 +66,42 @@ void Children::spawn(Child &child) {
   if (pid == 0) return enter_child(child, std::move(ends->second), parent);
   io_.notify_fork(boost::asio::execution_context::fork_parent);
   if (pid > 0) return attach(child, std::move(ends->first), pid);
-  log_.error(messages::child_not_started, child.facts().name, base::errno_text(error));
-  respawn(child, 0);
+  retry_spawn(child, {error, "fork"});
+}
+
+void Children::retry_spawn(Child &child, const base::SystemError &error) {
+  if (!child.start_retry.is_failing()) log_.error(messages::child_not_started, child.facts().name, error.message());
+  child.start_retry.schedule();
+}
+
+void Children::spawn_if_missing(Child &child) {
+  if (!stopping_ && !role_ && !child.running() && is_needed(child.kind)) spawn(child);
 }
 
 /// notify_fork gives the child its own epoll instance, so destroying the parent's objects does not affect the parent.
 void Children::enter_child(const Child &child, base::UniqueFd control, pid_t parent) {
-  io_.notify_fork(boost::asio::execution_context::fork_child);
+  try {
+    io_.notify_fork(boost::asio::execution_context::fork_child);
+  } catch (const boost::system::system_error &) {
+    _exit(exit_shortage);
+  }
   prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (getppid() != parent) raise(SIGTERM);
   role_ = ChildRole{child.kind, std::move(control), configurations_.upcoming()};
+  const bool publishes = child.kind == ChildKind::bfd;
+  const auto end_of = [publishes](Feed &feed) { return std::move(publishes ? feed.publisher : feed.subscriber); };
+  if (child.kind != ChildKind::checkers) role_->vrrp_feed = end_of(vrrp_feed_);
+  if (child.kind != ChildKind::vrrp) role_->checkers_feed = end_of(checkers_feed_);
+  if (child.kind == ChildKind::vrrp) {
+    role_->lease = base::UniqueFd{fcntl(lease_.number(), F_DUPFD_CLOEXEC, 0)};
+    if (!role_->lease) _exit(exit_shortage);
+  }
   io_.stop();
 }
 
 void Children::attach(Child &child, base::UniqueFd control, pid_t pid) {
   child.pid = pid;
+  child.spawned_at = base::Clock::now();
   child.started = false;
   child.retired = false;
   child.configuration = configurations_.upcoming();
@@ -86,12 +115,10 @@ void Children::attach(Child &child, base::UniqueFd control, pid_t pid) {
 }
 
 void Children::respawn(Child &child, pid_t died) {
-  const auto delay = child.delay.next();
-  if (died != 0) log_.error(messages::child_respawning, child.facts().name, died);
+  const auto delay = child.delay.next(base::Clock::now() - child.spawned_at);
+  log_.error(messages::child_respawning, child.facts().name, died);
   log_.info(messages::child_delayed, child.facts().name, delay.count());
-  lifeline_.call_after(child.timer, delay, [this, &child] {
-    if (!stopping_ && !child.running()) spawn(child);
-  });
+  lifeline_.call_after(child.timer, delay, [this, &child] { spawn_if_missing(child); });
 }
 
 void Children::retire(Child &child) {
@@ -105,7 +132,7 @@ void Children::check_heartbeat(Child &child, base::Duration limit) {
   if (!child.running() || !child.started || stopping_) return;
   switch (child.heartbeat.beat(base::Clock::now(), limit)) {
     case Heartbeat::Action::nothing: return;
-    case Heartbeat::Action::send_request: child.channel->send({ControlMessage::Kind::ask}); return;
+    case Heartbeat::Action::send_request: child.channel->send_latest({ControlMessage::Kind::ask}); return;
     case Heartbeat::Action::end: break;
   }
   log_.error(messages::child_hangs, child.facts().name, child.pid, base::in_seconds(limit));
@@ -139,7 +166,8 @@ void Children::stop_others() {
 void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {
   if (!options_.handover || !child.running() || !child.started || child.retired) return;
   base::UniqueFd copy{fcntl(service_socket.number(), F_DUPFD_CLOEXEC, 0)};
-  child.stays = child.channel->send({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)});
+  child.stays = true;
+  child.channel->send({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)});
 }
 
 base::Duration Children::stop_timeout() const { return vrrp::child_wait(configurations_.running().config); }

@@ -12,15 +12,16 @@
 #include <boost/asio/steady_timer.hpp>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "daemon/children/child_role.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/control_channel.hpp"
@@ -41,7 +42,8 @@ struct Configurations {
 };
 
 struct Child {
-  Child(ChildKind which, boost::asio::io_context &io) : kind{which}, timer{io} {}
+  Child(ChildKind which, boost::asio::io_context &io, std::function<void()> start)
+      : kind{which}, timer{io}, start_retry{io, std::move(start)} {}
 
   bool running() const { return pid != 0; }
   const ChildTraits &facts() const { return traits(kind); }
@@ -57,21 +59,25 @@ struct Child {
   /// The configuration that it was started with or has reloaded since.
   std::shared_ptr<Configuration> configuration;
   std::unique_ptr<ControlChannel> channel;
+  base::Instant spawned_at{};
   RespawnDelay delay;
   Heartbeat heartbeat;
-  /// The status reports that were requested and have not arrived.
-  std::set<std::string> reports_due;
+  /// The status reports that have not arrived, with the time of their request.
+  std::map<std::string, base::Instant> reports_due;
   /// Restarts it if it is not running. Kills it if it does not exit when retired, or does not answer a reload.
   boost::asio::steady_timer timer;
+  /// Starts it again while the host is short of resources. That does not count for `delay`.
+  base::Retry start_retry;
 };
 
 class Children {
  public:
   using OnMessage = std::function<void(Child &child, ControlMessage message)>;
 
-  /// `on_fatal` is called if no channel to a child can be created.
+  /// `lease` is the timer of the lease on the VIPs, for the VRRP process. Throws if the session feeds cannot be
+  /// created.
   Children(boost::asio::io_context &io, const Options &options, base::Log log, const Configurations &configurations,
-           OnMessage on_message, std::function<void()> on_fatal);
+           OnMessage on_message, base::Fd lease);
 
   auto begin() { return all_.begin(); }
   auto end() { return all_.end(); }
@@ -85,8 +91,9 @@ class Children {
   /// Is set only in a newly forked child, which must then return to the event loop without further action.
   std::optional<ChildRole> &role() { return role_; }
 
+  /// Keeps trying if the process cannot be created.
   void spawn(Child &child);
-  /// Starts the child again after a delay. `died` is its previous pid, or 0.
+  /// Starts the child again after a delay. `died` is its previous pid.
   void respawn(Child &child, pid_t died);
   /// Stops a child that is no longer needed.
   void retire(Child &child);
@@ -100,6 +107,14 @@ class Children {
   void stop_others();
 
  private:
+  struct Feed {
+    base::UniqueFd publisher;
+    base::UniqueFd subscriber;
+  };
+
+  static Feed make_feed();
+  void spawn_if_missing(Child &child);
+  void retry_spawn(Child &child, const base::SystemError &error);
   void enter_child(const Child &child, base::UniqueFd control, pid_t parent);
   void attach(Child &child, base::UniqueFd control, pid_t pid);
   void hand_over(Child &child, std::string_view text, base::Fd service_socket) const;
@@ -111,7 +126,10 @@ class Children {
   base::Log log_;
   const Configurations &configurations_;
   OnMessage on_message_;
-  std::function<void()> on_fatal_;
+  base::Fd lease_;
+  /// The socket pairs from the BFD process to the other children (children/session_feed.hpp).
+  Feed vrrp_feed_;
+  Feed checkers_feed_;
   std::deque<Child> all_;
   std::optional<ChildRole> role_;
   bool stopping_ = false;

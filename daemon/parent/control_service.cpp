@@ -7,6 +7,7 @@
 #include <fstream>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/log/messages.hpp"
 #include "parser/output/json.hpp"
@@ -17,6 +18,8 @@ namespace {
 /// The timeout is long because a reload may wait for disks, name services and an earlier reload.
 constexpr HttpLimits limits{.connections = 8, .per_user = 8, .time = std::chrono::minutes{10}};
 
+/// After this a command goes on with uids in place of names.
+constexpr std::chrono::milliseconds user_lookup_timeout{500};
 constexpr std::string_view reload_path = "/v1/reload";
 
 /// A command that a child process executes.
@@ -52,11 +55,12 @@ std::string name_of(const std::string &user) {
 }
 
 /// "root (login anna)"
-std::string describe_client(const HttpRequest &request) {
-  const auto login = login_of(request.process);
-  const auto user = name_of(std::to_string(request.user));
-  return login == "none" || name_of(login) == user ? user : fmt::format("{} (login {})", user, name_of(login));
+std::string describe_client(const std::string &user, const std::string &login) {
+  return login == "none" || login == user ? user : fmt::format("{} (login {})", user, login);
 }
+
+/// Needs no file.
+std::string root_or_number(const std::string &user) { return user == "0" ? "root" : user; }
 
 }  // namespace
 
@@ -78,14 +82,36 @@ ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reloa
 
 void ControlService::open(const SocketSpec &place) {
   if (place.path.empty()) return;
+  place_ = place;
   auto socket = listen_at(place);
-  if (!socket)
-    return log_.warning("Cannot open the control socket, so keepalivedctl can only send signals: {}",
-                        socket.error().message());
+  if (!socket) {
+    if (!open_retry_.is_failing())
+      log_.warning("Cannot open the control socket, so keepalivedctl can only send signals: {}",
+                   socket.error().message());
+    if (base::is_shortage(socket.error().code)) open_retry_.schedule();
+    return;
+  }
   file_ = SocketFile{place.path};
   server_.emplace(io_, std::move(*socket), limits, [this](const HttpRequest &request, HttpServer::Respond respond) {
     take(request, std::move(respond));
   });
+}
+
+/// /etc/passwd is on a disk, so a side process reads it.
+void ControlService::name_client(const HttpRequest &request, const std::function<void(std::string name)> &done) {
+  const auto user = std::to_string(request.user);
+  const auto login = login_of(request.process);
+  const auto by_number = describe_client(root_or_number(user), root_or_number(login));
+  if (by_number == "root") return done(by_number);
+  const auto number = ++last_lookup_;
+  auto begun = SideProcess::begin(
+      io_, [&] { return describe_client(name_of(user), name_of(login)); }, user_lookup_timeout,
+      [this, number, by_number, done](const std::optional<std::string> &name) {
+        lookups_.erase(number);
+        done(name.value_or(by_number));
+      });
+  if (!begun) return done(by_number);
+  lookups_.emplace(number, std::move(*begun));
 }
 
 void ControlService::take(const HttpRequest &request, HttpServer::Respond respond) {
@@ -103,11 +129,13 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   log_.info(messages::command_received, reloads ? "Reload" : route->name, request.user, login_of(request.process),
             request.process);
   if (!reloads)
-    return execute_(route->kind, {request.target, request.body, describe_client(request), request.process},
-                    [respond = std::move(respond)](const CommandReply &answer) {
-                      const bool is_json = answer.body.starts_with('{');
-                      respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});
-                    });
+    return name_client(request, [this, route, request, respond](std::string client) {
+      execute_(route->kind, {request.target, request.body, std::move(client), request.process},
+               [respond](const CommandReply &answer) {
+                 const bool is_json = answer.body.starts_with('{');
+                 respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});
+               });
+    });
   reload_(reload_rule(request), [respond = std::move(respond)](const ReloadResult &result) {
     respond({result.taken ? 200U : 409U, to_json(result), "application/json"});
   });

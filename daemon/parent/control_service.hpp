@@ -8,15 +8,18 @@
 #include <boost/asio/io_context.hpp>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/listen.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/order.hpp"
+#include "daemon/ipc/side_process.hpp"
 #include "daemon/options/child.hpp"
 
 namespace sempervivum::daemon {
@@ -44,11 +47,12 @@ class ControlService {
   void serve(std::string path, std::string name, HttpServer::Handler handler) {
     others_[std::move(path)] = {std::move(name), std::move(handler)};
   }
-  /// If the socket cannot be opened, that is logged and the daemon runs without it.
+  /// If the socket cannot be opened, that is logged and the daemon runs without it, until a shortage has ended.
   void open(const SocketSpec &place);
 
  private:
   void take(const HttpRequest &request, HttpServer::Respond respond);
+  void name_client(const HttpRequest &request, const std::function<void(std::string name)> &done);
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -59,6 +63,11 @@ class ControlService {
     HttpServer::Handler handler;
   };
   std::map<std::string, Other> others_;
+  /// The side processes that look up a client's name, by a running number.
+  std::map<unsigned, std::unique_ptr<SideProcess>> lookups_;
+  unsigned last_lookup_ = 0;
+  SocketSpec place_;
+  base::Retry open_retry_{io_, [this] { open(place_); }};
   SocketFile file_;
   std::optional<HttpServer> server_;
 };

@@ -16,7 +16,8 @@ void FileComparison::update(const Configuration &running) {
   if (reader_) return;
   if (compared_at_ && base::Clock::now() - *compared_at_ < comparison_lifetime) return done_();
   auto begun = SideProcess::begin(
-      io_, [&] { return std::string{files_differ(options_, running) ? "differ" : "same"}; }, comparison_timeout,
+      io_, [&] { return std::string{files_differ(options_, running).value_or(differs_) ? "differ" : "same"}; },
+      comparison_timeout,
       [this](const std::optional<std::string> &result) {
         if (result) differs_ = *result == "differ";
         compared_at_ = base::Clock::now();

@@ -17,6 +17,7 @@ void HostNameResolver::follow(const parser::GlobalDefs &global) {
   question_ = needed_dns_lookups(global);
   asking_.reset();
   retry_.cancel();
+  start_retry_.reset();
   retry_delay_ = first_retry_delay;
   if (!question_.empty()) look_up_all();
 }
@@ -42,7 +43,8 @@ void HostNameResolver::look_up(DnsLookups question) {
       [this](const std::optional<std::string> &answer) {
         on_result(answer ? DnsResults::deserialise(*answer).value_or(DnsResults{}) : DnsResults{});
       });
-  if (!begun) return retry_later();
+  if (!begun) return start_retry_.schedule();
+  start_retry_.reset();
   asking_ = std::move(*begun);
 }
 

@@ -14,6 +14,7 @@
 #include "base/address.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "daemon/config/resolved_names.hpp"
 #include "daemon/ipc/side_process.hpp"
 #include "parser/model/global.hpp"
@@ -56,6 +57,8 @@ class HostNameResolver {
   boost::asio::steady_timer retry_;
   /// The delay before the next retry, which doubles each time.
   std::chrono::seconds retry_delay_{};
+  /// Repeats a lookup for which no process could be started.
+  base::Retry start_retry_{io_, [this] { look_up(asked_); }};
   base::Lifeline lifeline_;
 };
 

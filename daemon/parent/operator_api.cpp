@@ -16,18 +16,21 @@ namespace {
 
 /// This is less than the status process waits between two requests.
 constexpr base::Duration min_request_interval = std::chrono::milliseconds{150};
+/// A request without an answer is repeated, but seldom, so that few pile up for a child that hangs.
+constexpr std::chrono::seconds request_repeat_interval{3};
 /// Limits the wait for a disk or name service that hangs.
 constexpr std::chrono::seconds preview_timeout{30};
 
 }  // namespace
 
 OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
-                         const Configurations &configurations, Children &children, Preview preview,
-                         std::function<void(ReloadRule)> request_reload)
+                         const Configurations &configurations, Children &children, const VipGuard &guard,
+                         Preview preview, std::function<void(ReloadRule)> request_reload)
     : io_{io},
       sockets_{std::move(sockets)},
       configurations_{configurations},
       children_{children},
+      guard_{guard},
       preview_{std::move(preview)},
       orders_{io},
       order_store_{io, log, sockets_.control.path},
@@ -60,13 +63,14 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::events:
       for (auto &event : read_events(message.text)) events_.add(std::move(event));
       return send_new_events();
-    case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.file));
+    case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.body));
+    case ControlMessage::Kind::problems:
+      return status_service_.pass_on(fmt::format("{}{}", problems_name, child.facts().pid_file),
+                                     std::move(message.body));
     case ControlMessage::Kind::command_reply: return orders_.on_reply(message);
     case ControlMessage::Kind::standing_orders:
       // They arrive before the answer to the command that has changed them.
-      if (auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{})
-        order_store_.keep(std::move(*text));
-      return;
+      return order_store_.keep(std::move(message.body));
     default: return;
   }
 }
@@ -74,7 +78,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
 void OperatorApi::preview(const HttpRequest &request, HttpServer::Respond respond) {
   const auto body = read_json(request.body);
   const std::string file{get_string(as_object(body), "file")};
-  auto answer = [respond = std::move(respond)](std::optional<std::string> result) {
+  auto answer = [respond](std::optional<std::string> result) {
     if (!result) return respond({503, "the file could not be read in time\n"});
     respond({200, std::move(*result), "application/json"});
   };
@@ -86,7 +90,7 @@ void OperatorApi::preview(const HttpRequest &request, HttpServer::Respond respon
         previews_.erase(number);
         answer(std::move(result));
       });
-  if (!begun) return answer(std::nullopt);
+  if (!begun) return respond({503, "cannot " + begun.error().message() + "\n"});
   previews_.emplace(number, std::move(*begun));
 }
 
@@ -103,18 +107,16 @@ void OperatorApi::request_status(const std::string &what) {
   for (auto &child : children_) {
     if (!child.running() || !child.started) continue;
     if (!what.empty() && child.kind != ChildKind::vrrp) continue;
-    // Requests must not pile up for a child that hangs.
-    if (!child.reports_due.insert(what).second) continue;
-    child.channel->send({ControlMessage::Kind::report_wanted, what});
+    const auto [due, is_first] = child.reports_due.try_emplace(what, now);
+    if (!is_first && now - due->second < request_repeat_interval) continue;
+    due->second = now;
+    child.channel->send_latest({ControlMessage::Kind::report_wanted, what}, what);
   }
 }
 
-void OperatorApi::on_status(Child &child, const std::string &what, base::UniqueFd report) {
+void OperatorApi::on_status(Child &child, const std::string &what, std::string report) {
   child.reports_due.erase(what);
-  if (what == record_name) {
-    auto record = report ? read_memory_file(report.borrow()) : std::string{};
-    return report_writer_.finish(record.value_or(""));
-  }
+  if (what == record_name) return report_writer_.finish(report);
   status_service_.pass_on(what.empty() ? child.facts().pid_file : what, std::move(report));
 }
 
@@ -128,8 +130,10 @@ void OperatorApi::send_own_status() {
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
+    if (auto problems = guard_.problems(); child.kind == ChildKind::vrrp && !problems.empty())
+      report.processes.back().problems = std::move(problems);
   }
-  if (auto file = memory_file("report", record::to_json(report))) status_service_.pass_on("parent", std::move(*file));
+  status_service_.pass_on("parent", record::to_json(report));
 }
 
 void OperatorApi::execute(ChildKind kind, ControlCommand order, ReplyCallback answer) {
@@ -182,8 +186,7 @@ void OperatorApi::send_new_events() {
   if (!awaited_after_ || events_.last() <= *awaited_after_) return;
   std::string lines;
   for (const auto &event : events_.after(*std::exchange(awaited_after_, std::nullopt))) lines += record::to_json(event);
-  auto file = memory_file("events", lines);
-  if (file) status_service_.pass_on(events_name, std::move(*file));
+  status_service_.pass_on(events_name, std::move(lines));
 }
 
 }  // namespace sempervivum::daemon

@@ -20,6 +20,7 @@
 #include "daemon/parent/order_store.hpp"
 #include "daemon/parent/report_writer.hpp"
 #include "daemon/parent/status_service.hpp"
+#include "daemon/parent/vip_guard.hpp"
 
 namespace sempervivum::daemon {
 
@@ -34,7 +35,7 @@ class OperatorApi {
   using Preview = std::function<std::string(const Configuration &running, const std::string &file, ReloadRule rule)>;
 
   OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
-              const Configurations &configurations, Children &children, Preview preview,
+              const Configurations &configurations, Children &children, const VipGuard &guard, Preview preview,
               std::function<void(ReloadRule)> request_reload);
 
   void open();
@@ -64,7 +65,7 @@ class OperatorApi {
   };
 
   void request_status(const std::string &what);
-  void on_status(Child &child, const std::string &what, base::UniqueFd report);
+  void on_status(Child &child, const std::string &what, std::string report);
   void send_own_status();
   void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
   void preview(const HttpRequest &request, HttpServer::Respond respond);
@@ -76,6 +77,7 @@ class OperatorApi {
   OperatorSockets sockets_;
   const Configurations &configurations_;
   Children &children_;
+  const VipGuard &guard_;
   Preview preview_;
   std::map<unsigned, std::unique_ptr<SideProcess>> previews_;
   unsigned last_preview_ = 0;

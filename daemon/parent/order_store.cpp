@@ -6,11 +6,13 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds store_write_timeout{5};
+/// Each attempt costs a fork, and a file system may stay read-only for good.
+constexpr std::chrono::seconds max_store_retry_delay{5};
 
 }  // namespace
 
 OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
-    : io_{io}, log_{log} {
+    : io_{io}, log_{log}, retry_{io, [this] { write(); }, max_store_retry_delay} {
   if (control_socket.empty()) return;
   files_ = migrated_order_files(control_socket);
   const auto record = load_orders(files_);
@@ -31,6 +33,7 @@ void OrderStore::when_written(std::function<void(bool written)> done) {
 void OrderStore::write() {
   if (writing_ || files_.held.empty() || (text_ == written_ && !failed_)) return;
   being_written_ = text_;
+  write_began_ = base::Clock::now();
   auto begun = SideProcess::begin(
       io_,
       [this]() -> std::string {
@@ -49,9 +52,16 @@ void OrderStore::write() {
 void OrderStore::finish(const std::optional<std::string> &error) {
   writing_.reset();
   failed_ = !error || !error->empty();
-  if (failed_)
+  if (failed_ && (!retry_.is_failing() || being_written_ != written_))
     log_.error("Holds and maintenance cannot be saved and will be forgotten at a restart: {}",
                error.value_or("the write did not complete within 5 s"));
+  if (!failed_ && retry_.is_failing()) log_.info("Holds and maintenance are saved now");
+  // A process that waits for a disk may not be killable, so after a timeout more of them would only pile up.
+  const bool timed_out = base::Clock::now() - write_began_ >= store_write_timeout;
+  if (failed_ && !timed_out)
+    retry_.schedule();
+  else
+    retry_.reset();
   written_ = being_written_;
   if (!failed_ && text_ != written_) return write();
   for (const auto &done : std::exchange(waiting_, {})) done(!failed_);

@@ -2,7 +2,7 @@
 /// and on disk (api/order_record.hpp).
 ///
 /// A side process writes the files, so that the parent never waits for a disk. A failure, such as a full disk, is
-/// logged and reported to the client that sent the command.
+/// logged and reported to the client that sent the command, and the write is repeated until it succeeds or times out.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "daemon/api/order_record.hpp"
 #include "daemon/ipc/side_process.hpp"
 
@@ -43,8 +44,10 @@ class OrderStore {
   /// The text of the last write, which is on disk unless `failed_` is set.
   std::string written_;
   std::string being_written_;
+  base::Instant write_began_{};
   bool failed_ = false;
   std::unique_ptr<SideProcess> writing_;
+  base::Retry retry_;
   std::vector<std::function<void(bool written)>> waiting_;
 };
 

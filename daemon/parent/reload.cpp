@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {
@@ -17,10 +16,11 @@ constexpr std::chrono::minutes reading_timeout{1};
 /// A child that does not answer for this many rounds is killed. A pause of the whole machine counts as one round.
 constexpr std::chrono::seconds answer_round{10};
 constexpr int answer_rounds = 6;
+constexpr std::chrono::seconds postponement{1};
 
 }  // namespace
 
-Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript, const ServiceManager &manager,
+Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript, ServiceManager &manager,
                Configurations &configurations, Children &children, Load load, Callbacks callbacks)
     : log_{transcript},
       manager_{manager},
@@ -30,7 +30,8 @@ Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript,
       clock_{io, log, [this] { request(ReloadRule::tolerant); }},
       names_{io, log, [this] { distribute_names(); }},
       reading_{io, [this, read = std::move(load)] { return read(configurations_.running()); },
-               [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); }},
+               [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); },
+               [this](const std::string &cause) { log_delay(cause); }},
       startup_errors_{configurations.running().errors} {}
 
 void Reload::start() {
@@ -49,13 +50,24 @@ void Reload::request(ReloadRule rule) {
 
 void Reload::begin(ReloadRule rule) {
   rule_ = rule;
-  const auto begun = reading_.begin(reading_timeout);
+  is_delay_logged_ = false;
   log_.info(messages::reloading);
   manager_.reloading();
   callbacks_.began();
-  if (begun) return;
-  log_.error(messages::reload_failed, begun.error().message());
-  finish(false);
+  reading_.begin(reading_timeout);
+}
+
+void Reload::log_delay(const std::string &cause) {
+  if (!std::exchange(is_delay_logged_, true)) log_.warning(messages::reload_delayed, cause);
+}
+
+void Reload::abandon() {
+  const bool was_pending = reading_.busy() || configurations_.candidate;
+  reading_.abandon();
+  queued_rule_.reset();
+  if (!was_pending) return;
+  log_.warning("The reload is cancelled, because the daemon stops");
+  callbacks_.ended(false);
 }
 
 void Reload::finish(bool succeeded) {
@@ -106,16 +118,18 @@ void Reload::update(Child &child) {
 
 void Reload::send_candidate(Child &child) {
   const auto &configuration = *configurations_.candidate;
-  auto file = memory_file("keepalived.conf", configuration.snapshot);
-  auto names = names_.known(configuration.config.global).serialise();
-  if (file && child.channel->send({ControlMessage::Kind::reload, std::move(names), std::move(*file)}))
-    return expect_answer(child, answer_rounds);
-  const int error = file ? errno : file.error().code;
-  // The child has died, and SIGCHLD is pending.
-  if (error == EPIPE || error == ECONNRESET) return;
-  log_.error(messages::reload_failed, fmt::format("cannot send the configuration to the {} child process: {}",
-                                                  child.facts().name, base::errno_text(error)));
-  course_.answer(child.kind, false);
+  child.channel->send({.kind = ControlMessage::Kind::reload,
+                       .text = names_.known(configuration.config.global).serialise(),
+                       .body = configuration.snapshot});
+  expect_answer(child, answer_rounds);
+}
+
+void Reload::on_postponed(Child &child, const std::string &cause) {
+  if (!configurations_.candidate || children_.is_stopping() || child.retired) return;
+  log_delay(cause);
+  lifeline_.call_after(child.timer, postponement, [this, &child] {
+    if (child.running() && configurations_.candidate) send_candidate(child);
+  });
 }
 
 void Reload::expect_answer(Child &child, int rounds) {
@@ -181,7 +195,7 @@ void Reload::distribute_names() {
   const auto known = names_.known(configuration.config.global);
   configuration.names.merge(known);
   for (const auto &child : children_)
-    if (child.running()) child.channel->send({ControlMessage::Kind::names, known.serialise()});
+    if (child.running()) child.channel->send_latest({ControlMessage::Kind::names, known.serialise()});
 }
 
 }  // namespace sempervivum::daemon

@@ -2,7 +2,8 @@
 ///
 /// A side process reads and checks the new configuration, so that the parent never waits for disks and name services.
 /// Unless the ReloadRule refuses it, each running child receives a snapshot and answers (`ReloadProgress`). If one
-/// child refuses, the others return to the old configuration. A reload that is requested meanwhile is queued.
+/// child refuses, the others return to the old configuration. A reload that is requested meanwhile is queued. A
+/// shortage of resources delays a reload, and never fails it.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -34,16 +35,19 @@ class Reload {
   };
 
   /// What is logged to `transcript` during a reload is also sent to the client that requested it.
-  Reload(boost::asio::io_context &io, base::Log log, base::Log transcript, const ServiceManager &manager,
+  Reload(boost::asio::io_context &io, base::Log log, base::Log transcript, ServiceManager &manager,
          Configurations &configurations, Children &children, Load load, Callbacks callbacks);
 
   /// Starts watching reload_time_file and resolving the host names of the configuration.
   void start();
   void request(ReloadRule rule);
-  void abandon() { reading_.abandon(); }
+  /// Cancels the reload that is in progress or queued, because the daemon stops.
+  void abandon();
 
   /// A child has applied the candidate, or `failure` says why it has not.
   void on_answer(Child &child, const std::string &failure);
+  /// A child is short of resources, and gets the candidate again later.
+  void on_postponed(Child &child, const std::string &cause);
   /// Handles the death of a child during a reload. Returns false if the caller has to handle it as usual.
   bool on_death(Child &child, pid_t died, bool permanent);
 
@@ -52,6 +56,7 @@ class Reload {
 
  private:
   void begin(ReloadRule rule);
+  void log_delay(const std::string &cause);
   void on_loaded(ConfigReading::Result loaded);
   void distribute();
   void update(Child &child);
@@ -63,7 +68,7 @@ class Reload {
   void distribute_names();
 
   base::Log log_;
-  const ServiceManager &manager_;
+  ServiceManager &manager_;
   Configurations &configurations_;
   Children &children_;
   Callbacks callbacks_;
@@ -72,6 +77,7 @@ class Reload {
   ConfigReading reading_;
   ReloadProgress course_;
   bool rolling_back_ = false;
+  bool is_delay_logged_ = false;
   ReloadRule rule_ = ReloadRule::tolerant;
   /// The rule of the queued reload, if there is one.
   std::optional<ReloadRule> queued_rule_;

@@ -10,6 +10,8 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/kernel_calls.hpp"
+#include "base/shortage.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "event/messages.hpp"
 
@@ -20,43 +22,79 @@ WallTime now() { return std::chrono::floor<std::chrono::seconds>(std::chrono::sy
 
 std::string last_errno_text() { return base::errno_text(errno); }
 
+/// Limits the wait for a disk that hangs.
+constexpr std::chrono::seconds time_file_timeout{5};
+
+/// Returns the start of the file as encoded bytes, or no bytes during a shortage.
+std::string read_time_file(const std::string &path) {
+  const auto text = event::read_file_start(path);
+  return text.empty() && !base::probe_for_shortage() ? std::string{} : ByteWriter{}.put(text).take();
+}
+
+/// Returns an error message, or an empty string.
+std::string remove_time_file(const std::string &path) {
+  return unlink(path.c_str()) == 0 || errno == ENOENT ? std::string{} : last_errno_text();
+}
+
 }  // namespace
 
 ReloadScheduler::ReloadScheduler(boost::asio::io_context &io, base::Log log, std::function<void()> due)
-    : log_{log}, due_{std::move(due)}, timer_{io}, file_{io, [this](const std::string &path, const std::string &lost) {
-                                                           if (!lost.empty())
-                                                             log_.error(messages::reload_time_unwatched, path, lost);
-                                                           read_file();
-                                                         }} {}
+    : log_{log},
+      due_{std::move(due)},
+      timer_{io},
+      file_{io,
+            [this](const std::string &path, const std::string &lost) {
+              if (!lost.empty()) log_.error(messages::reload_time_unwatched, path, lost);
+              read_file();
+            }},
+      reading_{io, time_file_timeout, [this] { return read_time_file(path_); },
+               [this](const std::optional<std::string> &bytes) {
+                 std::string text;
+                 if (!bytes || !ByteReader{*bytes}.read(text)) return reading_.retry();
+                 if (!path_.empty()) on_text(text);
+               }},
+      removal_{io, time_file_timeout, [this] { return remove_time_file(path_); },
+               [this](const std::optional<std::string> &error) {
+                 if (error != "") log_.error(messages::reload_time_not_removed, path_, error.value_or("timed out"));
+                 due_();
+               }},
+      watch_retry_{io, [this] { watch_wanted(); }} {}
 
 void ReloadScheduler::follow(const parser::FileSettings &files) {
   repeat_ = files.reload_repeat;
-  const auto wanted = files.reload_time_file.value_or("");
-  if (wanted != path_) {
-    file_.keep_only({});
-    timer_.close();
-    path_ = watch(wanted) ? wanted : std::string{};
+  wanted_path_ = files.reload_time_file.value_or("");
+  watch_retry_.reset();
+  watch_wanted();
+}
+
+void ReloadScheduler::watch_wanted() {
+  if (wanted_path_ == path_) return read_file();
+  file_.keep_only({});
+  timer_.close();
+  path_.clear();
+  if (wanted_path_.empty()) return read_file();
+  base::UniqueFd clock{timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
+  const auto followed =
+      clock ? file_.follow(wanted_path_) : base::unexpected(event::FileWatch::WatchError{.why = last_errno_text()});
+  if (followed) {
+    path_ = wanted_path_;
+    timer_.assign(std::move(clock));
+    wait_for_time();
+  } else {
+    const bool lacks_resources = base::is_shortage(errno);
+    if (!watch_retry_.is_failing()) log_.error(messages::reload_time_unwatched, wanted_path_, followed.error().why);
+    if (lacks_resources) watch_retry_.schedule();
   }
   read_file();
 }
 
-bool ReloadScheduler::watch(const std::string &path) {
-  if (path.empty()) return false;
-  base::UniqueFd clock{timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
-  const auto followed =
-      clock ? file_.follow(path) : base::unexpected(event::FileWatch::WatchError{.why = last_errno_text()});
-  if (!followed) {
-    log_.error(messages::reload_time_unwatched, path, followed.error().why);
-    return false;
-  }
-  timer_.assign(std::move(clock));
-  wait_for_time();
-  return true;
+/// Reads the file, and then schedules the reload accordingly.
+void ReloadScheduler::read_file() {
+  if (path_.empty()) return on_text({});
+  reading_.request();
 }
 
-/// Reads the file and schedules the reload accordingly.
-void ReloadScheduler::read_file() {
-  const auto text = path_.empty() ? std::string{} : event::read_file_start(path_);
+void ReloadScheduler::on_text(const std::string &text) {
   const auto time = parse_reload_time(text);
   if (!time && !text.empty()) log_.error(messages::reload_time_bad, event::printable(text));
   schedule(time);
@@ -101,10 +139,8 @@ void ReloadScheduler::on_timer() {
   // The system clock has been set.
   if (!reached) return read_file();
   moment_.reset();
-  if (repeat_ && time_ && !time_->date)
-    schedule(time_);
-  else if (unlink(path_.c_str()) != 0 && errno != ENOENT)
-    log_.error(messages::reload_time_not_removed, path_, last_errno_text());
+  if (!repeat_ || !time_ || time_->date) return removal_.request();
+  schedule(time_);
   due_();
 }
 

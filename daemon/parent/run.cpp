@@ -12,10 +12,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/descriptor.hpp"
+#include "base/retry.hpp"
+#include "base/shortage.hpp"
 #include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
-#include "daemon/dump/dump.hpp"
-#include "daemon/dump/global_dump.hpp"
 #include "daemon/host/daemonise.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/host/pid_file.hpp"
@@ -101,24 +102,38 @@ std::string describe_script_end(const base::RunResult &result) {
 
 /// Runs startup_script or shutdown_script and waits for it.
 ///
-/// At its timeout (10 s by default) the script gets SIGTERM, and SIGKILL two seconds later. A failure is logged. A
-/// SIGTERM to the parent ends the wait, but not the script.
+/// At its timeout (10 s by default) the script gets SIGTERM, and SIGKILL two seconds later. A start that fails for a
+/// shortage is repeated for as long as the timeout. A failure is logged. A SIGTERM to the parent ends the wait, but not
+/// the script.
 void run_and_wait(std::string_view what, const parser::OptionalCommand &script,
-                  const std::optional<base::Duration> &timeout, const ResolvedCommands &commands, base::Log log) {
+                  const std::optional<base::Duration> &timeout, const ResolvedCommands &commands, base::Log log) try {
   const auto command = script ? commands.find(*script, std::nullopt) : std::nullopt;
   if (!command) return;
   boost::asio::io_context io{1};
+  if (const auto prepared = base::prepare_loop(io); !prepared)
+    return log.warning("{} could not be started: {}", what, prepared.error().message());
   ScriptRunner runner{io};
-  runner.run(*command, timeout.value_or(default_startup_script_timeout), [&](const base::RunResult &result) {
-    if (!result.ok()) log.warning("{} {} {}", what, command->path, describe_script_end(result));
-    io.stop();
-  });
+  const auto limit = timeout.value_or(default_startup_script_timeout);
+  const auto last_start = base::Clock::now() + limit;
+  std::function<void()> start;
+  base::Retry retry{io, [&start] { start(); }};
+  start = [&] {
+    runner.run(*command, limit, [&](const base::RunResult &result) {
+      const bool lacks_resources = result.kind == base::RunResult::Kind::not_started && base::is_shortage(result.code);
+      if (lacks_resources && base::Clock::now() < last_start) return retry.schedule();
+      if (!result.ok()) log.warning("{} {} {}", what, command->path, describe_script_end(result));
+      io.stop();
+    });
+  };
+  start();
   constexpr std::array end{SIGTERM};
   const event::SignalWatcher sigterm_watcher{io, end, [&io](const signalfd_siginfo &) {
                                                io.stop();
                                                kill(getpid(), SIGTERM);  // stays pending for the next watcher
                                              }};
   io.run();
+} catch (const std::runtime_error &error) {
+  log.warning("{} could not be started: {}", what, error.what());
 }
 
 /// Each child has fallbacks if threads cannot be created. The cause is logged only once, here.
@@ -132,6 +147,17 @@ void warn_if_threads_fail(base::Log log) {
 }
 
 constexpr std::string_view parent_ident = "Keepalived";
+/// Limits the wait for the last log lines to reach a slow terminal or disk.
+constexpr std::chrono::milliseconds parent_log_drain_timeout{500};
+
+/// Returns whether SIGTERM has arrived within `time`.
+bool is_terminated_within(std::chrono::seconds time) {
+  sigset_t only_sigterm;
+  sigemptyset(&only_sigterm);
+  sigaddset(&only_sigterm, SIGTERM);
+  const timespec timeout{.tv_sec = static_cast<time_t>(time.count()), .tv_nsec = 0};
+  return sigtimedwait(&only_sigterm, nullptr, &timeout) == SIGTERM;
+}
 
 /// Runs the parent until it exits, or until a fork returns in a child.
 class Parent {
@@ -139,7 +165,7 @@ class Parent {
   explicit Parent(const Options &options)
       : options_{options},
         manager_{ServiceManager::from_environment()},
-        logging_{options, std::string{parent_ident}, Delivery::direct},
+        logging_{options, std::string{parent_ident}, Delivery::relayed},
         log_{logging_.log()} {}
 
   Outcome run(std::span<char *const> argv) {
@@ -150,7 +176,9 @@ class Parent {
     auto outcome = run_checked();
     if (const auto *status = std::get_if<int>(&outcome)) {
       log_.info(messages::stopped, product_line());
+      const bool drained = logging_.drain(parent_log_drain_timeout);
       launcher_.release(*status);
+      if (!drained) _exit(*status);
     }
     return outcome;
   }
@@ -163,6 +191,11 @@ class Parent {
     }
     if (!options_.foreground && !go_to_background()) return exit_fatal;
     auto loaded = load_configuration(options_);
+    if (!loaded.shortage.empty()) log_.warning("The start is delayed and will be tried again: {}", loaded.shortage);
+    while (!loaded.shortage.empty()) {
+      if (is_terminated_within(std::chrono::seconds{1})) return exit_ok;
+      loaded = load_configuration(options_);
+    }
     // This is created after the fork into the background, because its file names contain the pid.
     saved_config_.emplace(options_).on_loaded(loaded);
     for (const auto &line : loaded.lines) log_.write(line.severity, "{}", line.text);
@@ -176,7 +209,7 @@ class Parent {
   /// Runs in a side process.
   LoadedConfiguration load_again(const ResolvedNames &first, const Configuration &running) {
     auto loaded = load_configuration(options_, first, &running);
-    saved_config_->on_loaded(loaded);
+    if (loaded.shortage.empty()) saved_config_->on_loaded(loaded);
     return loaded;
   }
 
@@ -222,6 +255,8 @@ class Parent {
     const auto &global = configuration->config.global;
     const auto &commands = configuration->commands;
     keep_privileges(union_of_privileges(configuration->config.process));
+    // A thread keeps the capabilities and the namespace that its creator had.
+    logging_.start_relays();
     warn_if_threads_fail(log_);
     run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
     const auto &process = configuration->config.process;
@@ -230,10 +265,10 @@ class Parent {
         options_,
         {status_socket_settings(options_, process, log_), {.path = control_socket_path(options_, process)}},
         log_,
+        logging_.syslog(),
         manager_,
         configuration,
         [this, names = configuration->names](const Configuration &running) { return load_again(names, running); },
-        [this](const Configuration &running) { dump(running); },
         [this](const Configuration &running, const std::string &file, ReloadRule rule) {
           return reload_preview(options_, running, file, rule);
         }};
@@ -245,13 +280,6 @@ class Parent {
   void run_shutdown_script(const Configuration &running) const {
     const auto &global = running.config.global;
     run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, running.commands, log_);
-  }
-
-  void dump(const Configuration &configuration) {
-    log_.info(messages::printing_parent, getpid());
-    const auto path = dump_path(DumpKind::data, "_parent", options_, configuration.config);
-    const auto done = write_dump(path, parent_dump(configuration, options_));
-    if (!done) log_.error("{}", done.error().message());
   }
 
   void apply(const parser::Config &config) {

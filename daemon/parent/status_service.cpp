@@ -12,6 +12,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/status/status_server.hpp"
 
@@ -22,10 +23,14 @@ namespace {
 constexpr uid_t nobody = 65534;
 /// The delay before the next start if the status process exited immediately.
 constexpr std::chrono::seconds restart_pause{1};
+/// The time for the reply to a heartbeat request. A process that is starting has to be loaded from the disk first.
+constexpr std::chrono::seconds heartbeat_timeout{3};
+constexpr std::chrono::seconds first_heartbeat_timeout{6};
 
 /// Root without CAP_SETUID, as in a container, cannot change its user. It then stays root, without capabilities.
 void drop_all_privileges() {
   if (geteuid() == 0) {
+    // These calls fail without CAP_SETGID, and the process then keeps its groups.
     std::ignore = setgroups(0, nullptr);
     std::ignore = setresgid(nobody, nobody, nobody);
     if (setresuid(nobody, nobody, nobody) != 0 && errno != EPERM && errno != EINVAL) _exit(1);
@@ -53,51 +58,83 @@ void drop_all_privileges() {
 }  // namespace
 
 StatusService::StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted)
-    : io_{io}, log_{log}, wanted_{std::move(wanted)}, pause_{io} {}
+    : io_{io}, log_{log}, wanted_{std::move(wanted)}, timer_{io} {}
 
 void StatusService::open(const SocketSpec &place) {
   if (place.path.empty()) return;
+  place_ = place;
   auto socket = listen_at(place);
-  if (!socket)
-    return log_.warning("Cannot open the status socket, so keepalivedctl cannot query this daemon: {}",
-                        socket.error().message());
+  if (!socket) {
+    if (!open_retry_.is_failing())
+      log_.warning("Cannot open the status socket, so keepalivedctl cannot query this daemon: {}",
+                   socket.error().message());
+    if (base::is_shortage(socket.error().code)) open_retry_.schedule();
+    return;
+  }
   file_ = SocketFile{place.path};
   listener_.emplace(io_, std::move(*socket));
   wait();
 }
 
 void StatusService::wait() {
-  listener_->when_readable([this] { start(); });
+  listener_->when_readable([this] { on_client(); });
+}
+
+void StatusService::on_client() {
+  if (!server_) start();
+  if (!server_) return;
+  has_replied_ = false;
+  server_->send_latest({ControlMessage::Kind::ask});
+  lifeline_.call_after(timer_, has_spoken_ ? heartbeat_timeout : first_heartbeat_timeout, [this] { check_reply(); });
+}
+
+// Without CAP_KILL the process stays until it runs again, and then finds its channel closed.
+void StatusService::check_reply() {
+  if (server_ && !has_replied_) {
+    log_.warning("The status process({}) does not answer: replacing it", process_);
+    kill(process_, SIGKILL);
+    server_.reset();
+  }
+  wait();
 }
 
 void StatusService::start() {
   auto ends = make_channel();
   const auto parent = getpid();
-  const auto pid = ends ? fork() : -1;
-  if (pid == 0) exec_status_server(listener_->borrow(), ends->second.borrow(), parent);
+  process_ = ends ? fork() : -1;
+  if (process_ == 0) exec_status_server(listener_->borrow(), ends->second.borrow(), parent);
+  if (process_ < 0) {
+    log_.warning("Cannot start the status process: {}", base::errno_text(ends ? errno : ends.error().code));
+    return lifeline_.call_after(timer_, restart_pause, [this] { wait(); });
+  }
   started_ = base::Clock::now();
-  has_asked_ = false;
-  if (pid < 0) return end();
+  has_spoken_ = false;
   const auto on_message = [this](const ControlMessage &message) {
-    has_asked_ = true;
+    has_spoken_ = has_replied_ = true;
     if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
   };
-  // The channel must not be destroyed from its own callback.
-  const auto close = [this] { boost::asio::post(io_, lifeline_.guard([this] { end(); })); };
-  server_ = std::make_unique<ControlChannel>(io_, std::move(ends->first), ControlChannel::Handlers{on_message, close});
+  server_ = std::make_unique<ControlChannel>(
+      io_, std::move(ends->first),
+      ControlChannel::Handlers{.message = on_message, .closed = [this] { end(); }, .accepts_bodies = false});
 }
 
 /// The next connection starts a new status process.
 void StatusService::end() {
-  server_.reset();
-  const bool at_once = !has_asked_ && base::Clock::now() - started_ < restart_pause;
-  if (!at_once) return wait();
-  log_.warning("The status process exited immediately; check that user nobody may execute this program");
-  lifeline_.call_after(pause_, restart_pause, [this] { wait(); });
+  const bool at_once = !has_spoken_ && base::Clock::now() - started_ < restart_pause;
+  if (at_once) log_.warning("The status process exited immediately; check that user nobody may execute this program");
+  listener_->cancel();
+  // The channel must not be destroyed from its own callback.
+  boost::asio::post(io_, lifeline_.guard([this, at_once] {
+    server_.reset();
+    lifeline_.call_after(timer_, at_once ? restart_pause : std::chrono::seconds{0}, [this] { wait(); });
+  }));
 }
 
-void StatusService::pass_on(std::string_view name, base::UniqueFd report) {
-  if (server_) server_->send({ControlMessage::Kind::report, std::string{name}, std::move(report)});
+// The status process may never read, so only the latest report of each name waits for it.
+void StatusService::pass_on(std::string_view name, std::string report) {
+  if (!server_) return;
+  server_->send_latest({.kind = ControlMessage::Kind::report, .text = std::string{name}, .body = std::move(report)},
+                       std::string{name});
 }
 
 }  // namespace sempervivum::daemon

@@ -4,6 +4,9 @@
 /// as user nobody, without capabilities and without a copy of the parent's memory. The parent forwards its requests to
 /// the children, and passes their replies back unread.
 ///
+/// When a client connects, the parent asks the status process whether it is alive, and replaces it if it does not
+/// reply.
+///
 /// Thread: that of the io_context.
 #pragma once
 
@@ -19,6 +22,7 @@
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "daemon/api/listen.hpp"
 #include "daemon/ipc/control_channel.hpp"
 
@@ -31,26 +35,34 @@ class StatusService {
 
   StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted);
 
-  /// If the socket cannot be opened, that is logged and the daemon runs without it.
+  /// If the socket cannot be opened, that is logged and the daemon runs without it, until a shortage has ended.
   void open(const SocketSpec &place);
   /// Sends the status of a process, or a dump, to the status process.
-  void pass_on(std::string_view name, base::UniqueFd report);
+  void pass_on(std::string_view name, std::string report);
 
  private:
   void wait();
+  void on_client();
   void start();
+  void check_reply();
   void end();
 
   boost::asio::io_context &io_;
   base::Log log_;
   Wanted wanted_;
+  SocketSpec place_;
   SocketFile file_;
   std::optional<base::Descriptor> listener_;
   /// The channel to the status process, while that runs.
   std::unique_ptr<ControlChannel> server_;
+  pid_t process_ = 0;
   base::Instant started_{};
-  bool has_asked_ = false;
-  boost::asio::steady_timer pause_;
+  /// The status process has sent a message since its start, and since the last heartbeat request.
+  bool has_spoken_ = false;
+  bool has_replied_ = false;
+  /// Times the reply to a heartbeat request, or the pause before the next start.
+  boost::asio::steady_timer timer_;
+  base::Retry open_retry_{io_, [this] { open(place_); }};
   base::Lifeline lifeline_;
 };
 

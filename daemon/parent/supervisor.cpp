@@ -8,63 +8,106 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <new>
+#include <system_error>
 #include <utility>
 
+#include "base/descriptor.hpp"
+#include "base/line_limit.hpp"
+#include "base/shortage.hpp"
+#include "daemon/dump/dump.hpp"
+#include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "vrrp/kernel/clean_up.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 constexpr int beats_per_watchdog = 3;
+/// Limits the wait for a disk that hangs.
+constexpr std::chrono::seconds disk_timeout{30};
+
+template <class T>
+T value_or_throw(base::SystemResult<T> result) {
+  if (!result) throw std::system_error{result.error().code, std::generic_category(), result.error().action};
+  if constexpr (!std::is_void_v<T>) return std::move(*result);
+}
+
+/// Writes keepalived_parent.data, and returns an error message or an empty string.
+std::string write_parent_dump(const Options &options, const Configuration &configuration) {
+  const auto written = write_dump(dump_path(DumpKind::data, "_parent", options, configuration.config),
+                                  parent_dump(configuration, options));
+  return written ? std::string{} : written.error().message();
+}
+
+std::string remove_server_overrides(const Options &options, const Configuration &configuration) {
+  unlink(server_overrides_path(options, configuration.config.process).c_str());
+  return {};
+}
 
 }  // namespace
 
-Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Log log, const ServiceManager &manager,
-                       std::shared_ptr<Configuration> configuration, Reload::Load load, Dump dump,
+Supervisor::EventLoop::EventLoop() : boost::asio::io_context{1} { value_or_throw(base::prepare_loop(*this)); }
+
+Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Log log, SyslogSink *syslog,
+                       ServiceManager &manager, std::shared_ptr<Configuration> configuration, Reload::Load load,
                        OperatorApi::Preview preview)
     : options_{options},
       transcript_{log},
       log_{transcript_.log()},
       manager_{manager},
       configurations_{std::move(configuration)},
-      dump_{std::move(dump)},
       signals_{io_, std::array{SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2, SIGRTMIN + 2, SIGRTMAX - 1},
                [this](const signalfd_siginfo &info) { on_signal(info); }},
+      lease_{value_or_throw(vrrp::Lease::create_timer())},
       children_{io_,
                 options,
                 log_,
                 configurations_,
                 [this](Child &child, ControlMessage message) { on_message(child, std::move(message)); },
-                [this] { stop(exit_fatal); }},
-      reload_{io_,
-              log,
-              log_,
-              manager,
-              configurations_,
-              children_,
-              std::move(load),
-              {.began =
-                   [this] {
-                     transcript_.begin();
-                     operators_.on_reload_begin();
-                   },
-               .settled = [this] { on_configuration_settled(); },
-               .ended =
-                   [this](bool succeeded) {
-                     operators_.on_reload_end({succeeded, transcript_.end()}, reload_.skipped_errors());
-                   }}},
+                lease_.borrow()},
+      guard_{io_, options, log, configurations_, children_[ChildKind::vrrp], lease_.borrow(), guard_callbacks()},
+      reload_{io_, log, log_, manager, configurations_, children_, std::move(load), reload_callbacks()},
       operators_{io_,
                  options,
                  std::move(sockets),
                  log,
                  configurations_,
                  children_,
+                 guard_,
                  std::move(preview),
-                 [this](ReloadRule rule) { reload_.request(rule); }} {}
+                 [this](ReloadRule rule) { reload_.request(rule); }},
+      dump_job_{io_, disk_timeout, [this] { return write_parent_dump(options_, running()); },
+                [log](const std::optional<std::string> &error) {
+                  if (error != "") log.error("{}", error.value_or("The parent's dump was not written in time"));
+                }},
+      overrides_removal_{io_, disk_timeout, [this] { return remove_server_overrides(options_, running()); },
+                         [](const std::optional<std::string> &) {}} {
+  if (syslog != nullptr) syslog_pump_.emplace(io_, *syslog);
+  manager_.when_unsent([this] { manager_retry_.schedule(); });
+}
+
+VipGuard::Callbacks Supervisor::guard_callbacks() {
+  const auto add_event = [this](const std::string &instance, const std::string &text) {
+    operators_.add_event(EventKind::process, instance, text);
+  };
+  return {.removing = add_event, .idle = [this] { exit_if_alone(); }};
+}
+
+Reload::Callbacks Supervisor::reload_callbacks() {
+  const auto began = [this] {
+    transcript_.begin();
+    operators_.on_reload_begin();
+  };
+  const auto ended = [this](bool succeeded) {
+    operators_.on_reload_end({succeeded, transcript_.end()}, reload_.skipped_errors());
+  };
+  return {.began = began, .settled = [this] { on_configuration_settled(); }, .ended = ended};
+}
 
 Outcome Supervisor::run() {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -76,15 +119,42 @@ Outcome Supervisor::run() {
     reload_.start();
     watchdog_tick();
     operators_.open();
-    io_.run();
+    run_loop();
   }
-  if (!role) return status_;
+  if (!role) {
+    clean_up_after_crash();
+    return status_;
+  }
   role->configuration->sessions = sessions_;
   role->configuration->orders = operators_.stored_orders();
   return std::move(*role);
 }
 
+// A handler that runs out of memory is abandoned. The children, and with them the VIPs, do not depend on it.
+void Supervisor::run_loop() {
+  base::LineLimit lines;
+  while (!io_.stopped()) {
+    try {
+      io_.run();
+    } catch (const std::bad_alloc &) {
+      if (lines.admit(base::Clock::now())) log_.error("The parent process is out of memory, and goes on");
+    }
+  }
+}
+
+/// Removes the links, static resources, filter rules and sysctls of a crashed VRRP process. Its VIPs are gone already.
+void Supervisor::clean_up_after_crash() {
+  if (!guard_.has_crashed()) return;
+  try {
+    vrrp::clean_up(log_, saved_settings_path(options_, running().config.process));
+  } catch (const boost::system::system_error &error) {
+    log_.error("Cannot clean up after the VRRP process: {}", error.what());
+  }
+}
+
 void Supervisor::start_children() {
+  has_checkers_ = children_.is_needed(ChildKind::checkers);
+  if (options_.run_checkers && !has_checkers_) remove_server_overrides(options_, running());
   children_.warn_if_idle();
   on_configuration_settled();
   for (const auto kind : {ChildKind::checkers, ChildKind::vrrp, ChildKind::bfd})
@@ -93,16 +163,16 @@ void Supervisor::start_children() {
 
 void Supervisor::on_configuration_settled() {
   // An override ends when its real server is removed. Without virtual servers no checker process runs to do that.
-  if (options_.run_checkers && !children_.is_needed(ChildKind::checkers))
-    unlink(server_overrides_path(options_, configurations_.running().config.process).c_str());
+  const bool had_checkers = std::exchange(has_checkers_, children_.is_needed(ChildKind::checkers));
+  if (had_checkers && !has_checkers_) overrides_removal_.request();
   // The delay leaves the CPU to the children while they start.
   lifeline_.call_after(trim_timer_, std::chrono::seconds{1}, trim_heap);
 }
 
 /// Logs and notifies the service manager once, when all children have started.
 void Supervisor::announce_start() {
-  const bool waiting =
-      std::ranges::any_of(children_, [](const Child &child) { return child.running() && !child.started; });
+  const bool waiting = std::ranges::any_of(
+      children_, [](const Child &child) { return child.running() ? !child.started : child.start_retry.is_pending(); });
   if (announced_ || waiting || children_.is_stopping()) return;
   announced_ = true;
   if (children_.any_running()) log_.info(messages::startup_complete);
@@ -115,9 +185,14 @@ void Supervisor::on_signal(const signalfd_siginfo &info) {
   if (number == SIGHUP) return reload_.request(ReloadRule::tolerant);
   if (number == SIGINT && options_.ignore_sigint) return;
   if (number == SIGTERM || number == SIGINT) return stop(exit_ok);
-  if (number == SIGUSR1) dump_(configurations_.running());
+  if (number == SIGUSR1) dump();
   for (const auto &child : children_)
     if (child.running()) kill(child.pid, number);
+}
+
+void Supervisor::dump() {
+  log_.info(messages::printing_parent, getpid());
+  dump_job_.request();
 }
 
 void Supervisor::reap() {
@@ -129,11 +204,23 @@ void Supervisor::reap() {
   }
 }
 
+/// Takes the state that a child has reported just before its death. Its successor starts from that.
+void Supervisor::take_last_messages(Child &child) {
+  using enum ControlMessage::Kind;
+  for (auto &message : child.channel->take_arrived())
+    if (message.kind == session || message.kind == standing_orders || message.kind == command_reply ||
+        message.kind == events)
+      on_message(child, std::move(message));
+}
+
 void Supervisor::on_death(Child &child, int wait_status) {
+  take_last_messages(child);
   const auto pid = std::exchange(child.pid, 0);
   child.channel.reset();
   child.timer.cancel();
   operators_.on_death(child);
+  const auto death = classify_exit(pid, wait_status);
+  if (child.kind == ChildKind::vrrp && !death.text.empty()) guard_.on_crash();
   if (children_.is_stopping()) {
     if (child.kind == ChildKind::vrrp) children_.stop_others();
     return exit_if_alone();
@@ -141,10 +228,10 @@ void Supervisor::on_death(Child &child, int wait_status) {
   if (!children_.is_needed(child.kind)) return;
   // One reload removed the need for this child, and a later one needs it again.
   if (child.retired) return children_.spawn(child);
-  const auto death = classify_exit(pid, wait_status);
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},
                        death.text.empty() ? "has ended" : death.text);
+  if (death.shortage && !child.started) return child.start_retry.schedule();
   if (options_.respawn && reload_.on_death(child, pid, death.permanent != 0)) return;
   if (death.permanent != 0) return stop(death.permanent);
   if (!options_.respawn) {
@@ -158,34 +245,34 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::started:
       child.started = true;
+      child.start_retry.reset();
+      if (child.kind == ChildKind::vrrp) guard_.on_started();
       child.configuration->has_run = true;
       announce_start();
       // A child that was started with an older configuration has yet to answer the reload.
       if (child.configuration == configurations_.upcoming()) reload_.on_answer(child, {});
       return;
     case ControlMessage::Kind::reloaded: return reload_.on_answer(child, message.text);
+    case ControlMessage::Kind::reload_postponed: return reload_.on_postponed(child, message.text);
     case ControlMessage::Kind::status: return manager_.status(message.text);
     case ControlMessage::Kind::alive: return child.heartbeat.answered();
     case ControlMessage::Kind::handed_over:
       if (!children_.is_stopping()) return;
       log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid);
       child.pid = 0;
+      if (child.kind == ChildKind::vrrp) guard_.on_handover();
       return exit_if_alone();
-    case ControlMessage::Kind::session: return forward_bfd_report(message);
+    case ControlMessage::Kind::session: return on_bfd_report(message);
     default: return operators_.on_message(child, std::move(message));
   }
 }
 
-/// Passes the new state of a BFD session to the children that track it.
-void Supervisor::forward_bfd_report(const ControlMessage &message) {
+/// Keeps the state of a BFD session for children that start later, and for the event history.
+void Supervisor::on_bfd_report(const ControlMessage &message) {
   const auto report = from_bytes<SessionReport>(message.text);
   if (!report) return;
-  for (const auto &[kind, wanted] :
-       {std::pair{ChildKind::vrrp, report->for_vrrp}, std::pair{ChildKind::checkers, report->for_checkers}}) {
-    const auto &child = children_[kind];
-    if (wanted && child.running()) child.channel->send({message.kind, message.text, {}});
-  }
-  sessions_[report->session] = report->event;
+  const auto [known, is_new] = sessions_.try_emplace(report->session, report->event);
+  if (!is_new && std::exchange(known->second, report->event) == report->event) return;
   if (report->event == base::BfdEvent::switched_off)
     return operators_.add_event(EventKind::bfd, report->session, "is switched off at the neighbour and counts as up");
   operators_.add_event(EventKind::bfd, report->session, is_good(report->event) ? "is up" : "is down");
@@ -214,7 +301,9 @@ void Supervisor::stop(int status) {
 }
 
 void Supervisor::exit_if_alone() {
-  if (!children_.any_running()) io_.stop();
+  if (!children_.is_stopping() || children_.any_running()) return;
+  guard_.release();
+  if (guard_.is_idle()) io_.stop();
 }
 
 }  // namespace sempervivum::daemon

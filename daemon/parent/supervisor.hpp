@@ -1,5 +1,5 @@
 /// The main loop of the parent process. It handles signals, decides what happens when a child dies, and connects
-/// Children, Reload and OperatorApi.
+/// Children, Reload, VipGuard and OperatorApi. No shortage of resources ends the loop.
 ///
 /// Under a service manager's watchdog the parent reports three times per watchdog period that it is alive, and asks
 /// the children as often. A child that does not answer for a whole period is killed and restarted.
@@ -14,10 +14,14 @@
 #include <memory>
 #include <variant>
 
+#include "base/retry.hpp"
 #include "daemon/host/service_manager.hpp"
+#include "daemon/ipc/side_job.hpp"
+#include "daemon/log/syslog_sink.hpp"
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/operator_api.hpp"
 #include "daemon/parent/reload.hpp"
+#include "daemon/parent/vip_guard.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {
@@ -27,17 +31,28 @@ using Outcome = std::variant<int, ChildRole>;
 
 class Supervisor {
  public:
-  /// Writes keepalived_parent.data.
-  using Dump = std::function<void(const Configuration &)>;
+  /// `syslog` is null if syslog is disabled. Throws if the event loop or its descriptors cannot be created.
+  Supervisor(const Options &options, OperatorSockets sockets, base::Log log, SyslogSink *syslog,
+             ServiceManager &manager, std::shared_ptr<Configuration> configuration, Reload::Load load,
+             OperatorApi::Preview preview);
 
-  Supervisor(const Options &options, OperatorSockets sockets, base::Log log, const ServiceManager &manager,
-             std::shared_ptr<Configuration> configuration, Reload::Load load, Dump dump, OperatorApi::Preview preview);
+  ~Supervisor() { manager_.when_unsent({}); }
 
   Outcome run();
   /// Returns the configuration of the last accepted reload, or else that of the start.
   const Configuration &running() const { return configurations_.running(); }
 
  private:
+  struct EventLoop : boost::asio::io_context {
+    EventLoop();
+  };
+
+  VipGuard::Callbacks guard_callbacks();
+  Reload::Callbacks reload_callbacks();
+  void run_loop();
+  void clean_up_after_crash();
+  void dump();
+  void take_last_messages(Child &child);
   void start_children();
   void on_configuration_settled();
   void announce_start();
@@ -45,7 +60,7 @@ class Supervisor {
   void reap();
   void on_death(Child &child, int wait_status);
   void on_message(Child &child, ControlMessage message);
-  void forward_bfd_report(const ControlMessage &message);
+  void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
   void stop(int status);
   void exit_if_alone();
@@ -53,18 +68,25 @@ class Supervisor {
   const Options &options_;
   ReloadTranscript transcript_;
   base::Log log_;
-  const ServiceManager &manager_;
+  ServiceManager &manager_;
   Configurations configurations_;
-  Dump dump_;
 
-  boost::asio::io_context io_{1};
+  EventLoop io_;
+  std::optional<SyslogPump> syslog_pump_;
   event::SignalWatcher signals_;
+  /// The timer of the lease on the VIPs.
+  base::UniqueFd lease_;
   Children children_;
+  VipGuard guard_;
   Reload reload_;
   OperatorApi operators_;
   boost::asio::steady_timer watchdog_timer_{io_};
   boost::asio::steady_timer trim_timer_{io_};
 
+  SideJob dump_job_;
+  SideJob overrides_removal_;
+  base::Retry manager_retry_{io_, [this] { manager_.flush(); }};
+  bool has_checkers_ = false;
   bool announced_ = false;
   int status_ = 0;
   /// Reaches end of file when the service is stopped, but not when it is restarted. It is open only with --handover.

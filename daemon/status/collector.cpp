@@ -60,25 +60,28 @@ void Collector::ask() {
   cpu_time_at_start_ = std::clock();
   asked_ = base::Clock::now();
   reports_.processes[parent_report];
-  parent_.send({ControlMessage::Kind::report_wanted});
+  ask_parent({});
   limit(reply_timeout);
 }
 
 void Collector::on_message(const ControlMessage &message) {
+  if (message.kind == ControlMessage::Kind::ask) return parent_.send_latest({ControlMessage::Kind::alive});
   if (message.kind != ControlMessage::Kind::report) return;
   if (message.text == outdated_name) {
     outdated_ = true;
     return dump_.reset();
   }
-  const auto text = message.file ? read_memory_file(message.file.borrow()) : std::string{};
+  const auto &text = message.body;
   if (message.text == events_name) {
-    if (on_events_) on_events_(text.value_or(""));
+    if (on_events_) on_events_(text);
     return;
   }
-  if (message.text == json_dump_name) return finish_dump(text ? std::optional{*text} : std::nullopt);
-  if (message.text == parent_report) read_part(text.value_or(""), reports_.parent);
-  if (message.text == "vrrp") read_part(text.value_or(""), reports_.instances);
-  if (message.text == "checkers") read_part(text.value_or(""), reports_.services);
+  if (message.text == json_dump_name) return finish_dump(text);
+  if (message.text.starts_with(problems_name))
+    return read_part(text, reports_.problems[message.text.substr(problems_name.size())]);
+  if (message.text == parent_report) read_part(text, reports_.parent);
+  if (message.text == "vrrp") read_part(text, reports_.instances);
+  if (message.text == "checkers") read_part(text, reports_.services);
   reports_.processes[message.text] = {base::Clock::now(), false};
   if (!asking_) return;
   if (is_complete(true)) return finish();
@@ -89,7 +92,7 @@ void Collector::collect_dump(DumpDone done) {
   if (dump_ && base::Clock::now() - dumped_ < dump_cache_time) return done(dump_);
   waiting_for_dump_.push_back(std::move(done));
   if (waiting_for_dump_.size() > 1) return;
-  parent_.send({ControlMessage::Kind::report_wanted, json_dump_name});
+  ask_parent(json_dump_name);
   lifeline_.call_after(dump_limit_, reply_timeout, [this] { finish_dump(std::nullopt); });
 }
 

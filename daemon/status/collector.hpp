@@ -41,6 +41,7 @@ struct Reports {
   std::vector<ServiceReport> services{};
   /// By "parent", "vrrp", "checkers" and "bfd".
   std::map<std::string, Liveness, std::less<>> processes{};
+  std::map<std::string, std::vector<Problem>> problems{};
 };
 inline constexpr const char *parent_report = "parent";
 
@@ -63,8 +64,8 @@ class Collector {
   using DumpDone = std::function<void(const std::optional<std::string> &)>;
   void collect_dump(DumpDone done);
 
-  /// Sends another request to the parent. Events in the reply go to the callback of on_events().
-  void ask_parent(const std::string &what) { parent_.send({ControlMessage::Kind::report_wanted, what, {}}); }
+  /// Sends a request to the parent. Events in the reply go to the callback of on_events().
+  void ask_parent(const std::string &what) { parent_.send_latest({ControlMessage::Kind::report_wanted, what}, what); }
   void on_events(std::function<void(std::string_view lines)> on_message) { on_events_ = std::move(on_message); }
 
  private:

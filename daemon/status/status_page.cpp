@@ -32,6 +32,9 @@ StatusPage status_page(const Reports &reports, const PageContext &site) {
   for (auto &process : page.processes) {
     const auto liveness = liveness_of(reports, process.name);
     if (liveness.silent && process.started) process.silent_for = age_of_reply(liveness, site.now).value_or(1);
+    const auto own = reports.problems.find(process.name);
+    if (!liveness.silent && process.started && own != reports.problems.end() && !own->second.empty())
+      process.problems = own->second;
   }
   if (liveness_of(reports, parent_report).silent)
     page.processes.push_back({.name = parent_report, .pid = parent.daemon.pid, .silent_for = 1});

@@ -9,11 +9,13 @@
 #include <string>
 #include <string_view>
 
+#include "base/descriptor.hpp"
 #include "base/host_name.hpp"
 #include "base/text.hpp"
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/api/routes.hpp"
+#include "daemon/options/exit_code.hpp"
 #include "daemon/status/collector.hpp"
 #include "daemon/status/event_feed.hpp"
 #include "daemon/status/status_page.hpp"
@@ -34,8 +36,9 @@ void ignore_dump_signals() {
 
 class StatusServer {
  public:
-  StatusServer(base::UniqueFd listener, base::UniqueFd parent)
-      : idle_timer_{io_},
+  StatusServer(boost::asio::io_context &io, base::UniqueFd listener, base::UniqueFd parent)
+      : io_{io},
+        idle_timer_{io_},
         collector_{io_, std::move(parent), [this] { io_.stop(); }},
         events_{io_, [this](const std::string &what) { collector_.ask_parent(what); }},
         server_{io_, std::move(listener), HttpLimits{},
@@ -91,7 +94,7 @@ class StatusServer {
     HttpAnswer answer;
   };
 
-  boost::asio::io_context io_{1};
+  boost::asio::io_context &io_;
   CachedAnswer cached_;
   boost::asio::steady_timer idle_timer_;
   Collector collector_;
@@ -109,7 +112,10 @@ int run_status_server(std::span<char *const> argv) {
   ignore_dump_signals();
   event::unblock_signals();
   prctl(PR_SET_NAME, status_server_name);
-  StatusServer{descriptor(argv[1]), descriptor(argv[2])}.run();
+  boost::asio::io_context io{1};
+  // The parent starts another process for the waiting client.
+  if (!base::prepare_loop(io)) return exit_shortage;
+  StatusServer{io, descriptor(argv[1]), descriptor(argv[2])}.run();
   return 0;
 }
 

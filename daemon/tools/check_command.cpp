@@ -28,6 +28,12 @@
 namespace sempervivum::daemon {
 namespace {
 
+/// Prints what accompanies a verdict.
+void print_to(int stream, std::string_view text) {
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  std::ignore = base::write_all(base::Fd{stream}, text);
+}
+
 /// `host` is null for a file that may belong to another node.
 parser::Loaded load(const Options &options, bool testing, const parser::HostFacts *host) {
   parser::DiskFiles files;
@@ -80,7 +86,7 @@ int report(std::span<const parser::Loaded> files, const parser::Comparison *comp
   std::vector<parser::SourceFindings> all;
   for (const auto &file : files) all.push_back({file.diagnostics, file.source});
   if (comparison != nullptr) all.push_back({comparison->diagnostics, comparison->source});
-  base::write_all(base::Fd{STDOUT_FILENO}, findings_text(all, options));
+  print_to(STDOUT_FILENO, findings_text(all, options));
   const auto fails = [&](const parser::SourceFindings &one) {
     return one.diagnostics.count(parser::Severity::error) > 0 ||
            (options.check_strict && one.diagnostics.count(parser::Severity::warning) > 0);
@@ -130,10 +136,9 @@ std::string findings_of(const Options &options) {
 
 int run_dump(const Options &options) {
   const auto loaded = load(options, false);
-  if (!loaded.valid()) base::write_all(base::Fd{STDERR_FILENO}, parser::render(loaded.diagnostics, loaded.source));
+  if (!loaded.valid()) print_to(STDERR_FILENO, parser::render(loaded.diagnostics, loaded.source));
   const auto &config = loaded.config;
-  base::write_all(base::Fd{STDOUT_FILENO},
-                  options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
+  print_to(STDOUT_FILENO, options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
   return loaded.valid() ? exit_ok : exit_fatal;
 }
 
@@ -141,9 +146,8 @@ int run_schema() { return base::write_all(base::Fd{STDOUT_FILENO}, parser::schem
 
 int run_config_test(const Options &options) {
   if (options.test_log && is_configuration(*options.test_log)) {
-    base::write_all(
-        base::Fd{STDERR_FILENO},
-        fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
+    print_to(STDERR_FILENO,
+             fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
     return exit_fatal;
   }
   const auto loaded = load(options, true);
@@ -151,7 +155,7 @@ int run_config_test(const Options &options) {
   const bool delivered = options.test_log ? append_to(*options.test_log, verdict.text)
                                           : base::write_all(base::Fd{STDERR_FILENO}, verdict.text);
   if (delivered) return verdict.exit_code;
-  base::write_all(base::Fd{STDERR_FILENO}, fmt::format("Cannot write {}\n", options.test_log.value_or("to stderr")));
+  print_to(STDERR_FILENO, fmt::format("Cannot write {}\n", options.test_log.value_or("to stderr")));
   return exit_fatal;
 }
 

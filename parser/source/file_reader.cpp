@@ -14,6 +14,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/shortage.hpp"
 
 namespace sempervivum::parser {
 
@@ -63,6 +64,18 @@ bool is_utf_16(std::string_view bytes) {
   return even != odd;
 }
 
+base::Expected<std::string, FileFailure> read_from_disk(const std::string &path) {
+  struct stat status {};
+  // Check before opening, because opening some devices has side effects.
+  if (::stat(path.c_str(), &status) == 0)
+    if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
+  const base::UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
+  if (!fd) return base::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
+  if (::fstat(fd.number(), &status) < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
+  if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
+  return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
+}
+
 }  // namespace
 
 std::string FileFailure::message(std::string_view path) const {
@@ -86,21 +99,19 @@ std::string FileFailure::advice(std::string_view path) const {
 }
 
 base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {
-  struct stat status {};
-  // Check before opening, because opening some devices has side effects.
-  if (::stat(path.c_str(), &status) == 0)
-    if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
-  const base::UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
-  if (!fd) return base::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
-  if (::fstat(fd.number(), &status) < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
-  if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
-  return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
+  auto text = read_from_disk(path);
+  if (!text && base::is_shortage(text.error().error)) shortage_ = {text.error().error, "read " + path};
+  return text;
 }
 
 std::vector<std::string> DiskFiles::glob(const std::string &pattern) {
   glob_t found{};
   const std::unique_ptr<glob_t, decltype(&::globfree)> guard{&found, &::globfree};
-  if (::glob(pattern.c_str(), GLOB_BRACE, nullptr, &found) != 0) return {};
+  // glob() skips a directory that it cannot read, and only errno shows that.
+  errno = 0;
+  const int result = ::glob(pattern.c_str(), GLOB_BRACE, nullptr, &found);
+  if (base::is_shortage(errno)) shortage_ = {errno, "search for " + pattern};
+  if (result != 0) return {};
   return {found.gl_pathv, found.gl_pathv + found.gl_pathc};
 }
 

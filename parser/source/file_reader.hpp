@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,6 +60,13 @@ class DiskFiles final : public FileReader {
 
   base::Expected<std::string, FileFailure> read(const std::string &path) override;
   std::vector<std::string> glob(const std::string &pattern) override;
+
+  /// Returns an error by which the host was short of resources, if there was one. Files may then be missing from
+  /// what was read, although they exist.
+  const std::optional<base::SystemError> &shortage() const { return shortage_; }
+
+ private:
+  std::optional<base::SystemError> shortage_;
 };
 
 /// Files in memory, for tests, fuzzing and text that does not come from a file.

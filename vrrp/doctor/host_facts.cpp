@@ -21,8 +21,9 @@ namespace sempervivum::vrrp {
 namespace {
 
 void ask_netlink(int bus, netlink::Batch request, const std::function<void(const netlink::Message &)> &visit) {
-  if (auto channel = netlink::Channel::open(bus, 1 << 16))
-    std::ignore = netlink::request_and_wait(*channel, std::move(request), visit, std::chrono::seconds{1});
+  auto channel = netlink::Channel::open(bus, 1 << 16);
+  // After a failure `visit` has seen nothing or a part, and the diagnosis does without the missing facts.
+  if (channel) std::ignore = netlink::request_and_wait(*channel, std::move(request), visit, std::chrono::seconds{1});
 }
 
 netlink::Parsed<void> take_chain_attribute(const netlink::Attribute &attribute, FilterChain &chain) {
@@ -82,6 +83,7 @@ std::string route_to(const base::IpAddress &address) {
   ask_netlink(NETLINK_ROUTE, std::move(request), [&](const netlink::Message &message) {
     auto rest = message.payload;
     if (message.type != RTM_NEWROUTE || !netlink::take<rtmsg>(rest)) return;
+    // A malformed route leaves the link unknown.
     std::ignore = netlink::for_each_attribute(rest, [&](const netlink::Attribute &attribute) {
       return attribute.type == RTA_OIF ? netlink::read_into(attribute.value, link) : netlink::Parsed<void>{};
     });

@@ -42,9 +42,7 @@ struct Parent {
   }
 
   void say(const std::string &name, const std::string &json) {
-    auto file = daemon::memory_file("report", json);
-    REQUIRE(file);
-    channel->send({Kind::report, name, std::move(*file)});
+    channel->send({.kind = Kind::report, .text = name, .body = json});
   }
 
   /// The data collected by the time the reply is due.

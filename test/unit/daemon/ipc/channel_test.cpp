@@ -49,14 +49,20 @@ struct Wire {
     io.restart();
     io.run_for(50ms);
   }
+
+  bool run_until_heard(std::size_t count) {
+    io.restart();
+    while (heard.size() < count && io.run_one_for(5s) > 0) continue;
+    return heard.size() == count;
+  }
 };
 
 }  // namespace
 
 TEST_CASE("messages arrive whole and in order") {
   Wire wire;
-  CHECK(wire.left->send({Kind::started, {}, {}}));
-  CHECK(wire.left->send({Kind::status, "VI_1 MASTER", {}}));
+  wire.left->send({Kind::started, {}, {}});
+  wire.left->send({Kind::status, "VI_1 MASTER", {}});
   wire.turn();
   REQUIRE(wire.heard.size() == 2);
   CHECK(wire.heard[0].kind == Kind::started);
@@ -70,7 +76,7 @@ TEST_CASE("a memory file is passed with a message and can be read") {
   const std::string contents(100000, 'x');
   auto file = daemon::memory_file("test", contents);
   REQUIRE(file);
-  CHECK(wire.left->send({Kind::reload, {}, std::move(*file)}));
+  wire.left->send({Kind::reload, {}, std::move(*file)});
   wire.turn();
   REQUIRE(wire.heard.size() == 1);
   CHECK(daemon::read_memory_file(wire.heard[0].file.borrow()) == contents);
@@ -81,25 +87,65 @@ TEST_CASE("closing one end of a channel is reported to the other") {
   wire.left.reset();
   wire.turn();
   CHECK(wire.closed);
-  CHECK_FALSE(wire.right->send({Kind::started, {}, {}}));
+  wire.right->send({Kind::started, {}, {}});
+  CHECK(wire.right->is_idle());
 }
 
 TEST_CASE("a destroyed channel runs no callbacks") {
   Wire wire;
-  CHECK(wire.left->send({Kind::started, {}, {}}));
+  wire.left->send({Kind::started, {}, {}});
   wire.right.reset();
   wire.turn();
   CHECK(wire.heard.empty());
   CHECK_FALSE(wire.closed);
 }
 
-TEST_CASE("a stalled reader does not block the sender") {
+TEST_CASE("messages that the socket does not take arrive later, in order") {
   Wire wire;
-  const std::string text(4096, 'x');
-  int sent = 0;
-  while (wire.left->send({Kind::status, text, {}})) REQUIRE(++sent < 100000);
-  wire.turn();
-  CHECK(wire.heard.size() == static_cast<std::size_t>(sent));
+  constexpr std::size_t count = 3000;
+  for (std::size_t number = 0; number < count; ++number) wire.left->send({Kind::order, std::to_string(number)});
+  CHECK_FALSE(wire.left->is_idle());
+  REQUIRE(wire.run_until_heard(count));
+  for (std::size_t number = 0; number < count; ++number) REQUIRE(wire.heard[number].text == std::to_string(number));
+  CHECK(wire.left->is_idle());
+}
+
+TEST_CASE("only the latest state of a subject waits, in the place of the first") {
+  Wire wire;
+  std::size_t filling = 0;
+  for (; wire.left->is_idle(); ++filling) wire.left->send({Kind::order});
+  for (int value = 1; value <= 1000; ++value) {
+    wire.left->send_latest({Kind::session, "a" + std::to_string(value)}, "a");
+    wire.left->send_latest({Kind::session, "b" + std::to_string(value)}, "b");
+  }
+  wire.left->send({Kind::reloaded});
+  wire.left->send_latest({Kind::session, "last a"}, "a");
+  REQUIRE(wire.run_until_heard(filling + 3));
+  CHECK(wire.heard[filling].text == "last a");
+  CHECK(wire.heard[filling + 1].text == "b1000");
+  CHECK(wire.heard[filling + 2].kind == Kind::reloaded);
+}
+
+TEST_CASE("a body of any length arrives whole, and is not replaced once it is on its way") {
+  Wire wire;
+  std::string body;
+  for (int number = 0; number < 500000; ++number) body += std::to_string(number);
+  wire.left->send_latest({.kind = Kind::report, .text = "vrrp", .body = body});
+  wire.left->send_latest({.kind = Kind::report, .text = "vrrp", .body = "short"});
+  REQUIRE(wire.run_until_heard(2));
+  CHECK(wire.heard[0].text == "vrrp");
+  CHECK((wire.heard[0].body == body));
+  CHECK(wire.heard[1].body == "short");
+}
+
+TEST_CASE("the last messages of a process that has gone can be taken") {
+  Wire wire;
+  wire.right->send({Kind::ask});
+  wire.left->send({.kind = Kind::standing_orders, .body = "{}"});
+  wire.left.reset();
+  const auto last = wire.right->take_arrived();
+  REQUIRE(last.size() == 1);
+  CHECK(last[0].body == "{}");
 }
 
 TEST_CASE("signals arrive through the loop") {
@@ -130,7 +176,7 @@ TEST_CASE("the service manager is notified, and its environment variable is remo
     return std::string{text.data()};
   };
   setenv("NOTIFY_SOCKET", path.c_str(), 1);
-  const auto manager = daemon::ServiceManager::from_environment();
+  auto manager = daemon::ServiceManager::from_environment();
   CHECK(getenv("NOTIFY_SOCKET") == nullptr);
   manager.ready();
   CHECK(next() == "READY=1\nMAINPID=" + std::to_string(getpid()));

@@ -224,7 +224,7 @@ TEST_CASE("the log goes to every target asked for") {
   options.syslog = false;
   options.log_file = directory.path("file");
   options.log_detail = 1;
-  for (const auto delivery : {daemon::Delivery::direct, daemon::Delivery::queued}) {
+  for (const auto delivery : {daemon::Delivery::relayed, daemon::Delivery::queued}) {
     daemon::Logging logging{options, "K", delivery};
     logging.log().info("number {}", 5);
     logging.log().detail("more");
@@ -250,7 +250,7 @@ TEST_CASE("a log file is never reached through a link") {
   daemon::Options options;
   options.syslog = false;
   options.log_file = directory.path("link");
-  daemon::Logging logging{options, "K", daemon::Delivery::direct};
+  daemon::Logging logging{options, "K", daemon::Delivery::relayed};
   logging.log().info("text");
   CHECK(contents(directory.path("victim")).empty());
 }

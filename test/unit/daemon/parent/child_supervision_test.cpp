@@ -31,8 +31,21 @@ struct Death {
 TEST_CASE("restarts are delayed more and more, up to a minute") {
   RespawnDelay delay;
   std::vector<long> delays;
-  for (int restart = 0; restart < 10; ++restart) delays.push_back(delay.next().count());
+  for (int restart = 0; restart < 10; ++restart) delays.push_back(delay.next(59s).count());
   CHECK(delays == std::vector<long>{0, 1, 2, 4, 8, 16, 32, 60, 60, 60});
+}
+
+TEST_CASE("the delay starts anew after a minute of running") {
+  RespawnDelay delay;
+  for (int restart = 0; restart < 5; ++restart) delay.next(1s);
+  CHECK(delay.next(60s) == 0s);
+  CHECK(delay.next(1s) == 1s);
+}
+
+TEST_CASE("a child that ends for a shortage is told apart") {
+  CHECK(classify_exit(42, exited(75)).shortage);
+  CHECK(classify_exit(42, exited(75)).permanent == 0);
+  CHECK_FALSE(classify_exit(42, exited(70)).shortage);
 }
 
 TEST_CASE("a child's exit is logged in keepalived's words, and some exits are fatal") {

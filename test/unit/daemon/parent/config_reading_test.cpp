@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
 #include <new>
 
@@ -19,8 +20,9 @@ namespace {
 ConfigReading::Result read_by(const ConfigReading::Load &load, base::Duration timeout = std::chrono::minutes{1}) {
   boost::asio::io_context loop;
   ConfigReading::Result found = base::unexpected(std::string{"the callback was not called"});
-  ConfigReading reading{loop, load, [&found](ConfigReading::Result result) { found = std::move(result); }};
-  REQUIRE(reading.begin(timeout));
+  ConfigReading reading{loop, load, [&found](ConfigReading::Result result) { found = std::move(result); },
+                        [](const std::string &) {}};
+  reading.begin(timeout);
   CHECK(reading.busy());
   loop.run();
   CHECK_FALSE(reading.busy());
@@ -56,7 +58,7 @@ TEST_CASE("A missing file arrives as an exit status without a configuration") {
   CHECK_FALSE(found->configuration);
 }
 
-TEST_CASE("A reader that dies or throws is reported") {
+TEST_CASE("A reader that keeps dying or throwing is reported") {
   const bool is_killed = GENERATE(true, false);
   const auto found = read_by([is_killed]() -> LoadedConfiguration {
     if (is_killed) raise(SIGKILL);
@@ -64,6 +66,22 @@ TEST_CASE("A reader that dies or throws is reported") {
   });
   REQUIRE(!found);
   CHECK(found.error() == "the process that reads the configuration has crashed or run out of memory");
+}
+
+TEST_CASE("A reading is repeated after a shortage or the death of the reader") {
+  const bool is_killed = GENERATE(true, false);
+  const test::TemporaryDirectory directory;
+  const auto found = read_by([&] {
+    LoadedConfiguration loaded;
+    loaded.loss = "second attempt";
+    if (!std::filesystem::create_directory(directory.path("tried"))) return loaded;
+    if (is_killed) raise(SIGKILL);
+    loaded.loss.clear();
+    loaded.shortage = "open a file: Too many open files";
+    return loaded;
+  });
+  REQUIRE(found);
+  CHECK(found->loss == "second attempt");
 }
 
 TEST_CASE("A reader that hangs is given up after the timeout") {

@@ -1,0 +1,122 @@
+#include "daemon/parent/vip_guard.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "vrrp/plan/plan.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+using LeaseState = vrrp::Lease::State;
+
+/// How often the guard looks whether a stall has ended.
+constexpr std::chrono::seconds stall_check_interval{1};
+/// The time for a restart after the crash of a process that had no master, but may have had a VIP yet to remove.
+constexpr std::chrono::seconds restart_allowance{1};
+
+/// Reads no file, so the plans lack scripts, keys, and the routes and rules that use names of iproute2.
+std::vector<vrrp::InstancePlan> instances_of(const std::set<std::shared_ptr<Configuration>> &configurations) {
+  const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
+    return std::optional<base::Command>{};
+  };
+  std::vector<vrrp::InstancePlan> all;
+  for (const auto &configuration : configurations) {
+    auto plan = vrrp::make_plan(configuration->config, no_script, netlink::IprouteNames{}, vrrp::no_key_files,
+                                vrrp::this_host());
+    std::ranges::move(plan.instances, std::back_inserter(all));
+  }
+  return all;
+}
+
+}  // namespace
+
+VipGuard::VipGuard(boost::asio::io_context &io, const Options &options, base::Log log,
+                   const Configurations &configurations, const Child &vrrp, base::Fd lease, Callbacks callbacks)
+    : io_{io},
+      enabled_{options.release_vrrp},
+      log_{log},
+      configurations_{configurations},
+      vrrp_{vrrp},
+      callbacks_{std::move(callbacks)},
+      lease_{lease},
+      lease_timer_{io, lease},
+      stall_timer_{io},
+      remover_{io,
+               log,
+               {.is_needed = [this] { return is_removal_needed(); },
+                .removing = [this](const auto &instance, const auto &vip) { on_removing(instance, vip); },
+                .done = [this] { callbacks_.idle(); }}} {
+  if (enabled_) wait_for_expiry();
+}
+
+void VipGuard::wait_for_expiry() {
+  lease_timer_.when_readable([this] {
+    lease_.acknowledge_expiry();
+    wait_for_expiry();
+    listener_.reset();
+    check_lease();
+  });
+}
+
+void VipGuard::check_lease() {
+  if (!enabled_ || lease_.state() != LeaseState::expired) return listener_.reset();
+  if (has_crashed()) {
+    listener_.reset();
+    for (auto &instance : instances_of(crashed_)) remover_.remove(std::move(instance));
+    return;
+  }
+  if (!vrrp_.running()) return listener_.reset();
+  if (!listener_)
+    listener_.emplace(io_, instances_of(configurations_in_use()),
+                      [this](vrrp::InstancePlan instance) { remover_.remove(std::move(instance)); });
+  lifeline_.call_after(stall_timer_, stall_check_interval, [this] {
+    if (listener_) check_lease();
+  });
+}
+
+bool VipGuard::is_removal_needed() const { return enabled_ && (releases_ || lease_.state() == LeaseState::expired); }
+
+/// During a reload the process may run either configuration.
+VipGuard::ConfigurationSet VipGuard::configurations_in_use() const {
+  return {vrrp_.configuration, configurations_.upcoming()};
+}
+
+void VipGuard::on_removing(const std::string &instance, const std::string &vip) const {
+  const auto text = fmt::format("removing {}, because the VRRP process {}", vip,
+                                has_crashed() ? "has died" : "is stalled and another node has taken over");
+  log_.warning("({}) {}", instance, text);
+  callbacks_.removing(instance, text);
+}
+
+void VipGuard::on_started() { crashed_.clear(); }
+
+// A process that has neither started nor used the lease has no VIPs. Those on the host may be its predecessor's.
+void VipGuard::on_crash() {
+  const auto state = lease_.state();
+  if (!enabled_ || (!vrrp_.started && state == LeaseState::unused)) return;
+  crashed_.merge(configurations_in_use());
+  if (state == LeaseState::unused) lease_.renew(restart_allowance);
+  check_lease();
+}
+
+void VipGuard::on_handover() {
+  enabled_ = false;
+  crashed_.clear();
+  listener_.reset();
+}
+
+void VipGuard::release() {
+  if (!has_crashed() || std::exchange(releases_, true)) return;
+  for (auto &instance : instances_of(crashed_)) remover_.remove(std::move(instance));
+}
+
+std::vector<Problem> VipGuard::problems() const {
+  if (!remover_.has_failed()) return {};
+  return {{HealthLevel::critical, "the VIPs of the failed vrrp process cannot be removed", ProblemKind::vip_left}};
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,136 @@
+"""The parent removes the VIPs of a VRRP process that is dead or stalled, and only then."""
+
+import os
+import signal
+
+import pytest
+
+from lab import config
+from lab.daemon import OPTIONS
+from lab.namespace import children
+from pairs import Pair
+
+ADDRESS = config.V3.virtual_address
+ALONE = config.pair(config.V3, 1, 150)
+REMOVING = r"\(VI_1\) removing address"
+
+
+def vrrp_process(node):
+    (child,) = children(node.daemon.pid)
+    return child
+
+
+def converged(lab, binaries, slack, protocol, *lines):
+    pair = Pair(lab, binaries, protocol, ("ours", "keepalived"), slack)
+    pair.converge(*lines)
+    return pair
+
+
+def kill_until_delayed(node, seconds):
+    """Kills each VRRP process once it is master, until the restart of the next one is delayed that long."""
+    for count, delay in enumerate((0, 1, 2, 4)[:seconds.bit_length() + 1], 1):
+        node.lab.watch.until(lambda: node.daemon.states().count("MASTER") == count, 20, f"master number {count}")
+        node.wait_holds(ADDRESS)
+        os.kill(vrrp_process(node), signal.SIGKILL)
+        node.daemon.wait_said(f"delayed {delay} seconds")
+
+
+@pytest.mark.parametrize("protocol, lines", [*((one, ()) for one in config.PROTOCOLS), (config.V3, ("use_vmac",))],
+                         ids=[*(one.name for one in config.PROTOCOLS), "vmac"])
+def test_a_stalled_master_loses_its_vip_to_the_backup_and_gets_it_back(lab, binaries, slack, protocol, lines):
+    pair = converged(lab, binaries, slack, protocol, *lines)
+    stalled = vrrp_process(pair.high)
+    os.kill(stalled, signal.SIGSTOP)
+    try:
+        pair.settle_addresses(pair.low, pair.high)
+    finally:
+        os.kill(stalled, signal.SIGCONT)
+    pair.high.daemon.wait_said(REMOVING + ".*is stalled and another node has taken over")
+    pair.settle_addresses(pair.high, pair.low)
+
+
+def test_an_untracked_vip_returns_after_a_stall(lab, node, peer):
+    def text(priority):
+        return config.whole(config.instance(f"priority {priority}", "advert_int 0.1",
+                                            config.block("virtual_ipaddress", f"{ADDRESS}/24 no_track")))
+    node.start(text(200))
+    node.wait_holds(ADDRESS)
+    peer.start(text(100)).wait_state("BACKUP")
+    stalled = vrrp_process(node)
+    os.kill(stalled, signal.SIGSTOP)
+    try:
+        node.wait_lacks(ADDRESS)
+    finally:
+        os.kill(stalled, signal.SIGCONT)
+    node.wait_holds(ADDRESS)
+    peer.wait_lacks(ADDRESS)
+
+
+def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab, node, peer):
+    node.start(ALONE)
+    node.wait_holds(ADDRESS)
+    stalled = vrrp_process(node)
+    os.kill(stalled, signal.SIGSTOP)
+    try:
+        peer.start(config.whole(config.instance("priority 100", "advert_int 0.1",
+                                                config.block("virtual_ipaddress", "10.9.0.200/24"))))
+        lab.wait_adverts(20, "b")
+        assert node.holds(ADDRESS)
+    finally:
+        os.kill(stalled, signal.SIGCONT)
+    assert not node.daemon.said(REMOVING)
+
+
+def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(node):
+    node.start(ALONE)
+    kill_until_delayed(node, 4)
+    node.wait_lacks(ADDRESS)
+    assert not children(node.daemon.pid)
+    node.daemon.wait_said(REMOVING + ".*has died")
+    node.wait_holds(ADDRESS, 20)
+
+
+def test_a_stop_before_the_restart_leaves_nothing(node):
+    node.start(config.pair(config.V3, 1, 150, "use_vmac", "advert_int 0.5"))
+    kill_until_delayed(node, 1)
+    assert node.daemon.stop() == 0
+    assert ADDRESS not in node.run("ip", "-o", "address")
+    assert "vrrp.51" not in node.run("ip", "-o", "link")
+
+
+def test_a_stop_with_a_stalled_process_leaves_no_vip(node):
+    node.start(config.whole(config.pair_instance(config.V3, 1, 150), globals_=("child_wait_time 1",)))
+    node.wait_holds(ADDRESS)
+    os.kill(vrrp_process(node), signal.SIGSTOP)
+    assert node.daemon.stop() == 0
+    assert ADDRESS not in node.run("ip", "-o", "address")
+
+
+@pytest.mark.parametrize("options, stays", ((("--dont-respawn",), False), (("--dont-respawn", "--dont-release-vrrp"), True)))
+def test_a_parent_that_exits_after_a_crash_removes_the_vip_unless_it_must_not(node, options, stays):
+    node.start(ALONE, options=(*OPTIONS, *options))
+    node.wait_holds(ADDRESS)
+    os.kill(vrrp_process(node), signal.SIGKILL)
+    node.daemon.wait_exit()
+    assert (ADDRESS in node.run("ip", "-o", "address")) == stays
+
+
+def test_the_own_address_of_an_owner_survives_a_crash(node):
+    text = config.whole(config.instance("priority 255", "advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.1/24"),
+                                        state="MASTER"))
+    node.start(text, options=(*OPTIONS, "--dont-respawn")).wait_state("MASTER")
+    os.kill(vrrp_process(node), signal.SIGKILL)
+    node.daemon.wait_exit()
+    assert " 10.9.0.1/24 " in node.run("ip", "-o", "address")
+
+
+def test_a_healthy_master_does_not_wake_its_parent(lab, node):
+    def switches():
+        with open(f"/proc/{node.daemon.pid}/status") as status:
+            return next(line for line in status if line.startswith("voluntary_ctxt_switches"))
+    node.start(config.pair(config.V3, 1, 150, "advert_int 0.5"))
+    # The parent trims its heap a second after the start.
+    lab.wait_adverts(4, within=20)
+    before = switches()
+    lab.wait_adverts(8, within=20)
+    assert switches() == before

@@ -1,0 +1,94 @@
+#include "vrrp/guard/takeover_listener.hpp"
+
+#include <net/ethernet.h>
+#include <netinet/in.h>
+#include <netinet/ip.h>
+#include <netinet/ip6.h>
+
+#include <algorithm>
+#include <array>
+
+#include "vrrp/auth/auth_ah.hpp"
+#include "vrrp/protocol/advert.hpp"
+#include "vrrp/protocol/ipv4_packet.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+// RFC 9568 section 5.1; version 2 has the same offsets.
+constexpr std::size_t advert_priority_at = 2;
+constexpr std::size_t advert_count_at = 3;
+constexpr std::size_t advert_addresses_at = 8;
+
+/// Accepts VRRP and AH. `offset` is that of the protocol number in the IP header.
+constexpr std::array<sock_filter, 5> vrrp_or_ah_filter(std::uint32_t offset) {
+  return {{
+      BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offset),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ip_protocol, 1, 0),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ah_protocol, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet),
+      BPF_STMT(BPF_RET | BPF_K, 0),
+  }};
+}
+
+std::span<const std::byte> skip_bytes(std::span<const std::byte> bytes, std::size_t count) {
+  return bytes.subspan(std::min(count, bytes.size()));
+}
+
+std::span<const std::byte> vrrp_message_in(base::Family family, std::span<const std::byte> packet) {
+  if (family == base::Family::ipv6) return skip_bytes(packet, sizeof(ip6_hdr));
+  const auto parsed = parse_ipv4(packet);
+  if (!parsed) return {};
+  return skip_bytes(parsed->payload, parsed->protocol == ah_protocol ? ah_header_size : 0);
+}
+
+}  // namespace
+
+bool is_takeover_of(const InstancePlan &instance, std::span<const std::byte> message) {
+  if (message.size() < advert_addresses_at || claimed_vrid(message) != instance.router.vrid) return false;
+  if (std::to_integer<std::uint8_t>(message[advert_priority_at]) == base::resign_priority.value()) return false;
+  const auto size = base::IpAddress::any(instance.family).bytes().size();
+  auto rest = message.subspan(advert_addresses_at);
+  for (auto count = std::to_integer<unsigned>(message[advert_count_at]); count > 0 && rest.size() >= size; --count) {
+    const base::IpAddress advertised{instance.family, rest.first(size)};
+    const auto is_it = [&](const PlannedAddress &vip) { return vip.address.address == advertised; };
+    if (std::ranges::any_of(instance.addresses, is_it)) return true;
+    rest = rest.subspan(size);
+  }
+  return instance.addresses.empty();
+}
+
+TakeoverListener::TakeoverListener(boost::asio::io_context &io, std::vector<InstancePlan> instances, Callback callback)
+    : io_{io}, callback_{std::move(callback)}, retry_{io, [this] { open_sockets(); }} {
+  for (auto &instance : instances) {
+    const std::pair key{instance.family, instance.router.vrid};
+    sockets_.try_emplace(instance.family);
+    instances_.emplace(key, std::move(instance));
+  }
+  open_sockets();
+}
+
+void TakeoverListener::open_sockets() {
+  for (auto &[family, socket] : sockets_) {
+    if (socket) continue;
+    const bool is_ipv4 = family == base::Family::ipv4;
+    const auto filter = vrrp_or_ah_filter(is_ipv4 ? offsetof(iphdr, protocol) : offsetof(ip6_hdr, ip6_nxt));
+    auto opened = PacketSocket::open(
+        io_, is_ipv4 ? ETHERTYPE_IP : ETHERTYPE_IPV6, {}, filter,
+        [this, which = family](base::InterfaceIndex, std::span<const std::byte> packet) { on_packet(which, packet); });
+    if (opened)
+      socket = std::move(*opened);
+    else
+      retry_.schedule();
+  }
+}
+
+void TakeoverListener::on_packet(base::Family family, std::span<const std::byte> packet) {
+  const auto message = vrrp_message_in(family, packet);
+  for (auto [at, end] = instances_.equal_range({family, claimed_vrid(message)}); at != end;) {
+    const auto current = at++;
+    if (is_takeover_of(current->second, message)) callback_(std::move(instances_.extract(current).mapped()));
+  }
+}
+
+}  // namespace sempervivum::vrrp

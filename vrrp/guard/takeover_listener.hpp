@@ -1,0 +1,46 @@
+/// Listens in the parent for the adverts that show that another node has taken over from a stalled VRRP process.
+///
+/// It only looks at the VRID, the priority and the addresses, and verifies neither checksum nor authentication. The
+/// sockets of the stalled process keep the host in the multicast groups.
+///
+/// Thread: that of the io_context.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "base/retry.hpp"
+#include "vrrp/announce/packet_socket.hpp"
+#include "vrrp/plan/plan.hpp"
+
+namespace sempervivum::vrrp {
+
+/// Returns whether a VRRP message of the instance's family is that of a master with the instance's VRID and with one of
+/// its VIPs. The same VRID with other addresses belongs to another cluster.
+bool is_takeover_of(const InstancePlan &instance, std::span<const std::byte> message);
+
+class TakeoverListener {
+ public:
+  /// Is called once for each instance that another node advertises. It must not destroy the listener.
+  using Callback = std::function<void(InstancePlan instance)>;
+
+  TakeoverListener(boost::asio::io_context &io, std::vector<InstancePlan> instances, Callback callback);
+
+ private:
+  void open_sockets();
+  void on_packet(base::Family family, std::span<const std::byte> packet);
+
+  boost::asio::io_context &io_;
+  std::multimap<std::pair<base::Family, base::Vrid>, InstancePlan> instances_;
+  Callback callback_;
+  std::map<base::Family, std::unique_ptr<PacketSocket>> sockets_;
+  base::Retry retry_;
+};
+
+}  // namespace sempervivum::vrrp
