@@ -21,8 +21,8 @@ using boost::asio::ip::tcp;
 constexpr const char *metrics_path = "/metrics";
 
 /// The reply to Prometheus or a load balancer when the daemon does not answer.
-daemon::HttpAnswer answer_without_daemon(const std::string &target) {
-  if (target == metrics_path) return {200, daemon::metrics_when_down(), daemon::metrics_type};
+daemon::HttpAnswer answer_without_daemon(bool wants_metrics) {
+  if (wants_metrics) return {200, daemon::metrics_when_down(), daemon::metrics_type};
   return {503, "keepalived does not answer\n"};
 }
 
@@ -30,9 +30,10 @@ daemon::HttpAnswer forward_to_daemon(const std::string &socket, const daemon::Ht
   if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
   const auto *route = daemon::find_route(request.target);
   if (route == nullptr || !route->over_tcp) return {404, "there is no such page\n"};
+  const bool wants_metrics = route->path == metrics_path;
   auto reply = send_request({.socket = socket, .target = request.target});
-  if (reply.kind != Reply::Kind::answered) return answer_without_daemon(request.target);
-  return {reply.status, std::move(reply.body), request.target == metrics_path ? daemon::metrics_type : "text/plain"};
+  if (reply.kind != Reply::Kind::answered) return answer_without_daemon(wants_metrics);
+  return {reply.status, std::move(reply.body), wants_metrics ? daemon::metrics_type : "text/plain"};
 }
 
 /// Parses "9165", ":9165", "10.0.0.1:9165" or "[::1]:9165". Returns nothing for any other form.

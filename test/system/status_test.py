@@ -280,7 +280,7 @@ def test_metrics_outlive_the_daemon(lab, node):
     daemon = started(node)
     server = subprocess.Popen(node.namespace.command(CTL, "metrics", "--listen=127.0.0.1:9165"))
     scrape = ("/usr/bin/python3", "-c",
-              "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9165/metrics', timeout=5).read().decode())")
+              "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9165/metrics?x=1', timeout=5).read().decode())")
     try:
         lab.watch.until(lambda: "keepalived_up 1\n" in node.run(*scrape, check=False), 10, "metrics")
         daemon.stop()
