@@ -7,13 +7,15 @@
 ///
 /// The program gets its own process group, /dev/null on 0, 1 and 2, no other descriptors, default signal dispositions,
 /// an empty signal mask, and the requested user and group with exactly one supplementary group. Its nice value, CPU
-/// affinity, RLIMIT_RTTIME and RLIMIT_NOFILE are those that the daemon had when the Spawner was constructed.
+/// affinity, RLIMIT_RTTIME and RLIMIT_NOFILE are those that the Spawner was constructed with. The child closes our
+/// descriptors before the exec, so an exec that hangs keeps no lock or socket.
 #pragma once
 
 #include <sched.h>
 #include <sys/resource.h>
 #include <sys/types.h>
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -54,6 +56,9 @@ struct SpawnRequest {
   /// The kernel sends the program SIGALRM after this time, even if the daemon has exited. Zero means no limit.
   std::chrono::seconds time_limit{0};
   bool want_pidfd = true;
+  /// If set, it holds the child's pid from the creation of its process group until spawn() returns, and 0 otherwise.
+  /// Another thread can then signal a child whose exec hangs.
+  std::atomic<pid_t> *executing = nullptr;
 };
 
 struct Spawned {
@@ -77,7 +82,7 @@ InheritedLimits current_limits();
 /// programs, one at a time.
 class Spawner {
  public:
-  Spawner();
+  explicit Spawner(const InheritedLimits &limits = current_limits()) : limits_{limits} {}
 
   /// Fails with the child's errno if the exec or the change of user and group fails.
   SystemResult<Spawned> spawn(const SpawnRequest &request);
@@ -87,12 +92,16 @@ class Spawner {
     void operator()(std::byte *stack) const;
   };
 
-  /// Mapped separately, so that it takes no memory until a script runs. Heap pages could already be resident.
+  /// Mapped by the first spawn(), so that it takes no memory until a script runs.
   std::unique_ptr<std::byte[], Unmap> stack_;
   InheritedLimits limits_;
   /// Reused from run to run.
   std::vector<char *> argv_;
 };
+
+/// Fails if a shortage would keep the dynamic loader from opening or mapping a library. A program reports that only as
+/// exit status 127, and dlopen() only as text.
+SystemResult<void> probe_for_loading();
 
 /// Collects the exit status of a child. Returns nothing if the child is still running.
 std::optional<RunResult> reap(pid_t pid);

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "base/shortage.hpp"
 
 namespace sempervivum::base {
 
@@ -33,6 +34,8 @@ struct RunResult {
   int code = 0;
 
   bool ok() const { return kind == Kind::exited && code == 0; }
+  /// Whether the script could not be started for lack of resources. That says nothing about the script or its subject.
+  bool lacked_resources() const { return kind == Kind::not_started && is_shortage(code); }
   bool operator==(const RunResult &) const = default;
 };
 
@@ -50,6 +53,11 @@ class ScriptRunner {
   /// from the event loop, unless the runner is destroyed first. A script that is still running then may finish, within
   /// its own time limit.
   virtual void run(const Command &command, Duration timeout, Done done) = 0;
+  /// Starts `command` without a timeout or a result, for a process that is about to exit. A start that lacks resources
+  /// is repeated for as long as the runner exists.
+  virtual void run_detached(const Command &command) {
+    run(command, Duration::zero(), [](const RunResult &) {});
+  }
 };
 
 }  // namespace sempervivum::base

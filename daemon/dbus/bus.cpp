@@ -25,14 +25,18 @@ Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const
   channel_->announce = posted_to_loop<std::string>(io, lifeline_, handlers.announce);
   channel_->log_error =
       posted_to_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
-  const auto begun = thread_.begin([channel = channel_] { serve_bus(*channel); }, "dbus");
-  channel_->thread_started = begun.has_value();
-  if (!begun) log.error("DBus is not available: cannot {}", begun.error().message());
+  thread_.emplace(io, log,
+                  event::ServiceThread::Service{.title = "DBus",
+                                                .thread_name = "dbus",
+                                                .prepare = [this] { return channel_->message_queue.open(); },
+                                                .work = [channel = channel_] { serve_bus(*channel); },
+                                                .give_up = [this] { channel_->closed = true; }});
 }
 
 Bus::~Bus() {
   channel_->post_message(bus_message::Close{});
-  thread_.join_within(bus_close_timeout);
+  channel_->closed = true;
+  thread_->join_within(bus_close_timeout);
 }
 
 }  // namespace sempervivum::daemon

@@ -6,10 +6,12 @@
 /// Thread: the event loop. Only the destructor blocks, briefly, so that the last signal is emitted.
 #pragma once
 
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,7 +22,7 @@
 #include "base/log.hpp"
 #include "daemon/dbus/bus_names.hpp"
 #include "event/message_queue.hpp"
-#include "event/side_thread.hpp"
+#include "event/service_thread.hpp"
 
 namespace sempervivum::daemon {
 
@@ -61,15 +63,15 @@ using BusMessage =
 struct BusChannel {
   explicit BusChannel(BusSettings what) : settings{std::move(what)} {}
 
-  /// Called by the event loop. Drops the message if the thread did not start.
+  /// Called by the event loop. The message waits if the thread has not started yet.
   void post_message(BusMessage message) {
-    if (thread_started) message_queue.put(std::move(message));
+    if (!closed) message_queue.put(std::move(message));
   }
 
   const BusSettings settings;
-  event::MessageQueue<BusMessage> message_queue;
-  /// Whether the thread has started. Only the event loop uses this member.
-  bool thread_started = false;
+  event::MessageQueue<BusMessage> message_queue{event::OpenLater{}};
+  /// The service is ending or has failed for good, so further messages are dropped.
+  std::atomic<bool> closed = false;
   // The thread calls these functions, which post their work to the event loop.
   std::function<void(BusRequest)> request;
   std::function<void(std::string instance)> announce;
@@ -105,7 +107,8 @@ class Bus {
  private:
   base::Lifeline lifeline_;
   std::shared_ptr<BusChannel> channel_;
-  event::SideThread thread_;
+  /// Empty in a build without this service.
+  std::optional<event::ServiceThread> thread_;
 };
 
 }  // namespace sempervivum::daemon

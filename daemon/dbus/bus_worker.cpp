@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <limits>
 #include <utility>
 
@@ -32,18 +33,17 @@ std::string reason(int result) { return base::errno_text(-result); }
 }  // namespace
 
 void serve_bus(BusChannel &channel) {
-  const BusLibrary library;
-  if (!library.file.complete()) return channel.log_error(fmt::format("DBus: cannot load {}", BusLibrary::file_name));
-  BusWorker{library, channel}.run();
+  if (const auto library = event::load_library<BusLibrary>(channel.closed)) return BusWorker{*library, channel}.run();
+  if (!channel.closed.exchange(true)) channel.log_error(fmt::format("DBus: cannot load {}", BusLibrary::file_name));
 }
 
 void BusWorker::run() {
   while (!closing_) {
     if (!bus_) connect();
     wait();
-    if (bus_) process_messages();
     for (auto &message : channel_.message_queue.take())
       std::visit([this](auto &one) { take(std::move(one)); }, message);
+    if (bus_) process_messages();
   }
   emit(bus_names::stopped);
   disconnect();
@@ -130,6 +130,7 @@ void BusWorker::emit(const char *signal) {
 
 void BusWorker::take(bus_message::Instances message) {
   auto before = std::exchange(instances_, {});
+  bool is_complete = true;
   for (auto &one : message.all) {
     if (auto kept = before.extract(one.path)) {
       const bool renamed = kept.mapped().instance != one.name;
@@ -139,8 +140,11 @@ void BusWorker::take(bus_message::Instances message) {
       continue;
     }
     const auto [at, fresh] = instances_.try_emplace(one.path, this, std::move(one.name), 0U, no_slot());
-    if (fresh && bus_) publish(at->first, at->second);
+    if (fresh && bus_ && publish(at->first, at->second) == -ENOMEM) is_complete = false;
   }
+  before.clear();
+  // The next connection publishes all objects.
+  if (!is_complete) disconnect();
   by_name_.clear();
   for (auto &entry : instances_) by_name_[entry.second.instance] = &entry;
 }

@@ -9,29 +9,49 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <memory>
+#include <system_error>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "base/expected.hpp"
 #include "base/fd.hpp"
 
 namespace sempervivum::event {
 
+/// Selects the constructor that cannot fail.
+struct OpenLater {};
+
 template <class Message>
 class MessageQueue {
  public:
-  MessageQueue() = default;
+  /// Throws std::system_error if the descriptor cannot be created.
+  MessageQueue() {
+    if (const auto opened = open(); !opened)
+      throw std::system_error{opened.error().code, std::generic_category(), "eventfd"};
+  }
+  /// The queue accepts messages, but has no descriptor until open() succeeds.
+  explicit MessageQueue(OpenLater) {}
   MessageQueue(const MessageQueue &) = delete;
   MessageQueue &operator=(const MessageQueue &) = delete;
   /// Leaves the descriptor unread: after a fork it also wakes the other process.
   ~MessageQueue() { take_entries(); }
+
+  /// Creates the descriptor unless it exists. Call it before a second thread uses the queue.
+  base::SystemResult<void> open() {
+    if (!signal_) signal_ = base::UniqueFd{eventfd(last_.load() == nullptr ? 0 : 1, EFD_CLOEXEC | EFD_NONBLOCK)};
+    if (!signal_) return base::unexpected(base::SystemError{errno, "create an eventfd"});
+    return {};
+  }
 
   void put(Message message) {
     auto entry = std::make_unique<Entry>(Entry{std::move(message), last_.load(std::memory_order_relaxed)});
     while (
         !last_.compare_exchange_weak(entry->before, entry.get(), std::memory_order_release, std::memory_order_relaxed))
       continue;
+    // The list owns the entry now.
     std::ignore = entry.release();
     eventfd_write(signal_.number(), 1);
   }
@@ -68,7 +88,7 @@ class MessageQueue {
   }
 
   std::atomic<Entry *> last_ = nullptr;
-  base::UniqueFd signal_{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  base::UniqueFd signal_;
 };
 
 }  // namespace sempervivum::event

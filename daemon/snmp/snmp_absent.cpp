@@ -6,6 +6,7 @@ namespace sempervivum::daemon {
 
 SnmpAgent::SnmpAgent(boost::asio::io_context &, base::Log log, SnmpSettings settings, Handlers)
     : channel_{std::make_shared<SnmpChannel>(std::move(settings))} {
+  channel_->closed = true;
   log.warning("SNMP: not supported by this build (meson option snmp)");
 }
 

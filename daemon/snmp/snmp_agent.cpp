@@ -23,14 +23,18 @@ SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings se
   })](base::Severity severity, const std::string &line) {
     boost::asio::post(io, [log_line, severity, line]() mutable { log_line(severity, line); });
   };
-  const auto begun = thread_.begin([channel = channel_] { serve_snmp(*channel); }, "snmp");
-  channel_->thread_started = begun.has_value();
-  if (!begun) log.error("SNMP is not available: cannot {}", begun.error().message());
+  thread_.emplace(io, log,
+                  event::ServiceThread::Service{.title = "SNMP",
+                                                .thread_name = "snmp",
+                                                .prepare = [this] { return channel_->message_queue.open(); },
+                                                .work = [channel = channel_] { serve_snmp(*channel); },
+                                                .give_up = [this] { channel_->closed = true; }});
 }
 
 SnmpAgent::~SnmpAgent() {
   channel_->post_message(SnmpClose{});
-  thread_.join_within(snmp_close_timeout);
+  channel_->closed = true;
+  thread_->join_within(snmp_close_timeout);
 }
 
 }  // namespace sempervivum::daemon

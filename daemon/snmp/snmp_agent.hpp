@@ -10,10 +10,12 @@
 /// Thread: the event loop. Only the destructor blocks, briefly, so that the last traps are sent.
 #pragma once
 
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -23,7 +25,7 @@
 #include "base/log.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 #include "event/message_queue.hpp"
-#include "event/side_thread.hpp"
+#include "event/service_thread.hpp"
 
 namespace sempervivum::daemon {
 
@@ -70,15 +72,15 @@ using SnmpMessage = std::variant<SnmpSnapshot, SnmpTraps, SnmpClose>;
 struct SnmpChannel {
   explicit SnmpChannel(SnmpSettings what) : settings{std::move(what)} {}
 
-  /// Called by the event loop. Drops the message if the thread did not start.
+  /// Called by the event loop. The message waits if the thread has not started yet.
   void post_message(SnmpMessage message) {
-    if (thread_started) message_queue.put(std::move(message));
+    if (!closed) message_queue.put(std::move(message));
   }
 
   const SnmpSettings settings;
-  event::MessageQueue<SnmpMessage> message_queue;
-  /// Whether the thread has started. Only the event loop uses this member.
-  bool thread_started = false;
+  event::MessageQueue<SnmpMessage> message_queue{event::OpenLater{}};
+  /// The service is ending or has failed for good, so further messages are dropped.
+  std::atomic<bool> closed = false;
   // The thread calls these functions, which post their work to the event loop.
   /// Requests a snapshot, which arrives through the message queue.
   std::function<void()> request_snapshot;
@@ -108,7 +110,8 @@ class SnmpAgent {
  private:
   base::Lifeline lifeline_;
   std::shared_ptr<SnmpChannel> channel_;
-  event::SideThread thread_;
+  /// Empty in a build without this service.
+  std::optional<event::ServiceThread> thread_;
 };
 
 }  // namespace sempervivum::daemon

@@ -80,10 +80,9 @@ void with_bytes(const SnmpValue &value, Use use) {
 void serve_snmp(SnmpChannel &channel) {
   static std::mutex one_at_a_time;
   const std::lock_guard lock{one_at_a_time};
-  const SnmpLibrary library;
-  if (!library.file.complete())
-    return channel.log_line(base::Severity::error, fmt::format("SNMP: cannot load {}", SnmpLibrary::file_name));
-  SnmpWorker{library, channel}.run();
+  if (const auto library = event::load_library<SnmpLibrary>(channel.closed)) return SnmpWorker{*library, channel}.run();
+  if (!channel.closed.exchange(true))
+    channel.log_line(base::Severity::error, fmt::format("SNMP: cannot load {}", SnmpLibrary::file_name));
 }
 
 SnmpWorker::SnmpWorker(const SnmpLibrary &library, SnmpChannel &channel)

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "catch.hpp"
+#include "without_descriptors.hpp"
 
 namespace message_queue_test {
 
@@ -74,6 +75,19 @@ TEST_CASE("a destroyed inbox leaves the wake-up pending on a shared descriptor, 
   message_queue->put(1);
   message_queue.reset();
   CHECK(readable(shared.borrow()));
+}
+
+TEST_CASE("a queue that cannot have a descriptor throws, or keeps its messages until it has one") {
+  event::MessageQueue<int> late{event::OpenLater{}};
+  {
+    const test::WithoutDescriptors shortage;
+    CHECK_THROWS_AS(event::MessageQueue<int>{}, std::system_error);
+    CHECK_FALSE(late.open());
+    late.put(1);
+  }
+  REQUIRE(late.open());
+  late.wait();
+  CHECK(late.take() == std::vector{1});
 }
 
 }  // namespace message_queue_test
