@@ -6,10 +6,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <memory>
 #include <string_view>
+#include <utility>
 
 #include "base/fd.hpp"
+#include "base/shortage.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::vrrp {
@@ -48,12 +51,16 @@ bool is_enough(const ProcessPlan &plan, unsigned count) { return plan.least <= c
 /// Only this many bytes of a command line are compared.
 constexpr std::size_t max_proc_read = 16384;
 
-std::string contents(pid_t process, const char *leaf) {
+auto proc_shortage() { return base::unexpected(base::SystemError{errno, "read /proc"}); }
+
+base::SystemResult<std::string> contents(pid_t process, const char *leaf) {
   const base::UniqueFd file{open(fmt::format("/proc/{}/{}", process, leaf).c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!file && base::is_shortage(errno)) return proc_shortage();
   std::string text(max_proc_read, '\0');
   std::size_t filled = 0;
   while (filled < text.size()) {
     const auto size = read(file.number(), text.data() + filled, text.size() - filled);
+    if (size < 0 && base::is_shortage(errno)) return proc_shortage();
     if (size <= 0) break;
     filled += static_cast<std::size_t>(size);
   }
@@ -79,27 +86,32 @@ bool Quorum::set_count(const ProcessPlan &plan, unsigned count, base::Instant no
   return good_.observe(good, good ? plan.fork_delay : plan.terminate_delay, now);
 }
 
-std::vector<pid_t> list_processes() {
+base::SystemResult<std::vector<pid_t>> list_processes() {
   std::vector<pid_t> processes;
   const std::unique_ptr<DIR, int (*)(DIR *)> directory{opendir("/proc"), closedir};
   while (directory) {
+    errno = 0;
     const auto *entry = readdir(directory.get());
     if (entry == nullptr) break;
     if (const auto process = base::parse_number<pid_t>(entry->d_name)) processes.push_back(*process);
   }
+  if (base::is_shortage(errno)) return proc_shortage();
   return processes;
 }
 
 // /proc/PID/stat begins with "PID (NAME) STATE"; the name may contain brackets.
-std::optional<ListedProcess> read_process(pid_t process, bool with_command_line) {
-  const auto stat = contents(process, "stat");
+base::SystemResult<std::optional<ListedProcess>> read_process(pid_t process, bool with_command_line) {
+  const auto text = contents(process, "stat");
+  if (!text) return base::unexpected(text.error());
+  const auto &stat = *text;
   const auto open = stat.find('(');
   const auto close = stat.rfind(')');
   if (open == std::string::npos || close == std::string::npos || close + 2 >= stat.size()) return std::nullopt;
   const char state = stat[close + 2];
   if (state == 'Z' || state == 'X') return std::nullopt;
-  return ListedProcess{stat.substr(open + 1, close - open - 1),
-                       with_command_line ? contents(process, "cmdline") : std::string{}};
+  auto command_line = with_command_line ? contents(process, "cmdline") : std::string{};
+  if (!command_line) return base::unexpected(command_line.error());
+  return ListedProcess{stat.substr(open + 1, close - open - 1), std::move(*command_line)};
 }
 
 }  // namespace sempervivum::vrrp

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "base/expected.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
 #include "vrrp/protocol/debounce.hpp"
 #include "vrrp/protocol/tracking.hpp"
@@ -46,10 +47,10 @@ class Quorum {
   Debounce good_;
 };
 
-/// Returns the pids in /proc.
-std::vector<pid_t> list_processes();
+/// Returns the pids in /proc. Fails only for a shortage.
+base::SystemResult<std::vector<pid_t>> list_processes();
 
-/// Returns nothing if the process has exited or is a zombie.
-std::optional<ListedProcess> read_process(pid_t process, bool with_command_line);
+/// Returns nothing if the process has exited or is a zombie. Fails only for a shortage.
+base::SystemResult<std::optional<ListedProcess>> read_process(pid_t process, bool with_command_line);
 
 }  // namespace sempervivum::vrrp

@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "vrrp/protocol/messages.hpp"
 #include "vrrp/track/process_match.hpp"
 
@@ -23,7 +24,8 @@ ProcessMonitor::ProcessMonitor(boost::asio::io_context &io, event::Timers &timer
       log_{log},
       changed_{std::move(changed)},
       open_{std::move(open)},
-      next_scan_{timers, [this](base::Instant) { on_scan_timer(); }} {}
+      next_scan_{timers, [this](base::Instant) { on_scan_timer(); }},
+      retry_{io, [this] { recover(); }} {}
 
 void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const ProcessBuffer &buffer) {
   const auto is_watched = [](const ProcessPlan &plan, const Tracked &tracked) { return plan == tracked.plan; };
@@ -33,39 +35,87 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   pending_.clear();
   next_scan_.cancel();
   events_.reset();
+  retry_.reset();
+  must_subscribe_ = is_stale_ = false;
   if (processes.empty()) return;
-  subscribe(buffer);
+  buffer_ = buffer;
+  subscribe();
   for (const auto &plan : processes) {
     auto expire = [this, index = tracked_.size()](base::Instant) { expired(index); };
-    tracked_.push_back({plan, Quorum{plan, 0}, std::make_unique<event::Alarm>(timers_, std::move(expire))});
+    const auto same = std::ranges::find(before, plan, &Tracked::plan);
+    const bool is_known = same != before.end() && same->is_counted;
+    tracked_.push_back({plan, is_known ? same->quorum : Quorum{plan, 0},
+                        std::make_unique<event::Alarm>(timers_, std::move(expire)), is_known});
   }
   reads_command_lines_ = std::ranges::any_of(processes, &ProcessPlan::full_command);
-  std::vector<unsigned> counts(processes.size());
-  for (const auto process : list_processes()) {
+  count_all();
+}
+
+base::SystemResult<std::map<pid_t, ProcessMonitor::TrackerIndices>> ProcessMonitor::find_matching() const {
+  const auto processes = list_processes();
+  if (!processes) return base::unexpected(processes.error());
+  std::map<pid_t, TrackerIndices> matching;
+  for (const auto process : *processes) {
     auto places = matching_trackers(process);
-    for (const auto index : places) ++counts[index];
-    if (!places.empty()) matching_.emplace(process, std::move(places));
+    if (!places) return base::unexpected(places.error());
+    if (!places->empty()) matching.emplace(process, std::move(*places));
   }
+  return matching;
+}
+
+/// Returns the trackers whose verdict has changed.
+std::vector<std::size_t> ProcessMonitor::count_all() {
+  auto matching = find_matching();
+  if (!matching) {
+    mark_stale(matching.error());
+    return {};
+  }
+  is_stale_ = false;
+  matching_ = std::move(*matching);
+  std::vector<unsigned> counts(tracked_.size());
+  for (const auto &[process, places] : matching_)
+    for (const auto index : places) ++counts[index];
+  std::vector<std::size_t> changed;
   for (std::size_t index = 0; index < counts.size(); ++index) {
     auto &tracked = tracked_[index];
-    const auto same = std::ranges::find(before, tracked.plan, &Tracked::plan);
-    tracked.quorum = same != before.end() ? same->quorum : Quorum{tracked.plan, counts[index]};
-    tracked.quorum.set_count(tracked.plan, counts[index], base::Clock::now());
-    if (const auto deadline = tracked.quorum.deadline()) tracked.delay->arm(*deadline);
+    const bool is_first = !std::exchange(tracked.is_counted, true);
+    if (is_first) tracked.quorum = Quorum{tracked.plan, counts[index]};
+    if (tracked.quorum.set_count(tracked.plan, counts[index], base::Clock::now()) || is_first) changed.push_back(index);
+    settle(tracked, false);
   }
+  return changed;
+}
+
+void ProcessMonitor::mark_stale(const base::SystemError &error) {
+  if (!std::exchange(is_stale_, true))
+    log_.warning("Tracked processes keep their last result for now: cannot {}", error.message());
+  pending_.clear();
+  for (const auto &tracked : tracked_) tracked.delay->cancel();
+  retry_.schedule();
+}
+
+void ProcessMonitor::recover() {
+  const bool was_unsubscribed = must_subscribe_;
+  if (must_subscribe_) subscribe();
+  if (is_stale_ || (was_unsubscribed && events_)) {
+    for (const auto index : count_all()) settle(tracked_[index], true);
+    if (!is_stale_) finish_scan();
+  }
+  if (!retry_.is_pending()) retry_.reset();
 }
 
 // A scan is scheduled until the kernel confirms the subscription, because it may never send an event.
-void ProcessMonitor::subscribe(const ProcessBuffer &buffer) {
-  event_support_ = EventSupport::unknown;
+void ProcessMonitor::subscribe() {
+  auto events = open_(io_, buffer_, [this](const ProcessEvent &event) { take(event); });
+  const bool is_repeated = std::exchange(must_subscribe_, !events && base::is_shortage(events.error().code));
+  if (must_subscribe_) retry_.schedule();
+  if (!events && is_repeated) return;
+  event_support_ = events ? EventSupport::unknown : EventSupport::none;
   next_scan_.arm(base::Clock::now() + scan_interval);
-  auto events = open_(io_, buffer, [this](const ProcessEvent &event) { take(event); });
-  if (events) {
+  if (events)
     events_ = std::move(*events);
-    return;
-  }
-  event_support_ = EventSupport::none;
-  log_.warning(messages::processes_unheard, events.error().message(), scan_interval.count());
+  else
+    log_.warning(messages::processes_unheard, events.error().message(), scan_interval.count());
 }
 
 void ProcessMonitor::on_scan_timer() {
@@ -75,8 +125,8 @@ void ProcessMonitor::on_scan_timer() {
 }
 
 Verdict ProcessMonitor::verdict(const std::string &tracker) const {
-  const auto *found = quorum(tracker);
-  return found == nullptr ? Verdict::unknown : found->verdict();
+  const auto at = std::ranges::find(tracked_, tracker, [](const Tracked &one) { return one.plan.name; });
+  return at == tracked_.end() || !at->is_counted ? Verdict::unknown : at->quorum.verdict();
 }
 
 const Quorum *ProcessMonitor::quorum(const std::string &tracker) const {
@@ -87,6 +137,7 @@ const Quorum *ProcessMonitor::quorum(const std::string &tracker) const {
 // A forked process matches the same trackers as its parent until it calls exec.
 void ProcessMonitor::take(const ProcessEvent &event) {
   if (std::exchange(event_support_, EventSupport::good) != EventSupport::good) next_scan_.cancel();
+  if (is_stale_) return;
   switch (event.kind) {
     case ProcessEvent::Kind::confirmed: return;
     case ProcessEvent::Kind::forked: {
@@ -94,18 +145,25 @@ void ProcessMonitor::take(const ProcessEvent &event) {
       if (parent != matching_.end()) set_matches(event.process, parent->second);
       return;
     }
-    case ProcessEvent::Kind::changed: return set_matches(event.process, matching_trackers(event.process));
+    case ProcessEvent::Kind::changed: return update_process(event.process);
     case ProcessEvent::Kind::ended: return set_matches(event.process, {});
     case ProcessEvent::Kind::lost: return start_scan();
   }
 }
 
-ProcessMonitor::TrackerIndices ProcessMonitor::matching_trackers(pid_t process) const {
+base::SystemResult<ProcessMonitor::TrackerIndices> ProcessMonitor::matching_trackers(pid_t process) const {
   const auto found = read_process(process, reads_command_lines_);
+  if (!found) return base::unexpected(found.error());
   TrackerIndices places;
-  for (std::size_t index = 0; found && index < tracked_.size(); ++index)
-    if (matches(tracked_[index].plan, *found)) places.push_back(index);
+  for (std::size_t index = 0; *found && index < tracked_.size(); ++index)
+    if (matches(tracked_[index].plan, **found)) places.push_back(index);
   return places;
+}
+
+void ProcessMonitor::update_process(pid_t process) {
+  auto places = matching_trackers(process);
+  if (!places) return mark_stale(places.error());
+  set_matches(process, std::move(*places));
 }
 
 void ProcessMonitor::set_matches(pid_t process, TrackerIndices places) {
@@ -142,7 +200,10 @@ void ProcessMonitor::settle(Tracked &tracked, bool changed) {
 }
 
 void ProcessMonitor::start_scan() {
-  pending_ = list_processes();
+  if (is_stale_) return;
+  auto processes = list_processes();
+  if (!processes) return mark_stale(processes.error());
+  pending_ = std::move(*processes);
   for (const auto &[process, places] : matching_) pending_.push_back(process);
   continue_scan();
 }
@@ -151,7 +212,7 @@ void ProcessMonitor::continue_scan() {
   for (std::size_t count = 0; count < scan_batch_size && !pending_.empty(); ++count) {
     const auto process = pending_.back();
     pending_.pop_back();
-    set_matches(process, matching_trackers(process));
+    update_process(process);
   }
   if (pending_.empty()) return finish_scan();
   boost::asio::post(io_, lifeline_.guard([this] { continue_scan(); }));

@@ -4,6 +4,9 @@
 /// after an exec or a rename. If the events are unavailable or the kernel does not confirm the subscription, the
 /// monitor logs that and scans /proc once a second, a few processes at a time.
 ///
+/// While a shortage keeps /proc from being read, each tracker keeps its verdict, and a new one has none. Afterwards all
+/// processes are counted anew.
+///
 /// Thread: any single thread. Reading /proc does not block on I/O.
 #pragma once
 
@@ -16,6 +19,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
 #include "vrrp/track/process_events.hpp"
@@ -39,7 +43,7 @@ class ProcessMonitor {
   /// Replaces the trackers. Each unchanged one keeps its verdict and its running delay. `changed` is not called.
   void watch(const std::vector<ProcessPlan> &processes, const ProcessBuffer &buffer);
 
-  /// Returns unknown for a tracker that is not watched.
+  /// Returns unknown for a tracker that is not watched, or whose processes have not been counted yet.
   Verdict verdict(const std::string &tracker) const;
   /// Returns null for a tracker that is not watched.
   const Quorum *quorum(const std::string &tracker) const;
@@ -49,6 +53,7 @@ class ProcessMonitor {
     ProcessPlan plan;
     Quorum quorum;
     std::unique_ptr<event::Alarm> delay;
+    bool is_counted = false;
   };
   /// The trackers that a process matches, as indices into tracked_.
   using TrackerIndices = std::vector<std::size_t>;
@@ -56,10 +61,15 @@ class ProcessMonitor {
   /// Whether the kernel sends process events. It is unknown until the first one arrives.
   enum class EventSupport : std::uint8_t { unknown, good, none };
 
-  void subscribe(const ProcessBuffer &buffer);
+  void subscribe();
+  std::vector<std::size_t> count_all();
+  base::SystemResult<std::map<pid_t, TrackerIndices>> find_matching() const;
+  void mark_stale(const base::SystemError &error);
+  void recover();
   void on_scan_timer();
   void take(const ProcessEvent &event);
-  TrackerIndices matching_trackers(pid_t process) const;
+  base::SystemResult<TrackerIndices> matching_trackers(pid_t process) const;
+  void update_process(pid_t process);
   void set_matches(pid_t process, TrackerIndices places);
   void count(std::size_t index, int more);
   void expired(std::size_t index);
@@ -82,6 +92,12 @@ class ProcessMonitor {
   /// The processes that the current scan has not read yet.
   std::vector<pid_t> pending_;
   event::Alarm next_scan_;
+  ProcessBuffer buffer_;
+  /// A shortage has prevented the subscription.
+  bool must_subscribe_ = false;
+  /// A shortage has left `matching_` incomplete. Events are ignored until count_all() succeeds.
+  bool is_stale_ = false;
+  base::Retry retry_;
   base::Lifeline lifeline_;
 };
 

@@ -11,6 +11,7 @@
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
+#include "without_descriptors.hpp"
 
 namespace process_monitor_test {
 
@@ -97,6 +98,32 @@ TEST_CASE("a tracker keeps its verdict and its running delay when another one is
   CHECK(kernel.monitor.verdict("delayed") == vrrp::Verdict::bad);
   CHECK((kernel.monitor.quorum("delayed")->deadline() == deadline));
   CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("delayed") == vrrp::Verdict::good; }, 10s));
+}
+
+TEST_CASE("a process that cannot be read during a shortage does not count as gone") {
+  const auto name = "kept" + std::to_string(getpid());
+  Kernel kernel;
+  {
+    const Renamed renamed{name};
+    kernel.monitor.watch({{.name = "kept", .command = {name}}}, {});
+    const test::WithoutDescriptors shortage;
+    kernel.tell({ProcessEvent::Kind::changed, getpid()});
+    kernel.tell({ProcessEvent::Kind::lost});
+    CHECK(kernel.monitor.verdict("kept") == vrrp::Verdict::good);
+  }
+  CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("kept") == vrrp::Verdict::bad; }, 10s));
+}
+
+TEST_CASE("a tracker that is added during a shortage has no verdict until its end") {
+  const auto name = "added" + std::to_string(getpid());
+  const Renamed renamed{name};
+  Kernel kernel;
+  {
+    const test::WithoutDescriptors shortage;
+    kernel.monitor.watch({{.name = "added", .command = {name}}}, {});
+    CHECK(kernel.monitor.verdict("added") == vrrp::Verdict::unknown);
+  }
+  CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("added") == vrrp::Verdict::good; }, 10s));
 }
 
 }  // namespace process_monitor_test
