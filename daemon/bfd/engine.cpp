@@ -4,10 +4,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <random>
 #include <utility>
 
 #include "base/expected.hpp"
+#include "base/shortage.hpp"
+#include "bfd/entropy.hpp"
 #include "bfd/messages.hpp"
 
 namespace sempervivum::bfd {
@@ -36,6 +37,10 @@ struct Engine::Running {
   std::optional<Sender> sender{};
   /// The errno of the last send, or 0. Only a change is logged.
   int send_error = 0;
+  /// When a packet was last sent.
+  base::Instant sent_at{};
+  /// A shortage has kept our packets from the neighbour for about its detection time, or longer.
+  bool is_silenced = false;
   bool started = false;
   /// The session was up in a process that has died.
   bool resumes = false;
@@ -47,15 +52,19 @@ struct Engine::ListenPort {
   base::Family family;
   std::uint16_t port;
   std::unique_ptr<Listener> listener{};
-  bool failure_logged = false;
+  /// The errno of the last attempt to open it, or 0.
+  int error = 0;
 
   bool serves(const SessionPlan &plan) const { return plan.port == port && plan.neighbor.family() == family; }
 };
 
 Engine::Engine(boost::asio::io_context &io, base::Log log, ReportCallback report)
-    : io_{io}, log_{log}, report_{std::move(report)}, timers_{io}, retry_timer_{timers_, [this](base::Instant) {
-                                                                                  open_listeners();
-                                                                                }} {}
+    : io_{io},
+      log_{log},
+      report_{std::move(report)},
+      timers_{io},
+      retry_timer_{timers_, [this](base::Instant) { open_listeners(); }},
+      retry_{io, [this] { open_listeners(); }} {}
 
 Engine::~Engine() = default;
 
@@ -107,6 +116,7 @@ void Engine::abandon() {
   by_discriminator_.clear();
   sessions_.clear();
   retry_timer_.cancel();
+  retry_.reset();
 }
 
 void Engine::shut_down(Running &one) {
@@ -134,9 +144,8 @@ void Engine::add(SessionPlan plan, const Outcome &outcome) {
 }
 
 std::uint32_t Engine::choose_discriminator() const {
-  std::random_device entropy;
   for (;;) {
-    const auto number = static_cast<std::uint32_t>(entropy());
+    const auto number = random_number();
     if (number != 0 && !by_discriminator_.contains(number)) return number;
   }
 }
@@ -154,28 +163,45 @@ void Engine::open_ports() {
 
 void Engine::open_listeners() {
   const auto now = base::Clock::now();
-  for (const auto &local : ports_) {
-    if (local->listener) continue;
-    auto opened = Listener::open(io_, timers_, local->family, local->port,
-                                 [this, port = local->port](const Arrival &arrival) { receive(port, arrival); });
-    if (opened) {
-      local->listener = std::move(*opened);
-      if (local->failure_logged) log_.info("BFD is now listening on port {}", local->port);
-    } else {
-      if (!std::exchange(local->failure_logged, true)) {
-        log_.error("BFD cannot listen on port {}: {}; its sessions count as up until it can", local->port,
-                   opened.error().message());
-        if (opened.error().code == EADDRINUSE)
-          log_.error("is another BFD daemon running (bfdd of FRR, BIRD)? Only one can use the port");
-      }
-      retry_timer_.arm(now + listen_retry_delay);
-    }
-    for (const auto &one : sessions_)
-      if (local->failure_logged && local->serves(one->plan)) {
-        one->outcome.watch(local->listener != nullptr, now);
-        report_and_rearm(*one, now);
-      }
+  for (const auto &local : ports_)
+    if (!local->listener) open_listener(*local, now);
+  if (!retry_.is_pending()) retry_.reset();
+}
+
+void Engine::open_listener(ListenPort &local, base::Instant now) {
+  auto opened = Listener::open(io_, timers_, local.family, local.port,
+                               [this, port = local.port](const Arrival &arrival) { receive(port, arrival); });
+  const int before = std::exchange(local.error, opened ? 0 : opened.error().code);
+  if (base::is_shortage(local.error)) {
+    if (before == 0) log_.warning("BFD cannot listen on port {} for now: {}", local.port, opened.error().message());
+    return retry_.schedule();
   }
+  if (opened) {
+    local.listener = std::move(*opened);
+    if (before == 0) return;
+    log_.info("BFD is now listening on port {}", local.port);
+  } else {
+    if (before == 0 || base::is_shortage(before)) {
+      log_.error("BFD cannot listen on port {}: {}; its sessions count as up until it can", local.port,
+                 opened.error().message());
+      if (local.error == EADDRINUSE)
+        log_.error("is another BFD daemon running (bfdd of FRR, BIRD)? Only one can use the port");
+    }
+    retry_timer_.arm(now + listen_retry_delay);
+  }
+  for (const auto &one : sessions_) {
+    if (!local.serves(one->plan)) continue;
+    one->outcome.watch(local.listener != nullptr, now);
+    if (base::is_shortage(before)) one->outcome.start_grace_period(now);
+    report_and_rearm(*one, now);
+  }
+}
+
+bool Engine::cannot_receive(const Running &one) const {
+  return std::ranges::any_of(ports_, [&one](const auto &local) {
+    const bool is_short = local->listener ? local->listener->lacks_resources() : base::is_shortage(local->error);
+    return is_short && local->serves(one.plan);
+  });
 }
 
 void Engine::receive(std::uint16_t port, const Arrival &arrival) {
@@ -234,6 +260,9 @@ void Engine::pass(Running &one, base::Instant now) {
 }
 
 void Engine::report_and_rearm(Running &one, base::Instant now) {
+  if (one.session.state() != State::up && (one.is_silenced || cannot_receive(one))) one.outcome.start_grace_period(now);
+  // A passive session stops sending, and would never learn that the shortage has ended.
+  if (one.session.next() == base::Instant::max()) one.is_silenced = false;
   if (const auto event = one.outcome.next_event(one.session, now)) report_(one.plan, *event);
   const auto next = std::min(one.session.next(), one.outcome.next());
   if (next == base::Instant::max())
@@ -268,10 +297,23 @@ void Engine::apply(Running &one, const SendPacket &effect) {
   }
   if (one.sender) send_error = one.sender->send(encode(effect.packet));
   if (send_error != 0 && one.sender && one.sender->is_outdated(one.plan)) one.sender.reset();
+  note_send_result(one, send_error);
   const auto before = std::exchange(one.send_error, send_error);
   if (send_error == before) return;
   if (send_error == 0) return log_.info("({}) sending packets works again", one.plan.name);
   log_.warning(messages::not_sent, one.plan.name, base::errno_text(send_error));
+}
+
+// EAGAIN is a full socket buffer, which a dead link causes too.
+void Engine::note_send_result(Running &one, int error) {
+  const auto now = base::Clock::now();
+  if (error == 0) one.sent_at = now;
+  if (error == EAGAIN || !base::is_shortage(error)) {
+    if (std::exchange(one.is_silenced, false)) one.outcome.start_grace_period(now);
+    return;
+  }
+  const auto interval = one.session.interval();
+  if (now - one.sent_at + interval > interval * one.session.timing().multiplier) one.is_silenced = true;
 }
 
 void Engine::apply(Running &one, const StateChanged &effect) {

@@ -4,6 +4,9 @@
 /// address. All pending packets are read before a session expires. While another BFD daemon holds the port, the
 /// sessions are not monitored: they are reported to their trackers as up, and an error is logged.
 ///
+/// A shortage on this host is not a failure of the neighbour. While one keeps a session from sending or receiving, and
+/// for the grace period afterwards (outcome.hpp), no failure is reported.
+///
 /// Runs on the thread of the io_context.
 #pragma once
 
@@ -19,6 +22,7 @@
 #include "base/bfd_event.hpp"
 #include "base/line_limit.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "bfd/listener.hpp"
 #include "bfd/outcome.hpp"
 #include "bfd/plan.hpp"
@@ -68,6 +72,9 @@ class Engine {
   void open_ports();
   void start_added();
   void open_listeners();
+  void open_listener(ListenPort &local, base::Instant now);
+  bool cannot_receive(const Running &one) const;
+  void note_send_result(Running &one, int error);
   void receive(std::uint16_t port, const Arrival &arrival);
   Running *find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const;
   void refuse(const Reject &reject, const Arrival &arrival);
@@ -93,7 +100,10 @@ class Engine {
   std::vector<std::unique_ptr<Running>> sessions_;
   std::map<std::uint32_t, Running *> by_discriminator_;
   std::array<base::LineLimit, reject_reason_count> reject_limits_;
+  /// Opens the ports that another program holds.
   event::Alarm retry_timer_;
+  /// Opens the ports that a shortage has kept closed.
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::bfd

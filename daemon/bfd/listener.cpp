@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "base/socket_options.hpp"
 
 namespace sempervivum::bfd {
@@ -28,18 +29,18 @@ struct Slot {
   iovec part;
 };
 
-bool set(int socket, int level, int option) {
+[[nodiscard]] bool set(int socket, int level, int option) {
   const int on = 1;
   return setsockopt(socket, level, option, &on, sizeof on) == 0;
 }
 
-bool prepare(int socket, base::Family family) {
+[[nodiscard]] bool prepare(int socket, base::Family family) {
   if (family == base::Family::ipv4) return set(socket, IPPROTO_IP, IP_RECVTTL) && set(socket, IPPROTO_IP, IP_PKTINFO);
   return set(socket, IPPROTO_IPV6, IPV6_V6ONLY) && set(socket, IPPROTO_IPV6, IPV6_RECVHOPLIMIT) &&
          set(socket, IPPROTO_IPV6, IPV6_RECVPKTINFO);
 }
 
-bool bind_to(int socket, base::Family family, std::uint16_t port) {
+[[nodiscard]] bool bind_to(int socket, base::Family family, std::uint16_t port) {
   if (family == base::Family::ipv4) {
     const sockaddr_in any{.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {}, .sin_zero = {}};
     return bind(socket, reinterpret_cast<const sockaddr *>(&any), sizeof any) == 0;
@@ -98,7 +99,9 @@ base::SystemResult<std::unique_ptr<Listener>> Listener::open(boost::asio::io_con
   base::UniqueFd socket{::socket(base::socket_family(family), SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   if (!socket || !prepare(socket.number(), family))
     return base::unexpected(base::SystemError{errno, "open a socket for BFD"});
+  errno = 0;
   base::set_receive_buffer(socket.borrow(), receive_buffer);
+  if (base::is_shortage(errno)) return base::unexpected(base::SystemError{errno, "set the receive buffer"});
   if (!bind_to(socket.number(), family, port)) return base::unexpected(base::SystemError{errno, "bind to BFD's port"});
   return std::make_unique<Listener>(io, timers, std::move(socket), family, std::move(receiver));
 }
@@ -121,7 +124,7 @@ void Listener::watch() {
 void Listener::serve(bool busy) {
   const bool came = drain();
   served_ = base::Clock::now();
-  if (!came || !busy) return watch();
+  if (!lacks_resources_ && (!came || !busy)) return watch();
   // Remove the socket from epoll, where each packet would wake the process.
   watched_.close();
   poll_timer_.arm(served_ - served_.time_since_epoch() % batch_interval + batch_interval);
@@ -130,6 +133,8 @@ void Listener::serve(bool busy) {
 bool Listener::drain() {
   std::size_t all = 0;
   for (auto count = receive_batch_size; count == receive_batch_size; all += count) count = receive();
+  // No packet may follow that would show the end of the shortage.
+  if (lacks_resources_) poll_timer_.arm(base::Clock::now() + batch_interval);
   return all > 0;
 }
 
@@ -148,6 +153,7 @@ std::size_t Listener::receive() {
                            .msg_flags = 0};
   }
   const int count = recvmmsg(socket_.number(), headers.data(), headers.size(), MSG_DONTWAIT, nullptr);
+  lacks_resources_ = count < 0 && errno != EAGAIN && base::is_shortage(errno);
   for (int at = 0; at < count; ++at) {
     const auto place = static_cast<std::size_t>(at);
     Arrival arrival{.source = {}, .destination = base::IpAddress::any(family_)};

@@ -44,6 +44,8 @@ class Listener {
 
   /// Receives all pending packets, and returns whether there were any.
   bool drain();
+  /// Whether a shortage made the last read fail. Packets may then be waiting.
+  bool lacks_resources() const { return lacks_resources_; }
   int descriptor() const { return socket_.number(); }
 
  private:
@@ -57,6 +59,7 @@ class Listener {
   base::Descriptor watched_;
   event::Alarm poll_timer_;
   base::Instant served_{};
+  bool lacks_resources_ = false;
   base::Family family_;
   Receiver receiver_;
 };

@@ -18,14 +18,14 @@ class Sender {
   static base::SystemResult<Sender> open(const SessionPlan &plan);
 
   /// Sends without blocking. Returns 0 or an errno value.
-  int send(std::span<const std::byte> packet);
+  [[nodiscard]] int send(std::span<const std::byte> packet);
   /// Whether the neighbour's interface has been replaced by another one of the same name.
   bool is_outdated(const SessionPlan &plan) const;
   int descriptor() const { return socket_.number(); }
 
  private:
   Sender(base::UniqueFd socket, const SessionPlan &plan);
-  bool transmit(std::span<const std::byte> packet) const;
+  [[nodiscard]] bool transmit(std::span<const std::byte> packet) const;
 
   base::UniqueFd socket_;
   sockaddr_storage neighbor_{};
