@@ -75,12 +75,13 @@ void log_probe_report(const ProbeReport &report, const CheckLocation &place, Eff
   const bool good = report.outcome.kind == Outcome::Kind::good;
   const bool tried = report.outcome.kind != Outcome::Kind::untried;
   const auto *misc = std::get_if<MiscProbe>(&place.check.probe);
-  if (misc != nullptr) log_misc_result(*misc, report, place, effects);
+  if (misc != nullptr && tried) log_misc_result(*misc, report, place, effects);
   if (misc == nullptr && good && (report.changed || report.first)) log_success(place, effects);
   // In alpha mode a server that never comes up has no state change, so its first failure is logged.
   const bool verdict = report.changed || (tried && report.first && !report.up);
   if (misc == nullptr && verdict && !good) return log_failure(report, place, effects);
-  if (!good && !report.changed && (place.check.log_all_failures || (!tried && report.first)))
+  const bool logs_each = place.check.log_all_failures && !report.outcome.lacked_resources;
+  if (!good && !report.changed && (logs_each || (!tried && report.first)))
     log(effects, messages::probe_explained, probe_name(place.check.probe).log, place.server, place.service,
         report.outcome.why);
 }

@@ -8,6 +8,8 @@ namespace {
 
 constexpr base::Duration max_slot_length = std::chrono::milliseconds{100};
 constexpr int slots_per_interval = 10;
+/// Longer than usual, because thousands of checks may be retrying.
+constexpr base::Duration max_probe_retry_delay = std::chrono::seconds{2};
 
 }  // namespace
 
@@ -37,6 +39,7 @@ void Checker::start(base::Duration delay) {
 void Checker::suspend() {
   running_ = false;
   running_probe_.reset();
+  shortage_.reset();
   cancel();
 }
 
@@ -49,8 +52,25 @@ void Checker::reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration 
   if (waits && when() > base::Clock::now() + plan_->verdict.delay_loop) start(delay);
 }
 
-// when() is still the time this probe was due.
+Checker::Shortage::Shortage(boost::asio::io_context &loop, Checker &checker)
+    : retry{loop, [&checker] { checker.repeat_untried(); }, max_probe_retry_delay} {}
+
+void Checker::repeat_untried() {
+  if (!running_ || running_probe_ || !last_untried_) return;
+  cancel();
+  pass(base::Clock::now());
+}
+
+void Checker::track_shortage(const Outcome &outcome) {
+  if (!outcome.lacked_resources) return shortage_.reset();
+  if (!shortage_) shortage_ = std::make_unique<Shortage>(tools_.loop, *this);
+  shortage_->why = outcome.why;
+  shortage_->retry.schedule();
+}
+
+// when() is still the time this probe was due. After a repeated probe it is in the future, and keeps the check's slot.
 base::Instant Checker::next_due(base::Duration delay, base::Instant now) const {
+  if (when() > now) return std::min(when(), now + delay);
   const bool was_brief = now - when() < delay / 4;
   return was_brief ? when() + delay : slot_of(now + delay, delay);
 }
@@ -81,6 +101,7 @@ void Checker::finish(const Outcome &outcome, base::Instant now) {
       last_.made() = outcome;
     next = decision.next_check;
   }
+  track_shortage(outcome);
   arm(next_due(next, now));
   listener_->on_result(id(), report);
 }

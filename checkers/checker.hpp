@@ -5,6 +5,8 @@
 /// (slot_of()). Each result is reported with the resulting state. The result of a probe that is running when the check
 /// is suspended or destroyed is discarded.
 ///
+/// A probe that lacked resources changes no state. It is repeated within two seconds, however long the interval is.
+///
 /// Thread: that of the io_context.
 #pragma once
 
@@ -14,6 +16,7 @@
 #include <string_view>
 
 #include "base/rare.hpp"
+#include "base/retry.hpp"
 #include "checkers/plan/plan.hpp"
 #include "checkers/plan/verdict.hpp"
 #include "checkers/probes/deadline.hpp"
@@ -71,8 +74,20 @@ class Checker final : private ProbeListener, private event::Deadline {
   }
   /// The last outcome of a script, or of a check that is down.
   const base::Rare<Outcome> &last_outcome() const { return last_; }
+  /// Why the last probe lacked resources; empty if it did not.
+  std::string_view shortage() const { return shortage_ ? std::string_view{shortage_->why} : std::string_view{}; }
+  /// Runs the next probe now if the last one could not run.
+  void repeat_untried();
 
  private:
+  struct Shortage {
+    Shortage(boost::asio::io_context &loop, Checker &checker);
+
+    base::Retry retry;
+    std::string why;
+  };
+
+  void track_shortage(const Outcome &outcome);
   base::Instant next_due(base::Duration delay, base::Instant now) const;
   void pass(base::Instant now) override;
   void on_result(Outcome outcome, base::Instant now) override;
@@ -85,6 +100,7 @@ class Checker final : private ProbeListener, private event::Deadline {
   std::shared_ptr<const CheckPlan> plan_;
   CheckListener *listener_;
   std::unique_ptr<RunningProbe> running_probe_;
+  std::unique_ptr<Shortage> shortage_;
   std::uint32_t server_ = 0;
   std::uint32_t check_ = 0;
   Verdict verdict_;

@@ -18,14 +18,6 @@ namespace {
 /// The maximum initial delay of a check that starts in an inherited down state.
 constexpr base::Duration max_recheck_delay = std::chrono::seconds{1};
 
-bool pings(const Plan &plan) {
-  const auto is_ping = [](const CheckPlan &check) { return std::holds_alternative<PingProbe>(check.probe); };
-  return std::ranges::any_of(plan.services, [&](const ServicePlan &service) {
-    return std::ranges::any_of(service.servers,
-                               [&](const ServerPlan &server) { return std::ranges::any_of(server.checks, is_ping); });
-  });
-}
-
 std::shared_ptr<const CheckPlan> check_plan(const std::shared_ptr<const Plan> &plan, const ServicePlan &service,
                                             CheckId id) {
   return {plan, &service.servers[id.server].checks[id.check]};
@@ -46,7 +38,8 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
       options_{options},
       tools_{world.loop, world.runner, tls_},
       table_{std::move(table), std::move(picture), world.log},
-      scripts_{world.runner, timers_of(world.loop), world.log, {.max_waiting = 16, .max_wait = std::nullopt}},
+      scripts_{
+          world.loop, world.runner, timers_of(world.loop), world.log, {.max_waiting = 16, .max_wait = std::nullopt}},
       files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{world.loop},
       random_{std::random_device{}()} {}
@@ -98,16 +91,10 @@ void Engine::start_checks(const std::vector<Service *> &before) {
 
 void Engine::apply_settings(const Plan &plan) {
   table_.set_timeouts(plan.timeouts.value_or(netlink::IpvsTimeouts{}));
-  if (const auto configured = tls_.configure(plan.tls); !configured) world_.log.error("{}", configured.error());
-  update_ping_permission(plan);
-}
-
-void Engine::update_ping_permission(const Plan &plan) {
-  if (!pings(plan)) return may_ping_.reset();
-  if (may_ping_) return;
-  auto permission = PingPermission::get();
-  if (!permission) return world_.log.error("PING_CHECK: cannot {}", permission.error().message());
-  may_ping_.emplace(std::move(*permission));
+  setup_retry_.reset();
+  setup_errors_.clear();
+  configure_tls();
+  update_ping_permission();
 }
 
 std::unique_ptr<Engine::Service> Engine::make_service(const std::shared_ptr<const Plan> &plan, std::size_t index) {
@@ -341,6 +328,7 @@ void Engine::halt() {
     for (const auto &check : service->checks) check->suspend();
   files_.watch({}, false);
   host_.reset();
+  setup_retry_.reset();
   drained_.cancel();
   marked_.clear();
 }
@@ -349,8 +337,8 @@ void Engine::stop(std::function<void()> done) {
   halt();
   Effects effects;
   for (const auto &service : services_) service->virtual_server.stop(options_.keep_table_at_stop, effects);
+  scripts_.close();
   carry_out(effects);
-  scripts_.release();
   if (!options_.keep_table_at_stop && plan_) {
     if (plan_->flush_on_stop == parser::FlushOnStop::everything)
       table_.flush();

@@ -14,12 +14,15 @@
 #include <memory>
 #include <optional>
 #include <random>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
+#include "base/retry.hpp"
 #include "base/script.hpp"
 #include "checkers/checker.hpp"
 #include "checkers/ipvs_updater.hpp"
@@ -86,6 +89,9 @@ class Engine {
 
   Status status() const;
   Details details() const;
+  /// Returns texts about the checks and notify scripts that wait for resources. Checks with the same kind and cause
+  /// share one: "TCP_CHECK of [10.0.0.1]:tcp:80 and 3 more cannot run: open a socket: Too many open files".
+  std::vector<std::string> shortages() const;
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 
@@ -139,7 +145,10 @@ class Engine {
   void renew_table();
   netlink::IpvsTableState desired_table() const;
   void apply_settings(const Plan &plan);
-  void update_ping_permission(const Plan &plan);
+  void configure_tls();
+  void update_ping_permission();
+  void report_setup_failure(const std::string &text, bool is_shortage);
+  void repeat_setup();
 
   /// The checks start once the table is filled.
   enum class Stage : std::uint8_t { filling, checking, stopped };
@@ -164,6 +173,10 @@ class Engine {
   /// The services with pending table changes, by their index in the configuration.
   std::map<std::size_t, Service *> marked_;
   boost::asio::steady_timer drained_;
+  /// Repeats what a shortage has kept from being set up: TLS, the ping permission and `host_`.
+  base::Retry setup_retry_{world_.loop, [this] { repeat_setup(); }};
+  /// The failures of that setup that were logged since the last reload.
+  std::set<std::string> setup_errors_;
   std::minstd_rand random_;
   base::Lifeline lifeline_;
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/shortage.hpp"
 #include "checkers/engine_service.hpp"
 #include "checkers/plan/messages.hpp"
 
@@ -68,7 +69,9 @@ void Engine::follow_addresses() {
   if (!wanted) return host_.reset();
   if (!host_) {
     auto opened = netlink::Monitor::open(world_.loop);
-    if (!opened) return world_.log.error("ha_suspend: cannot monitor addresses: {}", opened.error().message());
+    if (!opened)
+      return report_setup_failure("ha_suspend: cannot monitor addresses: " + opened.error().message(),
+                                  base::is_shortage(opened.error().code));
     host_.emplace(std::move(*opened));
     host_changes_ = host_->observe([this](const netlink::Change &change) {
       if (netlink::is_about_addresses(change)) review_local_addresses();

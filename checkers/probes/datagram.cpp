@@ -22,13 +22,13 @@ std::string_view text_of(std::span<const std::byte> bytes) {
 
 std::optional<Outcome> Datagrams::send(std::span<const std::byte> payload) {
   if (trace_ != nullptr) trace_->on_sent(text_of(payload));
-  if (const auto ready = prepare(socket_, target_); !ready) return untried(ready.error().message());
+  if (const auto ready = prepare(socket_, target_); !ready) return local_failure(ready.error());
   error_code error;
   socket_.connect({to_asio(target_.address, interface_of(target_)), target_.port}, error);
   if (!error) socket_.non_blocking(true, error);
   if (!error) socket_.send(asio::buffer(payload.data(), payload.size()), 0, error);
   answer_end_ = std::min(end_, base::Clock::now() + target_.timeout);
-  if (error) return bad(error.message());
+  if (error) return socket_failure(error, bad(error.message()));
   return std::nullopt;
 }
 

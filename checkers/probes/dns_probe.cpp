@@ -88,6 +88,7 @@ Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
   for (;;) {
     const auto reply = co_await socket.receive();
     if (reply.timed_out) co_return bad("read timeout from socket.");
+    if (is_shortage(reply.error)) co_return postponed(reply.error.message());
     if (reply.error)
       co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()));
     const auto answer = evaluate_dns_answer(reply.bytes, id);

@@ -7,14 +7,17 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <boost/asio/async_result.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <cerrno>
 #include <cstring>
 #include <system_error>
+#include <utility>
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/shortage.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -33,7 +36,8 @@ bool needs_bind(const Source &source) { return source.address.has_value() || sou
 base::SystemResult<void> bind_socket(int fd, const Target &target) {
   if (!target.source || !needs_bind(*target.source)) return {};
   const int yes = 1;
-  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 && base::is_shortage(errno))
+    return failure(errno, "set a socket option");
   const auto local = endpoint_of(target.source->address.value_or(base::IpAddress::any(target.address.family())), target,
                                  target.source->port);
   if (::bind(fd, local.data(), static_cast<socklen_t>(local.size())) != 0) return failure(errno, "bind the socket");
@@ -51,7 +55,10 @@ int pending_error(int fd) {
   return getsockopt(fd, SOL_SOCKET, SO_ERROR, &code, &size) != 0 ? errno : code;
 }
 
-Outcome outcome_of(int code) { return code == 0 ? good() : bad(base::errno_text(code)); }
+Outcome outcome_of(int code) {
+  if (code == 0) return good();
+  return base::is_shortage(code) ? postponed(base::errno_text(code)) : bad(base::errno_text(code));
+}
 
 }  // namespace
 
@@ -91,8 +98,10 @@ base::SystemResult<void> prepare(asio::ip::udp::socket &socket, const Target &ta
   if (error) return failure(error.value(), "open a socket");
   // Without this option the kernel reports only "port unreachable", and not a host that is off.
   const int yes = 1;
-  setsockopt(socket.native_handle(), is_ipv4 ? IPPROTO_IP : IPPROTO_IPV6, is_ipv4 ? IP_RECVERR : IPV6_RECVERR, &yes,
-             sizeof yes);
+  const int level = is_ipv4 ? IPPROTO_IP : IPPROTO_IPV6;
+  const int option = is_ipv4 ? IP_RECVERR : IPV6_RECVERR;
+  if (setsockopt(socket.native_handle(), level, option, &yes, sizeof yes) != 0 && base::is_shortage(errno))
+    return failure(errno, "set a socket option");
   if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   return bind_socket(socket.native_handle(), target);
 }
@@ -111,7 +120,7 @@ Attempt request_connection(const Target &target, FirstSender first) {
   attempt.fd = base::UniqueFd{
       ::socket(base::socket_family(target.address.family()), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_TCP)};
   const auto local_error = [&](const base::SystemError &error) {
-    attempt.ended = untried(error.message());
+    attempt.ended = local_failure(error);
     return std::move(attempt);
   };
   if (!attempt.fd) return local_error({errno, "open a socket"});
@@ -133,6 +142,22 @@ std::optional<Outcome> poll_connect(base::Fd socket) {
   return clean ? good() : outcome_of(pending_error(socket.number()));
 }
 
+/// Asio ignores a failure of epoll_ctl in this wait, which would then look like the server's timeout.
+asio::awaitable<error_code> wait_until_writable(asio::ip::tcp::socket &socket) {
+  error_code error;
+  error_code shortage;
+  const auto start = [&socket, &shortage](auto handler) {
+    errno = 0;
+    socket.async_wait(asio::socket_base::wait_write, std::move(handler));
+    if (!base::is_shortage(errno)) return;
+    shortage.assign(errno, boost::system::system_category());
+    socket.cancel();
+  };
+  auto token = asio::redirect_error(asio::use_awaitable, error);
+  co_await asio::async_initiate<decltype(token), void(error_code)>(start, token);
+  co_return shortage ? shortage : error;
+}
+
 }  // namespace
 
 asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, const Target &target, Watchdog &watchdog,
@@ -143,13 +168,13 @@ asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, c
   const bool is_ipv4 = target.address.family() == base::Family::ipv4;
   error_code error;
   socket.assign(is_ipv4 ? asio::ip::tcp::v4() : asio::ip::tcp::v6(), attempt.fd.number(), error);
-  if (error) co_return untried(error.message());
+  if (error) co_return local_failure({error.value(), "watch the socket"});
   const base::Fd fd{attempt.fd.release()};
   if (attempt.ended) co_return std::nullopt;
   watchdog.allow(target.timeout);
-  co_await socket.async_wait(asio::socket_base::wait_write, asio::redirect_error(asio::use_awaitable, error));
+  error = co_await wait_until_writable(socket);
   if (watchdog.expired()) co_return bad("connection timeout");
-  if (error) co_return bad(error.message());
+  if (error) co_return socket_failure(error, bad(error.message()));
   auto outcome = outcome_of(pending_error(fd.number()));
   if (outcome.kind == Outcome::Kind::good) co_return std::nullopt;
   co_return outcome;

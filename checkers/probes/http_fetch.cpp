@@ -47,7 +47,7 @@ asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
   co_await fetch.stream.async_handshake(asio::ssl::stream_base::client,
                                         asio::redirect_error(asio::use_awaitable, error));
   if (fetch.watchdog.expired()) co_return bad("Timeout SSL handshake");
-  if (error) co_return bad("SSL handshake/communication error: " + error.message());
+  if (error) co_return socket_failure(error, bad("SSL handshake/communication error: " + error.message()));
   co_return std::nullopt;
 }
 
@@ -58,7 +58,7 @@ asio::awaitable<Failed> send_http_request(Fetch<Stream> fetch) {
   fetch.begin_step();
   co_await asio::async_write(fetch.stream, asio::buffer(request), asio::redirect_error(asio::use_awaitable, error));
   if (fetch.watchdog.expired()) co_return bad("Timeout WEB write");
-  if (error) co_return bad("Cannot send get request: " + error.message());
+  if (error) co_return socket_failure(error, bad("Cannot send get request: " + error.message()));
   co_return std::nullopt;
 }
 
@@ -82,6 +82,7 @@ asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
     const auto size =
         co_await fetch.stream.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
     if (fetch.watchdog.expired()) co_return bad("Timeout WEB read");
+    if (is_shortage(error)) co_return postponed(error.message());
     if (size != 0) state = fetch.reply.feed({bytes.data(), size});
     if (error && is_end(error, fetch)) break;
     if (error) co_return bad("Read error: " + error.message());
@@ -107,6 +108,7 @@ std::string http_request(const HttpPage &page, parser::HttpProtocol protocol) {
 
 asio::awaitable<Failed> fetch_page(const HttpProbe &plan, const HttpPage &page, HttpReply &reply, ProbeTools tools,
                                    base::Instant end) {
+  if (plan.tls && tools.tls.lacks_resources()) co_return postponed("the files of the SSL block are not loaded yet");
   tcp::socket socket{tools.loop};
   Watchdog watchdog{socket, end};
   if (auto failed = co_await connect(socket, plan.target, watchdog, FirstSender::ours)) co_return failed;

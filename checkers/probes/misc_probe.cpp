@@ -28,6 +28,7 @@ asio::awaitable<base::RunResult> run(const MiscProbe &plan, ProbeTools tools) {
 }  // namespace
 
 Outcome evaluate_misc(const base::RunResult &result, bool dynamic) {
+  if (result.lacked_resources()) return postponed("could not be started: " + base::errno_text(result.code));
   switch (result.kind) {
     case base::RunResult::Kind::exited: break;
     case base::RunResult::Kind::signalled: return bad(fmt::format("due to signal {}", result.code));

@@ -14,6 +14,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cerrno>
 #include <cstdio>
+#include <tuple>
 #include <utility>
 
 #include "base/fd.hpp"
@@ -39,7 +40,7 @@ base::SystemResult<std::string> read_setting() {
   return std::string{bytes.data(), static_cast<std::size_t>(size)};
 }
 
-bool write_setting(std::string_view text) {
+[[nodiscard]] bool write_setting(std::string_view text) {
   const base::UniqueFd file{open(setting, O_WRONLY | O_CLOEXEC)};
   return file && write(file.number(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
 }
@@ -80,7 +81,7 @@ std::optional<Outcome> send(datagram_protocol::socket &socket, const Target &tar
   socket.connect(endpoint_of(target.address, interface_of(target)), error);
   if (!error) socket.non_blocking(true, error);
   if (!error) socket.send(asio::buffer(request), 0, error);
-  if (error) return bad(error.message());
+  if (error) return socket_failure(error, bad(error.message()));
   return std::nullopt;
 }
 
@@ -108,7 +109,9 @@ PingPermission::PingPermission(PingPermission &&other) noexcept
 PingPermission::~PingPermission() {
   if (!original_) return;
   const auto now = read_setting();
-  if (now && *now == range_text(widened(parsed(*original_), getegid()))) write_setting(*original_);
+  if (!now || *now != range_text(widened(parsed(*original_), getegid()))) return;
+  // Nothing is left to try again. The wider range only lets our own group send echo requests.
+  std::ignore = write_setting(*original_);
 }
 
 EchoRequest encode_echo(base::Family family, std::uint16_t sequence) {
@@ -130,7 +133,7 @@ bool is_echo_reply(base::Family family, std::span<const std::byte> message, std:
 Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
   const auto &target = plan.target;
   datagram_protocol::socket socket{tools.loop};
-  if (const auto opened = open(socket, target); !opened) co_return untried(opened.error().message());
+  if (const auto opened = open(socket, target); !opened) co_return local_failure(opened.error());
   if (auto failed = send(socket, target)) co_return *failed;
   Watchdog watchdog{socket, end};
   watchdog.allow(target.timeout);
@@ -140,7 +143,7 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
     const auto size =
         co_await socket.async_receive(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
     if (watchdog.expired()) co_return bad("timeout");
-    if (error) co_return bad(error.message());
+    if (error) co_return socket_failure(error, bad(error.message()));
     if (is_echo_reply(target.address.family(), std::span{bytes}.first(size), own_sequence)) co_return good();
   }
 }

@@ -6,6 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "base/shortage.hpp"
+
 namespace sempervivum::checkers {
 namespace {
 
@@ -28,6 +30,25 @@ std::size_t steps_of(const Probe &probe) {
 
 }  // namespace
 
+Outcome postponed(std::string why) {
+  auto outcome = untried(std::move(why));
+  outcome.lacked_resources = true;
+  return outcome;
+}
+
+Outcome local_failure(const base::SystemError &error) {
+  return base::is_shortage(error.code) ? postponed(error.message()) : untried(error.message());
+}
+
+bool is_shortage(const boost::system::error_code &error) {
+  return error.category() == boost::system::system_category() && base::is_shortage(error.value());
+}
+
+Outcome socket_failure(const boost::system::error_code &error, Outcome otherwise) {
+  if (is_shortage(error)) return postponed(error.message());
+  return otherwise;
+}
+
 bool is_probed(const Probe &probe) {
   return !std::holds_alternative<FileProbe>(probe) && !std::holds_alternative<BfdProbe>(probe);
 }
@@ -45,7 +66,7 @@ Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
   try {
     std::rethrow_exception(thrown);
   } catch (const std::exception &error) {
-    return untried(error.what());
+    return postponed(error.what());
   }
 }
 

@@ -9,6 +9,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/system/error_code.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -17,6 +18,7 @@
 #include <string_view>
 
 #include "base/clock.hpp"
+#include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/rare.hpp"
 #include "base/script.hpp"
@@ -63,6 +65,8 @@ struct Outcome {
   std::size_t page = 0;
   /// An SMTP check failed after it had connected.
   bool in_dialogue = false;
+  /// The probe is `untried` for lack of resources, so it is worth repeating soon.
+  bool lacked_resources = false;
 
   bool operator==(const Outcome &) const = default;
 };
@@ -70,6 +74,14 @@ struct Outcome {
 inline Outcome good() { return {}; }
 inline Outcome bad(std::string why) { return {Outcome::Kind::bad, std::move(why), {}}; }
 inline Outcome untried(std::string why) { return {Outcome::Kind::untried, std::move(why), {}}; }
+/// Returns the outcome of a probe that a shortage on this host has stopped.
+Outcome postponed(std::string why);
+/// Returns the outcome for a local error: postponed() for a shortage, and untried() otherwise.
+Outcome local_failure(const base::SystemError &error);
+/// Whether the error of a socket operation is a shortage on this host.
+bool is_shortage(const boost::system::error_code &error);
+/// Returns the outcome for a failed socket operation: postponed() for a shortage, and `otherwise` for other errors.
+Outcome socket_failure(const boost::system::error_code &error, Outcome otherwise);
 
 /// Receives the unencrypted data that a probe sends and receives, for keepalivedctl try.
 class ProbeTrace {

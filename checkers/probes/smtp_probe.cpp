@@ -45,7 +45,7 @@ class Dialogue {
     watchdog_.allow(timeout_);
     co_await asio::async_write(socket_, asio::buffer(line), asio::redirect_error(asio::use_awaitable, error));
     if (watchdog_.expired()) co_return dialogue_failure("Write timeout to server");
-    if (error) co_return dialogue_failure("Write failure to server");
+    if (error) co_return socket_failure(error, dialogue_failure("Write failure to server"));
     co_return std::nullopt;
   }
 
@@ -60,7 +60,7 @@ class Dialogue {
       const auto size =
           co_await socket_.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
       if (watchdog_.expired()) co_return dialogue_failure("Read timeout from server");
-      if (error) co_return dialogue_failure("Read failure from server");
+      if (error) co_return socket_failure(error, dialogue_failure("Read failure from server"));
       if (trace_ != nullptr) trace_->on_received({bytes.data(), size});
       state = reply.feed({bytes.data(), size});
     }

@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
+
+#include "base/shortage.hpp"
+
 namespace sempervivum::checkers {
 namespace {
 
@@ -41,14 +45,24 @@ ssl::context &TlsContext::get() {
 }
 
 base::Expected<void, std::string> TlsContext::configure(const std::optional<parser::SslSettings> &settings) {
+  lacks_resources_ = false;
   if (!settings) {
     context_.reset();
     return {};
   }
-  auto context = make_context();
-  if (auto failure = load(*context, *settings)) return base::unexpected(std::move(*failure));
-  context_ = std::move(context);
-  return {};
+  errno = 0;
+  Failure failure;
+  try {
+    auto context = make_context();
+    failure = load(*context, *settings);
+    if (!failure) context_ = std::move(context);
+  } catch (const boost::system::system_error &error) {
+    failure = fmt::format("SSL: {}", error.what());
+  }
+  if (!failure) return {};
+  // OpenSSL's own error does not reliably name a failed system call.
+  lacks_resources_ = base::is_shortage(errno) || !base::probe_for_shortage();
+  return base::unexpected(std::move(*failure));
 }
 
 }  // namespace sempervivum::checkers

@@ -21,9 +21,12 @@ class TlsContext {
 
   /// On failure the previous context stays in use, and the error names the file and the cause.
   base::Expected<void, std::string> configure(const std::optional<parser::SslSettings> &settings);
+  /// Whether the last configure() failed for a shortage, and should be repeated.
+  bool lacks_resources() const { return lacks_resources_; }
 
  private:
   std::unique_ptr<boost::asio::ssl::context> context_;
+  bool lacks_resources_ = false;
 };
 
 }  // namespace sempervivum::checkers

@@ -35,7 +35,7 @@ Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end) {
   if (auto failed = socket.send(payload_of(plan))) co_return *failed;
   const auto reply = co_await socket.receive();
   if (reply.timed_out) co_return plan.require_reply ? bad("no reply") : good();
-  if (reply.error) co_return bad(reply.error.message());
+  if (reply.error) co_return socket_failure(reply.error, bad(reply.error.message()));
   co_return plan.require_reply ? evaluate_udp_reply(plan, reply.bytes) : good();
 }
 

@@ -1,5 +1,7 @@
 #include "event/notify_scripts.hpp"
 
+#include <fmt/format.h>
+
 #include <deque>
 #include <utility>
 
@@ -21,22 +23,29 @@ class NotifyScripts::Queue {
   }
 
   std::string subject;
-  /// The scripts of the current event. The first one is running.
+  /// The scripts of the current event. The first one is running, unless it is postponed.
   std::deque<base::Command> current;
   std::deque<Commands> waiting;
   /// The number of the run that the queue is waiting for.
   std::size_t run = 0;
   std::size_t skipped = 0;
+  /// The errno that kept the first script from starting, or 0.
+  int shortage = 0;
+  bool is_postponed = false;
+  base::Instant retried_at{};
   Alarm wait_timer;
 };
 
-NotifyScripts::NotifyScripts(base::ScriptRunner &runner, Timers &timers, base::Log log, NotifyLimits limits)
-    : runner_{runner}, timers_{timers}, log_{log}, limits_{limits} {}
+NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &runner, Timers &timers, base::Log log,
+                             NotifyLimits limits)
+    : runner_{runner}, timers_{timers}, log_{log}, limits_{limits}, retry_{io, [this] { run_postponed(); }} {}
 
 NotifyScripts::~NotifyScripts() = default;
 
 void NotifyScripts::submit(const std::string &subject, Commands commands) {
-  if (commands.empty()) return;
+  if (closed_)
+    for (const auto &command : commands) runner_.run_detached(command);
+  if (closed_ || commands.empty()) return;
   auto &queue = queues_[subject];
   const bool fresh = !queue;
   if (fresh) {
@@ -50,10 +59,48 @@ void NotifyScripts::submit(const std::string &subject, Commands commands) {
 }
 
 void NotifyScripts::release() {
+  postponed_.clear();
+  retry_.reset();
   for (const auto &[subject, queue] : std::exchange(queues_, {})) {
-    queue->waiting.emplace_front(queue->current.begin() + 1, queue->current.end());
+    if (!queue->is_postponed) released_.emplace(queue->run, queue->current.front());
+    queue->waiting.emplace_front(queue->current.begin() + (queue->is_postponed ? 0 : 1), queue->current.end());
     for (const auto &commands : queue->waiting)
-      for (const auto &command : commands) runner_.run(command, base::Duration::zero(), [](const base::RunResult &) {});
+      for (const auto &command : commands) runner_.run_detached(command);
+  }
+}
+
+void NotifyScripts::close() {
+  release();
+  closed_ = true;
+}
+
+// The runner reports only the end of a script. A retry that has not failed within a second has started it.
+std::vector<std::string> NotifyScripts::shortages() const {
+  std::vector<std::string> texts;
+  const auto recently = base::Clock::now() - std::chrono::seconds{1};
+  for (const auto &[subject, queue] : queues_)
+    if (queue->is_postponed || (queue->shortage != 0 && queue->retried_at > recently))
+      texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", queue->current.front().path, subject,
+                                  base::errno_text(queue->shortage)));
+  return texts;
+}
+
+void NotifyScripts::postpone(Queue &queue, int error) {
+  if (std::exchange(queue.shortage, error) == 0)
+    log_.warning("({}) cannot run notify script {} for now: {}", queue.subject, queue.current.front().path,
+                 base::errno_text(error));
+  queue.is_postponed = true;
+  postponed_.push_back(queue.subject);
+  retry_.schedule();
+}
+
+void NotifyScripts::run_postponed() {
+  for (const auto &subject : std::exchange(postponed_, {})) {
+    auto &queue = *queues_.at(subject);
+    queue.is_postponed = false;
+    queue.retried_at = base::Clock::now();
+    arm_wait_timer(queue);
+    run_front(queue);
   }
 }
 
@@ -83,9 +130,13 @@ void NotifyScripts::run_front(Queue &queue) {
 }
 
 void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::RunResult &result) {
+  if (const auto released = released_.extract(run); released && result.lacked_resources())
+    runner_.run_detached(released.mapped());
   const auto at = queues_.find(subject);
   if (at == queues_.end() || at->second->run != run) return;
   auto &queue = *at->second;
+  if (result.lacked_resources()) return postpone(queue, result.code);
+  if (std::exchange(queue.shortage, 0) != 0 && postponed_.empty()) retry_.reset();
   if (result.kind == base::RunResult::Kind::not_started)
     log_.warning("({}) cannot run notify script {}: {}", subject, queue.current.front().path,
                  base::errno_text(result.code));
@@ -98,6 +149,8 @@ void NotifyScripts::finished(const std::string &subject, std::size_t run, const 
 
 /// The running script is not killed, because it may be meant to keep running.
 void NotifyScripts::stop_waiting(Queue &queue) {
+  if (queue.is_postponed) return;
+  queue.shortage = 0;
   log_.warning(
       "({}) notify script {} is still running while a later event has waited {} s: not waiting for it any longer",
       queue.subject, queue.current.front().path, limits_.max_wait->count());

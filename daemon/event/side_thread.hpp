@@ -30,12 +30,12 @@ class SideThread {
   SideThread &operator=(const SideThread &) = delete;
   ~SideThread();
 
-  /// Starts the thread; call it only once. Fails if no thread can be created.
+  /// Starts the thread; call it again only after a failure. Fails if no thread can be created.
   base::SystemResult<void> begin(std::function<void()> work, const char *name = "helper");
   bool begun() const { return thread_.joinable(); }
 
   /// Waits up to `timeout` for the thread to end, and returns whether it has. Returns true if it was never started.
-  bool join_within(std::chrono::milliseconds timeout);
+  [[nodiscard]] bool join_within(std::chrono::milliseconds timeout);
   /// Waits for the thread to end, without a timeout.
   void join() {
     if (begun()) thread_.join();

@@ -3,6 +3,7 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
+#include <tuple>
 #include <utility>
 
 namespace sempervivum::event {
@@ -43,10 +44,12 @@ Worker::~Worker() {
     queue_->closed = true;
   }
   queue_->changed.notify_all();
-  if (timeout_)
-    thread_.join_within(*timeout_);
-  else
+  if (!timeout_) {
     thread_.join();
+    return;
+  }
+  // A thread that is late is detached.
+  std::ignore = thread_.join_within(*timeout_);
 }
 
 base::SystemResult<void> Worker::begin(const char *thread_name) {

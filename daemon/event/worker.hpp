@@ -42,7 +42,7 @@ class Worker {
   base::SystemResult<void> begin(const char *thread_name = "worker");
   void put(Job job);
   /// Waits up to `limit` for all jobs to finish, and returns whether they have.
-  bool drain(std::chrono::milliseconds limit);
+  [[nodiscard]] bool drain(std::chrono::milliseconds limit);
 
  private:
   struct Queue;

@@ -2,7 +2,7 @@
 ///
 /// The queue holds `max_queued` mails and drops the oldest on overflow. Each mail uses its own connection, which is
 /// closed if a step exceeds smtp_connect_timeout. An undeliverable mail is logged and dropped, as in keepalived. Mails
-/// stay queued until the server's name is resolved.
+/// stay queued until the server's name is resolved, and while the host is short of resources.
 ///
 /// Thread: one. A server that hangs costs a descriptor and a timer.
 #pragma once
@@ -19,6 +19,7 @@
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
+#include "base/retry.hpp"
 #include "daemon/host/smtp_defaults.hpp"
 
 namespace sempervivum::daemon {
@@ -54,6 +55,7 @@ class Mailer {
 
   void deliver_next();
   void delivered();
+  void postpone(int error);
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -63,6 +65,7 @@ class Mailer {
   std::uint64_t lost_ = 0;
   /// The delivery of the first mail in the queue.
   std::unique_ptr<Delivery> delivery_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::daemon

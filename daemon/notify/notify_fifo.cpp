@@ -7,9 +7,11 @@
 
 #include <cerrno>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "base/expected.hpp"
+#include "base/shortage.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -27,17 +29,23 @@ base::Command with_path(base::Command command, const std::string &path) {
 }  // namespace
 
 FifoReader::FifoReader(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, base::Command command)
-    : log_{log}, starter_{starter}, command_{std::move(command)}, pidfd_{io}, timer_{io} {
+    : log_{log}, starter_{starter}, command_{std::move(command)}, pidfd_{io}, timer_{io}, retry_{io, [this] {
+                                                                                                   if (!starting_ &&
+                                                                                                       pid_ == 0)
+                                                                                                     start();
+                                                                                                 }} {
   start();
 }
 
 FifoReader::~FifoReader() {
+  // If the exec does not hang, the callback of the start sends the signal.
+  if (starting_) std::ignore = starter_.interrupt(start_, SIGTERM);
   if (pid_ > 0) kill(-pid_, SIGTERM);
 }
 
 void FifoReader::start() {
   starting_ = true;
-  starter_.start(command_, {}, true, [this, there = lifeline_.watch()](base::SystemResult<base::Spawned> spawned) {
+  start_ = starter_.start({command_}, [this, there = lifeline_.watch()](StartResult spawned) {
     if (there()) return begin(std::move(spawned));
     if (spawned) kill(-spawned->pid, SIGTERM);
   });
@@ -66,9 +74,19 @@ void FifoReader::await_end(base::Instant kill_at) {
   std::exchange(ended_, nullptr)();
 }
 
-void FifoReader::begin(base::SystemResult<base::Spawned> spawned) {
+void FifoReader::start_later(int error) {
+  if (!retry_.is_failing())
+    log_.warning("Cannot run notify FIFO script {} for now: {}", command_.path, base::errno_text(error));
+  retry_.schedule();
+}
+
+void FifoReader::begin(StartResult spawned) {
   starting_ = false;
-  if (!spawned)
+  if (spawned)
+    retry_.reset();
+  else if (base::is_shortage(spawned.error().code))
+    start_later(spawned.error().code);
+  else
     log_.error("Cannot start notify FIFO script {}: {}", command_.path, base::errno_text(spawned.error().code));
   pid_ = spawned ? spawned->pid : 0;
   if (is_restarting()) return end_script();
@@ -83,21 +101,36 @@ void FifoReader::wait() {
 
 void FifoReader::ended() {
   if (!pidfd_.is_open()) return;
-  if (!base::reap(pid_)) return wait();
+  const auto result = base::reap(pid_);
+  if (!result) return wait();
   log_.info("notify FIFO script {} has ended", command_.path);
   pidfd_.close();
   pid_ = 0;
+  if (result->ok()) return;
+  if (const auto probed = starter_.probe(); !probed) start_later(probed.error().code);
 }
 
 NotifyFifo::NotifyFifo(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, FifoSettings settings)
-    : log_{log}, settings_{std::move(settings)}, fifo_{io} {
+    : io_{io}, log_{log}, starter_{starter}, settings_{std::move(settings)}, fifo_{io}, retry_{io, [this] {
+                                                                                                 if (fifo_.is_open())
+                                                                                                   return wait();
+                                                                                                 connect();
+                                                                                               }} {
+  connect();
+}
+
+void NotifyFifo::connect() {
   auto fifo = open();
-  if (!fifo) {
-    log_.error("Cannot use notify FIFO {}: cannot {}", settings_.path, fifo.error().message());
-    return;
+  if (!fifo && base::is_shortage(fifo.error().code)) {
+    if (!retry_.is_failing())
+      log_.warning("Cannot use notify FIFO {} for now: cannot {}", settings_.path, fifo.error().message());
+    return retry_.schedule();
   }
+  retry_.reset();
+  if (!fifo) return log_.error("Cannot use notify FIFO {}: cannot {}", settings_.path, fifo.error().message());
   fifo_.assign(std::move(*fifo));
-  if (settings_.reader) reader_.emplace(io, log_, starter, with_path(*settings_.reader, settings_.path));
+  if (settings_.reader) reader_.emplace(io_, log_, starter_, with_path(*settings_.reader, settings_.path));
+  if (!queued_.empty()) wait();
 }
 
 NotifyFifo::~NotifyFifo() {
@@ -109,8 +142,10 @@ NotifyFifo::~NotifyFifo() {
 
 base::SystemResult<base::UniqueFd> NotifyFifo::open() {
   const auto *path = settings_.path.c_str();
-  created_ = mkfifo(path, 0666) == 0;
-  if (!created_ && errno != EEXIST) return base::unexpected(fifo_error("create it"));
+  if (mkfifo(path, 0666) == 0)
+    created_ = true;
+  else if (errno != EEXIST)
+    return base::unexpected(fifo_error("create it"));
   base::UniqueFd fifo{::open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW)};
   if (!fifo) return base::unexpected(fifo_error("open it"));
   struct stat facts {};
@@ -124,7 +159,7 @@ base::SystemResult<base::UniqueFd> NotifyFifo::open() {
 }
 
 void NotifyFifo::write(std::string_view line) {
-  if (!fifo_.is_open()) return;
+  if (!fifo_.is_open() && !retry_.is_failing()) return;
   std::string text{line};
   text += '\n';
   if (is_paused() || !queued_.empty() || !put(text)) queue(std::move(text));
@@ -139,10 +174,14 @@ void NotifyFifo::restart_reader() {
 
 /// A line is shorter than PIPE_BUF, so the write is atomic.
 bool NotifyFifo::put(std::string_view bytes) {
+  if (!fifo_.is_open()) return false;
   while (::write(fifo_.number(), bytes.data(), bytes.size()) < 0) {
     if (errno == EINTR) continue;
+    // Only a full FIFO announces the end of the failure.
+    if (errno != EAGAIN) retry_.schedule();
     return false;
   }
+  retry_.reset();
   return true;
 }
 
@@ -156,6 +195,7 @@ void NotifyFifo::queue(std::string line) {
 }
 
 void NotifyFifo::wait() {
+  if (retry_.is_pending()) return;
   fifo_.when_writable([this] {
     if (is_paused()) return;
     flush();

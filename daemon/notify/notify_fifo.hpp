@@ -5,7 +5,7 @@
 /// depend on a reader.
 ///
 /// Writing never blocks. While the FIFO is full, up to `max_queued` lines are queued. Beyond that the oldest are
-/// dropped, and their number is logged.
+/// dropped, and their number is logged. Lines are also queued while a shortage keeps the FIFO from being opened.
 ///
 /// Thread: one.
 #pragma once
@@ -25,6 +25,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/process.hpp"
+#include "base/retry.hpp"
 #include "base/script.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/scripts/script_starter.hpp"
@@ -35,6 +36,7 @@ namespace sempervivum::daemon {
 ///
 /// Each reload restarts the script, as in keepalived, because some scripts read their settings only at startup. It is
 /// not restarted if it exits by itself. When the daemon exits, the script gets SIGTERM and may still drain the FIFO.
+/// A script that cannot be started during a shortage, or fails during one, is started again.
 ///
 /// Thread: one. Never blocks.
 class FifoReader {
@@ -50,7 +52,8 @@ class FifoReader {
   void start();
   void end_script();
   void await_end(base::Instant kill_at);
-  void begin(base::SystemResult<base::Spawned> spawned);
+  void begin(StartResult spawned);
+  void start_later(int error);
   void wait();
   void ended();
 
@@ -61,7 +64,9 @@ class FifoReader {
   boost::asio::steady_timer timer_;
   std::function<void()> ended_;
   bool starting_ = false;
+  ScriptStarter::Id start_ = 0;
   pid_t pid_ = 0;
+  base::Retry retry_;
   base::Lifeline lifeline_;
 };
 
@@ -78,7 +83,7 @@ class NotifyFifo {
  public:
   static constexpr std::size_t max_queued = 4096;
 
-  /// If the FIFO cannot be opened, logs the error and discards all lines.
+  /// If the FIFO cannot be opened, and not for a shortage, logs the error and discards all lines.
   NotifyFifo(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, FifoSettings settings);
   ~NotifyFifo();
 
@@ -92,21 +97,26 @@ class NotifyFifo {
   void keep() { created_ = false; }
 
  private:
+  void connect();
   base::SystemResult<base::UniqueFd> open();
   bool is_paused() const { return reader_ && reader_->is_restarting(); }
-  bool put(std::string_view bytes);
+  [[nodiscard]] bool put(std::string_view bytes);
   void queue(std::string line);
   void wait();
   void flush();
   void report_lost();
 
+  boost::asio::io_context &io_;
   base::Log log_;
+  ScriptStarter &starter_;
   FifoSettings settings_;
   bool created_ = false;
   base::Descriptor fifo_;
   std::deque<std::string> queued_;
   std::uint64_t lost_ = 0;
   std::optional<FifoReader> reader_;
+  /// Repeats the opening or a write.
+  base::Retry retry_;
   base::Lifeline lifeline_;
 };
 

@@ -3,10 +3,12 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "base/descriptor.hpp"
@@ -23,6 +25,11 @@ std::chrono::seconds max_script_lifetime(base::Duration timeout) {
   return std::chrono::ceil<std::chrono::seconds>(timeout) + ScriptRunner::grace;
 }
 
+bool is_failure_to_load(const base::RunResult &result) {
+  if (result.kind == base::RunResult::Kind::signalled) return result.code == SIGSEGV;
+  return result.kind == base::RunResult::Kind::exited && (result.code == 126 || result.code == 127);
+}
+
 }  // namespace
 
 std::unique_ptr<base::Environment> script_environment() {
@@ -30,11 +37,15 @@ std::unique_ptr<base::Environment> script_environment() {
 }
 
 struct ScriptRunner::Run {
-  Run(boost::asio::io_context &io, pid_t process, Done callback)
-      : pid{process}, done{std::move(callback)}, pidfd{io}, timer{io} {}
+  Run(boost::asio::io_context &io, base::Duration its_timeout, Done callback)
+      : timeout{its_timeout}, done{std::move(callback)}, pidfd{io}, timer{io} {}
 
-  pid_t pid;
+  base::Duration timeout;
+  /// Empty if the result is not needed, or has been reported.
   Done done;
+  ScriptStarter::Id start = 0;
+  /// 0 until the exec has completed.
+  pid_t pid = 0;
   bool timed_out = false;
   base::Descriptor pidfd;
   boost::asio::steady_timer timer;
@@ -42,32 +53,42 @@ struct ScriptRunner::Run {
 };
 
 ScriptRunner::ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection)
-    : io_{io}, exit_detection_{exit_detection}, starter_{io} {}
+    : io_{io}, exit_detection_{exit_detection}, starter_{io}, sigchld_retry_{io, [this] { watch_sigchld(); }} {}
 
 ScriptRunner::~ScriptRunner() = default;
 
 void ScriptRunner::run(const base::Command &command, base::Duration timeout, Done done) {
-  ++starting_;
-  auto started = [this, timeout, done = std::move(done)](base::SystemResult<base::Spawned> spawned) {
-    --starting_;
-    if (spawned)
-      begin(std::move(*spawned), timeout, done);
-    else
-      done({base::RunResult::Kind::not_started, spawned.error().code});
-  };
-  starter_.start(command, max_script_lifetime(timeout), exit_detection_ == ExitDetection::pidfd,
-                 lifeline_.guard(std::move(started)));
+  const auto run = runs_.emplace(runs_.end(), io_, timeout, std::move(done));
+  run->start = starter_.start(request_for(command, timeout), on_started(run));
+  if (timeout > base::Duration::zero()) arm(run, timeout, SIGTERM);
 }
 
-void ScriptRunner::begin(base::Spawned spawned, base::Duration timeout, Done done) {
-  const auto run = runs_.emplace(runs_.end(), io_, spawned.pid, std::move(done));
+void ScriptRunner::run_detached(const base::Command &command) {
+  const auto run = runs_.emplace(runs_.end(), io_, base::Duration::zero(), nullptr);
+  starter_.start_persistently(request_for(command, run->timeout), on_started(run));
+}
+
+StartRequest ScriptRunner::request_for(const base::Command &command, base::Duration timeout) const {
+  return {command, max_script_lifetime(timeout), exit_detection_ == ExitDetection::pidfd};
+}
+
+ScriptStarter::Started ScriptRunner::on_started(Position run) {
+  return lifeline_.guard([this, run](StartResult spawned) {
+    if (spawned) return begin(run, std::move(*spawned));
+    finish(run, {base::RunResult::Kind::not_started, spawned.error().code});
+  });
+}
+
+void ScriptRunner::begin(Position run, base::Spawned spawned) {
+  run->pid = spawned.pid;
   if (spawned.pidfd) {
     run->pidfd.assign(std::move(spawned.pidfd));
     watch(run);
   } else {
     watch_sigchld();
   }
-  if (timeout > base::Duration::zero()) arm(run, timeout, SIGTERM);
+  // The time in the queue does not count.
+  if (run->timeout > base::Duration::zero() && !run->timed_out) arm(run, run->timeout, SIGTERM);
 }
 
 void ScriptRunner::watch(Position run) {
@@ -79,25 +100,48 @@ void ScriptRunner::watch(Position run) {
 /// Sends `signal` to the process group after `delay`, then SIGKILL every `kill_delay` until the script has exited.
 void ScriptRunner::arm(Position run, base::Duration delay, int signal) {
   run->lifeline.call_after(run->timer, delay, [this, run, signal] {
+    if (run->pid == 0) return interrupt_start(run, signal);
     run->timed_out = true;
     kill(-run->pid, signal);
     arm(run, kill_delay, SIGKILL);
   });
 }
 
+void ScriptRunner::interrupt_start(Position run, int signal) {
+  if (!starter_.interrupt(run->start, signal))
+    return arm(run, std::min<base::Duration>(run->timeout, kill_delay), signal);
+  run->timed_out = true;
+  arm(run, kill_delay, SIGKILL);
+  // Some file systems hold a process in spite of signals. The run stays in the list, to be reaped.
+  if (signal == SIGKILL && run->done) std::exchange(run->done, nullptr)({base::RunResult::Kind::timed_out, SIGKILL});
+}
+
 bool ScriptRunner::collect(Position run) {
   auto result = base::reap(run->pid);
   if (!result) return false;
-  if (run->timed_out) result->kind = base::RunResult::Kind::timed_out;
-  const auto done = std::move(run->done);
-  runs_.erase(run);
-  done(*result);
+  if (is_failure_to_load(*result))
+    if (const auto probed = starter_.probe(); !probed)
+      result = {base::RunResult::Kind::not_started, probed.error().code};
+  finish(run, *result);
   return true;
 }
 
+void ScriptRunner::finish(Position run, base::RunResult result) {
+  if (run->timed_out) result.kind = base::RunResult::Kind::timed_out;
+  const auto done = std::move(run->done);
+  runs_.erase(run);
+  if (done) done(result);
+}
+
+// Until the signalfd can be created, each retry looks for scripts that have exited.
 void ScriptRunner::watch_sigchld() {
   constexpr std::array number{SIGCHLD};
-  if (!sigchld_) sigchld_.emplace(io_, number, [this](const signalfd_siginfo &) { collect_all(); });
+  try {
+    if (!sigchld_) sigchld_.emplace(io_, number, [this](const signalfd_siginfo &) { collect_all(); });
+    sigchld_retry_.reset();
+  } catch (const std::system_error &) {
+    sigchld_retry_.schedule();
+  }
   // The script may have exited before the signal watcher existed.
   boost::asio::post(io_, lifeline_.guard([this] { collect_all(); }));
 }
@@ -106,7 +150,7 @@ void ScriptRunner::watch_sigchld() {
 void ScriptRunner::collect_all() {
   for (auto run = runs_.begin(); run != runs_.end();) {
     const auto current = run++;
-    if (!current->pidfd.is_open() && collect(current)) run = runs_.begin();
+    if (current->pid != 0 && !current->pidfd.is_open() && collect(current)) run = runs_.begin();
   }
 }
 

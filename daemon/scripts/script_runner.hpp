@@ -5,7 +5,10 @@
 ///
 /// On a timeout the script's whole process group is signalled. Scripts survive the daemon's exit, because one of them
 /// may be restarting it. A script with a timeout also has its own kernel timer, which ends it at most `grace` after the
-/// timeout.
+/// timeout. A script whose exec hangs times out too. If even SIGKILL does not end it, its result is reported anyway.
+///
+/// A program that cannot be loaded exits with 126 or 127, or dies of SIGSEGV if memory runs out in the exec or in the
+/// dynamic loader. If the host is short of resources at that moment, the result is `not_started` with that errno.
 ///
 /// Thread: one. Never blocks.
 #pragma once
@@ -17,6 +20,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/process.hpp"
+#include "base/retry.hpp"
 #include "base/script.hpp"
 #include "daemon/scripts/script_starter.hpp"
 #include "event/signals.hpp"
@@ -40,9 +44,10 @@ class ScriptRunner final : public base::ScriptRunner {
   ~ScriptRunner() override;
 
   void run(const base::Command &command, base::Duration timeout, Done done) override;
+  void run_detached(const base::Command &command) override;
 
   /// The number of scripts that are running or waiting to start.
-  std::size_t running() const { return starting_ + runs_.size(); }
+  std::size_t running() const { return runs_.size(); }
 
   /// Starts other programs through the same queue as the scripts, so that their order is kept.
   ScriptStarter &starter() { return starter_; }
@@ -51,19 +56,23 @@ class ScriptRunner final : public base::ScriptRunner {
   struct Run;
   using Position = std::list<Run>::iterator;
 
-  void begin(base::Spawned spawned, base::Duration timeout, Done done);
+  StartRequest request_for(const base::Command &command, base::Duration timeout) const;
+  ScriptStarter::Started on_started(Position run);
+  void begin(Position run, base::Spawned spawned);
   void watch(Position run);
   void arm(Position run, base::Duration delay, int signal);
-  bool collect(Position run);
+  void interrupt_start(Position run, int signal);
+  [[nodiscard]] bool collect(Position run);
+  void finish(Position run, base::RunResult result);
   void watch_sigchld();
   void collect_all();
 
   boost::asio::io_context &io_;
   ExitDetection exit_detection_;
   ScriptStarter starter_;
-  std::size_t starting_ = 0;
   std::list<Run> runs_;
   std::optional<event::SignalWatcher> sigchld_;
+  base::Retry sigchld_retry_;
   base::Lifeline lifeline_;
 };
 

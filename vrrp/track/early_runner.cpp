@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "base/shortage.hpp"
+
 namespace sempervivum::vrrp {
 
 EarlyRunner::EarlyRunner(base::Duration grace, Services services)
@@ -17,7 +19,7 @@ EarlyRunner::EarlyRunner(base::Duration grace, Services services)
     schedule();
   });
   const auto listed = list_ports();
-  can_list_ = listed.has_value();
+  can_list_ = listed || base::is_shortage(listed.error().code);
   if (!can_list_)
     services_.log.warning("--fast-failover cannot watch the ports, so a master runs its scripts at their interval: {}",
                           listed.error().message());

@@ -52,7 +52,7 @@ class EarlyRunner {
 
   Services services_;
   std::optional<netlink::SockDiag> sock_diag_;
-  /// The ports could be listed at the start.
+  /// The ports could be listed at the start, or only a shortage prevented that.
   bool can_list_ = true;
   std::size_t listeners_ = 0;
   bool reported_many_ = false;

@@ -1,7 +1,9 @@
 #include "vrrp/track/script_monitor.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "base/retry.hpp"
 #include "vrrp/protocol/messages.hpp"
 #include "vrrp/protocol/script_phase.hpp"
 
@@ -41,9 +43,11 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
         plan_{std::move(plan)},
         tracker_{plan_.rise, plan_.fall, plan_.init_fail},
         next_run_{monitor.timers_, [this](base::Instant now) { run_due(now); }},
-        timeout_{monitor.timers_, [this](base::Instant) {
+        timeout_{monitor.timers_,
+                 [this](base::Instant) {
                    report({RunKind::timed_out, 0});
-                 }} {}
+                 }},
+        retry_{monitor.io_, [this] { run_again(); }} {}
 
   const ScriptPlan &plan() const { return plan_; }
   Verdict verdict() const { return tracker_.verdict(); }
@@ -52,6 +56,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   const std::optional<VerdictChange> &turn() const { return turn_; }
   ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_}; }
   std::uint64_t early_runs() const { return early_runs_; }
+  int shortage() const { return shortage_; }
 
   void recall(Verdict verdict) { tracker_.recall(verdict); }
 
@@ -79,6 +84,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   void stop() {
     next_run_.cancel();
     timeout_.cancel();
+    retry_.reset();
   }
 
  private:
@@ -87,6 +93,13 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     do due_ += plan_.interval;
     while (due_ <= now);
     next_run_.arm(due_);
+  }
+
+  /// Leaves the run to the schedule if that is near, because two runs in a row would cut `rise` or `fall` short.
+  void run_again() {
+    const auto now = base::Clock::now();
+    const auto near = std::min<base::Duration>(plan_.interval / 2, base::Retry::default_max_delay);
+    if (!running_ && due_ - now > near) run(now);
   }
 
   void run(base::Instant now) {
@@ -103,12 +116,22 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   void ended(const base::RunResult &result) {
     running_ = false;
     timeout_.cancel();
+    if (result.lacked_resources()) return postpone(result.code);
     report(result);
+  }
+
+  void postpone(int error) {
+    if (std::exchange(shortage_, error) == 0)
+      monitor_.log_.warning("Track script {} cannot be started for now, and keeps its last result: {}", plan_.name,
+                            base::errno_text(error));
+    if (next_run_.is_armed()) retry_.schedule();
   }
 
   /// Counts each run once: at its end or at its timeout, whichever comes first.
   void report(const base::RunResult &result) {
     if (std::exchange(reported_, true)) return;
+    retry_.reset();
+    if (std::exchange(shortage_, 0) != 0) monitor_.log_.info("Track script {} runs again", plan_.name);
     if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code))
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
     result_from_ = began_;
@@ -127,6 +150,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   ScriptTracker tracker_;
   event::Alarm next_run_;
   event::Alarm timeout_;
+  base::Retry retry_;
+  /// The errno that kept the last run from starting, or 0.
+  int shortage_ = 0;
   base::Instant due_;
   base::Instant began_;
   base::Instant result_from_ = base::Instant::min();
@@ -137,8 +163,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::optional<VerdictChange> turn_;
 };
 
-ScriptMonitor::ScriptMonitor(base::ScriptRunner &runner, event::Timers &timers, base::Log log, Changed changed)
-    : runner_{runner}, timers_{timers}, log_{log}, changed_{std::move(changed)} {}
+ScriptMonitor::ScriptMonitor(boost::asio::io_context &io, base::ScriptRunner &runner, event::Timers &timers,
+                             base::Log log, Changed changed)
+    : io_{io}, runner_{runner}, timers_{timers}, log_{log}, changed_{std::move(changed)} {}
 
 ScriptMonitor::~ScriptMonitor() = default;
 
@@ -198,6 +225,15 @@ ScriptState ScriptMonitor::state(const std::string &script) const {
 std::uint64_t ScriptMonitor::early_runs(const std::string &script) const {
   const auto at = watched_.find(script);
   return at == watched_.end() ? 0 : at->second->early_runs();
+}
+
+std::vector<std::string> ScriptMonitor::shortages() const {
+  std::vector<std::string> texts;
+  for (const auto &[name, watched] : watched_)
+    if (watched->shortage() != 0)
+      texts.push_back(
+          fmt::format("track script {} cannot be started: {}", name, base::errno_text(watched->shortage())));
+  return texts;
 }
 
 std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {

@@ -4,6 +4,9 @@
 /// (script_phase.hpp), so that scripts with the same interval do not start together. A run is skipped if the previous
 /// one has not ended. A run fails at the moment of its timeout, however long the script takes to exit.
 ///
+/// A run that cannot be started for lack of resources has no result. The script keeps its verdict, and the run is
+/// repeated within a second or two, however long the interval is.
+///
 /// Thread: the protocol thread only. Nothing waits for a script.
 #pragma once
 
@@ -41,7 +44,8 @@ class ScriptMonitor {
   /// Called with the name of a script whose verdict has changed.
   using Changed = std::function<void(const std::string &script)>;
 
-  ScriptMonitor(base::ScriptRunner &runner, event::Timers &timers, base::Log log, Changed changed);
+  ScriptMonitor(boost::asio::io_context &io, base::ScriptRunner &runner, event::Timers &timers, base::Log log,
+                Changed changed);
   ScriptMonitor(const ScriptMonitor &) = delete;
   ScriptMonitor &operator=(const ScriptMonitor &) = delete;
   ~ScriptMonitor();
@@ -70,10 +74,14 @@ class ScriptMonitor {
   std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
   std::optional<VerdictChange> turn(const std::string &script) const;
+  /// Returns a text for each script whose last run lacked resources: "track script chk cannot be started: Too many
+  /// open files".
+  std::vector<std::string> shortages() const;
 
  private:
   class Watched;
 
+  boost::asio::io_context &io_;
   base::ScriptRunner &runner_;
   event::Timers &timers_;
   base::Log log_;

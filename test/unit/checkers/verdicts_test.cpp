@@ -67,6 +67,7 @@ TEST_CASE("a script's exit status decides the result") {
       Row{{RunKind::signalled, 9}, true, bad("due to signal 9")},
       Row{{RunKind::timed_out, 0}, false, bad("timed out")},
       Row{{RunKind::not_started, 2}, false, bad("could not be started: No such file or directory")},
+      Row{{RunKind::not_started, ENOMEM}, false, postponed("could not be started: Cannot allocate memory")},
   };
   for (const auto &row : rows) {
     CAPTURE(row.result.code, row.dynamic);

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "servers.hpp"
+#include "without_descriptors.hpp"
 
 namespace checker_test {
 
@@ -77,6 +78,27 @@ TEST_CASE("a suspended or destroyed check reports nothing more") {
   lab.loop.restart();
   lab.loop.run_for(20ms);
   CHECK(reports <= last + 1);
+}
+
+TEST_CASE("a probe that lacks resources changes nothing, and is repeated before the interval ends") {
+  IN_NETWORK_NAMESPACE
+  sempervivum::test::ip("link set lo up");
+  Laboratory lab;
+  int reports = 0;
+  Notes notes{[&](const ProbeReport &) { ++reports; }};
+  auto plan = std::make_shared<CheckPlan>();
+  plan->probe = TcpProbe{target(1)};
+  plan->verdict.delay_loop = 1h;
+  Checker checker{lab.tools, plan, {}, notes, {}};
+  checker.start(0ms);
+  {
+    const sempervivum::test::WithoutDescriptors shortage;
+    REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return reports == 2; }));
+  }
+  CHECK(checker.verdict().up());
+  CHECK(checker.shortage() == "open a socket: Too many open files");
+  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return !checker.verdict().up(); }));
+  CHECK(checker.shortage().empty());
 }
 
 }  // namespace checker_test

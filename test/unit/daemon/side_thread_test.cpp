@@ -12,6 +12,7 @@
 #include "daemon/dump/dump.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "daemon/snmp/snmp_agent.hpp"
+#include "event/service_thread.hpp"
 #include "fake_runner.hpp"
 #include "temporary_directory.hpp"
 
@@ -85,7 +86,7 @@ TEST_CASE("a side thread has a small stack, does its work and ends") {
   CHECK(stack <= event::side_stack_size);
 }
 
-TEST_CASE("without a thread D-Bus logs the failure and is disabled") {
+TEST_CASE("without a thread D-Bus logs the failure") {
   Office office;
   {
     const NoThreads none;
@@ -97,7 +98,7 @@ TEST_CASE("without a thread D-Bus logs the failure and is disabled") {
   CHECK(office.said("is not available: cannot start a thread (a limit of tasks"));
 }
 
-TEST_CASE("without a thread SNMP logs the failure and is disabled") {
+TEST_CASE("without a thread SNMP logs the failure") {
   Office office;
   {
     const NoThreads none;
@@ -123,14 +124,28 @@ TEST_CASE("without a thread there is no dump, and the next one is written") {
   CHECK(std::filesystem::file_size(directory.path("second")) == 4);
 }
 
-TEST_CASE("without a thread a script is started by the loop") {
+TEST_CASE("a script lacks resources while no thread can be started") {
   Office office;
   daemon::ScriptRunner runner{office.io};
   {
     const NoThreads none;
-    CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
+    CHECK(run(office, runner).lacked_resources());
   }
   CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
+}
+
+TEST_CASE("the thread of a service starts when the shortage has ended") {
+  Office office;
+  const auto ran = std::make_shared<std::atomic<bool>>(false);
+  const auto prepare = [] { return base::SystemResult<void>{}; };
+  std::optional<NoThreads> none{std::in_place};
+  event::ServiceThread thread{office.io, office.log, {"Test", "test", prepare, [ran] { *ran = true; }, {}}};
+  office.io.run_one();
+  CHECK(office.said("Test is not available"));
+  none.reset();
+  office.io.run_for(10s);
+  thread.join_within(10s);
+  CHECK(*ran);
 }
 
 }  // namespace side_thread_test

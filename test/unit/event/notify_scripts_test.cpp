@@ -21,7 +21,7 @@ struct Site {
   event::Timers timers{io};
   test::FakeRunner runner{};
   test::LogBook book{};
-  event::NotifyScripts notify_scripts{runner, timers, base::Log{book}, limits};
+  event::NotifyScripts notify_scripts{io, runner, timers, base::Log{book}, limits};
 
   void submit(const std::string &subject, const std::string &path) { notify_scripts.submit(subject, {command(path)}); }
 };
@@ -64,7 +64,7 @@ TEST_CASE("a result that arrives after the notifier is destroyed is discarded") 
   {
     boost::asio::io_context io;
     event::Timers timers{io};
-    event::NotifyScripts notify_scripts{runner, timers, base::Log{}};
+    event::NotifyScripts notify_scripts{io, runner, timers, base::Log{}};
     notify_scripts.submit("VI_1", {command("/a")});
     notify_scripts.submit("VI_1", {command("/b")});
   }
@@ -119,6 +119,34 @@ TEST_CASE("at shutdown each queued script is started once") {
   CHECK(site.runner.running() == 3);
   while (site.runner.running() > 0) site.runner.end();
   CHECK(site.runner.started == Started{"/up", "/any", "/down"});
+}
+
+TEST_CASE("a script that lacks resources is tried again before the later ones, and logged once") {
+  Site site;
+  site.submit("VI_1", "/master");
+  site.submit("VI_1", "/fault");
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    site.runner.end({base::RunResult::Kind::not_started, EMFILE});
+    CHECK(site.notify_scripts.shortages() ==
+          Started{"notify script /master of VI_1 cannot be started: Too many open files"});
+    while (site.runner.running() == 0) REQUIRE(site.io.run_one_for(10s) == 1);
+  }
+  site.runner.end();
+  site.runner.end({base::RunResult::Kind::exited, 127});
+  CHECK(site.runner.started == Started{"/master", "/master", "/master", "/fault"});
+  CHECK(site.notify_scripts.idle());
+  CHECK(site.book.lines.size() == 1);
+}
+
+TEST_CASE("a release includes the scripts that lack resources") {
+  Site site;
+  site.submit("VI_1", "/postponed");
+  site.submit("VI_2", "/starting");
+  site.runner.end({base::RunResult::Kind::not_started, EAGAIN});
+  site.notify_scripts.close();
+  site.runner.end({base::RunResult::Kind::not_started, EAGAIN});
+  site.submit("VI_1", "/stop");
+  CHECK(site.runner.started == Started{"/postponed", "/starting", "/postponed", "/starting", "/stop"});
 }
 
 }  // namespace notify_scripts_test

@@ -11,6 +11,7 @@
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "fake_runner.hpp"
+#include "without_descriptors.hpp"
 
 namespace notify_fifo_test {
 
@@ -98,6 +99,22 @@ TEST_CASE("the reader script is terminated even if its FIFO is closed right afte
   bool ended = false;
   while (!ended && waitpid(-1, &status, __WALL) > 0) ended = WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM;
   CHECK(ended);
+}
+
+TEST_CASE("lines wait while a shortage keeps the FIFO closed") {
+  Office office;
+  {
+    std::optional<sempervivum::test::WithoutDescriptors> shortage{std::in_place};
+    auto fifo = office.make();
+    fifo.write("one");
+    office.io.run_one();
+    shortage.reset();
+    const auto reader = open_reader(office.path);
+    office.io.run_for(std::chrono::seconds{10});
+    CHECK(read_all(reader) == "one\n");
+  }
+  CHECK_FALSE(std::filesystem::exists(office.path));
+  CHECK(office.book.lines.size() == 1);
 }
 
 }  // namespace notify_fifo_test

@@ -1,12 +1,15 @@
 #include "daemon/scripts/script_runner.hpp"
 
+#include <fcntl.h>
 #include <signal.h>
+#include <sys/file.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <optional>
@@ -14,6 +17,7 @@
 
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
+#include "without_descriptors.hpp"
 
 namespace script_runner_test {
 
@@ -51,6 +55,25 @@ struct Loop {
       io.run_one_for(100ms);
     }
   }
+};
+
+/// A script whose exec hangs while this object exists, because it holds a lease on the file.
+class HangingScript {
+ public:
+  HangingScript() {
+    std::ofstream{command.path} << "#!/bin/sh\n";
+    std::filesystem::permissions(command.path, std::filesystem::perms::owner_all);
+    lease_ = base::UniqueFd{open(command.path.c_str(), O_RDONLY | O_CLOEXEC)};
+    // The default signal for a broken lease would end the test.
+    REQUIRE(fcntl(lease_.number(), F_SETSIG, SIGURG) == 0);
+    REQUIRE(fcntl(lease_.number(), F_SETLEASE, F_WRLCK) == 0);
+  }
+
+  const test::TemporaryDirectory directory;
+  const base::Command command{directory.path("hangs"), {"hangs"}, geteuid(), getegid()};
+
+ private:
+  base::UniqueFd lease_;
 };
 
 }  // namespace
@@ -121,6 +144,68 @@ TEST_CASE("a script left behind by its runner finishes, and its callback is not 
   while (wait(nullptr) > 0) continue;
   CHECK(std::ifstream{mark}.good());
   CHECK_FALSE(called);
+}
+
+TEST_CASE("scripts that hang in their exec delay no other, and time out") {
+  const HangingScript hanging;
+  Loop loop;
+  int timed_out = 0;
+  for (int run = 0; run < 100; ++run)
+    loop.runner.run(hanging.command, 2s,
+                    [&](const RunResult &end) { timed_out += end.kind == Kind::timed_out ? 1 : 0; });
+  CHECK(loop.run(shell("exit 0"), 5s).ok());
+  CHECK(timed_out == 0);
+  loop.wait_until([&] { return loop.runner.running() == 0; });
+  CHECK(timed_out == 100);
+}
+
+TEST_CASE("a script that hangs in its exec keeps none of our locks") {
+  const HangingScript hanging;
+  const auto open_lock = [&] {
+    return base::UniqueFd{open(hanging.directory.path("lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
+  };
+  Loop loop;
+  {
+    const auto lock = open_lock();
+    REQUIRE(flock(lock.number(), LOCK_EX) == 0);
+    loop.runner.run(hanging.command, 1h, [](const RunResult &) {});
+    CHECK(loop.run(shell("exit 0"), 5s).ok());
+  }
+  CHECK(flock(open_lock().number(), LOCK_EX | LOCK_NB) == 0);
+}
+
+TEST_CASE("exit status 127 is a result unless the host is short of resources") {
+  Loop loop;
+  CHECK(loop.run(shell("exit 127"), 5s) == RunResult{Kind::exited, 127});
+  const test::WithoutDescriptors shortage;
+  CHECK(loop.run(shell("exit 0"), 5s) == RunResult{Kind::not_started, EMFILE});
+}
+
+TEST_CASE("a script that fails to load during a shortage counts as not started") {
+  const test::TemporaryDirectory directory;
+  Loop loop;
+  std::optional<RunResult> result;
+  const auto mark = directory.path("mark");
+  loop.runner.run(shell(": > " + mark + "; while [ -e " + mark + " ]; do sleep 0.02; done; exit 127"), 10s,
+                  [&result](const RunResult &end) { result = end; });
+  loop.wait_until([&mark] { return std::filesystem::exists(mark); });
+  const test::WithoutDescriptors shortage;
+  unlink(mark.c_str());
+  loop.wait_until([&result] { return result.has_value(); });
+  CHECK(result->lacked_resources());
+}
+
+TEST_CASE("a detached script starts when the shortage has ended, even if the loop has") {
+  const test::TemporaryDirectory directory;
+  const auto mark = directory.path("mark");
+  {
+    Loop loop;
+    const test::WithoutDescriptors shortage;
+    loop.runner.run_detached(shell(": > " + mark));
+    loop.io.run_for(100ms);
+  }
+  while (wait(nullptr) > 0) continue;
+  CHECK(std::filesystem::exists(mark));
 }
 
 }  // namespace script_runner_test

@@ -28,7 +28,7 @@ struct Office {
   event::Timers timers{io};
   test::FakeRunner runner;
   Record record;
-  event::NotifyScripts notify_scripts{runner, timers, base::Log{}};
+  event::NotifyScripts notify_scripts{io, runner, timers, base::Log{}};
   Notifier notifier{notify_scripts, record};
 };
 

@@ -25,7 +25,8 @@ struct Bench {
   test::LogBook book;
   event::Timers timers{io};
   std::vector<std::string> changed;
-  vrrp::ScriptMonitor monitor{runner, timers, base::Log{book}, [this](const auto &name) { changed.push_back(name); }};
+  vrrp::ScriptMonitor monitor{io, runner, timers, base::Log{book},
+                              [this](const auto &name) { changed.push_back(name); }};
 
   void watch(const std::vector<vrrp::ScriptPlan> &scripts) { monitor.watch(scripts, base::Clock::now()); }
   /// Runs the loop until `happened`, at most ten seconds.
@@ -133,6 +134,26 @@ TEST_CASE("after stop nothing is started") {
   bench.monitor.stop();
   bench.io.run_for(20ms);
   CHECK(bench.runner.started.size() == 1);
+}
+
+TEST_CASE("a run that lacks resources has no result, and is repeated before the interval ends") {
+  Bench bench;
+  bench.watch({script("chk", 1h)});
+  for (const auto verdict : {Verdict::unknown, Verdict::good}) {
+    bench.book.lines.clear();
+    for (const int error : {EAGAIN, ENOMEM}) {
+      bench.runner.end({Kind::not_started, error});
+      CHECK(bench.monitor.verdict("chk") == verdict);
+      CHECK(bench.monitor.shortages().size() == 1);
+      REQUIRE(bench.wait_for([&] { return bench.runner.running() == 1; }));
+    }
+    CHECK(bench.book.lines.size() == 1);
+    bench.runner.end();
+    CHECK(bench.monitor.shortages().empty());
+    bench.monitor.run_now("chk", base::Clock::now());
+  }
+  bench.runner.end({Kind::not_started, ENOENT});
+  CHECK(bench.monitor.verdict("chk") == Verdict::bad);
 }
 
 }  // namespace script_monitor_test

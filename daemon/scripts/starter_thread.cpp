@@ -1,0 +1,100 @@
+#include "daemon/scripts/starter_thread.hpp"
+
+#include <fcntl.h>
+#include <semaphore.h>
+#include <sys/eventfd.h>
+
+#include <atomic>
+#include <cerrno>
+#include <thread>
+#include <tuple>
+#include <utility>
+
+#include "base/retry.hpp"
+#include "base/shortage.hpp"
+
+namespace sempervivum::daemon {
+
+base::SystemResult<void> StartContext::open() {
+  if (done) return {};
+  if (!null) null = base::UniqueFd{::open("/dev/null", O_RDWR | O_CLOEXEC)};
+  // In a root without /dev/null, scripts keep the daemon's standard streams.
+  if (!null && base::is_shortage(errno)) return base::unexpected(base::SystemError{errno, "open /dev/null"});
+  done = base::UniqueFd{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  if (!done) return base::unexpected(base::SystemError{errno, "create an eventfd"});
+  return {};
+}
+
+StartResult StartContext::spawn(base::Spawner &spawner, const StartRequest &request,
+                                std::atomic<pid_t> *executing) const {
+  if (const auto probed = base::probe_for_shortage(); !probed) return base::unexpected(probed.error());
+  return spawner.spawn(
+      {&request.command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, executing});
+}
+
+/// `request` and `result` belong to the thread from the post of `wakeup` until it sets `has_result`.
+struct StarterThread::Shared {
+  explicit Shared(std::shared_ptr<const StartContext> its_context) : context{std::move(its_context)} {
+    sem_init(&wakeup, 0, 0);
+  }
+  Shared(const Shared &) = delete;
+  Shared &operator=(const Shared &) = delete;
+  ~Shared() { sem_destroy(&wakeup); }
+
+  void work() {
+    base::Spawner spawner{context->limits};
+    for (;;) {
+      if (sem_wait(&wakeup) != 0) continue;
+      if (closed) return;
+      result = context->spawn(spawner, request, &executing);
+      has_result = true;
+      while (eventfd_write(context->done.number(), 1) != 0 && !closed)
+        std::this_thread::sleep_for(base::Retry::first_delay);
+    }
+  }
+
+  void close() {
+    closed = true;
+    sem_post(&wakeup);
+  }
+
+  const std::shared_ptr<const StartContext> context;
+  sem_t wakeup{};
+  StartRequest request;
+  std::optional<StartResult> result;
+  std::atomic<bool> has_result = false;
+  std::atomic<bool> closed = false;
+  std::atomic<pid_t> executing = 0;
+};
+
+base::SystemResult<std::unique_ptr<StarterThread>> StarterThread::create(std::shared_ptr<const StartContext> context) {
+  auto created = std::make_unique<StarterThread>(std::move(context));
+  const auto begun = created->thread_.begin([shared = created->shared_] { shared->work(); }, "scripts");
+  if (!begun) return base::unexpected(begun.error());
+  return created;
+}
+
+StarterThread::StarterThread(std::shared_ptr<const StartContext> context)
+    : shared_{std::make_shared<Shared>(std::move(context))} {}
+
+StarterThread::~StarterThread() { shared_->close(); }
+
+void StarterThread::start(StartRequest request) {
+  shared_->request = std::move(request);
+  sem_post(&shared_->wakeup);
+}
+
+std::optional<StartResult> StarterThread::take_result() {
+  if (!shared_->has_result.exchange(false)) return std::nullopt;
+  return std::exchange(shared_->result, std::nullopt);
+}
+
+pid_t StarterThread::executing() const { return shared_->executing; }
+
+void StarterThread::join_within(std::chrono::milliseconds timeout) {
+  shared_->close();
+  // A thread that is late is detached.
+  std::ignore = thread_.join_within(timeout);
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,68 @@
+/// A side thread that starts one program at a time, for ScriptStarter.
+///
+/// The event loop and the thread share no lock, because the thread might be descheduled while it holds one.
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+
+#include "base/expected.hpp"
+#include "base/fd.hpp"
+#include "base/process.hpp"
+#include "event/side_thread.hpp"
+
+namespace sempervivum::daemon {
+
+/// base::SpawnRequest describes the members.
+struct StartRequest {
+  base::Command command;
+  std::chrono::seconds time_limit{0};
+  bool want_pidfd = true;
+};
+
+using StartResult = base::SystemResult<base::Spawned>;
+
+/// What all starts of a process share. It does not change once open() has succeeded.
+struct StartContext {
+  std::unique_ptr<base::Environment> environment;
+  base::InheritedLimits limits = base::current_limits();
+  base::UniqueFd null{};
+  /// An eventfd that becomes readable when a thread has a result.
+  base::UniqueFd done{};
+
+  /// Opens the descriptors that are not open yet.
+  base::SystemResult<void> open();
+  /// Blocks until the exec. It starts nothing while the host is short of descriptors, because the program would fail
+  /// in a way that looks like its own result.
+  StartResult spawn(base::Spawner &spawner, const StartRequest &request, std::atomic<pid_t> *executing) const;
+};
+
+class StarterThread {
+ public:
+  static base::SystemResult<std::unique_ptr<StarterThread>> create(std::shared_ptr<const StartContext> context);
+  explicit StarterThread(std::shared_ptr<const StartContext> context);
+  StarterThread(const StarterThread &) = delete;
+  StarterThread &operator=(const StarterThread &) = delete;
+  /// Does not wait. The thread ends after its current start.
+  ~StarterThread();
+
+  /// The previous result must have been taken.
+  void start(StartRequest request);
+  /// Returns nothing while the start is in progress.
+  std::optional<StartResult> take_result();
+  /// Returns the pid of the child that has not completed its exec yet, or 0.
+  pid_t executing() const;
+  /// Ends the thread, and waits up to `timeout` for that.
+  void join_within(std::chrono::milliseconds timeout);
+
+ private:
+  struct Shared;
+
+  std::shared_ptr<Shared> shared_;
+  event::SideThread thread_;
+};
+
+}  // namespace sempervivum::daemon
