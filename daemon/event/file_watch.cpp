@@ -15,6 +15,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/shortage.hpp"
 
 namespace sempervivum::event {
 namespace {
@@ -54,15 +55,22 @@ bool is_link(const std::string &path) {
 
 }  // namespace
 
-std::string read_file_start(const std::string &path) {
+base::SystemResult<std::string> try_read_file_start(const std::string &path) {
   const base::UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
   std::string text(64, '\0');
-  const auto size = read(file.number(), text.data(), text.size());
-  text.resize(size < 0 ? 0 : static_cast<std::size_t>(size));
+  const auto size = file ? read(file.number(), text.data(), text.size()) : -1;
+  if (size < 0) return base::unexpected(base::SystemError{errno, "read " + path});
+  text.resize(static_cast<std::size_t>(size));
   return text;
 }
 
-FileWatch::FileWatch(boost::asio::io_context &io, Changed changed) : inotify_{io}, changed_{std::move(changed)} {}
+std::string read_file_start(const std::string &path) { return try_read_file_start(path).value_or(std::string{}); }
+
+FileWatch::FileWatch(boost::asio::io_context &io, Changed changed)
+    : inotify_{io},
+      changed_{std::move(changed)},
+      watch_again_{io, [this] { watch_again(); }},
+      read_again_{io, [this] { read_events(); }} {}
 
 base::SystemResult<void> FileWatch::open() {
   if (inotify_.is_open()) return {};
@@ -75,14 +83,20 @@ base::SystemResult<void> FileWatch::open() {
 
 base::Expected<void, FileWatch::WatchError> FileWatch::follow(const std::string &path) {
   if (files_.contains(path)) return {};
-  if (const auto opened = open(); !opened)
-    return base::unexpected(WatchError{false, base::errno_text(opened.error().code)});
   auto [directory, leaf] = split(path);
   if (lacks_inotify(directory)) return base::unexpected(WatchError{false, "its file system does not support inotify"});
   const int number = watch_directory(directory);
-  if (number < 0) return base::unexpected(WatchError{errno == ENOENT, base::errno_text(errno)});
-  files_.emplace(path, Watch{.directory = number, .leaf = std::move(leaf)});
+  const int error = number < 0 ? errno : 0;
+  if (number < 0 && !base::is_shortage(error))
+    return base::unexpected(WatchError{error == ENOENT, base::errno_text(error)});
+  files_.emplace(path, Watch{.directory = number, .leaf = std::move(leaf), .error = error});
+  if (number < 0) watch_again_.schedule();
   return {};
+}
+
+int FileWatch::shortage(const std::string &path) const {
+  const auto file = files_.find(path);
+  return file != files_.end() && base::is_shortage(file->second.error) ? file->second.error : 0;
 }
 
 void FileWatch::keep_only(const std::set<std::string> &paths) {
@@ -95,7 +109,12 @@ void FileWatch::keep_only(const std::set<std::string> &paths) {
   }
 }
 
+/// Returns the watch descriptor, or -1 with errno set.
 int FileWatch::watch_directory(const std::string &directory) {
+  if (const auto opened = open(); !opened) {
+    errno = opened.error().code;
+    return -1;
+  }
   return inotify_add_watch(inotify_.number(), directory.c_str(), watched_events);
 }
 
@@ -113,6 +132,24 @@ void FileWatch::rewatch(const std::string &path, Watch &watch) {
   for (int round = 0; round < max_seek_rounds && watch.awaited && exists(sought); ++round)
     sought = watch_nearest_directory(path, watch);
   release(before);
+  if (base::is_shortage(watch.error)) watch_again_.schedule();
+}
+
+void FileWatch::watch_again() {
+  std::map<std::string, std::string> changes;
+  for (auto &[path, watch] : files_) {
+    if (!base::is_shortage(watch.error)) continue;
+    rewatch(path, watch);
+    if (auto lost = loss_to_report(watch); watch.error == 0 || !lost.empty()) changes[path] = std::move(lost);
+  }
+  if (!watch_again_.is_pending()) watch_again_.reset();
+  for (const auto &[path, lost] : changes) changed_(path, lost);
+}
+
+/// Returns why the file is not watched, unless it is watched or that has been reported.
+std::string FileWatch::loss_to_report(Watch &watch) {
+  const bool was_reported = std::exchange(watch.is_loss_reported, watch.error != 0);
+  return watch.error != 0 && !was_reported ? base::errno_text(watch.error) : std::string{};
 }
 
 /// Returns the path to wait for: the file, or a directory on the way to it.
@@ -121,8 +158,9 @@ std::string FileWatch::watch_nearest_directory(const std::string &path, Watch &w
   for (;;) {
     auto [directory, leaf] = split(sought);
     watch.directory = watch_directory(directory);
+    watch.error = watch.directory < 0 ? errno : 0;
     watch.awaited = sought != path;
-    if (watch.directory < 0 && directory != sought) {
+    if (watch.directory < 0 && !base::is_shortage(watch.error) && directory != sought) {
       sought = std::move(directory);
       continue;
     }
@@ -132,16 +170,17 @@ std::string FileWatch::watch_nearest_directory(const std::string &path, Watch &w
 }
 
 void FileWatch::wait() {
-  inotify_.when_readable([this] {
-    wait();
-    read_events();
-  });
+  inotify_.when_readable([this] { read_events(); });
 }
 
 // The callbacks run at the end, because they may change the set of watched files.
 void FileWatch::read_events() {
   alignas(inotify_event) std::array<char, 4096> buffer{};
   const auto size = read(inotify_.number(), buffer.data(), buffer.size());
+  // The events stay queued, so waiting for them would be a busy loop.
+  if (size < 0 && errno != EAGAIN) return read_again_.schedule();
+  read_again_.reset();
+  wait();
   std::map<std::string, std::string> changes;
   for (std::size_t at = 0; size > 0 && at < static_cast<std::size_t>(size);) {
     inotify_event event{};
@@ -149,7 +188,7 @@ void FileWatch::read_events() {
     if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.number(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
     for (auto &[path, watch] : files_)
-      if (concerns(event, leaf, path, watch)) changes[path] = watch.directory < 0 ? base::errno_text(errno) : "";
+      if (concerns(event, leaf, path, watch)) changes[path] += loss_to_report(watch);
     at += sizeof event + event.len;
   }
   for (const auto &[path, lost] : changes) changed_(path, lost);

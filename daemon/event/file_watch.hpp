@@ -5,6 +5,9 @@
 /// until it returns. Files on file systems without inotify events (proc, sysfs, cgroup, network file systems) are
 /// refused.
 ///
+/// If a shortage of watches, descriptors or memory prevents a watch, it is tried again until it exists. The file then
+/// counts as changed, because events were missed.
+///
 /// Not thread-safe.
 #pragma once
 
@@ -19,15 +22,18 @@
 
 #include "base/descriptor.hpp"
 #include "base/expected.hpp"
+#include "base/retry.hpp"
 
 namespace sempervivum::event {
 
+/// Returns the first 64 bytes of a file.
+base::SystemResult<std::string> try_read_file_start(const std::string &path);
 /// Returns the first 64 bytes of a file, or an empty string if it cannot be read.
 std::string read_file_start(const std::string &path);
 
 class FileWatch {
  public:
-  /// `lost` is empty, or the reason why the file can no longer be watched.
+  /// `lost` is empty, or the reason why the file is not watched at present. Each loss is reported once.
   using Changed = std::function<void(const std::string &path, const std::string &lost)>;
 
   /// The reason why a file cannot be watched.
@@ -42,10 +48,13 @@ class FileWatch {
 
   /// Opens the inotify descriptor, without which no file can be watched. follow() calls it too.
   base::SystemResult<void> open();
-  /// Starts to watch a file. A file that is already watched stays so, even while its directory is missing.
+  /// Starts to watch a file. A file that is already watched stays so, even while its directory is missing. A shortage
+  /// is no error: it is reported through the callback.
   base::Expected<void, WatchError> follow(const std::string &path);
   /// Stops watching all files except `paths`.
   void keep_only(const std::set<std::string> &paths);
+  /// Returns the errno of the shortage that keeps a followed file from being watched, or 0.
+  int shortage(const std::string &path) const;
 
  private:
   /// The inotify watch that serves one file.
@@ -56,6 +65,9 @@ class FileWatch {
     std::string leaf{};
     /// Whether `leaf` is a missing directory and not the file.
     bool awaited = false;
+    /// The errno of the failure that has left the file without a watch, or 0.
+    int error = 0;
+    bool is_loss_reported = false;
   };
 
   int watch_directory(const std::string &directory);
@@ -64,11 +76,15 @@ class FileWatch {
   std::string watch_nearest_directory(const std::string &path, Watch &watch);
   void wait();
   void read_events();
+  void watch_again();
+  std::string loss_to_report(Watch &watch);
   bool concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Watch &watch);
 
   base::Descriptor inotify_;
   Changed changed_;
   std::map<std::string, Watch> files_;
+  base::Retry watch_again_;
+  base::Retry read_again_;
 };
 
 }  // namespace sempervivum::event

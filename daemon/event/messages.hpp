@@ -21,6 +21,8 @@ using Text = std::string_view;
 
 inline constexpr Text file_no_directory = "Track file directory for {} does not exist - removing";  // [k]
 inline constexpr Text file_unwatched = "Track file {} is not tracked: {}";
+inline constexpr Text file_polled = "Track file {} is read every second until it can be watched: {}";
+inline constexpr Text file_unread = "Track file {} keeps its value: cannot {}";
 inline constexpr Text file_bad_number = "Invalid number {} read from {} - ignoring";  // [k]
 
 }  // namespace messages

@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "catch.hpp"
+#include "failing_calls.hpp"
 #include "fake_runner.hpp"
 
 namespace tracked_files_test {
@@ -172,6 +173,39 @@ TEST_CASE("at start a file gets its initial value unless it already has one") {
   CHECK(start(true) == 7);
   fs::remove(channel.file());
   CHECK(start(false) == 7);
+}
+
+TEST_CASE("a file that cannot be read keeps its number, and is read again") {
+  Channel channel;
+  channel.put("3");
+  channel.watch();
+  channel.put("5");
+  {
+    const test::NoDescriptors none;
+    channel.io.run_for(200ms);
+    CHECK(channel.files.number("flag") == 3);
+    CHECK(channel.files.retries().size() == 1);
+  }
+  CHECK(channel.becomes(5));
+  CHECK(channel.files.retries().empty());
+  CHECK(channel.book.lines.size() == 1);
+}
+
+TEST_CASE("a file is initialised and watched once descriptors are available") {
+  Channel channel;
+  REQUIRE(base::prepare_loop(channel.io));
+  const bool is_written_meanwhile = GENERATE(false, true);
+  {
+    const test::NoDescriptors none;
+    channel.files.watch({{.name = "flag", .path = channel.file().string(), .initial_value = 7, .overwrite = true}},
+                        true);
+    CHECK(channel.files.number("flag") == 7);
+  }
+  if (is_written_meanwhile) channel.put("42");
+  while (!channel.files.retries().empty()) REQUIRE(channel.io.run_one_for(10s) != 0);
+  CHECK(event::read_file_start(channel.file()) == (is_written_meanwhile ? "42\n" : "7\n"));
+  channel.put("1");
+  CHECK(channel.becomes(1));
 }
 
 }  // namespace tracked_files_test
