@@ -8,6 +8,7 @@
 
 #include <cerrno>
 #include <optional>
+#include <utility>
 
 #include "base/socket_options.hpp"
 
@@ -48,6 +49,15 @@ std::optional<int> read_answer(Bytes datagram, const std::function<void(const Me
     visit(*message);
   }
   return std::nullopt;
+}
+
+/// A request that has failed may have left replies, or an unfinished dump that would block the next one.
+base::SystemResult<void> discard_unread(Channel &channel, ReceiveBuffer &buffer) {
+  for (;;) {
+    const auto received = channel.receive(buffer);
+    if (received.arrival == Channel::Arrival::nothing) return {};
+    if (received.arrival == Channel::Arrival::failed) return failure(received.error);
+  }
 }
 
 }  // namespace
@@ -100,8 +110,10 @@ Channel::Received Channel::receive(ReceiveBuffer &buffer) {
   header.msg_iov = &destination;
   header.msg_iovlen = 1;
   const auto size = recvmsg(fd().number(), &header, MSG_TRUNC);
+  // The kernel reports an overrun once. A second ENOBUFS in a row means that nothing can be received now.
+  const bool overran_before = std::exchange(overran_, size < 0 && errno == ENOBUFS);
   if (size < 0 && (errno == EAGAIN || errno == EINTR)) return {Arrival::nothing, {}, 0};
-  if (size < 0) return {errno == ENOBUFS ? Arrival::overrun : Arrival::failed, {}, errno};
+  if (size < 0) return {overran_ && !overran_before ? Arrival::overrun : Arrival::failed, {}, errno};
   if (header.msg_namelen != sizeof sender || sender.nl_pid != 0) return {Arrival::foreign, {}, 0};
   const auto length = static_cast<std::size_t>(size);
   if (length <= buffer.size()) return {Arrival::datagram, Bytes{buffer}.first(length), 0};
@@ -117,9 +129,11 @@ base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
                                           const std::function<void(const Message &)> &visit, base::Duration timeout) {
   const auto end = base::Clock::now() + timeout;
   ReceiveBuffer buffer(reply_buffer_size);
+  if (auto discarded = discard_unread(channel, buffer); !discarded) return discarded;
   if (auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;
-  for (;;) {
+  for (bool readable = false;;) {
     const auto received = channel.receive(buffer);
+    const bool was_readable = std::exchange(readable, received.arrival == Channel::Arrival::nothing);
     switch (received.arrival) {
       case Channel::Arrival::datagram:
         if (const auto code = read_answer(received.datagram, visit)) {
@@ -128,6 +142,7 @@ base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
         }
         break;
       case Channel::Arrival::nothing:
+        if (was_readable) return failure(EAGAIN);
         if (!wait_for(channel.fd(), end)) return failure(ETIMEDOUT);
         break;
       case Channel::Arrival::foreign: break;

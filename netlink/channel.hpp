@@ -48,7 +48,7 @@ class Channel {
     foreign,    // not from the kernel: dropped
     overrun,    // the kernel had to drop some (ENOBUFS)
     truncated,  // longer than the buffer, which has been grown for the next
-    failed      // see `error`
+    failed      // see `error`; a datagram may still be waiting
   };
   struct Received {
     Arrival arrival = Arrival::nothing;
@@ -56,7 +56,7 @@ class Channel {
     int error = 0;
   };
   /// Receives one datagram without blocking. The result is a view into `buffer`.
-  Received receive(ReceiveBuffer &buffer);
+  [[nodiscard]] Received receive(ReceiveBuffer &buffer);
 
   /// Our netlink port, which replies to our requests carry.
   std::uint32_t port() const;
@@ -70,10 +70,12 @@ class Channel {
   void set(int option, int value);
 
   std::unique_ptr<mnl_socket, Close> socket_;
+  /// The last receive() failed with ENOBUFS.
+  bool overran_ = false;
 };
 
 /// Sends one request and blocks until the end of the dump or the acknowledgement, calling `visit` for each message of
-/// the reply. Returns the kernel's error, if any. It is meant for start-up, before the event loop runs.
+/// the reply. Returns the kernel's error, if any. Unread replies to earlier requests are discarded first.
 base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
                                           const std::function<void(const Message &)> &visit,
                                           base::Duration timeout = std::chrono::seconds{5});

@@ -8,9 +8,11 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/container/flat_set.hpp>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "base/expected.hpp"
 #include "netlink/ipvs.hpp"
@@ -68,6 +70,9 @@ class IpvsTable {
 
   /// Whether all requests have been sent and answered.
   bool idle() const { return socket_.idle(); }
+  /// See the functions of the same name in Socket.
+  std::optional<base::SystemError> stall() const { return socket_.stall(); }
+  void on_stall(std::function<void(const base::SystemError &)> report) { socket_.on_stall(std::move(report)); }
 
  private:
   IpvsTable(Socket socket, IpvsReader reader)

@@ -11,7 +11,9 @@
 #include <utility>
 
 #include "base/descriptor.hpp"
+#include "base/retry.hpp"
 #include "netlink/channel.hpp"
+#include "netlink/transient.hpp"
 
 namespace sempervivum::netlink {
 
@@ -20,8 +22,9 @@ namespace {
 constexpr std::size_t notification_buffer_size = 65536;
 /// The number of datagrams that are read before other handlers may run.
 constexpr int datagrams_per_turn = 64;
-/// A dump is started again 100 ms after an error, or if one of its phases has not ended after 5 s.
-constexpr auto dump_retry_delay = std::chrono::milliseconds{100};
+/// Until a retry succeeds, the loss of a link may go unnoticed.
+constexpr auto max_monitor_delay = std::chrono::milliseconds{200};
+/// A dump is started again if one of its phases has not ended after this time.
 constexpr auto dump_timeout = std::chrono::seconds{5};
 
 constexpr std::uint32_t type_at = offsetof(nlmsghdr, nlmsg_type);
@@ -50,7 +53,15 @@ constexpr sock_filter return_bytes(std::uint32_t bytes) { return {BPF_RET | BPF_
 class Monitor::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(boost::asio::io_context &loop, Channel channel)
-      : channel_{std::move(channel)}, waiter_{loop, channel_.fd()}, timer_{loop} {}
+      : channel_{std::move(channel)},
+        waiter_{loop, channel_.fd()},
+        timer_{loop},
+        dump_again_{loop,
+                    [this] {
+                      if (phase_ == Phase::idle) refresh();
+                    },
+                    max_monitor_delay},
+        receive_again_{loop, [this] { shared_from_this()->on_readable(); }, max_monitor_delay} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -82,7 +93,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   void end_full_dump();
   void request_dump(Phase phase);
   void fail(int code);
-  void refresh_after(base::Duration pause);
+  void limit_phase();
   void finish_phase();
   void on_lost_messages();
   void notify_observers();
@@ -91,6 +102,8 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   Channel channel_;
   base::Descriptor waiter_;
   boost::asio::steady_timer timer_;
+  base::Retry dump_again_;
+  base::Retry receive_again_;
   ReceiveBuffer buffer_ = ReceiveBuffer(notification_buffer_size);
   Changes changes_;
   RouteChanges route_changes_;
@@ -135,6 +148,7 @@ void Monitor::Impl::begin_full_dump() {
 void Monitor::Impl::end_full_dump() {
   ++counters.dumps;
   error_ = 0;
+  dump_again_.reset();
   const auto first_change = changes_.size();
   picture.end_dump(changes_);
   if (!dumps_routes_) return;
@@ -158,6 +172,8 @@ void Monitor::Impl::stop_notifications() {
   channel_.leave({RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR, RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE,
                   RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
   timer_.cancel();
+  dump_again_.reset();
+  receive_again_.reset();
   waiter_.cancel();
 }
 
@@ -173,17 +189,18 @@ void Monitor::Impl::request_dump(Phase phase) {
   batch.number(++sequence_);
   if (const auto sent = channel_.send(batch.bytes()); !sent) return fail(sent.error().code);
   phase_ = phase;
-  refresh_after(dump_timeout);
+  limit_phase();
 }
 
 void Monitor::Impl::fail(int code) {
   error_ = code;
   phase_ = Phase::idle;
-  refresh_after(dump_retry_delay);
+  timer_.cancel();
+  dump_again_.schedule();
 }
 
-void Monitor::Impl::refresh_after(base::Duration pause) {
-  timer_.expires_after(pause);
+void Monitor::Impl::limit_phase() {
+  timer_.expires_after(dump_timeout);
   timer_.async_wait([weak = weak_from_this()](const boost::system::error_code &error) {
     const auto self = weak.lock();
     if (!self || error) return;
@@ -206,7 +223,13 @@ bool Monitor::Impl::is_answer(const Message &message) const {
 
 void Monitor::Impl::handle_answer(const Message &message) {
   if ((message.flags & NLM_F_DUMP_INTR) != 0) dump_due_ = true;
-  if (message.type == NLMSG_DONE) return finish_phase();
+  if (message.type == NLMSG_DONE) {
+    // A dump that a shortage has cut short must not count as complete: all that it lacks would seem to be removed.
+    auto rest = message.payload;
+    const auto code = -take<std::int32_t>(rest).value_or(0);
+    if (is_transient(code)) return fail(code);
+    return finish_phase();
+  }
   if (message.type != NLMSG_ERROR) return;
   const auto ack = parse_ack(message);
   if (ack && ack->code != 0) fail(ack->code);
@@ -243,13 +266,18 @@ void Monitor::Impl::on_lost_messages() {
 /// Returns whether more datagrams may be waiting.
 bool Monitor::Impl::receive_one() {
   const auto received = channel_.receive(buffer_);
+  if (received.arrival != Channel::Arrival::failed) receive_again_.reset();
   switch (received.arrival) {
     case Channel::Arrival::nothing: return false;
     case Channel::Arrival::datagram: handle(received.datagram); return true;
     case Channel::Arrival::foreign: ++counters.foreign; return true;
     case Channel::Arrival::overrun:
     case Channel::Arrival::truncated: on_lost_messages(); return true;
-    case Channel::Arrival::failed: fail(received.error); return false;
+    case Channel::Arrival::failed:
+      error_ = received.error;
+      dump_due_ = true;
+      receive_again_.schedule();
+      return false;
   }
   return false;
 }
@@ -258,7 +286,7 @@ bool Monitor::Impl::receive_one() {
 void Monitor::Impl::receive_some() {
   for (int i = 0; i < datagrams_per_turn; ++i) {
     if (receive_one()) continue;
-    if (dump_due_ && phase_ == Phase::idle) refresh();
+    if (dump_due_ && phase_ == Phase::idle && !receive_again_.is_failing()) refresh();
     return;
   }
 }
@@ -270,10 +298,11 @@ void Monitor::Impl::notify_observers() {
   for (const auto &change : route_changes) route_observers.notify(change);
 }
 
+// After a failed receive the socket stays readable, so waiting for it would be a busy loop.
 void Monitor::Impl::on_readable() {
   receive_some();
   notify_observers();
-  wait();
+  if (!receive_again_.is_pending()) wait();
 }
 
 void Monitor::Impl::wait() {

@@ -5,7 +5,7 @@
 /// event loop runs. Later changes reach the observers from the event loop. All messages read in one iteration are
 /// applied to the cache before the first observer is called. When notifications are lost (ENOBUFS, a truncated
 /// datagram, an inconsistent dump), the monitor dumps everything again without blocking and reports the differences.
-/// Observers then miss only intermediate states.
+/// Observers then miss only intermediate states. A dump or a receive that fails is repeated until it succeeds.
 ///
 /// The monitor receives only the routes of our protocol and routes that replace others. A socket filter drops the rest
 /// before they cost memory or a wake-up, and since Linux 4.20 dumps are filtered too. For a dump the kernel still walks

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/socket_options.hpp"
+#include "netlink/transient.hpp"
 
 namespace sempervivum::netlink {
 namespace {
@@ -222,19 +223,25 @@ std::optional<std::uint32_t> FilterSocket::generation() {
   return id;
 }
 
-bool FilterSocket::has_table(base::Family family, const std::string &table) {
+base::SystemResult<bool> FilterSocket::has_table(base::Family family, const std::string &table) {
   Batch query;
   begin_filter_request(query, NFT_MSG_GETTABLE, 0, base::socket_family(family));
   query.put_text(NFTA_TABLE_NAME, table);
-  return request(std::move(query), ignore_reply).has_value();
+  return exists(std::move(query));
 }
 
-bool FilterSocket::has_set(base::Family family, const std::string &table, const char *set) {
+base::SystemResult<bool> FilterSocket::has_set(base::Family family, const std::string &table, const char *set) {
   Batch query;
   begin_filter_request(query, NFT_MSG_GETSET, 0, base::socket_family(family));
   query.put_text(NFTA_SET_TABLE, table);
   query.put_text(NFTA_SET_NAME, set);
-  return request(std::move(query), ignore_reply).has_value();
+  return exists(std::move(query));
+}
+
+base::SystemResult<bool> FilterSocket::exists(Batch query) {
+  const auto found = request(std::move(query), ignore_reply);
+  if (failed_transiently(found)) return base::unexpected(found.error());
+  return found.has_value();
 }
 
 base::SystemResult<void> FilterSocket::request(Batch batch, const std::function<void(const Message &)> &visit) {
@@ -245,13 +252,7 @@ base::SystemResult<void> FilterSocket::request(Batch batch, const std::function<
   }
   // A transaction must be one datagram, however long it is.
   base::set_send_buffer(channel_->fd(), batch.bytes().size());
-  auto done = request_and_wait(*channel_, std::move(batch), visit);
-  // request_and_wait() stops at the first error. The remaining replies must not be taken for those of the next request.
-  ReceiveBuffer unused;
-  auto arrival = Channel::Arrival::datagram;
-  while (arrival != Channel::Arrival::nothing && arrival != Channel::Arrival::failed)
-    arrival = channel_->receive(unused).arrival;
-  return done;
+  return request_and_wait(*channel_, std::move(batch), visit);
 }
 
 }  // namespace sempervivum::netlink

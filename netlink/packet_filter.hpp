@@ -102,10 +102,12 @@ class FilterSocket {
   base::SystemResult<void> commit(Batch transaction);
   /// Returns a number that each commit in this network namespace increments, or nothing if the kernel has none.
   std::optional<std::uint32_t> generation();
-  bool has_table(base::Family family, const std::string &table);
-  bool has_set(base::Family family, const std::string &table, const char *set);
+  /// These fail only with transient errors (transient.hpp). A kernel without nf_tables has no table.
+  base::SystemResult<bool> has_table(base::Family family, const std::string &table);
+  base::SystemResult<bool> has_set(base::Family family, const std::string &table, const char *set);
 
  private:
+  base::SystemResult<bool> exists(Batch query);
   base::SystemResult<void> request(Batch batch, const std::function<void(const Message &)> &visit);
 
   std::optional<Channel> channel_;

@@ -13,6 +13,7 @@
 
 #include "base/descriptor.hpp"
 #include "base/expected.hpp"
+#include "base/retry.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/message.hpp"
 
@@ -21,6 +22,9 @@ namespace {
 
 /// The initial buffer size. A reply has only an error code, the request's header and a short text.
 constexpr std::size_t initial_buffer_size = 4096;
+
+/// A VIP may be waiting for its removal, so the end of a shortage must be noticed soon.
+constexpr base::Duration max_resend_delay = std::chrono::milliseconds{200};
 
 struct Job {
   Batch batch;
@@ -48,15 +52,22 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
         options_{options},
         slice_{options.slice},
         waiter_{loop, channel_.fd()},
-        timer_{loop} {}
+        timer_{loop},
+        resend_{loop, [this] { send_pending(); }, max_resend_delay},
+        receive_again_{loop, [this] { on_readable(); }, max_resend_delay} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
   bool send(Batch batch, Done done);
   void wait();
   bool idle() const { return jobs_.empty() && finished_.empty(); }
+  std::optional<base::SystemError> stall() const;
+
+  std::function<void(const base::SystemError &)> report_stall;
 
  private:
+  void on_readable();
+  void begin_stall(base::Retry &retry, base::SystemError error);
   void send_pending();
   std::size_t send_slice(Job &job);
   void adapt_slice_size(std::size_t bytes, base::Duration taken);
@@ -78,6 +89,10 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   base::Descriptor waiter_;
   boost::asio::steady_timer timer_;
   ReceiveBuffer buffer_ = ReceiveBuffer(initial_buffer_size);
+  base::Retry resend_;
+  base::Retry receive_again_;
+  /// Why one of the two retries is failing.
+  base::SystemError stall_error_;
   std::deque<Job> jobs_;
   std::deque<Job> finished_;
   std::uint32_t sequence_ = 0;
@@ -86,6 +101,8 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   /// Counts completed slices, so that an expired timer can see whether its slice is still in flight.
   std::uint64_t slices_ = 0;
   std::uint64_t timed_ = ~std::uint64_t{0};
+  /// The kernel has dropped replies. Those that it has kept are read before the rest is given up.
+  bool overrun_ = false;
   bool turn_posted_ = false;
   bool delivery_posted_ = false;
 };
@@ -104,7 +121,7 @@ bool Socket::Impl::send(Batch batch, Done done) {
 void Socket::Impl::send_pending() {
   const auto until = base::Clock::now() + options_.budget;
   base::Duration taken{0};
-  while (!jobs_.empty()) {
+  while (!jobs_.empty() && !resend_.is_pending()) {
     if (in_flight_ != 0) receive_replies();
     if (in_flight_ != 0) return start_timer();
     if (jobs_.empty()) return;
@@ -119,6 +136,12 @@ void Socket::Impl::send_pending() {
 /// Returns the number of bytes sent.
 std::size_t Socket::Impl::send_slice(Job &job) {
   const auto slice = job.batch.slice(job.bytes_sent, slice_);
+  const auto sent = slice.requests == 0 ? base::SystemResult<void>{} : channel_.send(slice.bytes);
+  if (options_.keeps_unsent && failed_transiently(sent)) {
+    begin_stall(resend_, sent.error());
+    return 0;
+  }
+  resend_.reset();
   job.bytes_sent += slice.bytes.size();
   job.requests_sent += slice.requests;
   in_flight_ = slice.requests;
@@ -126,9 +149,19 @@ std::size_t Socket::Impl::send_slice(Job &job) {
     end_slice();
     return 0;
   }
-  const auto sent = channel_.send(slice.bytes);
   if (!sent) fail_in_flight(sent.error().code);
   return slice.bytes.size();
+}
+
+void Socket::Impl::begin_stall(base::Retry &retry, base::SystemError error) {
+  if (report_stall && !stall()) report_stall(error);
+  stall_error_ = std::move(error);
+  retry.schedule();
+}
+
+std::optional<base::SystemError> Socket::Impl::stall() const {
+  if (!resend_.is_failing() && !receive_again_.is_failing()) return std::nullopt;
+  return stall_error_;
 }
 
 /// Sizes slices to take three quarters of the budget, so that most loop iterations send only one. In each pause between
@@ -153,17 +186,20 @@ void Socket::Impl::post_turn() {
 // Stops at the reply that ends the slice, because reading until EAGAIN would cost another system call per batch. The
 // reactor reports any unexpected message.
 void Socket::Impl::receive_replies() {
+  if (receive_again_.is_pending()) return;
   const bool awaited = in_flight_ != 0;
-  bool overrun = false;
   while (!awaited || in_flight_ != 0) {
     const auto received = channel_.receive(buffer_);
-    if (received.arrival == Channel::Arrival::nothing || received.arrival == Channel::Arrival::failed) break;
+    if (received.arrival == Channel::Arrival::failed)
+      return begin_stall(receive_again_, {received.error, "receive netlink replies"});
+    if (received.arrival == Channel::Arrival::nothing) break;
     if (received.arrival == Channel::Arrival::datagram)
       handle(received.datagram);
     else
-      overrun = overrun || received.arrival != Channel::Arrival::foreign;
+      overrun_ = overrun_ || received.arrival != Channel::Arrival::foreign;
   }
-  if (overrun) fail_in_flight(ENOBUFS);
+  receive_again_.reset();
+  if (std::exchange(overrun_, false)) fail_in_flight(ENOBUFS);
 }
 
 void Socket::Impl::handle(Bytes datagram) {
@@ -242,11 +278,14 @@ void Socket::Impl::deliver(const std::weak_ptr<Impl> &weak) {
 }
 
 void Socket::Impl::wait() {
-  waiter_.when_readable([this] {
-    receive_replies();
-    if (!turn_posted_) send_pending();
-    wait();
-  });
+  waiter_.when_readable([this] { on_readable(); });
+}
+
+// After a failed receive the socket stays readable, so waiting for it would be a busy loop.
+void Socket::Impl::on_readable() {
+  receive_replies();
+  if (!turn_posted_) send_pending();
+  if (!receive_again_.is_pending()) wait();
 }
 
 Socket::Socket(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}
@@ -265,5 +304,11 @@ base::SystemResult<Socket> Socket::open(boost::asio::io_context &loop, const Opt
 bool Socket::send(Batch batch, Done done) { return impl_->send(std::move(batch), std::move(done)); }
 
 bool Socket::idle() const { return impl_->idle(); }
+
+std::optional<base::SystemError> Socket::stall() const { return impl_->stall(); }
+
+void Socket::on_stall(std::function<void(const base::SystemError &)> report) {
+  impl_->report_stall = std::move(report);
+}
 
 }  // namespace sempervivum::netlink

@@ -9,6 +9,10 @@
 /// that acknowledgement has succeeded. If replies are lost (a receive overrun or a timeout), the affected requests fail
 /// with ENOBUFS or ETIMEDOUT, although they may have been executed.
 ///
+/// If sendmsg(2) fails for a shortage, nothing was executed. The socket then keeps that slice and all behind it, and
+/// sends them in order when the shortage has ended. It does not repeat a request that the kernel has answered with
+/// ENOMEM, because that would reorder requests or hold up the others. The caller does that (transient.hpp).
+///
 /// The socket runs on the thread of its io_context. Destroying it drops unsent requests and calls no callback.
 #pragma once
 
@@ -18,12 +22,14 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "netlink/batch.hpp"
+#include "netlink/transient.hpp"
 
 namespace sempervivum::netlink {
 
@@ -53,6 +59,8 @@ class Socket {
     int receive_buffer = 1 << 20;
     /// The netlink family: NETLINK_ROUTE or NETLINK_GENERIC.
     int bus = NETLINK_ROUTE;
+    /// If false, a shortage in sendmsg fails the requests. That is for a caller that blocks until they are answered.
+    bool keeps_unsent = true;
   };
   /// Receives the failures in batch order, at most one per request. The span is valid during the call. It is called
   /// from the event loop, never from inside send().
@@ -67,11 +75,16 @@ class Socket {
   ~Socket();
 
   /// Queues the batch behind earlier ones, and returns whether the kernel has already executed it. `done` gets the
-  /// result in a later iteration of the event loop. An error of sendmsg itself is reported for each affected request.
+  /// result in a later iteration of the event loop. An error of sendmsg other than a shortage is reported for each
+  /// affected request.
   bool send(Batch batch, Done done);
 
   /// Whether all requests have been sent and answered.
   bool idle() const;
+  /// Returns why requests cannot be sent, or their replies not be received, at present.
+  std::optional<base::SystemError> stall() const;
+  /// Sets the callback for the beginning of each stall. It must not use the socket.
+  void on_stall(std::function<void(const base::SystemError &)> report);
 
  private:
   class Impl;

@@ -39,10 +39,12 @@ class SysctlOverrides {
   /// Writes the value only if it differs. On failure nothing is held. Holding a path with a second value changes it for
   /// all its users.
   base::SystemResult<void> hold(const std::string &path, std::int64_t value);
-  void release(const std::string &path);
+  /// Fails only for a shortage. The path is then still held, so that the call can be repeated.
+  base::SystemResult<void> release(const std::string &path);
+  /// Paths that a shortage keeps from being restored stay held.
   void release_all();
-  /// Takes over a setting that a previous process changed from `original`.
-  void inherit(const std::string &path, std::int64_t original);
+  /// Takes over a setting that a previous process changed from `original`. Fails if it cannot be read.
+  base::SystemResult<void> inherit(const std::string &path, std::int64_t original);
   /// The original values, by path.
   std::map<std::string, std::int64_t> originals() const;
   /// The original value of a setting, and the value that we set.
@@ -64,7 +66,7 @@ class SysctlOverrides {
     std::int64_t ours = 0;
     std::size_t users = 0;
   };
-  static void put_back(const std::string &path, const Held &held);
+  static base::SystemResult<void> put_back(const std::string &path, const Held &held);
 
   std::map<std::string, Held> held_;
 };

@@ -20,6 +20,8 @@ namespace {
 
 /// How long a round is put off while VIPs are still being removed.
 constexpr std::chrono::milliseconds removal_wait{2};
+/// The same while a shortage holds up their removal.
+constexpr std::chrono::milliseconds stalled_removal_wait{100};
 constexpr std::chrono::seconds max_idle_wait{1};
 
 std::set<base::InterfaceIndex> vmac_indexes(const std::vector<VirtualLinkPlan> &links,
@@ -61,7 +63,8 @@ struct ConnectionResetter::Round {
 ConnectionResetter::ConnectionResetter(const Site &site)
     : site_{site},
       alarm_{site.services.timers, [this](base::Instant now) { look(now); }},
-      idle_timeout_{site.services.timers, [this](base::Instant) { stop_waiting(); }} {}
+      idle_timeout_{site.services.timers, [this](base::Instant) { stop_waiting(); }},
+      retry_{site.io, [this] { find_connections(); }} {}
 
 ConnectionResetter::~ConnectionResetter() = default;
 
@@ -90,10 +93,12 @@ void ConnectionResetter::look(base::Instant now) {
   }
   if (due.empty()) {
     if (on_idle_ && !armed_for_) std::exchange(on_idle_, nullptr)();
-  } else if (site_.services.deferred_effects.idle() && site_.services.netlink.idle()) {
+  } else if (site_.services.deferred_effects.idle() && site_.services.reconciler.idle()) {
     begin(due);
   } else {
-    look_at(now + removal_wait);
+    const bool is_stalled =
+        site_.services.netlink.idle() ? !site_.services.reconciler.idle() : site_.services.netlink.stall().has_value();
+    look_at(now + (is_stalled ? stalled_removal_wait : removal_wait));
   }
 }
 
@@ -112,9 +117,12 @@ void ConnectionResetter::begin(const std::vector<Instance *> &due) {
       }
   }
   const auto is_back = [round = round_.get()](const auto &vip) { return round->job_of_vip.at(vip)->cancelled.load(); };
-  auto &sweep =
-      round_->sweep.emplace(std::move(vips), vmac_indexes(site_.links, site_.services.monitor.picture()), is_back);
-  run_step([&sweep] { return sweep.find(); }, &ConnectionResetter::end_connections);
+  round_->sweep.emplace(std::move(vips), vmac_indexes(site_.links, site_.services.monitor.picture()), is_back);
+  find_connections();
+}
+
+void ConnectionResetter::find_connections() {
+  run_step([&sweep = *round_->sweep] { return sweep.find(); }, &ConnectionResetter::end_connections);
 }
 
 /// Runs `step` in a side thread, and then `then` in the protocol thread.
@@ -137,7 +145,12 @@ void ConnectionResetter::end_connections() {
   auto &sweep = *round_->sweep;
   if (!round_->result || !sweep.has_connections()) return finish();
   bool use_routes = sweep.needs_routes();
-  if (const auto restricted = use_routes ? site_.settings.restrict_arp() : base::SystemResult<void>{}; !restricted) {
+  const auto restricted = use_routes ? site_.settings.restrict_arp() : base::SystemResult<void>{};
+  if (netlink::failed_transiently(restricted)) {
+    round_->result = restricted;
+    return finish();
+  }
+  if (!restricted) {
     warn_once(fmt::format("IPv4 connections are ended on this host, but clients on other hosts get no reset: {}",
                           restricted.error().message()));
     use_routes = false;
@@ -146,6 +159,14 @@ void ConnectionResetter::end_connections() {
 }
 
 void ConnectionResetter::finish() {
+  const auto is_cancelled = [](const auto &entry) { return entry.second.cancelled.load(); };
+  if (netlink::failed_transiently(round_->result) && !std::ranges::all_of(round_->jobs, is_cancelled)) {
+    site_.settings.unrestrict_arp(round_->sweep->may_have_routes());
+    warn_once("Cannot reset connections after a failover yet: " + round_->result.error().message());
+    // The move itself is complete, so the commands do not wait for the end of the shortage.
+    send_answers(false);
+    return retry_.schedule();
+  }
   close_round();
   look(base::Clock::now());
 }
@@ -153,7 +174,8 @@ void ConnectionResetter::finish() {
 void ConnectionResetter::close_round() {
   const auto round = std::move(round_);
   round->stop();
-  site_.settings.unrestrict_arp();
+  retry_.reset();
+  site_.settings.unrestrict_arp(round->sweep->may_have_routes());
   if (!round->result)
     warn_once("Cannot reset connections after a failover, so idle clients wait for their own timeout: " +
               round->result.error().message());

@@ -3,6 +3,7 @@
 ///
 /// protocol/reset_tracker.hpp decides when, and kernel/connection_sweep.hpp does the work. All instances that are due
 /// share one round: one sweep, and one change of the ARP sysctls. A failure never affects the move, and is logged once.
+/// A round that fails for a shortage is repeated.
 ///
 /// Thread: the protocol thread. Each step of a sweep runs in a thread that ends with it.
 #pragma once
@@ -17,6 +18,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/order_executor.hpp"
 #include "vrrp/instance.hpp"
@@ -60,6 +62,7 @@ class ConnectionResetter {
   void look(base::Instant now);
   void begin(const std::vector<Instance *> &due);
   void run_step(std::function<base::SystemResult<void>()> step, void (ConnectionResetter::*then)());
+  void find_connections();
   void end_connections();
   void finish();
   void stop_waiting();
@@ -75,6 +78,7 @@ class ConnectionResetter {
   std::vector<Answer> answers_;
   std::function<void()> on_idle_;
   std::set<std::string> warnings_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::vrrp

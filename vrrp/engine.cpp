@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "netlink/sysctl.hpp"
 #include "vrrp/protocol/messages.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/interface_facts.hpp"
@@ -20,11 +19,6 @@ const netlink::Link *changed_link(const netlink::Change &change) {
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) return &added->link;
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
   return changed == nullptr ? nullptr : &changed->after;
-}
-
-bool sends_from_anywhere(base::Family family) {
-  const auto *setting = family == base::Family::ipv4 ? "ipv4/ip_nonlocal_bind" : "ipv6/ip_nonlocal_bind";
-  return netlink::read_sysctl(setting).value_or(0) != 0;
 }
 
 base::Duration since_boot() {
@@ -95,7 +89,8 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       notify_scripts_{runner, timers_, log},
       notifier_{notify_scripts_, options.messenger, options.observer},
       state_counter_{io, options.report, [this](std::string_view name, State state) { note_state(name, state); }},
-      services_{.log = log_,
+      services_{.io = io_,
+                .log = log_,
                 .timers = timers_,
                 .deferred_effects = deferred_effects_,
                 .monitor = monitor_,
@@ -241,6 +236,7 @@ void Engine::apply_binding(Instance &instance) {
 
 /// Must be called after apply_binding().
 Health Engine::health(const Instance &instance) {
+  const auto sends_from_anywhere = [this](base::Family family) { return nonlocal_bind_.is_allowed(family); };
   const Host host{.picture = monitor_.picture(), .own = own_, .sends_from_anywhere = sends_from_anywhere};
   auto health = judge(instance.plan(), host, trackers_.results(scripts_),
                       {instance.socket_trouble(), orders_.standing().maintenance_of(instance.plan().name)});

@@ -45,6 +45,7 @@
 #include "vrrp/group.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/kernel/host_setup.hpp"
+#include "vrrp/kernel/nonlocal_bind.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/notify/notifier.hpp"
 #include "vrrp/notify/observer.hpp"
@@ -195,6 +196,7 @@ class Engine {
   DeferredEffects deferred_effects_;
   Reconciler reconciler_;
   HostSetup host_setup_;
+  NonlocalBind nonlocal_bind_;
   Announcer announcer_;
   Pacer pacer_;
   LinkProber prober_;

@@ -55,9 +55,8 @@ void Engine::finish_if_all_stopped() {
 }
 
 void Engine::await_end() {
-  host_setup_.release(options_.keep_addresses_at_stop);
+  host_setup_.release(options_.keep_addresses_at_stop, [this] { finish_stop(); });
   notify_scripts_.when_idle([this] { finish_stop(); });
-  socket_.send({}, [this](auto) { finish_stop(); });
   limit_stop();
 }
 
@@ -67,13 +66,13 @@ void Engine::limit_stop() {
   stop_limit_.expires_after(stop_grace);
   stop_limit_.async_wait([this](const boost::system::error_code &error) {
     if (error || !stopped_) return;
-    if (!socket_.idle()) return limit_stop();
+    if (!host_setup_.is_released()) return limit_stop();
     std::exchange(stopped_, nullptr)();
   });
 }
 
 void Engine::finish_stop() {
-  if (!stopped_ || !socket_.idle() || !notify_scripts_.idle()) return;
+  if (!stopped_ || !host_setup_.is_released() || !notify_scripts_.idle()) return;
   stop_limit_.cancel();
   std::exchange(stopped_, nullptr)();
 }

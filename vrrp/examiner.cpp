@@ -6,9 +6,11 @@
 #include <boost/asio/post.hpp>
 #include <cerrno>
 #include <exception>
+#include <new>
 #include <utility>
 
 #include "event/side_thread.hpp"
+#include "netlink/transient.hpp"
 #include "vrrp/doctor/diagnosis.hpp"
 #include "vrrp/doctor/examination.hpp"
 
@@ -19,6 +21,8 @@ namespace {
 constexpr std::chrono::seconds time_to_settle{1};
 constexpr std::chrono::seconds first_repeats{10};
 constexpr std::chrono::seconds later_repeats{60};
+/// The delay before an examination that has failed for a shortage is repeated.
+constexpr std::chrono::seconds after_shortage{2};
 constexpr unsigned quick_repeats = 10;
 constexpr std::size_t examined_per_link = 8;
 constexpr std::size_t examined_at_once = 32;
@@ -32,13 +36,14 @@ bool followed_heard_master(const Instance &instance) {
 
 }  // namespace
 
-/// One examination. Its thread alone touches `findings` and `failure` until it has been joined.
+/// One examination. Its thread alone touches the results until it has been joined.
 struct Examiner::Round {
   std::vector<ExaminedInstance> instances;
   std::vector<base::HardwareAddress> own_hardware;
   base::UniqueFd cancel{eventfd(0, EFD_CLOEXEC)};
   std::map<std::string, std::vector<DoctorFinding>> findings;
   std::string failure;
+  bool must_repeat = false;
   event::SideThread thread;
 
   ~Round() {
@@ -48,6 +53,7 @@ struct Examiner::Round {
 
   void work() try {
     const auto seen = examine(instances, own_hardware, cancel.borrow());
+    must_repeat = netlink::failed_transiently(seen);
     if (!seen)
       failure = seen.error().message();
     else
@@ -55,6 +61,7 @@ struct Examiner::Round {
   } catch (const std::exception &error) {
     // An examination that runs out of memory must not cost the VIPs.
     failure = error.what();
+    must_repeat = dynamic_cast<const std::bad_alloc *>(&error) != nullptr;
   }
 };
 
@@ -152,6 +159,7 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
                                     : base::unexpected(base::SystemError{EMFILE, "make an eventfd"});
   if (begun) return;
   round_->failure = begun.error().message();
+  round_->must_repeat = netlink::failed_transiently(begun);
   boost::asio::post(site_.io, lifeline_.guard([this] { finish(); }));
 }
 
@@ -165,6 +173,10 @@ void Examiner::finish() {
     const auto &name = instance->plan().name;
     const auto known = appointments_.find(name);
     if (known == appointments_.end() || known->second.due) continue;
+    if (round->must_repeat) {
+      known->second.due = base::Clock::now() + after_shortage;
+      continue;
+    }
     // An instance that a reload has changed meanwhile is examined again.
     const auto is_current = [&](const ExaminedInstance &one) { return one.plan == instance->plan(); };
     if (std::ranges::any_of(round->instances, is_current)) conclude(*instance, std::move(round->findings[name]));

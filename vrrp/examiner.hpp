@@ -2,7 +2,7 @@
 ///
 /// A master is examined a second after it has taken over without hearing its predecessor, a second after another host
 /// has announced one of its VIPs, and again while it has a finding. Findings are only reported: no state, priority or
-/// timer depends on them.
+/// timer depends on them. An examination that fails for a shortage is repeated, and the earlier findings stay.
 ///
 /// Thread: the protocol thread. Each examination and its diagnosis run in a thread that ends with them.
 #pragma once

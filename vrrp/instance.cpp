@@ -7,6 +7,7 @@
 #include "netlink/sysctl.hpp"
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/driver/link_waiter.hpp"
+#include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/notify/instance_log.hpp"
 
 namespace sempervivum::vrrp {
@@ -47,9 +48,20 @@ void Instance::resume(const HandoverState::Instance &before, base::Instant now) 
   InstanceDriver::resume(before.memory, now);
   // The input record restarts from the resumed state.
   recorded_ = {};
-  if (router().state() != State::master) return;
+  if (router().state() != State::master) return remove_leftover_vips();
   claim_.hold(plan().resources(), plan().name);
   announce_extra();
+}
+
+/// The previous process may have handed over while it was still trying to remove them.
+void Instance::remove_leftover_vips() {
+  const auto &picture = services_.monitor.picture();
+  auto left = resolve({plan().resources().addresses, {}, {}}, picture).found;
+  std::erase_if(left.addresses, [&](const PlannedAddress &planned) {
+    const auto *there = picture.address(planned.address.key());
+    return there == nullptr || !is_marked_virtual(*there) || services_.reconciler.holds(planned.address.key());
+  });
+  if (!left.empty()) claim_.release(left, plan().name);
 }
 
 void Instance::send_advert_now() {
@@ -186,7 +198,9 @@ void Instance::perform(const RunScripts &, base::Priority) { services_.run_scrip
 void Instance::announce(unsigned rounds) {
   if (router().in_switchover()) return;
   claim_.when_carried_out([this, rounds] {
-    burst_ = services_.pacer.announce(announcements(plan(), services_.monitor.picture()), rounds);
+    burst_ =
+        services_.pacer.announce(announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_), rounds);
+    if (has_guessed_router_flag_) repeat_later();
   });
 }
 
@@ -247,9 +261,32 @@ void Instance::on_resigning() {
 void Instance::set_accept_local(bool answers) {
   const bool may = plan().family == base::Family::ipv4 && plan().key().virtual_link;
   if (!may || std::exchange(accept_local_, answers) == answers) return;
+  write_accept_local();
+}
+
+void Instance::write_accept_local() {
   const auto setting = netlink::interface_setting(plan().family, plan().interface.view(), "accept_local");
-  if (const auto written = netlink::write_sysctl(setting, answers ? 1 : 0); !written)
-    services_.log.warning("{}", written.error().message());
+  const auto written = netlink::write_sysctl(setting, accept_local_ ? 1 : 0);
+  if (!written && !is_accept_local_unwritten_) services_.log.warning("{}", written.error().message());
+  is_accept_local_unwritten_ = netlink::failed_transiently(written);
+  if (is_accept_local_unwritten_) repeat_later();
+}
+
+void Instance::repeat_later() {
+  if (!retry_) retry_ = std::make_unique<base::Retry>(services_.io, [this] { repeat(); });
+  retry_->schedule();
+}
+
+void Instance::repeat() {
+  if (is_accept_local_unwritten_) write_accept_local();
+  if (router().state() != State::master || router().in_graceful_stop()) has_guessed_router_flag_ = false;
+  if (has_guessed_router_flag_) {
+    // Only the flag is needed: nothing is announced until the guess can be corrected.
+    std::ignore = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
+    if (has_guessed_router_flag_) return repeat_later();
+    announce(plan().router.announce.repeat);
+  }
+  if (!retry_->is_pending()) retry_.reset();
 }
 
 void Instance::perform(const Explain &decision, base::Priority) {

@@ -18,6 +18,7 @@
 
 #include "base/log.hpp"
 #include "base/rare.hpp"
+#include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "vrrp/adverts/advert_port.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
@@ -44,6 +45,7 @@ class Instance;
 
 /// The dependencies that all instances share. They must outlive the instances.
 struct Services {
+  boost::asio::io_context &io;
   base::Log log;
   event::Timers &timers;
   DeferredEffects &deferred_effects;
@@ -168,9 +170,13 @@ class Instance final : public InstanceDriver,
   void count_second_master(std::string text);
   void count(const Explain &decision);
   void hold();
+  void remove_leftover_vips();
   void announce_extra();
   void announce_source();
   void set_accept_local(bool answers);
+  void write_accept_local();
+  void repeat_later();
+  void repeat();
   // The priority is that at the time when the effect was queued.
   void perform(const SendAdvert &effect, base::Priority priority);
   void perform(const SetTimer &effect, base::Priority priority);
@@ -198,8 +204,13 @@ class Instance final : public InstanceDriver,
   base::Instant joined_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
-  /// Whether accept_local is set on its VMAC interface.
+  /// Whether accept_local is to be set on its VMAC interface.
   bool accept_local_ = true;
+  bool is_accept_local_unwritten_ = false;
+  /// The last announcements were made without knowing their router flag.
+  bool has_guessed_router_flag_ = false;
+  /// Exists only while one of these two is being retried.
+  std::unique_ptr<base::Retry> retry_;
   AdvertPort port_;
 };
 

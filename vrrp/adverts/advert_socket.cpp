@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/descriptor.hpp"
+#include "base/retry.hpp"
+#include "base/shortage.hpp"
 #include "vrrp/adverts/incoming.hpp"
 #include "vrrp/adverts/outgoing.hpp"
 
@@ -32,7 +34,11 @@ using Batch = IncomingBatch<packets_at_once, packet_size>;
 class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(boost::asio::io_context &loop, base::UniqueFd fd, const Config &its_config, Receiver receiver)
-      : config{its_config}, fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, receiver_{std::move(receiver)} {}
+      : config{its_config},
+        fd_{std::move(fd)},
+        waiter_{loop, fd_.borrow()},
+        receiver_{std::move(receiver)},
+        retry_{loop, [this] { wait(); }, base::Retry::first_delay} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -61,6 +67,8 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
   base::UniqueFd fd_;
   base::Descriptor waiter_;
   Receiver receiver_;
+  /// After a failed receive the packet stays queued, so waiting for it would be a busy loop.
+  base::Retry retry_;
   std::uint16_t identification_ = 0;
   /// The number of packets that the next read asks for.
   std::size_t read_count_ = packets_at_once;
@@ -89,7 +97,7 @@ void AdvertSocket::Impl::wait() {
 void AdvertSocket::Impl::on_readable(const KeepAlive &self) {
   Batch batch;
   for (int round = 0; round < rounds_per_turn && deliver_some(self, batch); ++round) continue;
-  if (is_still_open(self)) self->wait();
+  if (is_still_open(self) && !self->retry_.is_pending()) self->wait();
 }
 
 // All timers of one wake-up get the same `now`, so the queue is read once for all of them.
@@ -113,6 +121,7 @@ bool AdvertSocket::Impl::deliver_some(const KeepAlive &self, Batch &batch) {
 AdvertSocket::Impl::ReadResult AdvertSocket::Impl::take(Batch &batch) {
   const auto wanted = read_count_;
   const auto count = batch.take(fd_.borrow(), wanted);
+  if (count == 0 && errno != EAGAIN && base::is_shortage(errno)) retry_.schedule();
   const auto clock = ArrivalClock::read();
   const bool at_once = clock.present - std::exchange(last_read_, clock.present) < burst_gap;
   read_count_ = count > 1 || at_once ? packets_at_once : 1;

@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/protocol/ipv4_packet.hpp"
 
@@ -42,7 +43,9 @@ struct OwnerWatch::Listening {
 
 OwnerWatch::OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
                        const netlink::Picture &picture, const OwnAddresses &own)
-    : loop_{loop}, timers_{timers}, sockets_{sockets}, picture_{picture}, own_{own} {}
+    : loop_{loop}, timers_{timers}, sockets_{sockets}, picture_{picture}, own_{own}, retry_{loop, [this] {
+                                                                                              listen_again();
+                                                                                            }} {}
 
 OwnerWatch::~OwnerWatch() = default;
 
@@ -71,12 +74,21 @@ void OwnerWatch::listen(base::InterfaceIndex link) {
   if (!listening) {
     auto socket = PacketSocket::open(loop_, ETHERTYPE_IP, link, owners_only,
                                      [this](base::InterfaceIndex from, Bytes packet) { note_packet(from, packet); });
-    // The link has just been deleted, and the address with it.
+    if (!socket && base::is_shortage(socket.error().code)) {
+      unopened_.insert(link);
+      retry_.schedule();
+    }
+    // Any other error means that the link has just been deleted, and the address with it.
     if (!socket) return void(links_.erase(link));
     listening =
         std::make_unique<Listening>(std::move(*socket), timers_, [this, link](base::Instant) { links_.erase(link); });
   }
   listening->end.arm(base::Clock::now() + adverts_to_wait_for * interval_);
+}
+
+void OwnerWatch::listen_again() {
+  for (const auto link : std::exchange(unopened_, {})) listen(link);
+  if (unopened_.empty()) retry_.reset();
 }
 
 void OwnerWatch::note_packet(base::InterfaceIndex link, Bytes bytes) {

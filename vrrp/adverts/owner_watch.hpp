@@ -13,8 +13,10 @@
 #include <boost/asio/io_context.hpp>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 
+#include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "netlink/picture.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
@@ -43,6 +45,7 @@ class OwnerWatch {
   bool holds_as_vip(base::InterfaceIndex link, const base::IpAddress &address) const;
   void note_packet(base::InterfaceIndex link, std::span<const std::byte> packet);
   void listen(base::InterfaceIndex link);
+  void listen_again();
 
   boost::asio::io_context &loop_;
   event::Timers &timers_;
@@ -52,6 +55,9 @@ class OwnerWatch {
   /// The longest advert interval of the watched instances; 0 if there are none.
   base::Duration interval_{};
   std::map<base::InterfaceIndex, std::unique_ptr<Listening>> links_;
+  /// The links on which a shortage has kept the socket from being opened.
+  std::set<base::InterfaceIndex> unopened_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::vrrp

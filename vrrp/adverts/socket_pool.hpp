@@ -64,7 +64,7 @@ class Endpoint {
   void receive_backlog(base::Instant now);
   const SocketKey &key() const;
   /// Rejoins the multicast group if the kernel may have dropped it. Returns false if that fails.
-  bool ensure_membership();
+  [[nodiscard]] bool ensure_membership();
   base::Vrid vrid() const { return vrid_; }
   const AdvertSocket &socket() const;
 

@@ -15,6 +15,8 @@
 
 #include "base/descriptor.hpp"
 #include "base/fd.hpp"
+#include "base/retry.hpp"
+#include "base/shortage.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -29,7 +31,11 @@ struct Announcer::Burst::Job {
   Addresses addresses;
   unsigned rounds = 0;
   std::size_t next = 0;
+  /// The frames that have failed for a shortage.
+  std::vector<Announcement> unsent{};
 };
+
+bool Announcer::Burst::has_failed() const { return job_ && !job_->unsent.empty(); }
 
 unsigned Announcer::Burst::rounds_left() const { return job_->rounds; }
 
@@ -38,7 +44,9 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   using Job = Burst::Job;
 
   Impl(boost::asio::io_context &loop, base::UniqueFd fd, const Options &options)
-      : loop_{loop}, fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, slice_{options.slice} {}
+      : loop_{loop}, fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, slice_{options.slice}, retry_{loop, [this] {
+                                                                                                      repeat_unsent();
+                                                                                                    }} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -52,6 +60,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   /// A frame that is ready to send, with its destination.
   struct Slot {
     std::weak_ptr<Job> owner;
+    Announcement announcement;
     AnnouncementFrame frame;
     sockaddr_storage destination;
     iovec room;
@@ -65,6 +74,8 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   bool fill(Queue &queue);
   void prepare(const std::shared_ptr<Job> &job, const Announcement &announcement);
   bool transmit();
+  void keep_unsent(const Slot &slot);
+  void repeat_unsent();
   std::size_t collect_headers();
   static msghdr header_of(Slot &slot);
   void resume();
@@ -75,6 +86,9 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   base::UniqueFd fd_;
   base::Descriptor waiter_;
   std::size_t slice_;
+  base::Retry retry_;
+  /// The jobs with unsent frames.
+  Queue failed_;
   Queue first_rounds_;
   Queue further_rounds_;
   std::array<Slot, slots_at_once> slots_{};
@@ -127,6 +141,7 @@ bool Announcer::Impl::fill(Queue &queue) {
 void Announcer::Impl::prepare(const std::shared_ptr<Job> &job, const Announcement &announcement) {
   auto &slot = slots_[filled_++];
   slot.owner = job;
+  slot.announcement = announcement;
   slot.room = {slot.frame.data(), build_announcement(announcement, slot.frame)};
   const auto hardware = announcement_destination(announcement);
   const bool ipv4 = announcement.address.family() == base::Family::ipv4;
@@ -140,7 +155,8 @@ void Announcer::Impl::prepare(const std::shared_ptr<Job> &job, const Announcemen
   std::ranges::copy(hardware.bytes(), target);
 }
 
-/// Sends the filled slots. Returns false if the send buffer is full; a frame with any other error is dropped.
+/// Sends the filled slots. Returns false if the send buffer is full. A frame with an error other than a shortage is
+/// dropped.
 bool Announcer::Impl::transmit() {
   while (first_ < filled_) {
     const auto count = collect_headers();
@@ -148,6 +164,7 @@ bool Announcer::Impl::transmit() {
     const auto sent = sendmmsg(fd_.number(), headers_.data(), static_cast<unsigned>(count), 0);
     if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return false;
     if (sent < 0) counters.last_error = errno;
+    if (sent < 0 && base::is_shortage(counters.last_error)) keep_unsent(slots_[first_]);
     // An error applies only to the first frame of the batch.
     (sent < 0 ? counters.failed : counters.sent) += static_cast<std::uint64_t>(std::max(sent, 1));
     const auto gone = static_cast<std::size_t>(std::max(sent, 1));
@@ -156,6 +173,30 @@ bool Announcer::Impl::transmit() {
   }
   first_ = filled_ = 0;
   return true;
+}
+
+void Announcer::Impl::keep_unsent(const Slot &slot) {
+  const auto job = slot.owner.lock();
+  if (job->unsent.empty()) failed_.push_back(job);
+  job->unsent.push_back(slot.announcement);
+  retry_.schedule();
+}
+
+/// The unsent frames of a job become its last round, once its other rounds have been tried.
+void Announcer::Impl::repeat_unsent() {
+  for (const auto &weak : std::exchange(failed_, {})) {
+    const auto job = weak.lock();
+    if (!job) continue;
+    if (job->rounds != 0) {
+      failed_.push_back(job);
+      retry_.schedule();
+      continue;
+    }
+    job->addresses = std::make_shared<const std::vector<Announcement>>(std::exchange(job->unsent, {}));
+    job->rounds = 1;
+    add(job);
+  }
+  if (!retry_.is_pending()) retry_.reset();
 }
 
 /// Fills headers_ with the slots from first_ up to the next cancelled one, and returns their number. If the first slot
@@ -209,6 +250,7 @@ base::SystemResult<Announcer> Announcer::open(boost::asio::io_context &loop, con
   base::UniqueFd fd{socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   if (!fd) return base::unexpected(base::SystemError{errno, "open packet socket"});
   const int buffer = send_buffer;
+  // With the default buffer a large burst only waits more often.
   setsockopt(fd.number(), SOL_SOCKET, SO_SNDBUFFORCE, &buffer, sizeof buffer);
   return Announcer{std::make_shared<Impl>(loop, std::move(fd), options)};
 }

@@ -3,6 +3,8 @@
 /// Nothing blocks, and nothing is allocated per packet. First rounds are sent at once. Further rounds, and frames
 /// beyond the limit per turn, are sent in the following turns of the event loop. Every address of every burst is
 /// announced once before any is repeated.
+///
+/// Frames that fail for a shortage are sent again later, for as long as their burst exists. They hold up no others.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -42,7 +44,9 @@ class Announcer {
     ~Burst() = default;
 
     /// Returns whether all frames have been passed to the kernel, which is also true of an empty burst.
-    bool done() const { return !job_ || rounds_left() == 0; }
+    bool done() const { return !job_ || (rounds_left() == 0 && !has_failed()); }
+    /// Returns whether frames wait for the end of a shortage.
+    bool has_failed() const;
 
    private:
     friend class Announcer;

@@ -4,9 +4,10 @@
 #include <net/if_arp.h>
 #include <netinet/icmp6.h>
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
+
+#include "base/shortage.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -44,13 +45,22 @@ base::HardwareAddress announcer_of(base::Family family, std::span<const std::byt
 }  // namespace
 
 void AnnouncementListener::adopt(const Plan &plan) {
-  listen(ipv4_, base::Family::ipv4, plan);
-  listen(ipv6_, base::Family::ipv6, plan);
+  families_.clear();
+  for (const auto &instance : plan.instances) families_.insert(instance.family);
+  listen();
 }
 
-void AnnouncementListener::listen(std::unique_ptr<PacketSocket> &socket, base::Family family, const Plan &plan) {
-  if (std::ranges::find(plan.instances, family, &InstancePlan::family) == plan.instances.end()) return socket.reset();
-  if (socket) return;
+void AnnouncementListener::listen() {
+  const bool ipv4_done = listen(ipv4_, base::Family::ipv4);
+  const bool ipv6_done = listen(ipv6_, base::Family::ipv6);
+  if (ipv4_done && ipv6_done) return retry_.reset();
+  retry_.schedule();
+}
+
+/// Opens or closes the socket. Returns false if a shortage prevents that.
+bool AnnouncementListener::listen(std::unique_ptr<PacketSocket> &socket, base::Family family) {
+  if (!families_.contains(family)) socket.reset();
+  if (socket || !families_.contains(family)) return true;
   const bool ipv4 = family == base::Family::ipv4;
   const std::size_t at = ipv4 ? arp_sender : offsetof(nd_neighbor_advert, nd_na_target);
   const std::size_t size = ipv4 ? sizeof(in_addr) : sizeof(in6_addr);
@@ -60,8 +70,11 @@ void AnnouncementListener::listen(std::unique_ptr<PacketSocket> &socket, base::F
   };
   auto opened = ipv4 ? PacketSocket::open(loop_, ETHERTYPE_ARP, {}, gratuitous_only, read)
                      : PacketSocket::open_icmpv6(loop_, unsolicited_only, read);
-  if (!opened) return log_.warning("Cannot notice when another host announces a VIP: {}", opened.error().message());
-  socket = std::move(*opened);
+  if (opened)
+    socket = std::move(*opened);
+  else if (!retry_.is_failing())
+    log_.warning("Cannot notice when another host announces a VIP: {}", opened.error().message());
+  return socket || !base::is_shortage(opened.error().code);
 }
 
 }  // namespace sempervivum::vrrp

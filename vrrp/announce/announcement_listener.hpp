@@ -9,10 +9,12 @@
 #include <boost/asio/io_context.hpp>
 #include <functional>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "base/address.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -25,22 +27,26 @@ class AnnouncementListener {
                                       const base::HardwareAddress &sender)>;
 
   AnnouncementListener(boost::asio::io_context &loop, base::Log log, Receiver receiver)
-      : loop_{loop}, log_{log}, receiver_{std::move(receiver)} {}
+      : loop_{loop}, log_{log}, receiver_{std::move(receiver)}, retry_{loop, [this] { listen(); }} {}
   AnnouncementListener(const AnnouncementListener &) = delete;
   AnnouncementListener &operator=(const AnnouncementListener &) = delete;
 
-  /// Listens in the families that the instances of the plan have. A socket that cannot be opened is logged.
+  /// Listens in the families that the instances of the plan have. A socket that cannot be opened is logged once.
+  /// After a shortage it is opened again.
   void adopt(const Plan &plan);
   bool listens(base::Family family) const { return (family == base::Family::ipv4 ? ipv4_ : ipv6_) != nullptr; }
 
  private:
-  void listen(std::unique_ptr<PacketSocket> &socket, base::Family family, const Plan &plan);
+  void listen();
+  [[nodiscard]] bool listen(std::unique_ptr<PacketSocket> &socket, base::Family family);
 
   boost::asio::io_context &loop_;
   base::Log log_;
   Receiver receiver_;
   std::unique_ptr<PacketSocket> ipv4_;
   std::unique_ptr<PacketSocket> ipv6_;
+  std::set<base::Family> families_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::vrrp

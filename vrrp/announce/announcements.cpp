@@ -1,9 +1,7 @@
 #include "vrrp/announce/announcements.hpp"
 
-#include <fcntl.h>
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <memory>
@@ -11,20 +9,11 @@
 #include <string_view>
 #include <utility>
 
-#include "base/fd.hpp"
+#include "netlink/sysctl.hpp"
 
 namespace sempervivum::vrrp {
 
 namespace {
-
-/// The router flag of a neighbour advertisement follows the interface's
-/// forwarding setting (RFC 4861 section 4.4).
-bool forwards_ipv6(const std::string &interface) {
-  const auto path = "/proc/sys/net/ipv6/conf/" + interface + "/forwarding";
-  const base::UniqueFd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  char digit = '0';
-  return file && ::read(file.number(), &digit, 1) == 1 && digit != '0';
-}
 
 class Builder {
  public:
@@ -43,6 +32,7 @@ class Builder {
   }
 
   std::vector<Announcement> take() { return std::move(list_); }
+  bool has_guessed() const { return has_guessed_; }
 
  private:
   const netlink::Link *look_up(std::string_view interface) {
@@ -53,8 +43,13 @@ class Builder {
     return link_;
   }
 
+  /// The router flag of a neighbour advertisement follows the interface's forwarding setting (RFC 4861 section 4.4).
   bool forwards(const base::InterfaceName &interface) {
-    if (!std::exchange(asked_, true)) forwards_ = forwards_ipv6(interface.text());
+    if (std::exchange(asked_, true)) return forwards_;
+    const auto value =
+        netlink::read_sysctl(netlink::interface_setting(base::Family::ipv6, interface.view(), "forwarding"));
+    has_guessed_ |= netlink::failed_transiently(value);
+    forwards_ = netlink::failed_transiently(value) || value.value_or(0) != 0;
     return forwards_;
   }
 
@@ -62,6 +57,7 @@ class Builder {
   const netlink::Link *link_ = nullptr;
   bool forwards_ = false;
   bool asked_ = false;
+  bool has_guessed_ = false;
   std::vector<Announcement> list_;
 };
 
@@ -71,10 +67,11 @@ bool has_hardware_address(const netlink::Link &link) {
   return !link.has(netlink::LinkFlag::no_arp) && !link.address.bytes().empty() && !link.broadcast.bytes().empty();
 }
 
-Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture) {
+Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture, bool *guessed) {
   Builder builder{picture, plan.addresses.size() + plan.excluded.size()};
   for (const auto &planned : plan.addresses) builder.add(planned);
   for (const auto &planned : plan.excluded) builder.add(planned);
+  if (guessed != nullptr) *guessed = builder.has_guessed();
   return std::make_shared<const std::vector<Announcement>>(builder.take());
 }
 
@@ -108,7 +105,8 @@ void forget_neighbours(netlink::Socket &socket, base::InterfaceIndex link, std::
     batch.begin(RTM_DELNEIGH, 0, header);
     batch.put(NDA_DST, peer.address.bytes());
   }
-  socket.send(std::move(batch), [](auto) {});
+  // Most peers have no entry. One that stays costs a few stale adverts, and a later removal would come too late.
+  socket.send(std::move(batch), {});
 }
 
 ExtraAnnouncements::ExtraAnnouncements(event::Timers &timers, Pacer &pacer, base::Duration interval, Source source)

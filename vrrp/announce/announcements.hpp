@@ -20,7 +20,10 @@ namespace sempervivum::vrrp {
 bool has_hardware_address(const netlink::Link &link);
 
 /// Returns the advertised and excluded VIPs whose interface exists and has a hardware address, in the plan's order.
-Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture);
+///
+/// If a shortage hides whether an interface forwards IPv6, its neighbour advertisements get the router flag, because
+/// one without it makes hosts drop their default route. `guessed` is then set, unless it is null.
+Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture, bool *guessed = nullptr);
 
 /// Returns the source address of the adverts, if it is configured on the instance's base interface.
 Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,

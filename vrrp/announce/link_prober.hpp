@@ -49,7 +49,7 @@ class LinkProber {
   void tick(base::Instant now);
   std::vector<base::IpAddress> targets(const InstancePlan &plan);
   const netlink::Address *own_address_near(const netlink::Link &link, const base::IpAddress &neighbour) const;
-  bool listen(base::Family family);
+  [[nodiscard]] bool listen(base::Family family);
   void give_up(const base::SystemError &error);
   void probe(const std::string &interface, const base::IpAddress &target);
   void hear_arp(base::InterfaceIndex index, std::span<const std::byte> packet);

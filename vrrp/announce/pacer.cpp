@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
+
+#include "base/retry.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -12,6 +15,9 @@ struct Pacer::Job {
   std::vector<std::size_t> indices;
   unsigned rounds = 0;
   std::size_t next = 0;
+  /// The indices that have failed for a shortage. They get another round.
+  std::set<std::size_t> unsent{};
+  Announcer::Burst sent{};
 };
 
 class Pacer::Lane {
@@ -27,21 +33,34 @@ class Pacer::Lane {
  private:
   /// Sends one announcement if it is due, and arms the timer for the next.
   void serve(base::Instant now) {
-    if (now >= free_at_ && send_one()) free_at_ = now + spacing_;
+    if (now >= free_at_) free_at_ = now + send_one();
     if (!queue_.empty()) turn_.arm(free_at_);
   }
 
-  bool send_one() {
+  /// Returns the pause before the next announcement.
+  base::Duration send_one() {
     while (!queue_.empty() && queue_.front().expired()) queue_.pop_front();
-    if (queue_.empty()) return false;
+    if (queue_.empty()) return {};
     const auto job = queue_.front().lock();
     one_->front() = (*job->addresses)[job->indices[job->next]];
-    sent_ = announcer_.announce(one_, 1);
-    if (++job->next < job->indices.size()) return true;
+    job->sent = announcer_.announce(one_, 1);
+    auto pause = spacing_;
+    if (job->sent.has_failed()) {
+      // The announcer's own retry would ignore the interval.
+      job->sent = {};
+      job->unsent.insert(job->indices[job->next]);
+      pause = std::max(pause, base::Retry::first_delay);
+    }
+    if (++job->next < job->indices.size()) return pause;
     queue_.pop_front();
     job->next = 0;
-    if (--job->rounds > 0) queue_.push_back(job);
-    return true;
+    if (--job->rounds == 0 && !job->unsent.empty()) {
+      job->indices.assign(job->unsent.begin(), job->unsent.end());
+      job->unsent.clear();
+      job->rounds = 1;
+    }
+    if (job->rounds > 0) queue_.push_back(job);
+    return pause;
   }
 
   Announcer &announcer_;
@@ -50,7 +69,6 @@ class Pacer::Lane {
   std::deque<std::weak_ptr<Job>> queue_;
   /// Reused for every announcement, to avoid allocating a list.
   std::shared_ptr<std::vector<Announcement>> one_ = std::make_shared<std::vector<Announcement>>(1);
-  Announcer::Burst sent_;
   event::Alarm turn_;
 };
 

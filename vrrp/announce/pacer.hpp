@@ -3,7 +3,7 @@
 ///
 /// A lane is a queue of announcements that share one interval; IPv4 and IPv6 have separate lanes. Within a lane every
 /// queued address is announced once before any is repeated. Announcements without a lane are sent at once
-/// (announce.hpp).
+/// (announce.hpp). One that fails for a shortage gets another turn in its lane.
 ///
 /// Thread: the protocol thread only.
 #pragma once

@@ -10,6 +10,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "base/socket_options.hpp"
 #include "vrrp/protocol/advert.hpp"
 
@@ -68,14 +69,17 @@ PacketSocket::Opened PacketSocket::open_icmpv6(boost::asio::io_context &loop, Fi
 }
 
 PacketSocket::PacketSocket(boost::asio::io_context &loop, base::UniqueFd fd, Receiver receiver)
-    : fd_{std::move(fd)}, waiter_{loop, fd_.borrow()}, receiver_{std::move(receiver)} {
+    : fd_{std::move(fd)},
+      waiter_{loop, fd_.borrow()},
+      receiver_{std::move(receiver)},
+      retry_{loop, [this] { wait(); }} {
   wait();
 }
 
 void PacketSocket::wait() {
   waiter_.when_readable([this] {
     for (std::size_t i = 0; i < frames_per_turn && read(); ++i) continue;
-    wait();
+    if (!retry_.is_pending()) wait();
   });
 }
 
@@ -93,7 +97,10 @@ bool PacketSocket::read() {
   header.msg_control = control.data();
   header.msg_controllen = control.size();
   const auto size = recvmsg(fd_.number(), &header, 0);
+  // The packet stays queued, so waiting for it would be a busy loop.
+  if (size < 0 && errno != EAGAIN && base::is_shortage(errno)) retry_.schedule();
   if (size < 0) return false;
+  retry_.reset();
   if (const auto link = link_of_arrival(header, sender))
     receiver_(*link, std::span{packet}.first(static_cast<std::size_t>(size)));
   return true;

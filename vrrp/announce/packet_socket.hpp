@@ -15,6 +15,7 @@
 #include "base/descriptor.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/retry.hpp"
 #include "base/strong.hpp"
 
 namespace sempervivum::vrrp {
@@ -44,11 +45,12 @@ class PacketSocket {
 
  private:
   void wait();
-  bool read();
+  [[nodiscard]] bool read();
 
   base::UniqueFd fd_;
   base::Descriptor waiter_;
   Receiver receiver_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::vrrp

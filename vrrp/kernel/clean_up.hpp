@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/log.hpp"
 #include "netlink/picture.hpp"
@@ -34,15 +35,14 @@ void mark_listen_only(base::Fd raw_socket);
 /// Returns whether the text of /proc/net/raw or raw6 lists a VRRP or AH socket that is not listen-only.
 bool has_vrrp_socket(std::string_view raw_sockets);
 
-/// Returns whether /proc shows such a socket in this network namespace.
+/// Returns whether /proc shows such a socket in this network namespace. Fails for a shortage.
+base::SystemResult<bool> find_vrrp_daemon();
+/// Like find_vrrp_daemon(), but false if that fails. Nothing may be removed because of this answer.
 bool is_vrrp_daemon_running();
-
-/// Returns the marked links and addresses, unless a VRRP daemon runs here. Call it before opening our own sockets.
-StaleResources find_stale_resources(const netlink::Picture &picture);
 
 /// Removes the stale VIPs, links, routes and rules, and restores the sysctls recorded in the file `settings_memory`. It
 /// is for a start that fails: another node has the VIPs by now, and nothing else would remove them here. Blocks until
-/// the kernel has finished.
+/// the kernel has finished. During a shortage it tries again, for ten seconds at most.
 void clean_up(base::Log log, const std::string &settings_memory);
 
 }  // namespace sempervivum::vrrp

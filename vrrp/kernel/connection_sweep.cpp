@@ -31,7 +31,7 @@ constexpr netlink::TcpStates connected_states = 1U << TCP_ESTABLISHED | 1U << TC
 /// A netlink socket that waits for the kernel's replies.
 class BlockingNetlink {
  public:
-  explicit BlockingNetlink(int bus) : socket_{netlink::Socket::open(io_, {.bus = bus})} {}
+  explicit BlockingNetlink(int bus) : socket_{netlink::Socket::open(io_, {.bus = bus, .keeps_unsent = false})} {}
 
   /// Returns the requests that have failed.
   base::SystemResult<std::vector<netlink::RequestError>> execute(netlink::Batch batch) {
@@ -121,6 +121,7 @@ base::SystemResult<void> ConnectionSweep::end(bool use_routes) {
   base::SystemResult<void> routed;
   if (use_routes) {
     routed = without_exceptions([this] { return end_with_routes(); });
+    if (netlink::failed_transiently(routed)) return routed;
     if (auto listed = without_exceptions([this] { return list(); }); !listed) return listed;
   }
   const auto destroyed = without_exceptions([this] { return destroy(found_, base::Instant::max()); });
@@ -139,9 +140,14 @@ base::SystemResult<void> ConnectionSweep::end_with_routes() {
     netlink::remove_route(removals, reset_route(connection.vip));
   }
   BlockingNetlink routing{NETLINK_ROUTE};
+  may_have_routes_ = true;
   auto added = routing.execute(std::move(additions), EEXIST, "add a local route for a VIP");
-  const auto destroyed = without_exceptions([&] { return destroy(remote, base::Clock::now() + longest_route_life); });
+  // Without its route a connection would end without a reset, so it is left for the next attempt.
+  const auto destroyed = netlink::failed_transiently(added) ? added : without_exceptions([&] {
+    return destroy(remote, base::Clock::now() + longest_route_life);
+  });
   const auto removed = routing.execute(std::move(removals), ESRCH, "remove the local route of a VIP");
+  may_have_routes_ = !removed;
   if (!added) return added;
   return removed ? destroyed : removed;
 }
@@ -163,6 +169,9 @@ base::SystemResult<void> ConnectionSweep::destroy(const std::vector<StaleConnect
     if (!failed) return base::unexpected(failed.error());
     for (const auto &error : *failed) vip_of_request.erase(error.index);
     for (const auto &[request, vip] : vip_of_request) ++ended_[vip];
+    if (const auto lost = std::ranges::find_if(*failed, netlink::is_transient, &netlink::RequestError::code);
+        lost != failed->end())
+      return base::unexpected(base::SystemError{lost->code, "end sockets"});
   }
   return {};
 }

@@ -1,4 +1,5 @@
-/// Ends the TCP connections of VIPs that this host has given up: first find(), then end().
+/// Ends the TCP connections of VIPs that this host has given up: first find(), then end(). After a transient error
+/// (netlink/transient.hpp) both can be repeated.
 ///
 /// Both block, for a time that grows with the number of sockets on the host. One sweep serves any number of VIPs.
 ///
@@ -35,6 +36,8 @@ class ConnectionSweep {
   bool needs_routes() const;
   /// Ends the connections. Without `use_routes` (reset_routes.hpp) the IPv4 peers on other hosts get no reset.
   base::SystemResult<void> end(bool use_routes);
+  /// Whether end() may have failed to remove its routes.
+  bool may_have_routes() const { return may_have_routes_; }
   /// The number of ended connections of each VIP that had any.
   const std::map<base::IpAddress, std::uint64_t> &ended() const { return ended_; }
 
@@ -46,6 +49,7 @@ class ConnectionSweep {
   std::set<base::IpAddress> vips_;
   std::set<base::InterfaceIndex> vmacs_;
   IsBack is_back_;
+  bool may_have_routes_ = false;
   std::vector<StaleConnection> found_;
   std::map<base::IpAddress, std::uint64_t> ended_;
 };

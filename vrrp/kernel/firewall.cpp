@@ -1,8 +1,10 @@
 #include "vrrp/kernel/firewall.hpp"
 
+#include <algorithm>
 #include <cerrno>
-#include <set>
 #include <utility>
+
+#include "netlink/transient.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -12,10 +14,15 @@ bool lacks_filter_feature(const base::SystemResult<void> &result) {
   return !result && (result.error().code == ENOENT || result.error().code == EOPNOTSUPP);
 }
 
+/// EMSGSIZE means that the send buffer could not be enlarged for the transaction.
+bool may_succeed_later(const base::SystemResult<void> &result) {
+  return netlink::failed_transiently(result) || (!result && result.error().code == EMSGSIZE);
+}
+
 }  // namespace
 
 Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log)
-    : monitor_{monitor}, log_{log}, flush_later_{io, [this] { flush(); }} {}
+    : monitor_{monitor}, log_{log}, flush_later_{io, [this] { flush(); }}, retry_{io, [this] { apply(); }} {}
 
 void Firewall::want(FirewallPlan plan) {
   if (plan == plan_ && generation_ && generation_ == socket_.generation()) return;
@@ -24,10 +31,24 @@ void Firewall::want(FirewallPlan plan) {
 }
 
 void Firewall::remove_stale(const std::string &table) {
-  if (!socket_.has_set(base::Family::ipv4, table, vip_set) && !socket_.has_set(base::Family::ipv6, table, vip_set))
-    return;
-  installed_table_ = table;
+  stale_table_ = table;
   apply();
+}
+
+base::SystemResult<void> Firewall::find_stale() {
+  if (!stale_table_) return {};
+  for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
+    const auto has_vips = socket_.has_set(family, *stale_table_, vip_set);
+    if (!has_vips) return base::unexpected(has_vips.error());
+    if (*has_vips) installed_tables_.insert(*stale_table_);
+  }
+  stale_table_.reset();
+  return {};
+}
+
+bool Firewall::lacks_tables() const {
+  return std::ranges::any_of(
+      families_, [this](base::Family family) { return !socket_.has_table(family, plan_.table).value_or(true); });
 }
 
 void Firewall::note(const netlink::Change &change) {
@@ -44,8 +65,20 @@ void Firewall::flush() {
 void Firewall::apply() {
   has_new_interface_ = false;
   generation_.reset();
-  if (plan_.empty() && installed_table_.empty()) return;
+  families_.clear();
+  const auto done = install();
+  const bool repeats = may_succeed_later(done);
+  if (!done && !(repeats && retry_.is_failing()))
+    log_.error("Cannot set the nftables rules for no_accept, strict mode and use_vmac: {}{}", done.error().message(),
+               lacks_filter_feature(done) ? " (the kernel lacks nf_tables or a part of it)" : "");
+  if (!repeats) return retry_.reset();
+  failure_ = done.error().message();
+  retry_.schedule();
+}
 
+base::SystemResult<void> Firewall::install() {
+  if (auto found = find_stale(); !found) return found;
+  if (plan_.empty() && installed_tables_.empty()) return {};
   auto rules = vmac_rules_;
   auto done = commit(rules);
   const bool has_vmacs = !plan_.vmacs4.empty() || !plan_.vmacs6.empty();
@@ -53,33 +86,36 @@ void Firewall::apply() {
     rules = rules == VmacRules::all ? VmacRules::without_oifkind : VmacRules::none;
     done = commit(rules);
   }
-  if (!done) {
-    log_.error("Cannot set the nftables rules for no_accept, strict mode and use_vmac: {}{}", done.error().message(),
-               lacks_filter_feature(done) ? " (the kernel lacks nf_tables or a part of it)" : "");
-    return;
-  }
+  if (!done) return done;
   if (rules == VmacRules::none && vmac_rules_ != VmacRules::none)
     log_.warning(
         "The kernel lacks nf_tables or its dup expression: VMACs send their own IGMP and MLD reports, so a switch may "
         "learn a virtual MAC at a backup's port");
   vmac_rules_ = rules;
-  installed_table_ = plan_.empty() ? "" : plan_.table;
+  return {};
 }
 
 base::SystemResult<void> Firewall::commit(VmacRules vmac_rules) {
   // The generation is read first, so that a commit of another program right after ours is not taken for ours.
   const auto before = socket_.generation();
   auto batch = netlink::begin_filter_transaction();
-  std::set<std::string> replaced;
-  if (!installed_table_.empty()) replaced.insert(installed_table_);
+  auto replaced = installed_tables_;
   if (!plan_.empty()) replaced.insert(plan_.table);
   for (const auto &table : replaced)
-    for (const auto family : {base::Family::ipv4, base::Family::ipv6})
-      if (socket_.has_table(family, table)) netlink::FilterTable{batch, family, table}.remove();
-  add_firewall_tables(batch, plan_, monitor_.picture(), vmac_rules);
+    for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
+      const auto exists = socket_.has_table(family, table);
+      if (!exists) return base::unexpected(exists.error());
+      if (*exists) netlink::FilterTable{batch, family, table}.remove();
+    }
+  auto families = add_firewall_tables(batch, plan_, monitor_.picture(), vmac_rules);
   auto done = socket_.commit(std::move(batch));
-  if (done && before) generation_ = *before + 1;
-  return done;
+  if (netlink::failed_transiently(done)) installed_tables_ = std::move(replaced);
+  if (!done) return done;
+  installed_tables_.clear();
+  if (!plan_.empty()) installed_tables_.insert(plan_.table);
+  families_ = std::move(families);
+  if (before) generation_ = *before + 1;
+  return {};
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,16 +1,20 @@
 /// Keeps our nftables tables in line with the plan.
 ///
 /// Each change replaces the tables in one transaction, so no packet sees an intermediate state. That happens at start,
-/// at a reload and when an interface of the plan appears, but never during a failover.
+/// at a reload and when an interface of the plan appears, but never during a failover. A transaction that fails for a
+/// shortage is repeated until it succeeds.
 ///
 /// Thread: the protocol thread only.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 #include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "event/once_per_turn.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/packet_filter.hpp"
@@ -32,21 +36,36 @@ class Firewall {
   /// Updates the sets now if an interface has appeared.
   void flush();
 
+  /// Asks the kernel whether a table that we have installed is gone. False if that cannot be found out.
+  bool lacks_tables() const;
+  /// Returns whether no change is being retried.
+  bool idle() const { return !retry_.is_failing(); }
+  /// Describes the failure that is being retried; empty if there is none.
+  std::string failure() const { return idle() ? std::string{} : "set the nftables rules: " + failure_; }
+
  private:
   void apply();
+  base::SystemResult<void> find_stale();
+  base::SystemResult<void> install();
   base::SystemResult<void> commit(VmacRules vmac_rules);
 
   const netlink::Monitor &monitor_;
   base::Log log_;
-  netlink::FilterSocket socket_;
+  mutable netlink::FilterSocket socket_;
   FirewallPlan plan_;
-  /// The name of the tables that we have installed; empty if there are none.
-  std::string installed_table_;
+  /// The names of the tables that we have installed, or may have if a reply was lost.
+  std::set<std::string> installed_tables_;
+  /// The families in which the commit of plan_ made a table; empty if it failed.
+  std::vector<base::Family> families_;
+  /// The argument of remove_stale(), until the kernel has been asked for it.
+  std::optional<std::string> stale_table_;
+  std::string failure_;
   /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
   std::optional<std::uint32_t> generation_;
   VmacRules vmac_rules_ = VmacRules::all;
   bool has_new_interface_ = false;
   event::OncePerTurn flush_later_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::vrrp

@@ -196,21 +196,23 @@ class FirewallTable {
 
 }  // namespace
 
-void add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan, const netlink::Picture &links,
-                         VmacRules vmac_rules) {
+std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
+                                              const netlink::Picture &links, VmacRules vmac_rules) {
+  std::vector<base::Family> families;
   const bool has_vmacs4 = vmac_rules != VmacRules::none && !plan.vmacs4.empty();
   if (has_vmacs4 || !plan.addresses4.empty()) {
-    FirewallTable table{batch, base::Family::ipv4, plan, links};
+    FirewallTable table{batch, families.emplace_back(base::Family::ipv4), plan, links};
     if (has_vmacs4) table.filter_ipv4_vmacs(vmac_rules);
     if (!plan.addresses4.empty()) table.filter_ipv4_vips();
   }
   const bool has_vmacs6 = vmac_rules != VmacRules::none && !plan.vmacs6.empty();
   const bool has_vips6 = !plan.addresses6.empty() || !plan.link_local.empty() || !plan.link_local_names.empty();
   if (has_vmacs6 || has_vips6) {
-    FirewallTable table{batch, base::Family::ipv6, plan, links};
+    FirewallTable table{batch, families.emplace_back(base::Family::ipv6), plan, links};
     if (has_vmacs6) table.filter_ipv6_vmacs(vmac_rules);
     if (has_vips6) table.filter_ipv6_vips();
   }
+  return families;
 }
 
 }  // namespace sempervivum::vrrp

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "netlink/batch.hpp"
 #include "netlink/picture.hpp"
@@ -23,8 +24,9 @@ enum class VmacRules : std::uint8_t {
   none,
 };
 
-/// Elements that need the index of an interface that `links` does not have are left out.
-void add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan, const netlink::Picture &links,
-                         VmacRules vmac_rules);
+/// Elements that need the index of an interface that `links` does not have are left out. Returns the families
+/// that get a table.
+std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
+                                              const netlink::Picture &links, VmacRules vmac_rules);
 
 }  // namespace sempervivum::vrrp

@@ -5,42 +5,16 @@
 
 #include "vrrp/kernel/clean_up.hpp"
 #include "vrrp/kernel/primary_address.hpp"
-#include "vrrp/kernel/reset_routes.hpp"
-#include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
 
 namespace {
 
-/// Returns whether the plan has the address on this interface, as a VIP or as a static address.
-bool has_address(const Plan &plan, const netlink::Address &address, std::string_view interface) {
-  const auto is_it = [&](const PlannedAddress &planned) {
-    return planned.interface == interface && planned.address.address == address.address &&
-           planned.address.prefix_length == address.prefix_length;
-  };
-  const auto is_among = [&](const auto &addresses) { return std::ranges::any_of(addresses, is_it); };
-  return std::ranges::any_of(
-             plan.instances,
-             [&](const InstancePlan &one) { return is_among(one.addresses) || is_among(one.excluded); }) ||
-         std::ranges::any_of(plan.static_resources,
-                             [&](const StaticPlan &one) { return is_among(one.resources.addresses); });
-}
-
-/// Returns the VIPs that are on an ipvlan although the plan has them on its base. Earlier releases put them there.
-std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::Picture &picture) {
-  std::vector<netlink::Address> found;
-  for (const auto &planned : plan.links) {
-    const auto *link = picture.link(planned.name);
-    if (link == nullptr || link->kind != netlink::Ipvlan::name) continue;
-    picture.for_each_address(link->index, [&](const netlink::Address &address) {
-      if (has_address(plan, address, planned.base)) found.push_back(address);
-    });
-  }
-  return found;
-}
-
 /// The owner of static resources in log messages.
 const std::string owner = "static";
+
+/// The parent kills a process whose stop takes too long.
+constexpr base::Duration max_release_delay = std::chrono::milliseconds{100};
 
 }  // namespace
 
@@ -50,35 +24,64 @@ HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netli
       socket_{socket},
       monitor_{monitor},
       reconciler_{reconciler},
-      settings_{log, std::move(memory_file)},
+      stale_addresses_{log},
+      settings_{io, log, std::move(memory_file)},
       static_resources_{reconciler, timers},
-      links_{socket, monitor, reconciler, timers, log},
-      firewall_{io, monitor, log} {}
+      links_{io, socket, monitor, reconciler, timers, log},
+      firewall_{io, monitor, log},
+      start_again_{io, [this] { start(); }},
+      release_again_{io, [this] { continue_release(); }, max_release_delay} {}
 
 void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   for (const auto &what : plan.left_out) log_.error("{}; left out", what);
-  const bool first = !std::exchange(begun_, true);
-  const auto left = first ? find_stale_resources(monitor_.picture()) : StaleResources{};
+  pending_plan_ = &plan;
+  ready_ = std::move(ready);
+  if (begun_) return apply_pending_plan();
+  start();
+}
+
+void HostSetup::start() {
+  const auto removed = remove_leftovers(*pending_plan_);
+  if (removed) {
+    begun_ = true;
+    start_again_.reset();
+    return apply_pending_plan();
+  }
+  start_failure_ = removed.error().message();
+  if (!start_again_.is_failing()) log_.error("The start waits until this succeeds: {}", start_failure_);
+  start_again_.schedule();
+}
+
+// Our own VRRP sockets would look like those of another daemon, so this cannot be made up for after the start.
+base::SystemResult<void> HostSetup::remove_leftovers(Plan &plan) {
+  const auto daemon_runs = find_vrrp_daemon();
+  if (!daemon_runs) return base::unexpected(daemon_runs.error());
+  const auto left = *daemon_runs ? StaleResources{} : marked_as_virtual(monitor_.picture());
+  if (auto removed = stale_addresses_.remove(left.addresses, plan, monitor_.picture()); !removed) return removed;
+  if (auto loaded = settings_.load_originals(); !loaded) return loaded;
+  is_alone_at_start_ = !*daemon_runs;
   links_.recognise(left.links);
+  stale_links_ = left.links;
+  if (plan.firewall.empty() && !*daemon_runs) firewall_.remove_stale(plan.firewall.table);
+  return {};
+}
+
+void HostSetup::apply_pending_plan() {
+  auto &plan = *pending_plan_;
   links_.resolve_name_conflicts(plan);
-  remove_unplanned(left, plan);
-  if (first) remove(misplaced_addresses(plan, monitor_.picture()), plan);
-  // These routes exist only while ARP is restricted, and must be gone before the sysctls are restored.
-  if (first && InterfaceSettings::is_arp_restricted()) remove_stale_reset_routes(log_);
+  links_.remove_unplanned(std::exchange(stale_links_, {}), plan.links);
   settings_.share(shared_interfaces());
-  settings_.want(wanted_settings(plan));
-  if (first) settings_.load_originals();
-  settings_.move_rp_filter_to_interfaces(needs_rp_filter_off(plan));
-  settings_.save_originals();
+  settings_.want(wanted_settings(plan), ipv4_vmacs(plan));
   keep_own_addresses(plan);
   static_resources_.want(plan.static_resources);
-  if (first && plan.firewall.empty() && !is_vrrp_daemon_running()) firewall_.remove_stale(plan.firewall.table);
   firewall_.want(plan.firewall);
   // The filter must be ready before a VMAC joins a group, or its report would attract the master's traffic.
-  const auto end = [this, ready = std::move(ready)] {
+  const auto end = [this] {
     firewall_.flush();
     reconciler_.end_change();
-    ready();
+    pending_plan_ = nullptr;
+    is_alone_at_start_ = false;
+    std::exchange(ready_, nullptr)();
   };
   reconciler_.begin_change();
   links_.want(plan.links, end);
@@ -87,31 +90,6 @@ void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
 void HostSetup::settle() {
   links_.drop_others();
   reconciler_.compare();
-}
-
-void HostSetup::remove_unplanned(const StaleResources &left, const Plan &plan) {
-  links_.remove_unplanned(left.links, plan.links);
-  remove(left.addresses, plan);
-}
-
-// promote_secondaries is set during each removal, so that the host's own addresses in the same network survive.
-void HostSetup::remove(const std::vector<netlink::Address> &left, const Plan &plan) {
-  netlink::Batch batch;
-  for (const auto &address : left) {
-    const auto *link = monitor_.link(address.link);
-    if (link == nullptr || has_address(plan, address, link->name)) continue;
-    log_.info(messages::left_removed, describe(PlannedAddress{link->name, address}));
-    const auto setting = netlink::interface_setting(base::Family::ipv4, link->name, "promote_secondaries");
-    const bool promotes = netlink::read_sysctl(setting).value_or(0) != 0;
-    const auto promote = [&](std::uint32_t value) {
-      if (!promotes)
-        netlink::set_link(batch, link->index, {.ipv4 = {{netlink::Ipv4Setting::promote_secondaries, value}}});
-    };
-    promote(1);
-    netlink::remove_address(batch, address);
-    promote(0);
-  }
-  if (!batch.empty()) socket_.send(std::move(batch), {});
 }
 
 /// Protects the VIPs of an address owner (priority 255) that the host had before. They stay even when a reload removes
@@ -154,12 +132,51 @@ void HostSetup::note(const netlink::Change &change) {
   links_.note(change);
 }
 
-void HostSetup::release(bool keep) {
+void HostSetup::release(bool keep, std::function<void()> done) {
+  released_ = std::move(done);
+  keeps_at_release_ = keep;
+  if (pending_plan_ != nullptr) abandon_start();
   settings_.share(shared_interfaces());
   if (!keep) static_resources_.release();
   links_.release(keep);
-  // The filter stays until the kernel has removed the VIPs.
-  if (!keep) socket_.send({}, [this](auto) { firewall_.want({}); });
+  await_replies();
+}
+
+/// Handles a stop before the instances have started. They would have removed the VIPs that an earlier run has left.
+void HostSetup::abandon_start() {
+  const auto &plan = *std::exchange(pending_plan_, nullptr);
+  if (!keeps_at_release_ && is_alone_at_start_)
+    for (const auto &instance : plan.instances)
+      OwnedResources{reconciler_, [](base::Instant) {}}.release(instance.resources(), instance.name);
+  ready_ = [] {};
+  if (keeps_at_release_) start_again_.reset();
+  // With an empty plan all leftovers are removed.
+  if (start_again_.is_failing()) pending_plan_ = &no_plan_;
+}
+
+// An empty batch is answered after those before it.
+void HostSetup::await_replies() {
+  socket_.send({}, lifeline_.guard([this](auto) { continue_release(); }));
+}
+
+void HostSetup::continue_release() {
+  if (!socket_.idle()) return await_replies();
+  if (start_again_.is_failing() || !reconciler_.idle() || !links_.idle()) return release_again_.schedule();
+  // The filter and promote_secondaries stay until the kernel has removed the VIPs.
+  if (!keeps_at_release_) firewall_.want({});
+  settings_.release_all();
+  if ((!keeps_at_release_ && !firewall_.idle()) || !settings_.idle()) return release_again_.schedule();
+  release_again_.reset();
+  is_released_ = true;
+  if (released_) std::exchange(released_, nullptr)();
+}
+
+std::vector<std::string> HostSetup::retries() const {
+  auto all = reconciler_.retries();
+  if (start_again_.is_failing()) all.push_back(start_failure_);
+  for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
+    if (!failure.empty()) all.push_back(failure);
+  return all;
 }
 
 StaticResources::StaticResource::StaticResource(Reconciler &reconciler, event::Timers &timers, StaticPlan its_plan)

@@ -1,5 +1,5 @@
 /// Sets up what the instances need on the host in any state: virtual links, the packet filter, sysctls and static
-/// resources.
+/// resources. Whatever a shortage prevents is repeated until it holds.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -10,7 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/socket.hpp"
@@ -18,6 +20,7 @@
 #include "vrrp/kernel/firewall.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/kernel/reconciler.hpp"
+#include "vrrp/kernel/stale_addresses.hpp"
 #include "vrrp/kernel/virtual_links.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/plan/planned_resources.hpp"
@@ -61,7 +64,8 @@ class HostSetup {
 
   /// Sets up what `plan` needs and then calls `ready`, at once if there is nothing to wait for. A later call replaces a
   /// pending one. A virtual link whose name is taken is renamed in `plan`. The first call also removes what a killed
-  /// daemon has left, unless the plan has it.
+  /// daemon has left, unless the plan has it; during a shortage it waits until that is possible. `plan` must stay valid
+  /// for as long as `ready` exists.
   void prepare(Plan &plan, std::function<void()> ready);
   /// Call it once the instances match the plan. It removes unused virtual links and sets missing resources.
   void settle();
@@ -71,12 +75,22 @@ class HostSetup {
   void look(const std::function<bool(const std::string &instance)> &is_faulted) { static_resources_.look(is_faulted); }
   InterfaceSettings &settings() { return settings_; }
   const InterfaceSettings &settings() const { return settings_; }
-  /// Undoes the setup when the daemon stops. With `keep` everything stays in the kernel.
-  void release(bool keep);
+  /// Undoes the setup when the daemon stops. With `keep` only the sysctls are restored. `done` is called from the event
+  /// loop once the kernel has confirmed this and all of the reconciler's removals. It waits for the end of a shortage.
+  void release(bool keep, std::function<void()> done);
+  bool is_released() const { return is_released_; }
+  /// Describes the changes that are being retried, the reconciler's included, except the removals of VIPs.
+  std::vector<std::string> retries() const;
+  /// Asks the kernel whether another program has removed one of our nftables tables.
+  bool lacks_filter_tables() const { return firewall_.lacks_tables(); }
 
  private:
-  void remove_unplanned(const StaleResources &left, const Plan &plan);
-  void remove(const std::vector<netlink::Address> &left, const Plan &plan);
+  void start();
+  base::SystemResult<void> remove_leftovers(Plan &plan);
+  void apply_pending_plan();
+  void abandon_start();
+  void await_replies();
+  void continue_release();
   void keep_own_addresses(const Plan &plan);
   std::set<std::string> shared_interfaces() const;
 
@@ -85,10 +99,25 @@ class HostSetup {
   netlink::Monitor &monitor_;
   Reconciler &reconciler_;
   bool begun_ = false;
+  /// The first plan is being set up, and no other daemon runs, so those of its VIPs that exist are leftovers.
+  bool is_alone_at_start_ = false;
+  bool keeps_at_release_ = false;
+  bool is_released_ = false;
+  /// The plan that `ready_` waits for.
+  Plan *pending_plan_ = nullptr;
+  Plan no_plan_;
+  std::function<void()> ready_;
+  std::function<void()> released_;
+  std::string start_failure_;
+  std::set<base::InterfaceIndex> stale_links_;
+  StaleAddresses stale_addresses_;
   InterfaceSettings settings_;
   StaticResources static_resources_;
   VirtualLinks links_;
   Firewall firewall_;
+  base::Retry start_again_;
+  base::Retry release_again_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::vrrp

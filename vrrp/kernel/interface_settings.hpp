@@ -1,6 +1,7 @@
 /// Sets the sysctls that the instances need, and restores them afterwards.
 #pragma once
 
+#include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -8,6 +9,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "netlink/sysctl.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -23,58 +25,83 @@ using WantedSettings = std::map<std::string, std::int64_t>;
 /// The base of an IPv4 VMAC gets arp_ignore and arp_filter, so that it answers only for its own addresses.
 /// disable_local_igmp turns off IGMP reports for the groups 224.0.0.x.
 WantedSettings wanted_settings(const Plan &plan);
-/// Returns whether the plan has an IPv4 VMAC, which needs rp_filter off.
-bool needs_rp_filter_off(const Plan &plan);
+/// Returns the names of the plan's IPv4 VMACs, which need rp_filter off.
+std::set<std::string> ipv4_vmacs(const Plan &plan);
 
 /// Sets sysctls, and restores their original values when they are no longer needed or the process ends. A failure is
-/// logged once.
+/// logged once. What a shortage prevents is repeated until it holds.
 class InterfaceSettings {
  public:
   /// `memory_file` records the original values in case the process is killed. If it is empty, none are recorded.
-  explicit InterfaceSettings(base::Log log, std::string memory_file = {})
-      : log_{log}, memory_file_{std::move(memory_file)} {}
+  InterfaceSettings(boost::asio::io_context &io, base::Log log, std::string memory_file = {})
+      : log_{log}, memory_file_{std::move(memory_file)}, retry_{io, [this] { apply(); }} {}
   InterfaceSettings(const InterfaceSettings &) = delete;
   InterfaceSettings &operator=(const InterfaceSettings &) = delete;
   ~InterfaceSettings();
 
-  /// Replaces the set of wanted sysctls.
-  void want(WantedSettings wanted);
-  /// While `needed`, sets all/rp_filter to 0 and moves its value to each interface. The kernel uses the higher of the
-  /// two values, so this is the only way to turn the filter off on a VMAC.
-  void move_rp_filter_to_interfaces(bool needed);
+  /// Replaces the set of wanted sysctls. If there are `vmacs`, it also sets all/rp_filter to 0 and moves its value to
+  /// each other interface. The kernel uses the higher of the two values, so this is the only way to turn the filter off
+  /// on a VMAC.
+  void want(WantedSettings wanted, std::set<std::string> vmacs);
   /// Until unrestrict_arp(), each interface uses only its own addresses in ARP requests and replies. It applies to all
   /// interfaces, because any of them may be on the clients' segment. On failure nothing is changed.
   base::SystemResult<void> restrict_arp();
-  void unrestrict_arp();
-  /// Returns whether the sysctls have the values of restrict_arp(), whichever process has set them.
-  static bool is_arp_restricted();
+  /// With `routes_may_remain`, ARP stays restricted until the routes of reset_routes.hpp have been removed.
+  void unrestrict_arp(bool routes_may_remain);
   /// Sets the interfaces that carry another daemon's VMACs. The sysctls that those VMACs need are never restored.
   void share(std::set<std::string> interfaces) { shared_ = std::move(interfaces); }
-  /// Reads the file of a killed process, and restores or inherits its original values. Call it once, after want().
-  void load_originals();
-  /// Writes the original values to the file.
-  void save_originals();
+  /// Takes over the sysctls in the file of a killed process; want() then restores those that it does not have. Call it
+  /// before the first want(). It fails for a shortage, and must then be repeated.
+  base::SystemResult<void> load_originals();
   /// Sets the sysctls of an interface that has been created or recreated.
   void renew(const std::string &interface);
   /// Returns the values from before any of our processes changed them, for a handover.
-  std::map<std::string, std::int64_t> originals() const { return overrides_.originals(); }
+  std::map<std::string, std::int64_t> originals() const;
   /// Takes over the original values of the previous process, and restores them at the end.
   void inherit(const std::map<std::string, std::int64_t> &originals);
   /// Leaves the restoring to another process.
   void forget();
+  /// Restores all sysctls, for a stop.
+  void release_all();
+
+  /// Returns whether no change is being retried.
+  bool idle() const { return !retry_.is_failing(); }
+  /// Describes the failure that is being retried; empty if there is none.
+  const std::string &failure() const { return failure_; }
 
  private:
-  void hold(const std::string &path, std::int64_t value);
-  void release(const std::string &path);
+  void apply();
+  void take_over_originals();
+  void release_unwanted();
+  base::SystemResult<void> plan_rp_filters();
+  void hold_wanted();
+  void save_originals();
+  [[nodiscard]] bool must_repeat(const base::SystemResult<void> &result);
+  bool is_wanted(const std::string &path) const;
   bool is_needed_by_others(const std::string &path) const;
 
   base::Log log_;
   WantedSettings held_;
   WantedSettings rp_filters_;
+  /// The wanted sysctls that are still to be set.
+  WantedSettings unset_;
+  /// The paths that are held for an interface that has been replaced since.
+  std::set<std::string> outdated_;
+  /// The original values of inherit() that are still to be taken over.
+  std::map<std::string, std::int64_t> inherited_;
+  bool must_plan_rp_filters_ = false;
+  bool restricts_arp_ = false;
+  bool may_have_reset_routes_ = false;
+  /// The file is only removed from now on, so that a full /run cannot hold up the stop.
+  bool is_stopping_ = false;
+  bool is_loaded_ = false;
+  std::set<std::string> vmacs_;
   std::set<std::string> shared_;
   std::string memory_file_;
   std::string remembered_;
+  std::string failure_;
   netlink::SysctlOverrides overrides_;
+  base::Retry retry_;
 };
 
 }  // namespace sempervivum::vrrp

@@ -141,10 +141,7 @@ bool OwnedResources::is_outdated() const { return !reconciler_.changes_ && gener
 // and may fail.
 void OwnedResources::release(const Resources &resources, const std::string &owner) {
   auto removed = contents(reconciler_.resolve(resources, owner).held);
-  const auto absent = [this](const auto &planned) { return !reconciler_.is_there(planned); };
-  std::erase_if(removed.addresses, absent);
-  std::erase_if(removed.routes, absent);
-  std::erase_if(removed.rules, absent);
+  reconciler_.exclude_absent(removed);
   append(removed, difference(held(), removed));
   reconciler_.exclude_kept(removed);
   absent_.reset();
@@ -178,9 +175,15 @@ Reconciler::Reconciler(boost::asio::io_context &io, netlink::Socket &socket, net
       monitor_{monitor},
       log_{log},
       again_{io},
+      retry_{io, [this] { repeat(); }},
       look_soon_{io, [this] { restore_all(); }},
       subscription_{monitor.observe([this](const netlink::Change &change) { note(change); })},
-      route_subscription_{monitor.observe_routes([this](const netlink::RouteChange &change) { note(change); })} {}
+      route_subscription_{monitor.observe_routes([this](const netlink::RouteChange &change) { note(change); })} {
+  socket_.on_stall([log](const base::SystemError &error) {
+    log.error("Cannot {}; changes of addresses, routes, rules and interfaces wait until that succeeds",
+              error.message());
+  });
+}
 
 Placed Reconciler::resolve(const Resources &wanted, const std::string &owner) {
   if (!wanted.routes.empty() || !wanted.rules.empty()) follow_routes();
@@ -205,39 +208,53 @@ void Reconciler::exclude_kept(Resources &removed) const {
   std::erase_if(removed.addresses, [this](const PlannedAddress &planned) { return is_kept(planned); });
 }
 
+void Reconciler::exclude_absent(Resources &removed) const {
+  const auto absent = [this](const auto &planned) { return !is_there(planned); };
+  std::erase_if(removed.addresses, absent);
+  std::erase_if(removed.routes, absent);
+  std::erase_if(removed.rules, absent);
+}
+
 void Reconciler::follow_routes() {
   const auto following = monitor_.follow_routes();
-  const bool failed = !following;
-  follows_routes_ = !failed;
-  if (failed && !std::exchange(follow_failed_, failed))
+  follows_routes_ = following.has_value();
+  if (following) {
+    // Routes that were refused or lost meanwhile were assumed to be present.
+    if (std::exchange(follow_error_, std::nullopt)) compare_all();
+    return;
+  }
+  if (!follow_error_)
     log_.warning("Cannot monitor routes and rules, so deleted ones will not be restored: {}",
                  following.error().message());
+  follow_error_ = following.error();
+  if (netlink::failed_transiently(following)) retry_.schedule();
 }
 
 void Reconciler::send(OwnedResources &claim, ResourceBatch request, const std::string &owner, Extent extent) {
   if (request.batch.empty()) return;
   expected_.expect(request.subjects().removed());
+  if (const auto &removed = request.subjects().shared_removed())
+    sent_removals_.push_back({owner, claim.kind_, removed});
   const auto asked = std::make_shared<OwnedResources::PendingRequest>(claim, owner, request.subjects(), extent);
   const auto done = [this, is_alive = lifeline_.watch(), asked](auto errors) {
     asked->carried_out = true;
+    if (is_alive() && asked->subjects.shared_removed()) handle_removal_reply(asked->subjects, errors);
     if (is_alive() && (!errors.empty() || asked->extent == Extent::all_missing)) handle_reply(*asked, errors);
     if (asked->then) std::exchange(asked->then, nullptr)();
   };
   asked->carried_out = socket_.send(std::move(request.batch), done);
 }
 
-/// Handles the kernel's reply. A refused resource is retried, and is logged only if its error is new.
+/// Handles the kernel's reply to additions. A refused resource is retried, and is logged only if its error is new.
 void Reconciler::handle_reply(const OwnedResources::PendingRequest &asked,
                               std::span<const netlink::RequestError> errors) {
   auto *claim = claims_.contains(asked.asker) ? asked.asker : nullptr;
   std::map<std::string, int> refused;
   for (const auto &error : errors) {
-    expected_.cancel(asked.subjects.removed_by(error.index));
     const auto subject = asked.subjects.at(error.index, error.code);
-    if (subject.harmless) continue;
-    if (claim == nullptr || !subject.adding || !claim->is_refused(subject.text, error.code))
-      log_failure(asked.owner, subject, error);
-    if (subject.adding) refused.emplace(subject.text, error.code);
+    if (subject.harmless || !subject.adding) continue;
+    if (claim == nullptr || !claim->is_refused(subject.text, error.code)) log_failure(asked.owner, subject, error);
+    refused.emplace(subject.text, error.code);
   }
   if (claim == nullptr) return;
   if (asked.extent == Extent::all_missing) note_success(*claim, asked, refused);

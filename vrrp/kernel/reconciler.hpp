@@ -10,6 +10,9 @@
 /// are also retried every few seconds, because not every change is reported (such as another program's route to a
 /// gateway). A refusal is logged once, not at each retry.
 ///
+/// A removal that fails is repeated until the resource is gone or is wanted again, even if its claim has been
+/// destroyed.
+///
 /// The host's own addresses are kept primary in their networks, even if a VIP was added first, so that they remain the
 /// source of outgoing packets.
 ///
@@ -22,6 +25,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -35,6 +39,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/rare.hpp"
+#include "base/retry.hpp"
 #include "event/once_per_turn.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/socket.hpp"
@@ -52,6 +57,17 @@ struct Placed {
   SharedResources held;
   /// The resources whose interface is missing.
   Resources unplaced;
+};
+
+/// A VIP that should be gone and is still on its interface.
+struct UnremovedVip {
+  std::string instance;
+  /// "address 10.9.0.100 on eth0"
+  std::string address;
+  /// "Cannot allocate memory"
+  std::string error;
+
+  bool operator==(const UnremovedVip &) const = default;
 };
 
 class OwnedResources {
@@ -132,8 +148,12 @@ class Reconciler {
   Reconciler(const Reconciler &) = delete;
   Reconciler &operator=(const Reconciler &) = delete;
 
-  /// Returns whether the kernel has replied to all requests.
-  bool idle() const { return socket_.idle(); }
+  /// Returns whether the kernel has replied to all requests, and no removal is left that a shortage has prevented.
+  bool idle() const;
+  /// Returns the VIPs whose removal has failed, or is waiting in a socket that cannot send or receive.
+  std::vector<UnremovedVip> unremoved_vips() const;
+  /// Describes the other changes that are being retried. Refused additions are in OwnedResources::refusals().
+  std::vector<std::string> retries() const;
   /// Returns a number that increases with each change of an interface.
   std::uint64_t generation() const { return generation_; }
   /// Schedules setting all missing resources, including no_track ones, for a reload.
@@ -146,6 +166,8 @@ class Reconciler {
   void keep_addresses(std::set<OwnAddress> own) { kept_addresses_ = std::move(own); }
   const std::set<OwnAddress> &kept_addresses() const { return kept_addresses_; }
   bool is_kept(const PlannedAddress &address) const { return kept_addresses_.contains(OwnAddress{address}); }
+  /// Removes resources that have their link indexes and belong to no claim.
+  void remove(Resources resources, const std::string &owner);
   /// Returns whether any claim holds the address.
   bool holds(const netlink::AddressKey &address) const;
 
@@ -185,6 +207,16 @@ class Reconciler {
   /// Whether a request covers all missing resources of a claim.
   enum class Extent : std::uint8_t { some, all_missing };
 
+  /// Resources that were requested to be removed.
+  struct Removal {
+    std::string owner;
+    OwnedResources::Kind kind = OwnedResources::Kind::resource;
+    SharedResources resources;
+    /// The errno of the last attempt; 0 before the reply to the first.
+    int error = 0;
+  };
+  class Wanted;
+
   Placed resolve(const Resources &wanted, const std::string &owner);
   void send(OwnedResources &claim, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
   void handle_reply(const OwnedResources::PendingRequest &asked, std::span<const netlink::RequestError> errors);
@@ -192,7 +224,14 @@ class Reconciler {
                     const std::map<std::string, int> &refused);
   void log_failure(const std::string &owner, const ResourceBatch::Subject &subject,
                    const netlink::RequestError &error) const;
+  void handle_removal_reply(const ResourceBatch::Subjects &subjects, std::span<const netlink::RequestError> errors);
+  void repeat();
+  void repeat_removals();
+  void send_removal(Removal removal);
+  void end_retries_if_done();
+  std::vector<Removal> overdue_removals() const;
   void exclude_kept(Resources &removed) const;
+  void exclude_absent(Resources &removed) const;
   void follow_routes();
   bool is_there(const PlannedAddress &planned) const;
   bool is_there(const PlannedRoute &planned) const;
@@ -212,6 +251,7 @@ class Reconciler {
   Resources missing(OwnedResources &claim, const Gone &gone) const;
   void restore(OwnedResources &claim, Resources missing, const Gone &gone, base::Instant now);
   bool may_restore(OwnedResources &claim, const std::string &what, base::Instant now);
+  void compare_all();
   void try_after(base::Duration pause);
   void try_again();
   void make_host_address_primary(base::InterfaceIndex link);
@@ -224,7 +264,8 @@ class Reconciler {
   std::set<OwnedResources *> claims_;
   std::uint64_t generation_ = 1;
   Gone gone_;
-  bool follow_failed_ = false;
+  /// Why routes and rules cannot be monitored, if so.
+  std::optional<base::SystemError> follow_error_;
   bool follows_routes_ = false;
   std::set<OwnAddress> kept_addresses_;
   ExpectedRemovals expected_;
@@ -233,6 +274,11 @@ class Reconciler {
   std::set<netlink::RouteKey> dropped_routes_;
   /// The claims with a resource that the kernel has refused.
   std::set<OwnedResources *> refused_;
+  /// The interfaces on which a shortage has kept the host's own address from becoming primary.
+  std::set<base::InterfaceIndex> still_overtaken_;
+  /// One entry for each unanswered request that removes something, oldest first.
+  std::deque<Removal> sent_removals_;
+  std::vector<Removal> failed_removals_;
   /// True between begin_change() and end_change().
   bool changes_ = false;
   /// The next retry covers all claims, not only the refused ones.
@@ -240,6 +286,8 @@ class Reconciler {
   boost::asio::steady_timer again_;
   /// The time of the next retry.
   std::optional<base::Instant> again_at_;
+  /// Repeats failed removals, and whatever a shortage has prevented.
+  base::Retry retry_;
   event::OncePerTurn look_soon_;
   base::Lifeline lifeline_;
   netlink::Subscription subscription_;

@@ -35,12 +35,14 @@ std::vector<std::string> tracked_among(const Resources &missing, const auto &rem
 }
 
 /// Returns whether secondary addresses survive the removal of their primary.
-bool promotes_secondaries(const std::string &interface) {
-  const auto is_set = [](const std::string &name) {
-    const auto path = netlink::interface_setting(base::Family::ipv4, name, "promote_secondaries");
-    return netlink::read_sysctl(path).value_or(0) != 0;
-  };
-  return is_set("all") || is_set(interface);
+base::SystemResult<bool> promotes_secondaries(const std::string &interface) {
+  for (const auto &name : {std::string{"all"}, interface}) {
+    const auto value =
+        netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, name, "promote_secondaries"));
+    if (netlink::failed_transiently(value)) return base::unexpected(value.error());
+    if (value.value_or(0) != 0) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -175,10 +177,25 @@ void Reconciler::end_change() {
 // Retries.
 
 void Reconciler::compare() {
-  compares_ = true;
   for (auto *claim : claims_)
     if (claim->absent_) claim->absent_->left_alone.clear();
+  compare_all();
+}
+
+void Reconciler::compare_all() {
+  compares_ = true;
   try_after(soon);
+}
+
+void Reconciler::repeat() {
+  if (follow_error_) follow_routes();
+  for (const auto link : std::exchange(still_overtaken_, {})) make_host_address_primary(link);
+  repeat_removals();
+  end_retries_if_done();
+}
+
+void Reconciler::end_retries_if_done() {
+  if (!retry_.is_pending() && sent_removals_.empty()) retry_.reset();
 }
 
 void Reconciler::try_after(base::Duration pause) {
@@ -214,7 +231,13 @@ std::set<netlink::AddressKey> Reconciler::held_on(base::InterfaceIndex link) con
 void Reconciler::make_host_address_primary(base::InterfaceIndex index) {
   const auto *link = monitor_.link(index);
   const auto networks = networks_with_primary_vip(index, held_on(index), monitor_.picture());
-  if (link == nullptr || networks.empty() || !promotes_secondaries(link->name)) return;
+  if (link == nullptr || networks.empty()) return;
+  const auto promotes = promotes_secondaries(link->name);
+  if (!promotes) {
+    still_overtaken_.insert(index);
+    return retry_.schedule();
+  }
+  if (!*promotes) return;
   for (auto *claim : claims_) {
     Resources moved;
     std::ranges::copy_if(claim->held().addresses, std::back_inserter(moved.addresses), [&](const auto &planned) {

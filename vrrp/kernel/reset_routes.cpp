@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "netlink/channel.hpp"
+#include "netlink/transient.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -22,10 +23,15 @@ netlink::Route reset_route(const base::IpAddress &vip) {
   return route;
 }
 
-void remove_stale_reset_routes(const base::Log &log) {
+base::SystemResult<void> remove_stale_reset_routes(const base::Log &log) {
+  const auto cannot_list = [&log](const base::SystemError &error) -> base::SystemResult<void> {
+    if (netlink::is_transient(error.code)) return base::unexpected(base::SystemError{error.code, "list local routes"});
+    log.warning("Cannot look for stale local routes: {}", error.message());
+    return {};
+  };
   constexpr int buffer_bytes = 1 << 16;
   auto channel = netlink::Channel::open(NETLINK_ROUTE, buffer_bytes);
-  if (!channel) return log.warning("Cannot look for stale local routes: {}", channel.error().message());
+  if (!channel) return cannot_list(channel.error());
   netlink::Batch dump;
   netlink::dump_routes(dump, netlink::keepalived_protocol);
   std::vector<netlink::Route> stale;
@@ -35,17 +41,20 @@ void remove_stale_reset_routes(const base::Log &log) {
         is_same_route(*route, reset_route(route->destination.address)))
       stale.push_back(*route);
   });
-  if (!listed) return log.warning("Cannot look for stale local routes: {}", listed.error().message());
+  if (!listed) return cannot_list(listed.error());
   for (const auto &route : stale) {
     netlink::Batch removal;
     netlink::remove_route(removal, route);
     const auto vip = route.destination.address.to_string();
     if (const auto removed = netlink::request_and_wait(*channel, std::move(removal), [](const netlink::Message &) {}))
       log.info("Removed the local route to {} that an earlier run has left", vip);
+    else if (netlink::failed_transiently(removed))
+      return base::unexpected(base::SystemError{removed.error().code, "remove the local route to " + vip});
     else
       log.warning("Cannot remove the local route to {} that an earlier run has left: {}", vip,
                   removed.error().message());
   }
+  return {};
 }
 
 }  // namespace sempervivum::vrrp

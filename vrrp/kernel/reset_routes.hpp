@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/address.hpp"
+#include "base/expected.hpp"
 #include "base/log.hpp"
 #include "netlink/route.hpp"
 
@@ -14,7 +15,8 @@ namespace sempervivum::vrrp {
 /// Its protocol and its metric distinguish the route from any that is configured.
 netlink::Route reset_route(const base::IpAddress &vip);
 
-/// Removes the routes that a killed process has left. It blocks, and is meant for the start.
-void remove_stale_reset_routes(const base::Log &log);
+/// Removes the routes that a killed process or a failed sweep has left. It blocks. A transient error is returned, and
+/// any other is logged.
+base::SystemResult<void> remove_stale_reset_routes(const base::Log &log);
 
 }  // namespace sempervivum::vrrp

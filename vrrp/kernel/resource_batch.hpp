@@ -34,6 +34,7 @@ class ResourceBatch {
     /// Returns the resource that request `index` removes, or none if the request adds one.
     Resources removed_by(std::size_t index) const;
     const Resources &removed() const { return contents(removed_); }
+    const SharedResources &shared_removed() const { return removed_; }
     const Resources &added() const { return contents(added_); }
 
    private:

@@ -1,13 +1,9 @@
 #include "vrrp/kernel/virtual_links.hpp"
 
-#include <linux/rtnetlink.h>
-
 #include <algorithm>
 #include <utility>
 
-#include "netlink/route.hpp"
-#include "netlink/sysctl.hpp"
-#include "vrrp/kernel/link_settings.hpp"
+#include "vrrp/kernel/managed_link.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/protocol/messages.hpp"
 
@@ -35,58 +31,20 @@ bool fits(const VirtualLinkPlan &plan, const netlink::Link &link, const netlink:
   return std::visit(same_kind, plan.kind) && link.lower == lowest_link_index(base) && same_hardware;
 }
 
-/// Returns a copy of the base's link-local address for adverts. It is deprecated, so no other traffic selects it.
-PlannedAddress link_local_copy(const std::string &interface, const base::IpAddress &address) {
-  constexpr std::uint8_t length = 64;
-  auto copy = netlink::plain_address({}, address, length);
-  copy.scope = RT_SCOPE_LINK;
-  copy.preferred = 0;
-  return {interface, copy, true};
-}
-
-PlannedAddress own_address(const std::string &interface, const netlink::Prefix &prefix) {
-  auto address = netlink::plain_address({}, prefix.address, prefix.length);
-  address.protocol = netlink::keepalived_protocol;
-  return {interface, address, true};
-}
-
-bool is_copied(const netlink::Address &address) {
-  return address.address.family() == base::Family::ipv6 && address.address.is_link_local() && address.is_usable();
-}
-
 }  // namespace
 
-/// A planned link and its state.
-struct VirtualLinks::ManagedLink {
-  ManagedLink(VirtualLinks &links, VirtualLinkPlan its_plan)
-      : plan{std::move(its_plan)},
-        again{links.timers_, [this, &links](base::Instant) { links.reconcile(*this); }},
-        addresses{links.reconciler_, [](base::Instant) {}, OwnedResources::Kind::static_resource} {}
-
-  VirtualLinkPlan plan;
-  /// The last known link-local address of the base, if the link has a copy of it.
-  std::optional<base::IpAddress> copied;
-  bool wanted = true;
-  /// The link has been requested and is not up yet.
-  bool asked = false;
-  bool failed = false;
-  /// The index of the created or reused link; 0 if there is none.
-  base::InterfaceIndex index;
-  RestoreLimit limit;
-  event::Alarm again;
-  OwnedResources addresses;
-};
-
-VirtualLinks::VirtualLinks(netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler,
-                           event::Timers &timers, base::Log log)
+VirtualLinks::VirtualLinks(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor,
+                           Reconciler &reconciler, event::Timers &timers, base::Log log)
     : socket_{socket},
       monitor_{monitor},
       reconciler_{reconciler},
       timers_{timers},
       log_{log},
-      ready_timeout_{timers, [this](base::Instant) {
+      ready_timeout_{timers,
+                     [this](base::Instant) {
                        if (ready_) std::exchange(ready_, nullptr)();
-                     }} {}
+                     }},
+      retry_{io, [this] { repeat(); }} {}
 
 VirtualLinks::~VirtualLinks() = default;
 
@@ -139,9 +97,7 @@ void VirtualLinks::remove_unplanned(const std::set<base::InterfaceIndex> &left,
     if (link == nullptr || !has_keepalived_mode(*link)) continue;
     if (std::ranges::find(plans, link->name, &VirtualLinkPlan::name) != plans.end()) continue;
     log_.info(messages::left_removed, "interface " + link->name);
-    netlink::Batch batch;
-    netlink::remove_link(batch, index);
-    socket_.send(std::move(batch), {});
+    send_removal({.name = link->name, .index = index});
   }
 }
 
@@ -160,6 +116,7 @@ void VirtualLinks::want(std::vector<VirtualLinkPlan> plans, std::function<void()
     else if (holding->plan != plan)
       adapt(*holding, std::move(plan));
     holding->wanted = true;
+    if (holding->incomplete) retry_.schedule();
     // A link that was set down externally stays down, so it is not waited for.
     const bool was_there = monitor_.link(holding->index) != nullptr;
     reconcile(*holding);
@@ -200,126 +157,19 @@ void VirtualLinks::release(bool keep) {
 }
 
 void VirtualLinks::remove(const ManagedLink &holding) {
-  if (holding.index.value() == 0 && !holding.asked) return;
-  netlink::Batch batch;
-  netlink::remove_link(batch, holding.plan.name);
-  socket_.send(std::move(batch), [log = log_, owner = holding.plan.owner, name = holding.plan.name](auto errors) {
-    if (errors.empty()) log.info(messages::vmac_removed, owner, name);
-  });
+  if (holding.index.value() == 0 && !holding.asked && !holding.incomplete) return;
+  send_removal({.owner = holding.plan.owner, .name = holding.plan.name});
 }
-
-// Creating links.
 
 /// Creates, replaces or configures the link, as its current state requires.
 void VirtualLinks::reconcile(ManagedLink &holding) {
   const auto *base = monitor_.link(holding.plan.base);
-  if (base == nullptr || holding.asked || !holding.wanted) return;
+  if (base == nullptr || holding.asked || holding.incomplete || !holding.wanted) return;
   const auto *link = monitor_.link(holding.plan.name);
   if (link == nullptr) return make(holding);
   if (!fits(holding.plan, *link, *base)) return replace(holding, *link);
   if (link->index == holding.index) return follow_base(holding);
-  netlink::Batch batch;
-  netlink::set_link(batch, link->index, kind_settings(holding.plan));
-  socket_.send(std::move(batch), {});
-  settle_ipv6(holding.plan);
-  finish(holding, *link);
-}
-
-// A foreign interface may have taken the name since resolve_name_conflicts().
-void VirtualLinks::replace(ManagedLink &holding, const netlink::Link &link) {
-  if (!is_ours(link)) {
-    if (!std::exchange(holding.failed, true))
-      log_.error("({}): Error creating VMAC interface: interface {} already exists", holding.plan.owner, link.name);
-    return;
-  }
-  netlink::Batch batch;
-  netlink::remove_link(batch, link.index);
-  socket_.send(std::move(batch), {});
-  make(holding);
-}
-
-void VirtualLinks::make(ManagedLink &holding) {
-  const auto &plan = holding.plan;
-  const auto *base = monitor_.link(plan.base);
-  netlink::Batch batch;
-  netlink::make_link(batch, {.name = plan.name, .lower = base->index, .kind = plan.kind, .address = plan.hardware});
-  netlink::set_link(batch, plan.name, kind_settings(plan));
-  if (const auto inherited = inherited_settings(plan, {}, monitor_.picture()))
-    netlink::set_link(batch, plan.name, *inherited);
-  holding.asked = true;
-  socket_.send(std::move(batch), lifeline_.guard([this, name = plan.name](auto errors) { set_up(name, errors); }));
-}
-
-void VirtualLinks::set_up(const std::string &name, std::span<const netlink::RequestError> errors) {
-  const auto at = links_.find(name);
-  if (at == links_.end()) return;
-  auto &holding = *at->second;
-  const auto &plan = holding.plan;
-  if (!errors.empty() && errors.front().index == 0) {
-    log_.error("({}): Error creating VMAC interface {}: {}", plan.owner, name, errors.front().message());
-    holding.asked = false;
-    holding.failed = true;
-    settle(holding);
-    return notify_if_ready();
-  }
-  log_.info(messages::vmac_made, plan.owner, name);
-  settle_ipv6(plan);
-  netlink::Batch batch;
-  netlink::set_link_up(batch, name, true);
-  const auto *base = plan.announces_base ? monitor_.link(plan.base) : nullptr;
-  // Setting the base's group again changes nothing but triggers a notification. Some bases, such as bridges, become
-  // promiscuous for the virtual link without one.
-  if (base != nullptr) netlink::set_link(batch, base->index, {.group = base->group});
-  socket_.send(std::move(batch), {});
-}
-
-// This must run before the link comes up, or it would generate an address, join groups and accept router adverts.
-void VirtualLinks::settle_ipv6(const VirtualLinkPlan &plan) {
-  const auto set = [&](const char *setting, std::int64_t value) {
-    const auto done = netlink::write_sysctl(netlink::interface_setting(base::Family::ipv6, plan.name, setting), value);
-    if (!done && done.error().code != ENOENT) log_.warning(messages::setting_failed, done.error().message());
-  };
-  set("disable_ipv6", plan.ipv6 ? 0 : 1);
-  if (plan.copies_link_local) set("accept_ra", 0);
-}
-
-/// Completes the setup of a link that we have created or that an earlier run has left.
-void VirtualLinks::finish(ManagedLink &holding, const netlink::Link &link) {
-  holding.index = link.index;
-  ours_.insert(link.index);
-  holding.asked = holding.failed = false;
-  follow_base(holding);
-  hold_addresses(holding, link);
-  if (link.has(netlink::LinkFlag::up)) return;
-  netlink::Batch batch;
-  netlink::set_link_up(batch, link.index, true);
-  socket_.send(std::move(batch), {});
-}
-
-void VirtualLinks::follow_base(const ManagedLink &holding) {
-  const auto *link = monitor_.link(holding.index);
-  const auto inherited = link == nullptr ? std::nullopt : inherited_settings(holding.plan, *link, monitor_.picture());
-  if (!inherited) return;
-  netlink::Batch batch;
-  netlink::set_link(batch, link->index, *inherited);
-  socket_.send(std::move(batch), [log = log_, plan = holding.plan](auto errors) {
-    if (errors.empty() || errors.front().code == ENODEV) return;
-    log.error("({}) cannot give {} the VRF and group of {}: {}", plan.owner, plan.name, plan.base,
-              errors.front().message());
-  });
-}
-
-void VirtualLinks::hold_addresses(ManagedLink &holding, const netlink::Link &link) {
-  const auto &plan = holding.plan;
-  Resources wanted;
-  if (plan.address) wanted.addresses.push_back(own_address(link.name, *plan.address));
-  const auto *base = monitor_.link(plan.base);
-  const auto *source =
-      plan.copies_link_local && base != nullptr ? monitor_.picture().first_address(base->index, is_copied) : nullptr;
-  if (source != nullptr) holding.copied = source->address;
-  // The copy stays if the base loses its address, because adverts are still sent on the virtual link.
-  if (holding.copied) wanted.addresses.push_back(link_local_copy(link.name, *holding.copied));
-  holding.addresses.hold(wanted, plan.owner);
+  reuse(holding, *link);
 }
 
 // Netlink notifications.

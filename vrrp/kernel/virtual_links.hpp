@@ -6,9 +6,13 @@
 /// (restore_limit.hpp). It is also recreated when its base interface reappears. Each link follows its base interface
 /// into and out of a VRF and an interface group.
 ///
+/// If a request fails for a shortage or its reply is lost, the link is compared with its plan and set up again, until
+/// that succeeds. Such a removal is repeated until the link is gone or is wanted again.
+///
 /// Thread: the protocol thread only.
 #pragma once
 
+#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -20,6 +24,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/socket.hpp"
@@ -31,8 +36,8 @@ namespace sempervivum::vrrp {
 
 class VirtualLinks {
  public:
-  VirtualLinks(netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler, event::Timers &timers,
-               base::Log log);
+  VirtualLinks(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler,
+               event::Timers &timers, base::Log log);
   VirtualLinks(const VirtualLinks &) = delete;
   VirtualLinks &operator=(const VirtualLinks &) = delete;
   ~VirtualLinks();
@@ -57,19 +62,37 @@ class VirtualLinks {
   /// Removes all links. With `keep` they stay in the kernel.
   void release(bool keep);
 
+  /// Returns whether no removal waits to be repeated.
+  bool idle() const { return failed_removals_.empty(); }
+  /// Describes the failure that is being retried; empty if there is none.
+  std::string failure() const { return retry_.is_failing() ? failure_ : std::string{}; }
+
  private:
   struct ManagedLink;
+  struct Removal {
+    /// The instance for the log line; empty for none.
+    std::string owner{};
+    std::string name;
+    /// If it is 0, the link is identified by its name.
+    base::InterfaceIndex index{};
+  };
+  using Errors = std::span<const netlink::RequestError>;
+  using OnReply = void (VirtualLinks::*)(ManagedLink &holding, Errors errors);
 
   bool can_take(const VirtualLinkPlan &plan, const std::string &name) const;
   std::optional<std::string> name_before(const VirtualLinkPlan &plan) const;
   std::string free_name(const Plan &plan, const VirtualLinkPlan &link) const;
   void remove_conflicting(const std::vector<VirtualLinkPlan> &plans);
   void adapt(ManagedLink &holding, VirtualLinkPlan plan);
-  void settle_ipv6(const VirtualLinkPlan &plan);
+  void settle_ipv6(ManagedLink &holding);
   void make(ManagedLink &holding);
   void replace(ManagedLink &holding, const netlink::Link &link);
   void finish(ManagedLink &holding, const netlink::Link &link);
-  void set_up(const std::string &name, std::span<const netlink::RequestError> errors);
+  void reuse(ManagedLink &holding, const netlink::Link &link);
+  void on_made(ManagedLink &holding, Errors errors);
+  void set_up(ManagedLink &holding, Errors errors);
+  void on_set_up(ManagedLink &holding, Errors errors);
+  void on_base_followed(ManagedLink &holding, Errors errors);
   void follow_base(const ManagedLink &holding);
   void hold_addresses(ManagedLink &holding, const netlink::Link &link);
   void reconcile(ManagedLink &holding);
@@ -80,6 +103,12 @@ class VirtualLinks {
   bool is_settled(const ManagedLink &holding) const;
   void settle(const ManagedLink &holding);
   void notify_if_ready();
+  void send(const ManagedLink &holding, netlink::Batch batch, OnReply on_reply);
+  void send_removal(Removal removal);
+  void set_up_later(ManagedLink &holding, const std::string &why);
+  void repeat_after(const std::string &failure);
+  void repeat();
+  void end_retries_if_done();
 
   netlink::Socket &socket_;
   netlink::Monitor &monitor_;
@@ -93,6 +122,9 @@ class VirtualLinks {
   /// The names of the links that `ready_` waits for.
   std::set<std::string> awaited_;
   event::Alarm ready_timeout_;
+  std::vector<Removal> failed_removals_;
+  std::string failure_;
+  base::Retry retry_;
   base::Lifeline lifeline_;
 };
 

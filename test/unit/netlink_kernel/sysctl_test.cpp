@@ -58,12 +58,12 @@ TEST_CASE("the last user of a setting restores it") {
   REQUIRE(reconciler.hold(arp_ignore, 1));
   REQUIRE(reconciler.hold(arp_ignore, 1));
   CHECK(value(arp_ignore) == 1);
-  reconciler.release(arp_ignore);
+  CHECK(reconciler.release(arp_ignore));
   CHECK(value(arp_ignore) == 1);
-  reconciler.release(arp_ignore);
+  CHECK(reconciler.release(arp_ignore));
   CHECK(value(arp_ignore) == 0);
   CHECK_FALSE(reconciler.holds(arp_ignore));
-  reconciler.release(arp_ignore);
+  CHECK(reconciler.release(arp_ignore));
   CHECK(value(arp_ignore) == 0);
 }
 
@@ -73,7 +73,7 @@ TEST_CASE("a setting that had the value already keeps it") {
   REQUIRE(write_sysctl(arp_ignore, 1));
   SysctlOverrides reconciler;
   REQUIRE(reconciler.hold(arp_ignore, 1));
-  reconciler.release(arp_ignore);
+  CHECK(reconciler.release(arp_ignore));
   CHECK(value(arp_ignore) == 1);
 }
 
@@ -83,7 +83,7 @@ TEST_CASE("a setting that another process changed is not restored") {
   SysctlOverrides reconciler;
   REQUIRE(reconciler.hold(arp_ignore, 1));
   REQUIRE(write_sysctl(arp_ignore, 2));
-  reconciler.release(arp_ignore);
+  CHECK(reconciler.release(arp_ignore));
   CHECK(value(arp_ignore) == 2);
 }
 

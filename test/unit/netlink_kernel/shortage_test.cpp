@@ -1,0 +1,88 @@
+// Sockets, the monitor and sysctls while system calls fail.
+#include <cerrno>
+#include <chrono>
+#include <optional>
+
+#include "failing_calls.hpp"
+#include "laboratory.hpp"
+#include "netlink/packet_filter.hpp"
+#include "netlink/sysctl.hpp"
+
+namespace shortage_test {
+
+using namespace sempervivum::netlink;
+using namespace std::chrono_literals;
+using sempervivum::base::Family;
+using sempervivum::base::IpAddress;
+using sempervivum::test::FailingCall;
+using sempervivum::test::ip;
+using sempervivum::test::NoDescriptors;
+using sempervivum::test::run_until;
+
+TEST_CASE("requests that cannot be sent are kept, and executed in order") {
+  IN_NETWORK_NAMESPACE
+  test::Laboratory lab;
+  lab.add_pair();
+  const auto address = plain_address(lab.index("va"), IpAddress::parse("192.0.2.100").value(), 32);
+  unsigned stalls = 0;
+  unsigned successes = 0;
+  lab.socket.on_stall([&](const auto &) { ++stalls; });
+  {
+    const FailingCall failing{FailingCall::sendto, GENERATE(ENOBUFS, ENOMEM, EAGAIN)};
+    for (const auto request : {add_address, remove_address}) {
+      Batch batch;
+      request(batch, address);
+      CHECK_FALSE(lab.socket.send(std::move(batch), [&](auto errors) { successes += errors.empty() ? 1U : 0U; }));
+    }
+    REQUIRE(run_until(lab.loop, [&] { return failing.count() >= 3; }));
+    CHECK(lab.socket.stall());
+  }
+  REQUIRE(run_until(lab.loop, [&] { return lab.socket.idle(); }));
+  CHECK(successes == 2);
+  CHECK(stalls == 1);
+  CHECK_FALSE(lab.socket.stall());
+}
+
+TEST_CASE("a failing receive causes no busy loop, and loses neither replies nor changes") {
+  IN_NETWORK_NAMESPACE
+  test::Laboratory lab;
+  lab.add_pair();
+  const auto monitor = Monitor::open(lab.loop).value();
+  const auto address = plain_address(lab.index("va"), IpAddress::parse("192.0.2.100").value(), 32);
+  std::optional<bool> succeeded;
+  {
+    const FailingCall failing{FailingCall::recvmsg, GENERATE(ENOBUFS, ENOMEM)};
+    Batch batch;
+    add_address(batch, address);
+    lab.socket.send(std::move(batch), [&](auto errors) { succeeded = errors.empty(); });
+    lab.loop.run_for(200ms);
+    CHECK(failing.count() < 20);
+  }
+  REQUIRE(run_until(lab.loop, [&] { return succeeded && monitor.picture().address(address.key()) != nullptr; }));
+  CHECK(*succeeded);
+}
+
+TEST_CASE("a table that cannot be asked for is not reported as absent") {
+  IN_NETWORK_NAMESPACE
+  FilterSocket socket;
+  CHECK(socket.has_table(Family::ipv4, "keepalived") == false);
+  const FailingCall failing{FailingCall::sendto, ENOBUFS};
+  const auto found = socket.has_table(Family::ipv4, "keepalived");
+  // A kernel without nfnetlink refuses the socket, so nothing is sent.
+  CHECK(found.has_value() == (failing.count() == 0));
+}
+
+TEST_CASE("a setting that cannot be restored stays held") {
+  IN_NETWORK_NAMESPACE
+  const std::string path = "ipv4/conf/lo/arp_ignore";
+  SysctlOverrides overrides;
+  REQUIRE(overrides.hold(path, 1));
+  {
+    const NoDescriptors none;
+    CHECK_FALSE(overrides.release(path));
+  }
+  CHECK(overrides.release(path));
+  CHECK(read_sysctl(path) == 0);
+}
+
+}  // namespace shortage_test

@@ -1,0 +1,242 @@
+// Changes of the host are repeated until they hold.
+#include <cerrno>
+#include <chrono>
+#include <cstdlib>
+#include <memory>
+
+#include "failing_calls.hpp"
+#include "fake_runner.hpp"
+#include "namespace.hpp"
+#include "vrrp/announce/pacer.hpp"
+#include "vrrp/kernel/host_setup.hpp"
+
+namespace host_retry_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using sempervivum::test::FailingCall;
+using sempervivum::test::ip;
+using sempervivum::test::NoDescriptors;
+using sempervivum::test::run_until;
+
+const std::string owner = "VI_1";
+
+vrrp::PlannedAddress vip() {
+  auto address = netlink::plain_address({}, base::IpAddress::parse("192.0.2.100").value(), 24);
+  address.protocol = netlink::keepalived_protocol;
+  return {std::string{"va"}, address, true};
+}
+
+vrrp::Resources with_vip() { return {{vip()}, {}, {}}; }
+
+vrrp::Plan with_vmac() {
+  vrrp::Plan plan;
+  auto &link = plan.links.emplace_back();
+  link.owner = owner;
+  link.name = "vrrp.51";
+  link.base = "va";
+  link.kind = netlink::Macvlan{};
+  return plan;
+}
+
+/// A veth pair, and a socket that soon gives up on a reply.
+struct Host {
+  Host() {
+    ip("link add name va type veth peer name vb");
+    ip("link set va up");
+    ip("link set vb up");
+    ip("addr add 192.0.2.1/24 dev va");
+    REQUIRE(until([this] { return is_up("va"); }));
+  }
+
+  bool until(const std::function<bool()> &happened) { return run_until(io, happened); }
+  bool is_up(std::string_view name) const { return monitor.link(name) != nullptr && monitor.link(name)->is_up(); }
+  bool has_vip() const {
+    auto key = vip().address.key();
+    key.link = monitor.link("va")->index;
+    return monitor.picture().address(key) != nullptr;
+  }
+  void hold_vip() {
+    claim->hold(with_vip(), owner);
+    REQUIRE(until([this] { return has_vip() && socket.idle(); }));
+  }
+
+  boost::asio::io_context io;
+  sempervivum::test::LogBook book;
+  base::Log log{book};
+  netlink::Socket socket = netlink::Socket::open(io, {.timeout = 20ms}).value();
+  netlink::Monitor monitor = netlink::Monitor::open(io).value();
+  event::Timers timers{io};
+  vrrp::Reconciler reconciler{io, socket, monitor, log};
+  vrrp::HostSetup setup{io, socket, monitor, reconciler, timers, log};
+  netlink::Subscription changes = monitor.observe([this](const netlink::Change &change) { setup.note(change); });
+  std::unique_ptr<vrrp::OwnedResources> claim =
+      std::make_unique<vrrp::OwnedResources>(reconciler, [](base::Instant) {});
+};
+
+TEST_CASE("a failed removal is reported, logged once, and repeated after its claim is gone") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  host.hold_vip();
+  {
+    const FailingCall failing{FailingCall::sendto, GENERATE(ENOBUFS, EPERM, FailingCall::swallowed)};
+    host.claim->release(with_vip(), owner);
+    host.claim.reset();
+    REQUIRE(host.until([&] { return failing.count() >= 3; }));
+    const auto stuck = host.reconciler.unremoved_vips();
+    REQUIRE(stuck.size() == 1);
+    CHECK(stuck.front().instance == owner);
+    CHECK(stuck.front().address == "address 192.0.2.100 on va");
+    CHECK(host.book.lines.size() == 1);
+  }
+  CHECK(host.until([&] { return !host.has_vip() && host.reconciler.idle(); }));
+  CHECK(host.reconciler.unremoved_vips().empty());
+  CHECK(host.setup.retries().empty());
+}
+
+TEST_CASE("a failed removal is dropped when the VIP is wanted again") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  host.hold_vip();
+  {
+    const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
+    host.claim->release(with_vip(), owner);
+    REQUIRE(host.until([&] { return !host.reconciler.unremoved_vips().empty(); }));
+  }
+  unsigned changes = 0;
+  const auto counting = host.monitor.observe([&](const netlink::Change &change) {
+    changes += std::holds_alternative<netlink::AddressRemoved>(change) ? 1U : 0U;
+  });
+  host.claim->hold(with_vip(), owner);
+  CHECK(host.reconciler.unremoved_vips().empty());
+  CHECK(host.until([&] { return host.reconciler.idle(); }));
+  host.io.run_for(100ms);
+  CHECK(changes == 0);
+}
+
+TEST_CASE("a VMAC is made and removed although requests get lost, and the stop waits for that") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  auto plan = with_vmac();
+  {
+    const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
+    host.setup.prepare(plan, [] {});
+    REQUIRE(host.until([&] { return failing.count() >= 2; }));
+    CHECK_FALSE(host.setup.retries().empty());
+  }
+  REQUIRE(host.until([&] { return host.is_up("vrrp.51") && host.setup.retries().empty(); }));
+  {
+    const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
+    host.setup.release(false, [] {});
+    REQUIRE(host.until([&] { return failing.count() >= 3; }));
+    CHECK_FALSE(host.setup.is_released());
+  }
+  CHECK(host.until([&] { return host.setup.is_released() && host.monitor.link("vrrp.51") == nullptr; }));
+}
+
+TEST_CASE("sysctls are set and restored once files can be opened") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  const auto arp_ignore = [] { return netlink::read_sysctl("ipv4/conf/va/arp_ignore").value(); };
+  vrrp::Plan nothing;
+  host.setup.prepare(nothing, [] {});
+  auto plan = with_vmac();
+  {
+    const NoDescriptors none;
+    host.setup.prepare(plan, [] {});
+    host.io.run_for(100ms);
+    CHECK_FALSE(host.is_up("vrrp.51"));
+  }
+  REQUIRE(host.until([&] { return host.is_up("vrrp.51") && host.setup.retries().empty(); }));
+  CHECK(arp_ignore() == 1);
+  {
+    const NoDescriptors none;
+    host.setup.release(false, [] {});
+    host.io.run_for(100ms);
+    CHECK_FALSE(host.setup.is_released());
+  }
+  REQUIRE(host.until([&] { return host.setup.is_released(); }));
+  CHECK(arp_ignore() == 0);
+}
+
+TEST_CASE("a leftover VIP is removed after a shortage at the start, even if a stop comes first") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  host.hold_vip();
+  host.claim.reset();
+  // Kernels before Linux 5.18 do not keep the mark.
+  if (vrrp::marked_as_virtual(host.monitor.picture()).empty()) return;
+  const bool stops = GENERATE(false, true);
+  vrrp::Plan nothing;
+  bool ready = false;
+  {
+    const NoDescriptors none;
+    host.setup.prepare(nothing, [&] { ready = true; });
+    CHECK_FALSE(ready);
+    if (stops) host.setup.release(false, [] {});
+  }
+  CHECK(host.until([&] { return !host.has_vip() && (stops ? host.setup.is_released() : ready); }));
+  CHECK(ready == !stops);
+}
+
+TEST_CASE("a stop before the instances have started removes their leftover VIPs") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  host.hold_vip();
+  host.claim.reset();
+  auto plan = with_vmac();
+  plan.instances.emplace_back().addresses = std::vector{vip()};
+  host.setup.prepare(plan, [] { FAIL("the instances start"); });
+  host.setup.release(false, [] {});
+  CHECK(host.until([&] { return host.setup.is_released() && !host.has_vip(); }));
+}
+
+TEST_CASE("nftables rules are set after a shortage, and their removal by another program is noticed") {
+  IN_NETWORK_NAMESPACE
+  if (std::system("nft list ruleset") != 0) {
+    WARN("skipped: needs nft and nf_tables");
+    return;
+  }
+  Host host;
+  vrrp::Firewall firewall{host.io, host.monitor, host.log};
+  {
+    const FailingCall failing{FailingCall::sendto, ENOBUFS};
+    firewall.want({.table = "ours", .addresses4 = {vip().address.address}});
+    host.io.run_for(200ms);
+    CHECK_FALSE(firewall.idle());
+  }
+  REQUIRE(host.until([&] { return firewall.idle(); }));
+  CHECK(host.book.lines.size() == 1);
+  CHECK_FALSE(firewall.lacks_tables());
+  REQUIRE(std::system("nft delete table ip ours") == 0);
+  CHECK(firewall.lacks_tables());
+}
+
+TEST_CASE("announcements that cannot be sent are sent later, unless they are cancelled") {
+  IN_NETWORK_NAMESPACE
+  Host host;
+  auto announcer = vrrp::Announcer::open(host.io).value();
+  vrrp::Pacer pacer{host.timers, announcer, host.monitor.picture()};
+  vrrp::GarpIntervals intervals;
+  intervals.ipv4 = GENERATE(0ms, 1ms);
+  pacer.set({intervals});
+  const auto &link = *host.monitor.link("va");
+  const auto one =
+      std::make_shared<const std::vector<vrrp::Announcement>>(1, vrrp::Announcement{.address = vip().address.address,
+                                                                                    .link = link.index,
+                                                                                    .hardware_type = link.hardware_type,
+                                                                                    .hardware = link.address,
+                                                                                    .broadcast = link.broadcast});
+  vrrp::Pacer::Burst kept;
+  {
+    const FailingCall failing{FailingCall::sendmmsg, ENOBUFS};
+    kept = pacer.announce(one, 1);
+    const auto cancelled = pacer.announce(one, 1);
+    REQUIRE(host.until([&] { return failing.count() >= 4; }));
+  }
+  REQUIRE(host.until([&] { return announcer.counters().sent != 0; }));
+  host.io.run_for(200ms);
+  CHECK(announcer.counters().sent == 1);
+}
+
+}  // namespace host_retry_test
