@@ -45,7 +45,7 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
     : world_{world},
       options_{options},
       tools_{world.loop, world.runner, tls_},
-      table_{std::move(table), std::move(picture), world.log},
+      table_{world.loop, std::move(table), std::move(picture), world.log},
       scripts_{world.runner, timers_of(world.loop), world.log, {.max_waiting = 16, .max_wait = std::nullopt}},
       files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{world.loop},
@@ -357,7 +357,7 @@ void Engine::stop(std::function<void()> done) {
     else
       table_.update_and_prune({});
   }
-  table_.drain(lifeline_.guard(std::move(done)));
+  table_.when_complete(lifeline_.guard(std::move(done)));
 }
 
 }  // namespace sempervivum::checkers

@@ -86,6 +86,9 @@ class Engine {
 
   Status status() const;
   Details details() const;
+  /// Describe the changes of the IPVS table, and the tracked files, that are being retried.
+  std::vector<std::string> table_retries() const { return table_.retries(); }
+  std::vector<std::string> file_retries() const { return files_.retries(); }
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 

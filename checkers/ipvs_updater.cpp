@@ -59,6 +59,14 @@ std::optional<Kind> fallback_change(const IpvsChange &change, int error) {
 
 }  // namespace
 
+IpvsUpdater::IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState picture,
+                         base::Log log)
+    : table_{std::move(table)}, actual_{std::move(picture)}, log_{log}, retry_{io, [this] { repeat(); }} {
+  table_.on_stall([log](const base::SystemError &error) {
+    log.error(messages::ipvs_failed, error.action, base::errno_text(error.code));
+  });
+}
+
 void IpvsUpdater::update(netlink::IpvsTableState desired) {
   auto changes = reconcile(desired, actual_, {});
   record_desired(std::move(desired));
@@ -84,8 +92,8 @@ void IpvsUpdater::record_desired(netlink::IpvsTableState &&desired) {
 void IpvsUpdater::reread_table() {
   if (auto picture = table_.read())
     actual_ = std::move(*picture);
-  else
-    log_.error(messages::ipvs_failed, "read the table", picture.error().message());
+  else if (must_repeat("read the table", picture.error().code, picture.error().message()))
+    doubts_ours_ = true;
 }
 
 void IpvsUpdater::send_changes(std::vector<IpvsChange> changes, bool is_repair) {
@@ -93,6 +101,7 @@ void IpvsUpdater::send_changes(std::vector<IpvsChange> changes, bool is_repair) 
   auto held = std::make_shared<const std::vector<IpvsChange>>(std::move(changes));
   table_.apply(*held, [this, held, is_repair](std::span<const netlink::RequestError> errors) {
     handle_errors(*held, errors, is_repair);
+    check_complete();
   });
 }
 
@@ -104,7 +113,12 @@ void IpvsUpdater::handle_errors(std::span<const IpvsChange> changes, std::span<c
   for (const auto &error : errors) {
     const auto &change = changes[error.index];
     const auto known = actual_.find(change.service.key);
-    if (is_done_already(change, error.code)) continue;
+    // One failure causes others in the same service, and the comparison covers them all.
+    if (is_done_already(change, error.code) || doubtful_.contains(change.service.key)) continue;
+    if (netlink::is_transient(error.code)) {
+      if (must_repeat(describe_ipvs(change), error.code, error.message())) doubtful_.insert(change.service.key);
+      continue;
+    }
     if (lacks_service(change, error.code) && known == actual_.end()) continue;
     if (const auto kind = fallback_change(change, error.code); kind && !is_repair)
       again.push_back({*kind, change.service, change.destination});
@@ -126,32 +140,109 @@ void IpvsUpdater::give_up(const IpvsChange &change, const netlink::RequestError 
     found->second.destinations.erase(change.destination);
 }
 
-netlink::Socket::Done IpvsUpdater::error_logger(std::string action) {
-  return [this, action = std::move(action)](std::span<const netlink::RequestError> errors) {
-    for (const auto &error : errors) log_.error(messages::ipvs_failed, action, error.message());
-  };
-}
-
 void IpvsUpdater::flush() {
   actual_.clear();
-  table_.flush(error_logger("flush the table"));
+  ours_.clear();
+  table_.flush([this](std::span<const netlink::RequestError> errors) {
+    for (const auto &error : errors) doubts_flush_ |= must_repeat("flush the table", error.code, error.message());
+    check_complete();
+  });
 }
 
 void IpvsUpdater::set_timeouts(const netlink::IpvsTimeouts &timeouts) {
+  configured_timeouts_ = timeouts;
+  send_timeouts();
+}
+
+void IpvsUpdater::send_timeouts() {
   using netlink::IpvsTimeouts;
-  const auto before = std::exchange(configured_timeouts_, timeouts);
-  if (timeouts == IpvsTimeouts{} && before == IpvsTimeouts{}) return;
-  if (!original_timeouts_) original_timeouts_ = table_.read_timeouts().value_or(IpvsTimeouts{});
-  auto wanted = timeouts;
+  doubts_timeouts_ = false;
+  if (configured_timeouts_ == IpvsTimeouts{} && changed_timeouts_ == IpvsTimeouts{}) return;
+  if (!original_timeouts_) {
+    const auto read = table_.read_timeouts();
+    doubts_timeouts_ = !read && must_repeat("read timeouts", read.error().code, read.error().message());
+    if (doubts_timeouts_) return;
+    original_timeouts_ = read.value_or(IpvsTimeouts{});
+  }
+  auto wanted = configured_timeouts_;
   for (const auto timeout : {&IpvsTimeouts::tcp, &IpvsTimeouts::tcp_fin, &IpvsTimeouts::udp})
-    if (wanted.*timeout == 0 && before.*timeout != 0) wanted.*timeout = (*original_timeouts_).*timeout;
-  table_.apply(wanted, error_logger("set timeouts"));
+    if (wanted.*timeout == 0 && changed_timeouts_.*timeout != 0) wanted.*timeout = (*original_timeouts_).*timeout;
+  changed_timeouts_ = wanted;
+  table_.apply(wanted, [this, sent = configured_timeouts_](std::span<const netlink::RequestError> errors) {
+    for (const auto &error : errors) doubts_timeouts_ |= must_repeat("set timeouts", error.code, error.message());
+    if (!doubts_timeouts_ && sent == configured_timeouts_) changed_timeouts_ = sent;
+    check_complete();
+  });
 }
 
 // An empty batch is answered after those before it.
 void IpvsUpdater::drain(std::function<void()> done) {
-  table_.apply(std::span<const IpvsChange>{},
-               [done = std::move(done)](std::span<const netlink::RequestError>) { done(); });
+  table_.apply(std::span<const IpvsChange>{}, [this, is_alive = lifeline_.watch(), done = std::move(done)](auto) {
+    done();
+    if (is_alive()) check_complete();
+  });
+}
+
+// Retries.
+
+/// Logs a failure, unless it continues a transient one. If it is transient, schedules a retry and returns true.
+bool IpvsUpdater::must_repeat(std::string action, int code, const std::string &why) {
+  const bool is_transient = netlink::is_transient(code);
+  if (!is_transient || !retry_.is_failing()) log_.error(messages::ipvs_failed, action, why);
+  if (!is_transient) return false;
+  if (!retry_.is_failing()) failure_ = std::move(action) + ": " + why;
+  retry_.schedule();
+  return true;
+}
+
+// Pending changes must reach the kernel before the table is read.
+void IpvsUpdater::repeat() {
+  if (!table_.idle()) return drain([this] { compare_doubtful(); });
+  compare_doubtful();
+  check_complete();
+}
+
+void IpvsUpdater::compare_doubtful() {
+  if (!table_.idle()) return retry_.schedule();
+  if (doubts_timeouts_) send_timeouts();
+  if (doubtful_.empty() && !doubts_ours_ && !doubts_flush_) return;
+  const auto table = table_.read();
+  if (!table && must_repeat("read the table", table.error().code, table.error().message())) return;
+  auto doubtful = std::exchange(doubtful_, {});
+  if (std::exchange(doubts_ours_, false)) doubtful.insert(ours_.begin(), ours_.end());
+  const bool flushes = std::exchange(doubts_flush_, false);
+  if (!table) return;
+  if (flushes)
+    for (const auto &[key, entry] : *table) doubtful.insert(key);
+  netlink::IpvsTableState desired;
+  std::set<netlink::IpvsServiceKey> removed;
+  for (const auto &key : doubtful) {
+    if (!ours_.contains(key)) {
+      removed.insert(key);
+      actual_.erase(key);
+    } else if (const auto known = actual_.find(key); known != actual_.end()) {
+      desired.insert(*known);
+    }
+  }
+  send_changes(reconcile(desired, *table, removed), true);
+}
+
+void IpvsUpdater::when_complete(std::function<void()> done) {
+  on_complete_ = std::move(done);
+  drain([] {});
+}
+
+void IpvsUpdater::check_complete() {
+  if (!table_.idle() || has_doubts()) return;
+  retry_.reset();
+  if (on_complete_) std::exchange(on_complete_, nullptr)();
+}
+
+std::vector<std::string> IpvsUpdater::retries() const {
+  std::vector<std::string> all;
+  if (const auto stall = table_.stall()) all.push_back("IPVS: " + stall->message());
+  if (retry_.is_failing()) all.push_back("IPVS: " + failure_);
+  return all;
 }
 
 }  // namespace sempervivum::checkers

@@ -1,16 +1,23 @@
 /// Keeps the IPVS table in the state that the virtual servers require. It caches the table and sends only differences.
 /// An entry that another program has removed is restored when a request fails because of it.
 ///
+/// If a request fails for a shortage or its reply is lost, the table is read again and the services concerned are
+/// compared with it, until they agree. Such a failure is logged once.
+///
 /// Thread: that of the io_context.
 #pragma once
 
+#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <optional>
 #include <set>
 #include <span>
+#include <string>
 #include <vector>
 
+#include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "netlink/ipvs_table.hpp"
 
 namespace sempervivum::checkers {
@@ -18,8 +25,7 @@ namespace sempervivum::checkers {
 class IpvsUpdater {
  public:
   /// `picture` is the current table.
-  IpvsUpdater(netlink::IpvsTable table, netlink::IpvsTableState picture, base::Log log)
-      : table_{std::move(table)}, actual_{std::move(picture)}, log_{log} {}
+  IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState picture, base::Log log);
 
   /// Adds or updates the services in `desired`, and leaves all others unchanged.
   void update(netlink::IpvsTableState desired);
@@ -40,6 +46,10 @@ class IpvsUpdater {
 
   /// Calls `done` once all requests so far have been answered.
   void drain(std::function<void()> done);
+  /// Like drain(), but also waits until no change is left to repeat. It replaces an earlier callback.
+  void when_complete(std::function<void()> done);
+  /// Describes the changes that are being retried.
+  std::vector<std::string> retries() const;
 
  private:
   void record_desired(netlink::IpvsTableState &&desired);
@@ -48,7 +58,12 @@ class IpvsUpdater {
   void handle_errors(std::span<const netlink::IpvsChange> changes, std::span<const netlink::RequestError> errors,
                      bool is_repair);
   void give_up(const netlink::IpvsChange &change, const netlink::RequestError &error);
-  netlink::Socket::Done error_logger(std::string action);
+  void send_timeouts();
+  [[nodiscard]] bool must_repeat(std::string action, int code, const std::string &why);
+  void repeat();
+  void compare_doubtful();
+  void check_complete();
+  bool has_doubts() const { return !doubtful_.empty() || doubts_ours_ || doubts_flush_ || doubts_timeouts_; }
 
   netlink::IpvsTable table_;
   netlink::IpvsTableState actual_;
@@ -56,7 +71,21 @@ class IpvsUpdater {
   netlink::IpvsTimeouts configured_timeouts_;
   /// The kernel's values before the first timeout was configured.
   std::optional<netlink::IpvsTimeouts> original_timeouts_;
+  /// The timeouts that may differ from the original ones are not 0 here.
+  netlink::IpvsTimeouts changed_timeouts_;
+  /// The services whose entries may differ from the cache. Those that are not ours must be removed.
+  std::set<netlink::IpvsServiceKey> doubtful_;
+  /// All our services are doubtful.
+  bool doubts_ours_ = false;
+  /// All services in the kernel are doubtful.
+  bool doubts_flush_ = false;
+  bool doubts_timeouts_ = false;
+  /// The failure that began the current retries.
+  std::string failure_;
+  std::function<void()> on_complete_;
   base::Log log_;
+  base::Retry retry_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::checkers

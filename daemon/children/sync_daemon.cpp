@@ -66,10 +66,16 @@ void SyncDaemon::configure(const parser::Config &config, const StateOf &state_of
     log_.error("lvs_sync_daemon is not started: there is no vrrp_instance {}", plan->instance);
   const auto owner = sync_owner(config, options_);
   if (owner != process_) return release(owner.has_value());
-  if (!kernel_ && !open(config)) return;
-  // Stop any leftover daemons. Usually there are none, so errors are ignored.
-  if (!plan_ && !inherits_)
-    kernel_->change_daemons(both_sync_roles, std::nullopt, [](std::span<const netlink::RequestError>) {});
+  if (!kernel_) {
+    unopened_ = std::make_unique<parser::Config>();
+    unopened_->process.net_namespace_ipvs = config.process.net_namespace_ipvs;
+    if (!open() && !unopened_) return;
+  }
+  // An earlier process may have left daemons.
+  if (!plan_ && !inherits_) {
+    in_doubt_ = true;
+    if (kernel_) change();
+  }
   plan_ = std::move(plan);
   if (plan_->instance.empty()) return want({both_sync_roles.begin(), both_sync_roles.end()});
   note(plan_->instance, state_of(plan_->instance).value_or(vrrp::State::init));
@@ -78,17 +84,28 @@ void SyncDaemon::configure(const parser::Config &config, const StateOf &state_of
 /// If a reload moves the daemons to another process, that process stops them. Doing so here could stop its new ones.
 void SyncDaemon::release(bool to_other_process) {
   inherits_ = false;
-  if (to_other_process) running_.clear();
+  if (to_other_process) {
+    running_.clear();
+    in_doubt_ = false;
+    unopened_.reset();
+  }
   stop();
 }
 
-bool SyncDaemon::open(const parser::Config &config) {
-  auto opened = open_for_ipvs(config, [this] { return netlink::IpvsTable::open(io_); });
+/// Keeps `unopened_` only if it will try again.
+bool SyncDaemon::open() {
+  auto opened = open_for_ipvs(*unopened_, [this] { return netlink::IpvsTable::open(io_); });
+  if (netlink::failed_transiently(opened)) {
+    repeat_after(opened.error().message());
+    return false;
+  }
+  unopened_.reset();
   if (!opened) {
     log_.error(messages::sync_failed, opened.error().message());
     return false;
   }
   kernel_.emplace(std::move(*opened));
+  kernel_->on_stall([log = log_](const auto &error) { log.error(messages::sync_failed, error.message()); });
   return true;
 }
 
@@ -104,29 +121,63 @@ void SyncDaemon::want(const std::vector<Role> &roles) {
 }
 
 void SyncDaemon::change() {
-  if (!kernel_ || (wanted_ == running_ && !inherits_)) return;
+  const bool is_open = kernel_ || (unopened_ && open());
+  if (!is_open || (wanted_ == running_ && !inherits_ && !in_doubt_)) return check_complete();
   // Inherited daemons keep running if their role is wanted. The others are stopped.
   const bool inherits = std::exchange(inherits_, false);
+  const bool in_doubt = std::exchange(in_doubt_, false);
   const auto has = [](const auto &daemons, Role role) {
     return std::ranges::count(daemons, role, &netlink::IpvsSyncDaemon::role) > 0;
   };
-  const auto log_errors = lifeline_.guard([this, inherits](std::span<const netlink::RequestError> errors) {
-    for (const auto &error : errors)
-      if (!inherits || (error.code != EEXIST && error.code != ESRCH))
-        log_.error(messages::sync_failed, error.message());
-  });
   std::vector<Role> stopped;
   for (const auto role : both_sync_roles)
-    if (inherits ? !has(wanted_, role) : has(running_, role)) stopped.push_back(role);
+    if (in_doubt || (inherits ? !has(wanted_, role) : has(running_, role))) stopped.push_back(role);
   running_ = wanted_;
-  if (!stopped.empty()) kernel_->change_daemons(stopped, std::nullopt, log_errors);
-  for (const auto &daemon : running_) kernel_->change_daemons({}, daemon, log_errors);
+  if (!stopped.empty()) send(stopped, std::nullopt, !inherits && !in_doubt);
+  for (const auto &daemon : running_) send({}, daemon, !inherits);
 }
 
-void SyncDaemon::stop() {
+/// Without `knows_state` the daemon may be in the wanted state already, so a refusal is expected.
+void SyncDaemon::send(std::span<const Role> stopped, const std::optional<netlink::IpvsSyncDaemon> &started,
+                      bool knows_state) {
+  const auto on_reply = [this, knows_state, starts = started.has_value()](auto errors) {
+    for (const netlink::RequestError &error : errors) {
+      const bool is_expected = in_doubt_ || (!knows_state && (!starts || error.code == EEXIST));
+      if (netlink::is_transient(error.code)) {
+        in_doubt_ = true;
+        repeat_after(error.message());
+      } else if (!is_expected) {
+        log_.error(messages::sync_failed, error.message());
+      }
+    }
+    check_complete();
+  };
+  kernel_->change_daemons(stopped, started, lifeline_.guard(on_reply));
+}
+
+void SyncDaemon::repeat_after(const std::string &failure) {
+  if (!retry_.is_failing()) log_.error(messages::sync_failed, failure);
+  failure_ = failure;
+  retry_.schedule();
+}
+
+void SyncDaemon::check_complete() {
+  if (unopened_ || (kernel_ && (in_doubt_ || !kernel_->idle()))) return;
+  retry_.reset();
+  if (stopped_) std::exchange(stopped_, nullptr)();
+}
+
+void SyncDaemon::stop(std::function<void()> done) {
+  stopped_ = std::move(done);
   plan_.reset();
   wanted_.clear();
   change();
+}
+
+std::vector<std::string> SyncDaemon::retries() const {
+  if (const auto stall = kernel_ ? kernel_->stall() : std::nullopt) return {"lvs_sync_daemon: " + stall->message()};
+  if (retry_.is_failing()) return {"lvs_sync_daemon: " + failure_};
+  return {};
 }
 
 }  // namespace sempervivum::daemon

@@ -4,20 +4,23 @@
 ///
 /// The daemons are kernel threads. They are switched one loop iteration after the instance's state change, so that
 /// adverts and VIPs come first. Daemons that an earlier process left running are stopped at startup, except after a
-/// handover.
+/// handover. After a shortage or a lost reply, both daemons are stopped and the wanted ones started again.
 ///
-/// Thread: that of the io_context. Only configure() may block, when it opens a socket.
+/// Thread: that of the io_context. It blocks only to open a socket.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 #include <functional>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/retry.hpp"
 #include "daemon/options/child.hpp"
 #include "event/once_per_turn.hpp"
 #include "netlink/ipvs_table.hpp"
@@ -47,33 +50,52 @@ class SyncDaemon {
   using StateOf = std::function<std::optional<vrrp::State>(std::string_view instance)>;
 
   SyncDaemon(boost::asio::io_context &io, base::Log log, ChildKind process, const Options &options)
-      : io_{io}, log_{log}, process_{process}, options_{options}, change_later_{io, [this] { change(); }} {}
+      : io_{io},
+        log_{log},
+        process_{process},
+        options_{options},
+        change_later_{io, [this] { change(); }},
+        retry_{io, [this] { change(); }} {}
 
   /// Call this before configure() if a predecessor with the same configuration has left its daemons running.
   void inherit() { inherits_ = true; }
-  /// Is called at startup and at each reload. If IPVS cannot be opened, that is logged and no daemon runs.
+  /// Is called at startup and at each reload. If IPVS cannot be opened, that is logged and no daemon runs; after a
+  /// shortage it is opened again.
   void configure(const parser::Config &config, const StateOf &state_of);
   /// Handles a state change of an instance. When the instance stops, the daemons keep running until stop().
   void note(std::string_view instance, vrrp::State state);
-  /// Stops the daemons.
-  void stop();
+  /// Stops the daemons. `done` is called once the kernel has confirmed that, or at once if none runs.
+  void stop(std::function<void()> done = {});
+  /// Describes the change that is being retried, if there is one.
+  std::vector<std::string> retries() const;
 
  private:
   void want(const std::vector<netlink::IpvsSyncRole> &roles);
   void release(bool to_other_process);
   void change();
-  bool open(const parser::Config &config);
+  [[nodiscard]] bool open();
+  void send(std::span<const netlink::IpvsSyncRole> stopped, const std::optional<netlink::IpvsSyncDaemon> &started,
+            bool knows_state);
+  void repeat_after(const std::string &failure);
+  void check_complete();
 
   boost::asio::io_context &io_;
   base::Log log_;
   ChildKind process_;
   const Options &options_;
   bool inherits_ = false;
+  /// Daemons other than `running_` may run, or those may not.
+  bool in_doubt_ = false;
+  /// The settings that select the namespace, while the socket is still to be opened.
+  std::unique_ptr<parser::Config> unopened_;
   std::optional<netlink::IpvsTable> kernel_;
   std::optional<SyncPlan> plan_;
   std::vector<netlink::IpvsSyncDaemon> wanted_;
   std::vector<netlink::IpvsSyncDaemon> running_;
+  std::string failure_;
+  std::function<void()> stopped_;
   event::OncePerTurn change_later_;
+  base::Retry retry_;
   base::Lifeline lifeline_;
 };
 
