@@ -92,6 +92,9 @@ class Engine {
   /// Returns texts about the checks and notify scripts that wait for resources. Checks with the same kind and cause
   /// share one: "TCP_CHECK of [10.0.0.1]:tcp:80 and 3 more cannot run: open a socket: Too many open files".
   std::vector<std::string> shortages() const;
+  /// Describe the changes of the IPVS table, and the tracked files, that are being retried.
+  std::vector<std::string> table_retries() const { return table_.retries(); }
+  std::vector<std::string> file_retries() const { return files_.retries(); }
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 

@@ -46,6 +46,7 @@
 #include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/kernel/host_setup.hpp"
+#include "vrrp/kernel/nonlocal_bind.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/notify/notifier.hpp"
 #include "vrrp/notify/observer.hpp"
@@ -205,6 +206,7 @@ class Engine {
   DeferredEffects deferred_effects_;
   Reconciler reconciler_;
   HostSetup host_setup_;
+  NonlocalBind nonlocal_bind_;
   Announcer announcer_;
   Pacer pacer_;
   LinkProber prober_;

@@ -12,7 +12,7 @@ void Engine::prepare(Plan plan) {
 }
 
 void Engine::apply_prepared() {
-  if (!prepared_) return;
+  if (stopped_ || ending_) return;
   auto plan = *std::exchange(prepared_, std::nullopt);
   if (std::exchange(has_started_, true))
     change_instances(std::move(plan));
