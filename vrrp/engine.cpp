@@ -268,6 +268,14 @@ DumpView Engine::view(const IndexedConfig &config) const {
           .sysctls = host_setup_.settings()};
 }
 
+Engine::Failures Engine::failures() const {
+  Failures found{reconciler_.unremoved_vips(), host_setup_.retries(), scripts_.shortages(),
+                 host_setup_.lacks_filter_tables()};
+  for (const auto &texts : {notify_scripts_.shortages(), trackers_.files().retries()})
+    found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());
+  return found;
+}
+
 void Engine::announce(std::string_view instance) {
   const auto at = std::ranges::find(instances_, instance, [](const auto &one) { return one->plan().name; });
   if (at != instances_.end()) (*at)->announce_once();

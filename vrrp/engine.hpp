@@ -97,6 +97,16 @@ class Engine {
     std::function<void(const InstanceOverrides &orders)> keep_orders = [](const InstanceOverrides &) {};
   };
 
+  /// What the engine has failed to do, and keeps trying. The strings are sentences for an operator.
+  struct Failures {
+    std::vector<UnremovedVip> unremoved_vips;
+    std::vector<std::string> host_changes;
+    /// The scripts that cannot be started, and the tracked files that cannot be read.
+    std::vector<std::string> trackers_and_scripts;
+    /// Another program has removed our nftables tables. Only a reload restores them.
+    bool lacks_filter_tables = false;
+  };
+
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.
   static base::SystemResult<std::unique_ptr<Engine>> open(boost::asio::io_context &io, base::Log log,
                                                           base::ScriptRunner &runner, const Options &options);
@@ -120,6 +130,7 @@ class Engine {
   HandoverState hand_over();
   /// Returns the view for the dumps. `config` is the running configuration.
   DumpView view(const IndexedConfig &config) const;
+  Failures failures() const;
   /// Returns the recent inputs of the routers.
   std::vector<RecordedRun> recorded_runs() const { return inputs_.lives(); }
   void clear_counters();

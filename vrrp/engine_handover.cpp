@@ -24,6 +24,8 @@ HandoverState Engine::hand_over() {
   if (resetter_.is_running()) restart_peer_timers();
   resetter_.abort();
   deferred_effects_.finish();
+  // The successor does not know which notify scripts are still waiting.
+  notify_scripts_.release();
   restart_peer_timers();
   HandoverState handover_state;
   handover_state.scripts = scripts_.verdicts();

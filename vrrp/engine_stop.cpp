@@ -61,13 +61,13 @@ void Engine::await_end() {
   limit_stop();
 }
 
-// The timeout does not apply to netlink requests, so that no VIP is left behind however many there are. The parent's
-// timeout is the only limit for those.
+// The timeout does not apply to netlink requests, so that no VIP is left behind however many there are, nor to scripts
+// that a shortage keeps from starting. The parent's timeout is the only limit for those.
 void Engine::limit_stop() {
   stop_limit_.expires_after(stop_grace);
   stop_limit_.async_wait([this](const boost::system::error_code &error) {
     if (error || !stopped_) return;
-    if (!host_setup_.is_released()) return limit_stop();
+    if (!host_setup_.is_released() || !notify_scripts_.shortages().empty()) return limit_stop();
     std::exchange(stopped_, nullptr)();
   });
 }

@@ -168,6 +168,15 @@ void CheckersProcess::report(const std::string &, const ReportCallback &to) {
   reporter_.report(configuration_->config, engine_->status(), to);
 }
 
+std::vector<Problem> CheckersProcess::problems() {
+  std::vector<Problem> all;
+  add_warnings(all, ProblemKind::kernel_error, engine_->table_retries());
+  add_warnings(all, ProblemKind::kernel_error, sync_.retries());
+  add_warnings(all, ProblemKind::shortage, engine_->shortages());
+  add_warnings(all, ProblemKind::shortage, engine_->file_retries());
+  return all;
+}
+
 /// Saves the overrides of real servers. Until that succeeds they apply only for as long as this process runs.
 void CheckersProcess::save_overrides() {
   const auto kept = orders_file_.write(engine_->orders());
@@ -210,9 +219,12 @@ void CheckersProcess::on_bfd_report(const SessionReport &report) {
 
 void CheckersProcess::stop(std::function<void()> done) {
   trim_timer_.cancel();
-  sync_.stop();
-  if (engine_) return engine_->stop(std::move(done));
-  boost::asio::post(io_, std::move(done));
+  const auto one_has_stopped = [running = std::make_shared<int>(2), done = std::move(done)] {
+    if (--*running == 0) done();
+  };
+  sync_.stop(one_has_stopped);
+  if (engine_) return engine_->stop(one_has_stopped);
+  boost::asio::post(io_, one_has_stopped);
 }
 
 }  // namespace sempervivum::daemon

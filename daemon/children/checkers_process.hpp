@@ -41,6 +41,7 @@ class CheckersProcess final : public Engine {
   void stop(std::function<void()> done) override;
   void prepare_hand_over(std::function<void()> done) override;
   std::string hand_over() override;
+  std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
   void report(const std::string &what, const ReportCallback &to) override;
   void obey(const ControlCommand &order, const ReplyCallback &answer) override;

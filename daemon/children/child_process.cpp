@@ -21,6 +21,10 @@ std::vector<int> watched_signals() {
 
 }  // namespace
 
+void add_warnings(std::vector<Problem> &problems, ProblemKind kind, std::vector<std::string> texts) {
+  for (auto &text : texts) problems.push_back({HealthLevel::warning, std::move(text), kind});
+}
+
 ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine,
                            PidFile &pid_file, const Options &options)
     : io_{io},

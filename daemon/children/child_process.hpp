@@ -50,6 +50,9 @@ struct ParentCallbacks {
   EventSender::Send send_events;
 };
 
+/// Appends a warning of `kind` for each text.
+void add_warnings(std::vector<Problem> &problems, ProblemKind kind, std::vector<std::string> texts);
+
 class Engine {
  public:
   Engine() = default;

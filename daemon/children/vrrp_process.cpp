@@ -214,10 +214,7 @@ void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer)
 
 void VrrpProcess::stop(std::function<void()> done) {
   // Connections must be synchronised for as long as this node receives traffic.
-  auto end = [this, done = std::move(done)] {
-    sync_.stop();
-    done();
-  };
+  auto end = [this, done = std::move(done)] { sync_.stop(done); };
   if (engine_) return engine_->stop(hold_, std::move(end));
   boost::asio::post(io_, std::move(end));
 }
@@ -243,6 +240,21 @@ void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
   const auto picture = std::make_shared<const netlink::Picture>(engine_->view(*indexed_config_).picture);
   reporter_.report_in_thread(
       [picture, epoch, lives = engine_->recorded_runs()] { return to_lines(*picture) + to_lines(lives, epoch); }, to);
+}
+
+std::vector<Problem> VrrpProcess::problems() {
+  auto failures = engine_->failures();
+  std::vector<Problem> all;
+  for (const auto &[instance, address, error] : failures.unremoved_vips)
+    all.push_back({HealthLevel::critical, fmt::format("{} cannot remove {}: {}", instance, address, error),
+                   ProblemKind::vip_left});
+  add_warnings(all, ProblemKind::kernel_error, std::move(failures.host_changes));
+  add_warnings(all, ProblemKind::kernel_error, sync_.retries());
+  add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
+  if (failures.lacks_filter_tables)
+    add_warnings(all, ProblemKind::filter_missing,
+                 {"another program has removed our nftables rules; a reload restores them"});
+  return all;
 }
 
 VrrpObserver::Handlers VrrpProcess::observer_handlers() {

@@ -47,6 +47,7 @@ class VrrpProcess final : public Engine {
   void obey(const ControlCommand &order, const ReplyCallback &answer) override;
   std::string hand_over() override;
   void report(const std::string &what, const ReportCallback &to) override;
+  std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
 
   /// Builds the plan that the VRRP process runs for this configuration.

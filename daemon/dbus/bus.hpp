@@ -64,7 +64,8 @@ struct BusChannel {
   explicit BusChannel(BusSettings what) : settings{std::move(what)} {}
 
   /// Called by the event loop. The message waits if the thread has not started yet.
-  void post_message(BusMessage message) {
+  template <class Message>
+  void post_message(Message message) {
     if (!closed) message_queue.put(std::move(message));
   }
 

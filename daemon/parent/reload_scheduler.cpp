@@ -27,8 +27,9 @@ constexpr std::chrono::seconds time_file_timeout{5};
 
 /// Returns the start of the file as encoded bytes, or no bytes during a shortage.
 std::string read_time_file(const std::string &path) {
-  const auto text = event::read_file_start(path);
-  return text.empty() && !base::probe_for_shortage() ? std::string{} : ByteWriter{}.put(text).take();
+  const auto text = event::try_read_file_start(path);
+  if (!text && base::is_shortage(text.error().code)) return {};
+  return ByteWriter{}.put(text.value_or("")).take();
 }
 
 /// Returns an error message, or an empty string.
@@ -81,7 +82,7 @@ void ReloadScheduler::watch_wanted() {
     timer_.assign(std::move(clock));
     wait_for_time();
   } else {
-    const bool lacks_resources = base::is_shortage(errno);
+    const bool lacks_resources = !clock && base::is_shortage(errno);
     if (!watch_retry_.is_failing()) log_.error(messages::reload_time_unwatched, wanted_path_, followed.error().why);
     if (lacks_resources) watch_retry_.schedule();
   }

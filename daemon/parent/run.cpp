@@ -14,7 +14,6 @@
 
 #include "base/descriptor.hpp"
 #include "base/retry.hpp"
-#include "base/shortage.hpp"
 #include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/daemonise.hpp"
@@ -119,8 +118,7 @@ void run_and_wait(std::string_view what, const parser::OptionalCommand &script,
   base::Retry retry{io, [&start] { start(); }};
   start = [&] {
     runner.run(*command, limit, [&](const base::RunResult &result) {
-      const bool lacks_resources = result.kind == base::RunResult::Kind::not_started && base::is_shortage(result.code);
-      if (lacks_resources && base::Clock::now() < last_start) return retry.schedule();
+      if (result.lacked_resources() && base::Clock::now() < last_start) return retry.schedule();
       if (!result.ok()) log.warning("{} {} {}", what, command->path, describe_script_end(result));
       io.stop();
     });

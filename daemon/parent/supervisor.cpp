@@ -145,11 +145,7 @@ void Supervisor::run_loop() {
 /// Removes the links, static resources, filter rules and sysctls of a crashed VRRP process. Its VIPs are gone already.
 void Supervisor::clean_up_after_crash() {
   if (!guard_.has_crashed()) return;
-  try {
-    vrrp::clean_up(log_, saved_settings_path(options_, running().config.process));
-  } catch (const boost::system::system_error &error) {
-    log_.error("Cannot clean up after the VRRP process: {}", error.what());
-  }
+  vrrp::clean_up(log_, saved_settings_path(options_, running().config.process));
 }
 
 void Supervisor::start_children() {

@@ -87,6 +87,19 @@ def test_every_source_directory_has_a_meson_build():
     assert not without
 
 
+def test_each_ignored_result_has_a_reason():
+    """The comment may cover several such lines in a row."""
+    wrong = []
+    for path in tree.files(*tree.CPP, under=tree.FOLDERS):
+        explained = False
+        for number, line in enumerate(tree.lines(path), 1):
+            ignores = re.search(r"std::ignore = [^;]*\(", line)
+            if ignores and not explained and "//" not in line:
+                wrong.append(f"{path}:{number}")
+            explained = line.lstrip().startswith("//") or bool(ignores) and explained
+    assert not wrong, "\n".join(wrong)
+
+
 def test_files_are_short():
     kept = tree.files(*tree.CPP, ".py", ".build", ".sh")
     limits = {path: MAX_TEST_LINES if path.parts[0] == "test" else MAX_LINES for path in kept}
