@@ -8,6 +8,7 @@
 
 #include <cerrno>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "base/socket_options.hpp"
@@ -22,11 +23,13 @@ constexpr std::size_t reply_buffer_size = 1 << 16;
 
 auto failure(int code) { return base::unexpected(base::SystemError{code, "ask the kernel through netlink"}); }
 
-/// Returns whether `fd` becomes readable before `end`.
+/// Waits until `fd` may be readable, and returns false if `end` comes first.
 bool wait_for(base::Fd fd, base::Instant end) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - base::Clock::now()).count();
   pollfd waited{fd.number(), POLLIN, 0};
-  return left > 0 && poll(&waited, 1, static_cast<int>(left)) > 0;
+  const int ready = left > 0 ? poll(&waited, 1, static_cast<int>(left)) : 0;
+  if (ready < 0) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  return ready != 0;
 }
 
 /// Returns the errno that ends the reply (0 for success), or nothing if more messages follow.

@@ -79,7 +79,8 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
     log_.error(messages::cannot_run, obstacle);
-    vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process));
+    vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process),
+                   vrrp::firewall_table(configuration.config));
     return exit_config;
   }
   if (const auto searched = find_predecessor(configuration); !searched) {

@@ -8,8 +8,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <thread>
 #include <utility>
 
+#include "base/clock.hpp"
 #include "base/shortage.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/ipc/handover_snapshot.hpp"
@@ -50,6 +52,18 @@ pid_t peer(base::Fd socket) {
   socklen_t size = sizeof who;
   const bool known = getsockopt(socket.number(), SOL_SOCKET, SO_PEERCRED, &who, &size) == 0;
   return known && who.uid == geteuid() ? who.pid : 0;
+}
+
+/// Blocks until a message arrives, the other process has gone (ECONNRESET), or `end` has come.
+base::SystemResult<ControlMessage> receive_before(base::Fd socket, base::Instant end) {
+  for (;;) {
+    auto message = receive_message(socket);
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - base::Clock::now());
+    if (message || !base::is_shortage(message.error().code) || left.count() <= 0) return message;
+    pollfd readable{socket.number(), POLLIN, 0};
+    if (message.error().code != EAGAIN || poll(&readable, 1, static_cast<int>(left.count())) < 0)
+      std::this_thread::sleep_for(std::chrono::milliseconds{10});
+  }
 }
 
 }  // namespace
@@ -129,7 +143,7 @@ void HandoverServer::watch_service_socket() {
 // A successor connects just after it has written the pid file, so the file must be found taken twice in a row.
 void HandoverServer::watch_pid_file(std::string path, bool was_taken) {
   lifeline_.call_after(pid_file_timer_, pid_file_interval, [this, path = std::move(path), was_taken] {
-    const bool is_taken = successor_ == 0 && is_running(path);
+    const bool is_taken = successor_ == 0 && !accept_retry_.is_failing() && is_running(path);
     if (is_taken && was_taken) return give_up();
     watch_pid_file(path, is_taken);
   });
@@ -139,7 +153,12 @@ void HandoverServer::give_up() {
   limit_.cancel();
   pid_file_timer_.cancel();
   service_socket_.reset();
-  listener_.close();
+  // A successor that is still in the backlog takes the end of its connection for our exit.
+  if (accept_retry_.is_failing())
+    listener_.cancel();
+  else
+    listener_.close();
+  accept_retry_.reset();
   handlers_.unclaimed();
 }
 
@@ -159,9 +178,7 @@ base::SystemResult<std::optional<HandoverClient>> HandoverClient::find(const std
 }
 
 std::optional<ControlMessage> HandoverClient::await(Kind kind, std::chrono::milliseconds limit) {
-  pollfd readable{socket_.number(), POLLIN, 0};
-  if (poll(&readable, 1, static_cast<int>(limit.count())) != 1) return std::nullopt;
-  auto message = receive_message(socket_.borrow());
+  auto message = receive_before(socket_.borrow(), base::Clock::now() + limit);
   if (!message || message->kind != kind) return std::nullopt;
   return std::move(*message);
 }
@@ -181,12 +198,8 @@ std::string HandoverClient::claim(std::chrono::seconds timeout) {
 }
 
 void HandoverClient::wait_for_exit() {
-  pollfd gone{socket_.number(), POLLIN, 0};
-  const auto end = std::chrono::steady_clock::now() + predecessor_exit_timeout;
-  while (std::chrono::steady_clock::now() < end && poll(&gone, 1, 100) >= 0) {
-    const auto message = receive_message(socket_.borrow());
-    if (!message && message.error().code == ECONNRESET) return;
-  }
+  const auto end = base::Clock::now() + predecessor_exit_timeout;
+  while (receive_before(socket_.borrow(), end)) continue;
 }
 
 }  // namespace sempervivum::daemon

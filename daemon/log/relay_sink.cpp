@@ -102,7 +102,7 @@ bool RelaySink::drain(std::chrono::milliseconds limit) {
   if (!thread_) return true;
   const auto deadline = wall_time_after(limit);
   pollfd space{write_end_.number(), POLLOUT, 0};
-  if (poll(&space, 1, static_cast<int>(limit.count())) != 1 || ::write(space.fd, &end_of_lines, 1) != 1) return false;
+  if (poll(&space, 1, static_cast<int>(limit.count())) == 0 || ::write(space.fd, &end_of_lines, 1) != 1) return false;
   if (pthread_timedjoin_np(*thread_, nullptr, &deadline) != 0) return false;
   thread_.reset();
   return true;

@@ -27,7 +27,7 @@ enum ExitCode : int {
 
 /// Returns the exit status of a child whose start has failed with this errno value.
 constexpr ExitCode exit_status_for(int error) {
-  if (base::is_shortage(error)) return exit_shortage;
+  if (base::is_shortage(error) || error == ETIMEDOUT) return exit_shortage;
   return error == EPERM ? exit_permission : exit_fatal;
 }
 

@@ -83,7 +83,8 @@ void Children::enter_child(const Child &child, base::UniqueFd control, pid_t par
   try {
     io_.notify_fork(boost::asio::execution_context::fork_child);
   } catch (const boost::system::system_error &) {
-    _exit(exit_shortage);
+    // Asio has left the parent's epoll instance by now, and nothing else matters for a loop that is about to end. It
+    // fails here for good once epoll has refused a descriptor, because it still lists that one.
   }
   prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (getppid() != parent) raise(SIGTERM);

@@ -35,6 +35,7 @@
 #include "event/side_thread.hpp"
 #include "event/signals.hpp"
 #include "vrrp/kernel/clean_up.hpp"
+#include "vrrp/plan/firewall_plan.hpp"
 #include "vrrp/track/process_events.hpp"
 
 namespace sempervivum::daemon {
@@ -215,7 +216,7 @@ class Parent {
   void clean_up() {
     const auto space = network_namespace(options_, {});
     if (is_running(parent_pid_path(options_, {})) || (!space.empty() && !enter_network_namespace(space))) return;
-    vrrp::clean_up(log_, saved_settings_path(options_, {}));
+    vrrp::clean_up(log_, saved_settings_path(options_, {}), vrrp::firewall_table({}));
   }
 
   bool go_to_background() {

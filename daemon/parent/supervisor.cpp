@@ -145,7 +145,7 @@ void Supervisor::run_loop() {
 /// Removes the links, static resources, filter rules and sysctls of a crashed VRRP process. Its VIPs are gone already.
 void Supervisor::clean_up_after_crash() {
   if (!guard_.has_crashed()) return;
-  vrrp::clean_up(log_, saved_settings_path(options_, running().config.process));
+  vrrp::clean_up(log_, saved_settings_path(options_, running().config.process), vrrp::firewall_table(running().config));
 }
 
 void Supervisor::start_children() {

@@ -18,17 +18,34 @@ constexpr std::chrono::seconds stall_check_interval{1};
 /// The time for a restart after the crash of a process that had no master, but may have had a VIP yet to remove.
 constexpr std::chrono::seconds restart_allowance{1};
 
-/// Reads no file, so the plans lack scripts, keys, and the routes and rules that use names of iproute2.
-std::vector<vrrp::InstancePlan> instances_of(const std::set<std::shared_ptr<Configuration>> &configurations) {
+/// Reads no file, so the plan lacks scripts, keys, and the routes and rules that use names of iproute2.
+vrrp::Plan plan_without_files(const Configuration &configuration) {
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
     return std::optional<base::Command>{};
   };
+  return vrrp::make_plan(configuration.config, no_script, netlink::IprouteNames{}, vrrp::no_key_files,
+                         vrrp::this_host());
+}
+
+std::vector<vrrp::InstancePlan> instances_of(const std::set<std::shared_ptr<Configuration>> &configurations) {
   std::vector<vrrp::InstancePlan> all;
   for (const auto &configuration : configurations) {
-    auto plan = vrrp::make_plan(configuration->config, no_script, netlink::IprouteNames{}, vrrp::no_key_files,
-                                vrrp::this_host());
+    auto plan = plan_without_files(*configuration);
     std::ranges::move(plan.instances, std::back_inserter(all));
   }
+  return all;
+}
+
+/// Returns the virtual and the static routes and rules.
+vrrp::Resources routing_of(const Configuration &configuration) {
+  const auto plan = plan_without_files(configuration);
+  vrrp::Resources all;
+  const auto add = [&all](const auto &owner) {
+    std::ranges::copy(owner.routes, std::back_inserter(all.routes));
+    std::ranges::copy(owner.rules, std::back_inserter(all.rules));
+  };
+  std::ranges::for_each(plan.instances, add);
+  for (const auto &group : plan.static_resources) add(group.resources);
   return all;
 }
 
@@ -49,7 +66,9 @@ VipGuard::VipGuard(boost::asio::io_context &io, const Options &options, base::Lo
                log,
                {.is_needed = [this] { return is_removal_needed(); },
                 .removing = [this](const auto &instance, const auto &vip) { on_removing(instance, vip); },
-                .done = [this] { callbacks_.idle(); }}} {
+                .done = [this] { callbacks_.idle(); }}},
+      routing_remover_{
+          io, log, {.is_needed = [this] { return enabled_; }, .removing = {}, .done = [this] { callbacks_.idle(); }}} {
   if (enabled_) wait_for_expiry();
 }
 
@@ -92,7 +111,11 @@ void VipGuard::on_removing(const std::string &instance, const std::string &vip) 
   callbacks_.removing(instance, text);
 }
 
-void VipGuard::on_started() { crashed_.clear(); }
+void VipGuard::on_started() {
+  for (const auto &crashed : std::exchange(crashed_, {}))
+    if (crashed != vrrp_.configuration)
+      routing_remover_.remove_routing(vrrp::difference(routing_of(*crashed), routing_of(*vrrp_.configuration)));
+}
 
 // A process that has neither started nor used the lease has no VIPs. Those on the host may be its predecessor's.
 void VipGuard::on_crash() {

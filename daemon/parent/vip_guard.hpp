@@ -42,6 +42,7 @@ class VipGuard {
            const Child &vrrp, base::Fd lease, Callbacks callbacks);
 
   /// A VRRP process has applied its configuration, and with that has taken over what its predecessor left.
+  /// If a reload came between them, the guard removes the routes and rules that only the predecessor knew.
   void on_started();
   /// The VRRP process has ended without an orderly stop.
   void on_crash();
@@ -50,7 +51,7 @@ class VipGuard {
 
   /// Call it when the daemon stops and no child runs any more. The daemon may exit once the guard is idle.
   void release();
-  bool is_idle() const { return remover_.is_idle(); }
+  bool is_idle() const { return remover_.is_idle() && routing_remover_.is_idle(); }
   /// Returns whether a VRRP process has crashed, and no other has cleaned up after it.
   bool has_crashed() const { return !crashed_.empty(); }
 
@@ -81,6 +82,8 @@ class VipGuard {
   std::optional<vrrp::TakeoverListener> listener_;
   boost::asio::steady_timer stall_timer_;
   vrrp::VipRemover remover_;
+  /// Works while the lease is held, too.
+  vrrp::VipRemover routing_remover_;
   base::Lifeline lifeline_;
 };
 

@@ -52,11 +52,17 @@ void VipRemover::remove(InstancePlan instance) {
   if (!awaits_reply_) next_attempt_.schedule();
 }
 
+void VipRemover::remove_routing(const Resources &unplanned) {
+  std::ranges::copy(unplanned.routes, std::back_inserter(routing_.routes));
+  std::ranges::copy(unplanned.rules, std::back_inserter(routing_.rules));
+  if (!awaits_reply_ && !routing_.empty()) next_attempt_.schedule();
+}
+
 void VipRemover::attempt() {
   if (!callbacks_.is_needed()) return finish();
   const auto monitor = netlink::Monitor::open(io_);
   if (!monitor) return fail(monitor.error().message());
-  Resources left;
+  auto left = resolve(routing_, monitor->picture()).found;
   for (const auto &instance : instances_) {
     auto found = removable_resources(instance, monitor->picture());
     std::erase_if(found.addresses, [this](const PlannedAddress &vip) { return refused_.contains(describe(vip)); });
@@ -82,15 +88,18 @@ void VipRemover::attempt() {
 // The next attempt finds out whether the VIPs are gone.
 void VipRemover::on_reply(const ResourceBatch::Subjects &subjects, std::span<const netlink::RequestError> errors) {
   awaits_reply_ = false;
+  bool is_complete = true;
   for (const auto &error : errors) {
     const auto subject = subjects.at(error.index, error.code);
     if (base::is_shortage(error.code) || error.code == ETIMEDOUT) {
       fail(subject.text + ": " + error.message());
+      is_complete = false;
       continue;
     }
     refused_.insert(subject.text);
     if (!subject.harmless) log_.error("Cannot remove {}: {}", subject.text, error.message());
   }
+  if (is_complete) routing_ = {};
   next_attempt_.schedule();
 }
 
@@ -102,6 +111,7 @@ void VipRemover::fail(const std::string &reason) {
 
 void VipRemover::finish() {
   instances_.clear();
+  routing_ = {};
   reported_.clear();
   refused_.clear();
   has_failed_ = false;

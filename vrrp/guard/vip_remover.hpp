@@ -42,8 +42,10 @@ class VipRemover {
 
   /// Starts from the event loop, after a short delay that lets further instances join the same request.
   void remove(InstancePlan instance);
+  /// Removes routes and rules that belong to no instance any more.
+  void remove_routing(const Resources &unplanned);
 
-  bool is_idle() const { return instances_.empty(); }
+  bool is_idle() const { return instances_.empty() && routing_.empty(); }
   /// Returns whether an attempt has failed, so that a VIP may still be there.
   bool has_failed() const { return has_failed_; }
 
@@ -57,6 +59,7 @@ class VipRemover {
   base::Log log_;
   Callbacks callbacks_;
   std::vector<InstancePlan> instances_;
+  Resources routing_;
   /// The VIPs that have been passed to `removing`, and those that the kernel refuses to remove, by describe().
   std::set<std::string> reported_;
   std::set<std::string> refused_;

@@ -40,9 +40,10 @@ base::SystemResult<bool> find_vrrp_daemon();
 /// Like find_vrrp_daemon(), but false if that fails. Nothing may be removed because of this answer.
 bool is_vrrp_daemon_running();
 
-/// Removes the stale VIPs, links, routes and rules, and restores the sysctls recorded in the file `settings_memory`. It
-/// is for a start that fails: another node has the VIPs by now, and nothing else would remove them here. Blocks until
-/// the kernel has finished. During a shortage it tries again, for ten seconds at most.
-void clean_up(base::Log log, const std::string &settings_memory);
+/// Removes the stale VIPs, links, routes and rules and the nftables tables named `filter_table`, and restores the
+/// sysctls recorded in the file `settings_memory`. It is for a daemon that exits without a VRRP process: another node
+/// has the VIPs by now, and nothing else would remove them here. Blocks until the kernel has finished. During a
+/// shortage it tries again, for ten seconds at most.
+void clean_up(base::Log log, const std::string &settings_memory, const std::string &filter_table);
 
 }  // namespace sempervivum::vrrp

@@ -44,10 +44,14 @@ bool FirewallPlan::needs_index_of(const std::string &interface) const {
          std::ranges::any_of(vmacs6, is_on_it) || std::ranges::any_of(link_local, is_on_it);
 }
 
+std::string firewall_table(const parser::Config &config) {
+  const auto table = config.global.firewall.nftables.value_or("");
+  return table.empty() ? default_table : table;
+}
+
 FirewallPlan firewall_plan(const parser::Config &config, const Plan &plan) {
   const auto &given = config.global.firewall;
-  const auto table = given.nftables.value_or("");
-  FirewallPlan firewall{.table = table.empty() ? default_table : table,
+  FirewallPlan firewall{.table = firewall_table(config),
                         .priority = given.nftables_priority.value_or(-1),
                         .counters = given.nftables_counters};
   for (std::size_t at = 0; at < plan.instances.size(); ++at)

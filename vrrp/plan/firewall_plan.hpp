@@ -46,6 +46,8 @@ struct FirewallPlan {
   bool operator==(const FirewallPlan &) const = default;
 };
 
+/// Returns the name of our nftables tables.
+std::string firewall_table(const parser::Config &config);
 FirewallPlan firewall_plan(const parser::Config &config, const Plan &plan);
 
 }  // namespace sempervivum::vrrp
