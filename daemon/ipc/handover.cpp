@@ -1,6 +1,7 @@
 #include "daemon/ipc/handover.hpp"
 
 #include <poll.h>
+#include <signal.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -198,8 +199,16 @@ std::string HandoverClient::claim(std::chrono::seconds timeout) {
 }
 
 void HandoverClient::wait_for_exit() {
-  const auto end = base::Clock::now() + predecessor_exit_timeout;
-  while (receive_before(socket_.borrow(), end)) continue;
+  const auto exits_within = [this](base::Duration time) {
+    const auto end = base::Clock::now() + time;
+    auto message = receive_before(socket_.borrow(), end);
+    while (message) message = receive_before(socket_.borrow(), end);
+    return message.error().code != EAGAIN;
+  };
+  if (exits_within(predecessor_exit_timeout)) return;
+  // It would remove our addresses and run its stop scripts whenever it went on.
+  kill(predecessor_, SIGKILL);
+  exits_within(std::chrono::seconds{1});
 }
 
 }  // namespace sempervivum::daemon

@@ -88,7 +88,7 @@ class HandoverClient {
   [[nodiscard]] bool send_configuration(const std::string &snapshot);
   /// Returns the handover state, or an empty string if the old process sent none. That process exits afterwards.
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
-  /// Waits until the old process has exited, for at most 6 s.
+  /// Waits until the old process has exited. After 6 s it counts as hung, and is killed.
   void wait_for_exit();
   pid_t predecessor() const { return predecessor_; }
 

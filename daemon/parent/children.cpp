@@ -123,6 +123,7 @@ void Children::respawn(Child &child, pid_t died) {
 }
 
 void Children::retire(Child &child) {
+  child.died = false;
   child.timer.cancel();
   if (!child.running() || std::exchange(child.retired, true)) return;
   kill(child.pid, SIGTERM);

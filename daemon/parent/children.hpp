@@ -52,6 +52,8 @@ struct Child {
   pid_t pid = 0;
   /// It has reported that its startup is complete.
   bool started = false;
+  /// It has died, and no successor has completed its startup yet.
+  bool died = false;
   /// The configuration no longer needs it, and it has been sent SIGTERM.
   bool retired = false;
   /// It has been asked to wait for a successor.

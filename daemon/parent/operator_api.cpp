@@ -120,6 +120,15 @@ void OperatorApi::on_status(Child &child, const std::string &what, std::string r
   status_service_.pass_on(what.empty() ? child.facts().pid_file : what, std::move(report));
 }
 
+std::vector<Problem> OperatorApi::problems_with(const Child &child) const {
+  auto problems = child.kind == ChildKind::vrrp ? guard_.problems() : std::vector<Problem>{};
+  if (child.died)
+    problems.push_back({HealthLevel::critical,
+                        fmt::format("the {} process has died, and is not back yet", child.facts().pid_file),
+                        ProblemKind::process_died});
+  return problems;
+}
+
 void OperatorApi::send_own_status() {
   ParentReport report{.daemon = {std::string{own_version()}, getpid(), base::rounded(reloads_.started)},
                       .reload = {.ok = reloads_.ok,
@@ -130,8 +139,7 @@ void OperatorApi::send_own_status() {
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
-    if (auto problems = guard_.problems(); child.kind == ChildKind::vrrp && !problems.empty())
-      report.processes.back().problems = std::move(problems);
+    if (auto problems = problems_with(child); !problems.empty()) report.processes.back().problems = std::move(problems);
   }
   status_service_.pass_on("parent", record::to_json(report));
 }

@@ -66,6 +66,7 @@ class OperatorApi {
 
   void request_status(const std::string &what);
   void on_status(Child &child, const std::string &what, std::string report);
+  std::vector<Problem> problems_with(const Child &child) const;
   void send_own_status();
   void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
   void preview(const HttpRequest &request, HttpServer::Respond respond);

@@ -18,6 +18,7 @@
 #include "daemon/dump/dump.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
+#include "daemon/host/pid_file.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -142,10 +143,13 @@ void Supervisor::run_loop() {
   }
 }
 
-/// Removes the links, static resources, filter rules and sysctls of a crashed VRRP process. Its VIPs are gone already.
+/// Removes the links, static resources, filter rules, sysctls and pid file of a crashed VRRP process. Its VIPs are gone
+/// already.
 void Supervisor::clean_up_after_crash() {
   if (!guard_.has_crashed()) return;
   vrrp::clean_up(log_, saved_settings_path(options_, running().config.process), vrrp::firewall_table(running().config));
+  if (const auto pid_file = child_pid_path(ChildKind::vrrp, options_, running().config.process); !is_running(pid_file))
+    unlink(pid_file.c_str());
 }
 
 void Supervisor::start_children() {
@@ -224,6 +228,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   if (!children_.is_needed(child.kind)) return;
   // One reload removed the need for this child, and a later one needs it again.
   if (child.retired) return children_.spawn(child);
+  child.died = true;
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},
                        death.text.empty() ? "has ended" : death.text);
@@ -241,6 +246,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::started:
       child.started = true;
+      child.died = false;
       child.start_retry.reset();
       if (child.kind == ChildKind::vrrp) guard_.on_started();
       child.configuration->has_run = true;

@@ -1,11 +1,13 @@
 #include "daemon/parent/vip_guard.hpp"
 
 #include <fmt/format.h>
+#include <signal.h>
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
+#include "daemon/log/messages.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::daemon {
@@ -15,6 +17,9 @@ using LeaseState = vrrp::Lease::State;
 
 /// How often the guard looks whether a stall has ended.
 constexpr std::chrono::seconds stall_check_interval{1};
+/// This gives a stalled process as long as the watchdog of the systemd unit does. A pause of the whole machine counts
+/// as one check.
+constexpr int stall_checks_before_kill = 30;
 /// The time for a restart after the crash of a process that had no master, but may have had a VIP yet to remove.
 constexpr std::chrono::seconds restart_allowance{1};
 
@@ -89,12 +94,20 @@ void VipGuard::check_lease() {
     return;
   }
   if (!vrrp_.running()) return listener_.reset();
-  if (!listener_)
+  if (!listener_) {
+    checks_since_takeover_.reset();
     listener_.emplace(io_, instances_of(configurations_in_use()),
                       [this](vrrp::InstancePlan instance) { remover_.remove(std::move(instance)); });
-  lifeline_.call_after(stall_timer_, stall_check_interval, [this] {
-    if (listener_) check_lease();
-  });
+  }
+  lifeline_.call_after(stall_timer_, stall_check_interval, [this] { on_stall_check(); });
+}
+
+void VipGuard::on_stall_check() {
+  if (listener_) check_lease();
+  if (!listener_ || !checks_since_takeover_ || ++*checks_since_takeover_ != stall_checks_before_kill) return;
+  log_.error(messages::child_hangs, vrrp_.facts().name, vrrp_.pid,
+             (stall_checks_before_kill * stall_check_interval).count());
+  kill(vrrp_.pid, SIGKILL);
 }
 
 bool VipGuard::is_removal_needed() const { return enabled_ && (releases_ || lease_.state() == LeaseState::expired); }
@@ -104,7 +117,8 @@ VipGuard::ConfigurationSet VipGuard::configurations_in_use() const {
   return {vrrp_.configuration, configurations_.upcoming()};
 }
 
-void VipGuard::on_removing(const std::string &instance, const std::string &vip) const {
+void VipGuard::on_removing(const std::string &instance, const std::string &vip) {
+  if (!checks_since_takeover_) checks_since_takeover_ = 0;
   const auto text = fmt::format("removing {}, because the VRRP process {}", vip,
                                 has_crashed() ? "has died" : "is stalled and another node has taken over");
   log_.warning("({}) {}", instance, text);

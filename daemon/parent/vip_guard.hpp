@@ -2,7 +2,8 @@
 ///
 /// The lease on the VIPs (vrrp/guard/lease.hpp) expires when the backups are about to take over. If the VRRP process
 /// has died and no new one has started by then, the guard removes all its VIPs. If the process has stalled, the guard
-/// removes the VIPs of each instance that another node advertises, so that a master without a backup keeps serving.
+/// removes only the VIPs that another node advertises, so that a master without a backup keeps serving. If the stall
+/// goes on after that, the guard kills the process, because only a new one could take the VIPs back.
 ///
 /// With --dont-release-vrrp the guard does nothing.
 ///
@@ -63,8 +64,9 @@ class VipGuard {
 
   void wait_for_expiry();
   void check_lease();
+  void on_stall_check();
   bool is_removal_needed() const;
-  void on_removing(const std::string &instance, const std::string &vip) const;
+  void on_removing(const std::string &instance, const std::string &vip);
   ConfigurationSet configurations_in_use() const;
 
   boost::asio::io_context &io_;
@@ -80,6 +82,8 @@ class VipGuard {
   bool releases_ = false;
   /// Exists while the VRRP process is stalled.
   std::optional<vrrp::TakeoverListener> listener_;
+  /// The number of checks of this stall since another node has taken over.
+  std::optional<int> checks_since_takeover_;
   boost::asio::steady_timer stall_timer_;
   vrrp::VipRemover remover_;
   /// Works while the lease is held, too.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <span>
+#include <tuple>
 
 namespace {
 
@@ -44,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   while (!datagram.empty()) {
     const auto message = take_message(datagram);
     if (!message) break;
-    parse_family(*message);
+    std::ignore = parse_family(*message);
     if (const auto report = parse_ipvs_service(*message, family)) write_again(report->service);
     if (const auto report = parse_ipvs_destination(*message, family)) write_again(report->destination);
   }

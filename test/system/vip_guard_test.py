@@ -1,6 +1,7 @@
 """The parent removes the VIPs of a VRRP process that is dead or stalled, and only then."""
 
 import os
+import pathlib
 import signal
 
 import pytest
@@ -66,6 +67,34 @@ def test_an_untracked_vip_returns_after_a_stall(lab, node, peer):
     peer.wait_lacks(ADDRESS)
 
 
+def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(lab, node, peer):
+    def text(priority, *more):
+        return config.whole(config.instance(f"priority {priority}", "advert_int 0.1",
+                                            config.block("virtual_ipaddress", f"{ADDRESS}/24", *more),
+                                            config.block("virtual_routes", "10.60.0.0/24 dev eth0")))
+    node.start(text(200, "10.9.0.101/24"))
+    node.wait_holds(ADDRESS)
+    os.kill(vrrp_process(node), signal.SIGSTOP)
+    peer.start(text(100))
+    node.wait_lacks(ADDRESS)
+    assert " 10.9.0.101/" in node.run("ip", "-o", "address")
+    assert "10.60.0.0/24" in node.run("ip", "route")
+    peer.daemon.stop()
+    node.wait_holds(ADDRESS, 60)
+
+
+def test_a_successor_kills_a_stalled_predecessor(lab, node):
+    old = node.start(ALONE, options=(*OPTIONS, "--handover=60"))
+    node.wait_holds(ADDRESS)
+    stalled = vrrp_process(node)
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    os.kill(stalled, signal.SIGSTOP)
+    node.start(ALONE).wait_state("MASTER", 30)
+    old.wait_exit()
+    node.wait_holds(ADDRESS)
+
+
 def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab, node, peer):
     node.start(ALONE)
     node.wait_holds(ADDRESS)
@@ -81,11 +110,14 @@ def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab
     assert not node.daemon.said(REMOVING)
 
 
-def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(node):
+def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(lab, binaries):
+    ctl = pathlib.Path(binaries["ours"]).parent / "ctl/keepalivedctl"
+    node = lab.node("a", binaries["ours"], binds={"/run/lab/keepalivedctl": str(ctl)})
     node.start(ALONE)
     kill_until_delayed(node, 4)
     node.wait_lacks(ADDRESS)
     assert not children(node.daemon.pid)
+    assert "CRITICAL, the vrrp process has died" in node.run("/run/lab/keepalivedctl", "health", check=False)
     node.daemon.wait_said(REMOVING + ".*has died")
     node.wait_holds(ADDRESS, 20)
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/protocol/advert.hpp"
@@ -44,18 +45,22 @@ std::span<const std::byte> vrrp_message_in(base::Family family, std::span<const 
 
 }  // namespace
 
-bool is_takeover_of(const InstancePlan &instance, std::span<const std::byte> message) {
-  if (message.size() < advert_addresses_at || claimed_vrid(message) != instance.router.vrid) return false;
-  if (std::to_integer<std::uint8_t>(message[advert_priority_at]) == base::resign_priority.value()) return false;
+std::optional<InstancePlan> taken_over_part(const InstancePlan &instance, std::span<const std::byte> message) {
+  if (message.size() < advert_addresses_at || claimed_vrid(message) != instance.router.vrid) return std::nullopt;
+  if (std::to_integer<std::uint8_t>(message[advert_priority_at]) == base::resign_priority.value()) return std::nullopt;
   const auto size = base::IpAddress::any(instance.family).bytes().size();
+  std::set<base::IpAddress> advertised;
   auto rest = message.subspan(advert_addresses_at);
   for (auto count = std::to_integer<unsigned>(message[advert_count_at]); count > 0 && rest.size() >= size; --count) {
-    const base::IpAddress advertised{instance.family, rest.first(size)};
-    const auto is_it = [&](const PlannedAddress &vip) { return vip.address.address == advertised; };
-    if (std::ranges::any_of(instance.addresses, is_it)) return true;
+    advertised.emplace(instance.family, rest.first(size));
     rest = rest.subspan(size);
   }
-  return instance.addresses.empty();
+  auto part = instance;
+  std::erase_if(part.addresses, [&](const PlannedAddress &vip) { return !advertised.contains(vip.address.address); });
+  if (part.addresses.empty() && !instance.addresses.empty()) return std::nullopt;
+  part.routes.clear();
+  part.rules.clear();
+  return part;
 }
 
 TakeoverListener::TakeoverListener(boost::asio::io_context &io, std::vector<InstancePlan> instances, Callback callback)
@@ -87,7 +92,10 @@ void TakeoverListener::on_packet(base::Family family, std::span<const std::byte>
   const auto message = vrrp_message_in(family, packet);
   for (auto [at, end] = instances_.equal_range({family, claimed_vrid(message)}); at != end;) {
     const auto current = at++;
-    if (is_takeover_of(current->second, message)) callback_(std::move(instances_.extract(current).mapped()));
+    auto part = taken_over_part(current->second, message);
+    if (!part) continue;
+    instances_.erase(current);
+    callback_(std::move(*part));
   }
 }
 

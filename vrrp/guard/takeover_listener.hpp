@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -21,13 +22,15 @@
 
 namespace sempervivum::vrrp {
 
-/// Returns whether a VRRP message of the instance's family is that of a master with the instance's VRID and with one of
-/// its VIPs. The same VRID with other addresses belongs to another cluster.
-bool is_takeover_of(const InstancePlan &instance, std::span<const std::byte> message);
+/// Returns the part of the instance that the sender of a VRRP message has taken over: the VIPs that it advertises, and
+/// the excluded ones. Routes and rules are not part of it, because other instances may need them. Returns nothing
+/// unless the sender is a master with the instance's VRID and one of its VIPs; otherwise it belongs to another cluster.
+std::optional<InstancePlan> taken_over_part(const InstancePlan &instance, std::span<const std::byte> message);
 
 class TakeoverListener {
  public:
-  /// Is called once for each instance that another node advertises. It must not destroy the listener.
+  /// Is called once for each instance that another node advertises, with taken_over_part(). It must not destroy the
+  /// listener.
   using Callback = std::function<void(InstancePlan instance)>;
 
   TakeoverListener(boost::asio::io_context &io, std::vector<InstancePlan> instances, Callback callback);

@@ -38,9 +38,11 @@ void Firewall::remove_stale(const std::string &table) {
 base::SystemResult<void> Firewall::find_stale() {
   if (!stale_table_) return {};
   for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
-    const auto has_vips = socket_.has_set(family, *stale_table_, vip_set);
-    if (!has_vips) return base::unexpected(has_vips.error());
-    if (*has_vips) installed_tables_.insert(*stale_table_);
+    for (const auto *set : {vip_set, vmac_map}) {
+      const auto is_ours = socket_.has_set(family, *stale_table_, set);
+      if (!is_ours) return base::unexpected(is_ours.error());
+      if (*is_ours) installed_tables_.insert(*stale_table_);
+    }
   }
   stale_table_.reset();
   return {};

@@ -92,7 +92,7 @@ class FirewallTable {
     add_vmac_map(plan_.vmacs4);
     auto igmp = table_.add_rule(from_vip.chain);
     igmp.load(ipv4_protocol).equals(filter_value<std::uint8_t>(IPPROTO_IGMP));
-    drop(from_macvlan(igmp, rules).load(to_vip.ipv4_address).load(NFT_META_OIF, NFT_REG_2).duplicate("vmac_map"));
+    drop(from_macvlan(igmp, rules).load(to_vip.ipv4_address).load(NFT_META_OIF, NFT_REG_2).duplicate(vmac_map));
   }
 
   void filter_ipv6_vmacs(VmacRules rules) {
@@ -108,7 +108,7 @@ class FirewallTable {
     drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), listener_report)
              .load(to_vip.ipv6_address)
              .load(NFT_META_OIF, NFT_REG_2)
-             .duplicate("vmac_map"));
+             .duplicate(vmac_map));
     drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), router_solicitation)
              .load(NFT_META_OIF)
              .in_set("vmac_set"));
@@ -171,7 +171,7 @@ class FirewallTable {
       const auto base_index = index_of(base);
       if (vmac_index && base_index) elements.try_emplace(*vmac_index, *base_index);
     }
-    table_.add_set("vmac_map", iface_index_type, elements, NFT_SET_MAP);
+    table_.add_set(vmac_map, iface_index_type, elements, NFT_SET_MAP);
   }
 
   static FilterRule &from_macvlan(FilterRule &rule, VmacRules rules) {

@@ -14,6 +14,8 @@ namespace sempervivum::vrrp {
 
 /// The set of VIPs, which the table of either family has if it filters any.
 inline constexpr auto vip_set = "vips";
+/// The tables for VMACs have this map.
+inline constexpr auto vmac_map = "vmac_map";
 
 /// How much of the rules for VMACs the kernel supports.
 enum class VmacRules : std::uint8_t {

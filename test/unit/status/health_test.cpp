@@ -102,6 +102,16 @@ TEST_CASE("a process that hangs is not alive") {
         "hangs unready CRITICAL: the vrrp process (813) has not answered for 12 s");
 }
 
+TEST_CASE("what a process keeps trying counts with its own level") {
+  const auto with = [](const std::string &problem) {
+    return verdict(status_with(R"("processes":[{"name":"vrrp","pid":813,"problems":[)" + problem + "]}]"));
+  };
+  CHECK(with(R"({"level":"critical","text":"VI_1 cannot remove it","kind":"vip_left"})") ==
+        "live unready CRITICAL: VI_1 cannot remove it");
+  CHECK(with(R"({"level":"warning","text":"chk cannot be started","kind":"shortage"})") ==
+        "live ready WARNING: chk cannot be started");
+}
+
 TEST_CASE("the worst problem comes first, and a shared check is reported once") {
   const auto page = status_with(R"("instances":[
     {"name":"A","state":"MASTER","tracked":[{"name":"chk","ok":false}]},
