@@ -16,7 +16,7 @@ namespace sempervivum::daemon {
 namespace {
 
 std::vector<int> watched_signals() {
-  return {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGXCPU, SIGRTMIN + 2, SIGRTMAX - 1};
+  return {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGXCPU, SIGRTMIN + 2, SIGRTMAX - 1, event::parent_death_signal()};
 }
 
 }  // namespace
@@ -37,10 +37,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
       signals_{io_, watched_signals(), [this](const signalfd_siginfo &info) { on_signal(info); }},
       channel_{io_, std::move(role.control),
                ControlChannel::Handlers{[this](ControlMessage message) { on_message(std::move(message)); },
-                                        [this] {
-                                          engine_.lose_parent();
-                                          if (!handover_server_) stop();
-                                        }}} {
+                                        [this] { on_parent_gone(); }}} {
   if (kind_ == ChildKind::bfd) {
     to_vrrp_.emplace(io_, std::move(role.vrrp_feed));
     to_checkers_.emplace(io_, std::move(role.checkers_feed));
@@ -89,8 +86,14 @@ void ChildProcess::publish(const SessionReport &report) {
 void ChildProcess::on_signal(const signalfd_siginfo &info) {
   const int number = static_cast<int>(info.ssi_signo);
   if (number == SIGTERM || (number == SIGINT && !options_.ignore_sigint)) return stop();
+  if (number == event::parent_death_signal()) return on_parent_gone();
   if (number == SIGXCPU) log_.warning("This process ran at realtime priority for longer than rlimit_rttime allows");
   if (const auto kind = dump_of_signal(number)) engine_.dump(*kind);
+}
+
+void ChildProcess::on_parent_gone() {
+  engine_.lose_parent();
+  if (!handover_server_) stop();
 }
 
 void ChildProcess::on_message(ControlMessage message) {

@@ -105,6 +105,7 @@ class ChildProcess {
 
  private:
   void on_signal(const signalfd_siginfo &info);
+  void on_parent_gone();
   void on_message(ControlMessage message);
   ParentCallbacks parent_callbacks();
   void publish(const SessionReport &report);

@@ -19,11 +19,13 @@ base::UniqueFd open_signalfd(std::span<const int> numbers) {
 
 }  // namespace
 
+int parent_death_signal() { return SIGRTMIN + 9; }
+
 sigset_t handled_signals() {
   sigset_t set;
   sigemptyset(&set);
   for (const auto number : {SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2, SIGXCPU}) sigaddset(&set, number);
-  for (const auto number : {SIGRTMIN + 2, SIGRTMAX - 1, SIGRTMAX}) sigaddset(&set, number);
+  for (const auto number : {SIGRTMIN + 2, SIGRTMAX - 1, SIGRTMAX, parent_death_signal()}) sigaddset(&set, number);
   return set;
 }
 

@@ -13,6 +13,7 @@
 #include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "event/signals.hpp"
 #include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::daemon {
@@ -86,8 +87,8 @@ void Children::enter_child(const Child &child, base::UniqueFd control, pid_t par
     // Asio has left the parent's epoll instance by now, and nothing else matters for a loop that is about to end. It
     // fails here for good once epoll has refused a descriptor, because it still lists that one.
   }
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
-  if (getppid() != parent) raise(SIGTERM);
+  prctl(PR_SET_PDEATHSIG, event::parent_death_signal());
+  if (getppid() != parent) raise(event::parent_death_signal());
   role_ = ChildRole{child.kind, std::move(control), configurations_.upcoming()};
   const bool publishes = child.kind == ChildKind::bfd;
   const auto end_of = [publishes](Feed &feed) { return std::move(publishes ? feed.publisher : feed.subscriber); };

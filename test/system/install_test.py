@@ -130,7 +130,8 @@ def test_the_unit_starts_with_either_configuration_and_lets_the_first_options_wi
 def test_systemd_219_and_this_machine_s_know_every_setting(machine, installed, unit):
     settings = installed.settings(unit)
     assert {section for section, _, _ in settings} == set(SYSTEMD_219)
-    assert [(section, name) for section, name, _ in settings if name not in SYSTEMD_219[section]] == []
+    # systemd 219 ignores OOMPolicy, and does what it asks for.
+    assert {name for section, name, _ in settings if name not in SYSTEMD_219[section]} <= {"OOMPolicy"}
     assert set(installed.values(unit, "ProtectSystem")) <= {"yes", "full"}
     machine.namespace.write(f"/tmp/{unit}.service", installed.unit_path(unit).read_text())
     said = machine.run("systemd-analyze", "verify", "--man=no", f"/tmp/{unit}.service").splitlines()

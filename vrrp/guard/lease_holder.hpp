@@ -31,8 +31,10 @@ class LeaseHolder {
 
   /// Call it when an instance has changed its state or its plan.
   void on_change() { update_later_.ask(); }
-  /// Call it when an instance with this advert interval sends an advert.
+  /// Call it when an instance with this advert interval sends an advert. The first master thus takes the lease before
+  /// it sets a VIP.
   void on_advert(base::Duration interval) {
+    if (!terms_) update();
     if (terms_ && interval <= terms_->interval) renew_if_due();
   }
 
