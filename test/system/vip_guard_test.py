@@ -73,7 +73,7 @@ def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(la
                                             config.block("virtual_ipaddress", f"{ADDRESS}/24", *more),
                                             config.block("virtual_routes", "10.60.0.0/24 dev eth0")))
     node.start(text(200, "10.9.0.101/24"))
-    node.wait_holds(ADDRESS)
+    lab.watch.look(lambda: "10.60.0.0/24" in node.run("ip", "route"), 10, "the route, which is set last", 0.05)
     os.kill(vrrp_process(node), signal.SIGSTOP)
     peer.start(text(100))
     node.wait_lacks(ADDRESS)
