@@ -74,13 +74,15 @@ def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(la
                                             config.block("virtual_routes", "10.60.0.0/24 dev eth0")))
     node.start(text(200, "10.9.0.101/24"))
     lab.watch.look(lambda: "10.60.0.0/24" in node.run("ip", "route"), 10, "the route, which is set last", 0.05)
+    node.wait_holds(ADDRESS)
     os.kill(vrrp_process(node), signal.SIGSTOP)
     peer.start(text(100))
     node.wait_lacks(ADDRESS)
     assert " 10.9.0.101/" in node.run("ip", "-o", "address")
     assert "10.60.0.0/24" in node.run("ip", "route")
     peer.daemon.stop()
-    node.wait_holds(ADDRESS, 60)
+    node.daemon.wait_said("has not answered for 30 s: killed", 60)
+    node.wait_holds(ADDRESS)
 
 
 def test_a_successor_kills_a_stalled_predecessor(lab, node):
