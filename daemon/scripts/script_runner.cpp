@@ -20,6 +20,9 @@ namespace {
 constexpr std::array<std::string_view, 5> hidden_variables{"IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET",
                                                            "WATCHDOG_USEC"};
 
+/// How often a start that has outlasted its timeout is checked for a hang.
+constexpr std::chrono::milliseconds overdue_start_interval{100};
+
 std::chrono::seconds max_script_lifetime(base::Duration timeout) {
   if (timeout == base::Duration::zero()) return std::chrono::seconds{0};
   return std::chrono::ceil<std::chrono::seconds>(timeout) + ScriptRunner::grace;
@@ -108,8 +111,7 @@ void ScriptRunner::arm(Position run, base::Duration delay, int signal) {
 }
 
 void ScriptRunner::interrupt_start(Position run, int signal) {
-  if (!starter_.interrupt(run->start, signal))
-    return arm(run, std::min<base::Duration>(run->timeout, kill_delay), signal);
+  if (!starter_.interrupt(run->start, signal)) return arm(run, overdue_start_interval, signal);
   run->timed_out = true;
   arm(run, kill_delay, SIGKILL);
   // Some file systems hold a process in spite of signals. The run stays in the list, to be reaped.
