@@ -11,6 +11,7 @@
 #include <climits>
 #include <ctime>
 #include <string>
+#include <thread>
 #include <tuple>
 #include <utility>
 
@@ -55,6 +56,8 @@ void RelaySink::start() {
   pthread_t thread{};
   if (fcntl(write_end_.number(), F_SETFL, O_NONBLOCK) != 0 || pthread_create(&thread, nullptr, relay, this) != 0)
     return;
+  // The start of a thread takes locks in the sanitizers, which a forked child would inherit.
+  while (!has_begun_) std::this_thread::sleep_for(std::chrono::microseconds{50});
   pthread_setname_np(thread, "log");
   thread_ = thread;
   owner_ = getpid();
@@ -64,6 +67,7 @@ void RelaySink::start() {
 void *RelaySink::relay(void *sink) {
   auto &self = *static_cast<RelaySink *>(sink);
   std::array<char, PIPE_BUF> buffer{};
+  self.has_begun_ = true;
   for (std::size_t filled = 0;;) {
     const auto size = read(self.read_end_.number(), buffer.data() + filled, buffer.size() - filled);
     if (size <= 0) {

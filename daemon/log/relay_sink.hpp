@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <sys/types.h>
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -39,6 +40,7 @@ class RelaySink final : public base::LogSink {
   base::UniqueFd read_end_;
   base::UniqueFd write_end_;
   std::optional<pthread_t> thread_;
+  std::atomic<bool> has_begun_ = false;
   /// The process that has the thread.
   pid_t owner_ = 0;
   std::uint64_t lost_ = 0;
