@@ -64,6 +64,8 @@ void VirtualLinks::on_made(ManagedLink &holding, Errors errors) {
     // An attempt whose reply was lost has made the link, and the monitor has learnt of it since.
     const bool has_appeared = errors.front().code == EEXIST && monitor_.link(plan.name) != nullptr;
     if (has_appeared && !std::exchange(holding.failed, true)) return set_up_later(holding, errors.front().message());
+    // The base has been deleted while the request waited, and another one may have its name by now.
+    if (errors.front().code == ENODEV) return set_up_later(holding, errors.front().message());
     log_.error("({}): Error creating VMAC interface {}: {}", plan.owner, plan.name, errors.front().message());
     holding.asked = false;
     holding.failed = true;
