@@ -7,7 +7,6 @@
 #include <fstream>
 #include <utility>
 
-#include "base/shortage.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/log/messages.hpp"
 #include "parser/output/json.hpp"
@@ -78,21 +77,15 @@ std::string to_json(const ReloadResult &result) {
 }
 
 ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Execute execute)
-    : io_{io}, log_{log}, reload_{std::move(reload)}, execute_{std::move(execute)} {}
+    : io_{io},
+      log_{log},
+      reload_{std::move(reload)},
+      execute_{std::move(execute)},
+      opener_{io, log, "Cannot open the control socket, so keepalivedctl can only send signals",
+              [this](base::UniqueFd listener) { on_opened(std::move(listener)); }} {}
 
-void ControlService::open(const SocketSpec &place) {
-  if (place.path.empty()) return;
-  place_ = place;
-  auto socket = listen_at(place);
-  if (!socket) {
-    if (!open_retry_.is_failing())
-      log_.warning("Cannot open the control socket, so keepalivedctl can only send signals: {}",
-                   socket.error().message());
-    if (base::is_shortage(socket.error().code)) open_retry_.schedule();
-    return;
-  }
-  file_ = SocketFile{place.path};
-  server_.emplace(io_, std::move(*socket), limits, [this](const HttpRequest &request, HttpServer::Respond respond) {
+void ControlService::on_opened(base::UniqueFd listener) {
+  server_.emplace(io_, std::move(listener), limits, [this](const HttpRequest &request, HttpServer::Respond respond) {
     take(request, std::move(respond));
   });
 }

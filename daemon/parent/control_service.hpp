@@ -14,13 +14,12 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "base/retry.hpp"
 #include "daemon/api/http_server.hpp"
-#include "daemon/api/listen.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/order.hpp"
 #include "daemon/ipc/side_process.hpp"
 #include "daemon/options/child.hpp"
+#include "daemon/parent/socket_opener.hpp"
 
 namespace sempervivum::daemon {
 
@@ -47,10 +46,10 @@ class ControlService {
   void serve(std::string path, std::string name, HttpServer::Handler handler) {
     others_[std::move(path)] = {std::move(name), std::move(handler)};
   }
-  /// If the socket cannot be opened, that is logged and the daemon runs without it, until a shortage has ended.
-  void open(const SocketSpec &place);
+  void open(const SocketSpec &spec) { opener_.open(spec); }
 
  private:
+  void on_opened(base::UniqueFd listener);
   void take(const HttpRequest &request, HttpServer::Respond respond);
   void name_client(const HttpRequest &request, const std::function<void(std::string name)> &done);
 
@@ -66,9 +65,7 @@ class ControlService {
   /// The side processes that look up a client's name, by a running number.
   std::map<unsigned, std::unique_ptr<SideProcess>> lookups_;
   unsigned last_lookup_ = 0;
-  SocketSpec place_;
-  base::Retry open_retry_{io_, [this] { open(place_); }};
-  SocketFile file_;
+  SocketOpener opener_;
   std::optional<HttpServer> server_;
 };
 

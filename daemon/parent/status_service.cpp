@@ -12,7 +12,6 @@
 #include <tuple>
 #include <utility>
 
-#include "base/shortage.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/status/status_server.hpp"
 
@@ -58,21 +57,15 @@ void drop_all_privileges() {
 }  // namespace
 
 StatusService::StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted)
-    : io_{io}, log_{log}, wanted_{std::move(wanted)}, timer_{io} {}
+    : io_{io},
+      log_{log},
+      wanted_{std::move(wanted)},
+      opener_{io, log, "Cannot open the status socket, so keepalivedctl cannot query this daemon",
+              [this](base::UniqueFd listener) { on_opened(std::move(listener)); }},
+      timer_{io} {}
 
-void StatusService::open(const SocketSpec &place) {
-  if (place.path.empty()) return;
-  place_ = place;
-  auto socket = listen_at(place);
-  if (!socket) {
-    if (!open_retry_.is_failing())
-      log_.warning("Cannot open the status socket, so keepalivedctl cannot query this daemon: {}",
-                   socket.error().message());
-    if (base::is_shortage(socket.error().code)) open_retry_.schedule();
-    return;
-  }
-  file_ = SocketFile{place.path};
-  listener_.emplace(io_, std::move(*socket));
+void StatusService::on_opened(base::UniqueFd listener) {
+  listener_.emplace(io_, std::move(listener));
   wait();
 }
 

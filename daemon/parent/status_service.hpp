@@ -22,9 +22,8 @@
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
-#include "base/retry.hpp"
-#include "daemon/api/listen.hpp"
 #include "daemon/ipc/control_channel.hpp"
+#include "daemon/parent/socket_opener.hpp"
 
 namespace sempervivum::daemon {
 
@@ -35,12 +34,12 @@ class StatusService {
 
   StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted);
 
-  /// If the socket cannot be opened, that is logged and the daemon runs without it, until a shortage has ended.
-  void open(const SocketSpec &place);
+  void open(const SocketSpec &spec) { opener_.open(spec); }
   /// Sends the status of a process, or a dump, to the status process.
   void pass_on(std::string_view name, std::string report);
 
  private:
+  void on_opened(base::UniqueFd listener);
   void wait();
   void on_client();
   void start();
@@ -50,8 +49,7 @@ class StatusService {
   boost::asio::io_context &io_;
   base::Log log_;
   Wanted wanted_;
-  SocketSpec place_;
-  SocketFile file_;
+  SocketOpener opener_;
   std::optional<base::Descriptor> listener_;
   /// The channel to the status process, while that runs.
   std::unique_ptr<ControlChannel> server_;
@@ -62,7 +60,6 @@ class StatusService {
   bool has_replied_ = false;
   /// Times the reply to a heartbeat request, or the pause before the next start.
   boost::asio::steady_timer timer_;
-  base::Retry open_retry_{io_, [this] { open(place_); }};
   base::Lifeline lifeline_;
 };
 
