@@ -11,16 +11,14 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/directory.hpp"
+
 namespace sempervivum::daemon {
 namespace {
 
 constexpr int backlog = 64;
 
 base::SystemError error(const std::string &path, int code) { return {code, "listen at " + path}; }
-
-void make_socket_directory(const std::string &directory) {
-  if (mkdir(directory.c_str(), 0755) == 0) chmod(directory.c_str(), 0755);
-}
 
 bool set_socket_access(const std::string &path, const SocketSpec &spec) {
   return chown(path.c_str(), static_cast<uid_t>(-1), spec.group) == 0 && chmod(path.c_str(), spec.mode) == 0;
@@ -40,7 +38,7 @@ base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec) {
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof address.sun_path) return base::unexpected(error(path, ENAMETOOLONG));
   const auto directory = std::filesystem::path{path}.parent_path().string();
-  make_socket_directory(directory);
+  if (const auto created = base::create_directory_of(path); !created) return base::unexpected(created.error());
   // Bind to a temporary name and rename it after listen(), so that no client is refused in between.
   const auto temporary = fmt::format("{}/.{}", directory, getpid());
   if (temporary.size() >= sizeof address.sun_path) return base::unexpected(error(path, ENAMETOOLONG));

@@ -10,10 +10,10 @@
 
 namespace sempervivum::base {
 
-/// Returns whether an errno value means a lack of memory, buffers, descriptors, tasks, watches or disk space.
+/// Returns whether an errno value means a lack of memory, buffers, descriptors, tasks, watches, locks or disk space.
 constexpr bool is_shortage(int code) {
   return code == ENOMEM || code == ENOBUFS || code == EMFILE || code == ENFILE || code == EAGAIN || code == ENOSPC ||
-         code == EDQUOT;
+         code == EDQUOT || code == ENOLCK;
 }
 
 /// Opens and reads a file and opens a socket, and fails if a shortage prevents that. It is for code that calls

@@ -27,6 +27,9 @@ class PidFile {
   /// Writes this process's pid, replacing an older one. Fails with EWOULDBLOCK
   /// if another process holds the lock. Creates missing directories (0755).
   static base::SystemResult<PidFile> write(const std::string &path);
+  /// The two steps of write(), for a caller that keeps the lock even if the disk is full.
+  static base::SystemResult<PidFile> lock(const std::string &path);
+  base::SystemResult<void> write_pid() const;
   /// Returns a PidFile that only records the path, for a file that could not be written.
   static PidFile missing(std::string path) { return PidFile{std::move(path), {}, 0}; }
   const std::string &path() const { return path_; }

@@ -1,19 +1,18 @@
 #include "daemon/parent/run.hpp"
 
 #include <grp.h>
-#include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <array>
-#include <boost/asio/io_context.hpp>
 #include <memory>
+#include <new>
 #include <optional>
+#include <system_error>
 #include <utility>
 #include <vector>
 
-#include "base/descriptor.hpp"
 #include "base/retry.hpp"
+#include "base/shortage.hpp"
 #include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/daemonise.hpp"
@@ -28,10 +27,11 @@
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/socket_paths.hpp"
 #include "daemon/options/version.hpp"
+#include "daemon/parent/awaited_script.hpp"
 #include "daemon/parent/reload_preview.hpp"
 #include "daemon/parent/saved_config.hpp"
+#include "daemon/parent/start_delay.hpp"
 #include "daemon/parent/supervisor.hpp"
-#include "daemon/scripts/script_runner.hpp"
 #include "event/side_thread.hpp"
 #include "event/signals.hpp"
 #include "vrrp/kernel/clean_up.hpp"
@@ -87,54 +87,6 @@ std::uint64_t union_of_privileges(const parser::ProcessSettings &settings) {
   return set;
 }
 
-constexpr std::chrono::seconds default_startup_script_timeout{10};
-
-std::string describe_script_end(const base::RunResult &result) {
-  using Kind = base::RunResult::Kind;
-  switch (result.kind) {
-    case Kind::exited: return fmt::format("exited with status {}", result.code);
-    case Kind::signalled: return fmt::format("was ended by signal {}", result.code);
-    case Kind::timed_out: return fmt::format("timed out and ended with signal or status {}", result.code);
-    case Kind::not_started: return "could not be started: " + base::errno_text(result.code);
-  }
-  return {};
-}
-
-/// Runs startup_script or shutdown_script and waits for it.
-///
-/// At its timeout (10 s by default) the script gets SIGTERM, and SIGKILL two seconds later. A start that fails for a
-/// shortage is repeated for as long as the timeout. A failure is logged. A SIGTERM to the parent ends the wait, but not
-/// the script.
-void run_and_wait(std::string_view what, const parser::OptionalCommand &script,
-                  const std::optional<base::Duration> &timeout, const ResolvedCommands &commands, base::Log log) try {
-  const auto command = script ? commands.find(*script, std::nullopt) : std::nullopt;
-  if (!command) return;
-  boost::asio::io_context io{1};
-  if (const auto prepared = base::prepare_loop(io); !prepared)
-    return log.warning("{} could not be started: {}", what, prepared.error().message());
-  ScriptRunner runner{io};
-  const auto limit = timeout.value_or(default_startup_script_timeout);
-  const auto last_start = base::Clock::now() + limit;
-  std::function<void()> start;
-  base::Retry retry{io, [&start] { start(); }};
-  start = [&] {
-    runner.run(*command, limit, [&](const base::RunResult &result) {
-      if (result.lacked_resources() && base::Clock::now() < last_start) return retry.schedule();
-      if (!result.ok()) log.warning("{} {} {}", what, command->path, describe_script_end(result));
-      io.stop();
-    });
-  };
-  start();
-  constexpr std::array end{SIGTERM};
-  const event::SignalWatcher sigterm_watcher{io, end, [&io](const signalfd_siginfo &) {
-                                               io.stop();
-                                               kill(getpid(), SIGTERM);  // stays pending for the next watcher
-                                             }};
-  io.run();
-} catch (const std::runtime_error &error) {
-  log.warning("{} could not be started: {}", what, error.what());
-}
-
 /// Each child has fallbacks if threads cannot be created. The cause is logged only once, here.
 void warn_if_threads_fail(base::Log log) {
   event::SideThread probe;
@@ -149,15 +101,6 @@ constexpr std::string_view parent_ident = "Keepalived";
 /// Limits the wait for the last log lines to reach a slow terminal or disk.
 constexpr std::chrono::milliseconds parent_log_drain_timeout{500};
 
-/// Returns whether SIGTERM has arrived within `time`.
-bool is_terminated_within(std::chrono::seconds time) {
-  sigset_t only_sigterm;
-  sigemptyset(&only_sigterm);
-  sigaddset(&only_sigterm, SIGTERM);
-  const timespec timeout{.tv_sec = static_cast<time_t>(time.count()), .tv_nsec = 0};
-  return sigtimedwait(&only_sigterm, nullptr, &timeout) == SIGTERM;
-}
-
 /// Runs the parent until it exits, or until a fork returns in a child.
 class Parent {
  public:
@@ -165,7 +108,8 @@ class Parent {
       : options_{options},
         manager_{ServiceManager::from_environment()},
         logging_{options, std::string{parent_ident}, Delivery::relayed},
-        log_{logging_.log()} {}
+        log_{logging_.log()},
+        start_delay_{options, log_} {}
 
   Outcome run(std::span<char *const> argv) {
     log_.info(messages::starting, product_line());
@@ -173,6 +117,7 @@ class Parent {
     log_.info(messages::command_line, command_line(argv));
     for (const auto &name : options_.without_effect) log_.warning("Option --{} has no effect in this version", name);
     auto outcome = run_checked();
+    pid_file_ = {};
     if (const auto *status = std::get_if<int>(&outcome)) {
       log_.info(messages::stopped, product_line());
       const bool drained = logging_.drain(parent_log_drain_timeout);
@@ -189,11 +134,15 @@ class Parent {
       return exit_permission;
     }
     if (!options_.foreground && !go_to_background()) return exit_fatal;
-    auto loaded = load_configuration(options_);
-    if (!loaded.shortage.empty()) log_.warning("The start is delayed and will be tried again: {}", loaded.shortage);
-    while (!loaded.shortage.empty()) {
-      if (is_terminated_within(std::chrono::seconds{1})) return exit_ok;
+    LoadedConfiguration loaded;
+    const bool goes_on = start_delay_.repeat_while_short([&] {
       loaded = load_configuration(options_);
+      return loaded.shortage.empty() ? Shortage{} : loaded.shortage;
+    });
+    if (!goes_on) return exit_ok;
+    if (!loaded.shortage.empty()) {
+      log_.error("The start has failed: {}", loaded.shortage);
+      return exit_fatal;
     }
     // This is created after the fork into the background, because its file names contain the pid.
     saved_config_.emplace(options_).on_loaded(loaded);
@@ -237,17 +186,33 @@ class Parent {
       log_.info(messages::already_running);
       return exit_ok;
     }
-    auto pid_file = PidFile::write(path);
-    if (!pid_file) {
-      const bool locked = pid_file.error().code == EWOULDBLOCK;
-      if (locked) log_.info(messages::already_running);
-      if (!locked) log_.error(messages::pid_file_failed, path, pid_file.error().message());
-      return locked ? exit_ok : exit_fatal;
-    }
-    if (!enter_namespace(config)) return exit_fatal;
+    if (const auto status = take_pid_file(path)) return *status;
+    if (const auto status = enter_namespace(config)) return *status;
     launcher_.release(exit_ok);
+    start_delay_.on_detached();
     if (!options_.foreground) detach_streams();
     return run_supervised(configuration);
+  }
+
+  /// Returns the exit status if the daemon cannot go on. It does go on if the disk is too full for the pid.
+  std::optional<int> take_pid_file(const std::string &path) {
+    base::SystemResult<PidFile> file;
+    const auto is_busy = [&file] { return !file && file.error().code == EWOULDBLOCK; };
+    const auto lock = [&] {
+      file = PidFile::lock(path);
+      return is_busy() ? Shortage{} : shortage_of(file);
+    };
+    if (!start_delay_.repeat_while_short(lock)) return exit_ok;
+    if (is_busy()) {
+      log_.info(messages::already_running);
+      return exit_ok;
+    }
+    const auto written = file ? file->write_pid() : base::unexpected(file.error());
+    if (!written) log_.error(messages::pid_file_failed, path, written.error().message());
+    if (!file || (!written && !shortage_of(written))) return exit_fatal;
+    pid_file_ = std::move(*file);
+    lacks_pid_ = !written;
+    return std::nullopt;
   }
 
   Outcome run_supervised(const std::shared_ptr<Configuration> &configuration) {
@@ -257,28 +222,51 @@ class Parent {
     // A thread keeps the capabilities and the namespace that its creator had.
     logging_.start_relays();
     warn_if_threads_fail(log_);
-    run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
+    const auto run_startup_script = [&] {
+      return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
+    };
+    if (!start_delay_.repeat_while_short(run_startup_script)) return exit_ok;
+    const auto links = link_former_sockets(options_, configuration->config.process);
+    std::optional<Supervisor> supervisor;
+    if (!start_delay_.repeat_while_short([&] { return create(supervisor, configuration); })) {
+      run_shutdown_script(*configuration);
+      return exit_ok;
+    }
+    base::Retry pid_retry{supervisor->loop(), [&] {
+                            if (!pid_file_.write_pid()) pid_retry.schedule();
+                          }};
+    if (lacks_pid_) pid_retry.schedule();
+    auto outcome = supervisor->run();
+    if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor->running());
+    return outcome;
+  }
+
+  Shortage create(std::optional<Supervisor> &supervisor, const std::shared_ptr<Configuration> &configuration) try {
     const auto &process = configuration->config.process;
-    const auto links = link_former_sockets(options_, process);
-    Supervisor supervisor{
+    // The lookup of the status socket's group would report a shortage as "not found".
+    if (auto shortage = shortage_of(base::probe_for_shortage())) return shortage;
+    supervisor.emplace(
         options_,
-        {status_socket_settings(options_, process, log_), {.path = control_socket_path(options_, process)}},
-        log_,
-        logging_.syslog(),
-        manager_,
-        configuration,
+        OperatorSockets{status_socket_settings(options_, process, log_),
+                        {.path = control_socket_path(options_, process)}},
+        log_, logging_.syslog(), manager_, configuration,
         [this, names = configuration->names](const Configuration &running) { return load_again(names, running); },
         [this](const Configuration &running, const std::string &file, ReloadRule rule) {
           return reload_preview(options_, running, file, rule);
-        }};
-    auto outcome = supervisor.run();
-    if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor.running());
-    return outcome;
+        });
+    return std::nullopt;
+  } catch (const std::system_error &error) {
+    if (!base::is_shortage(error.code().value())) throw;
+    return error.what();
+  } catch (const std::bad_alloc &) {
+    return "out of memory";
   }
 
   void run_shutdown_script(const Configuration &running) const {
     const auto &global = running.config.global;
-    run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, running.commands, log_);
+    const auto shortage =
+        run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, running.commands, log_);
+    if (shortage) log_.warning("shutdown_script could not be started: {}", *shortage);
   }
 
   void apply(const parser::Config &config) {
@@ -289,12 +277,19 @@ class Parent {
     name_parent(config.global);
   }
 
-  bool enter_namespace(const parser::Config &config) const {
+  /// Returns the exit status if the daemon cannot go on.
+  std::optional<int> enter_namespace(const parser::Config &config) const {
     const auto name = network_namespace(options_, config.process);
-    if (name.empty()) return true;
-    const auto entered = enter_network_namespace(name);
-    if (!entered) log_.error("Cannot {}", entered.error().message());
-    return entered.has_value();
+    if (name.empty()) return std::nullopt;
+    base::SystemResult<void> entered;
+    const auto enter = [&] {
+      entered = enter_network_namespace(name);
+      return shortage_of(entered);
+    };
+    if (!start_delay_.repeat_while_short(enter)) return exit_ok;
+    if (entered) return std::nullopt;
+    log_.error("Cannot {}", entered.error().message());
+    return exit_fatal;
   }
 
   const Options &options_;
@@ -302,7 +297,10 @@ class Parent {
   std::optional<SavedConfig> saved_config_;
   Logging logging_;
   base::Log log_;
+  StartDelay start_delay_;
   Launcher launcher_;
+  PidFile pid_file_;
+  bool lacks_pid_ = false;
 };
 
 }  // namespace

@@ -39,6 +39,7 @@ class Supervisor {
   ~Supervisor() { manager_.when_unsent({}); }
 
   Outcome run();
+  boost::asio::io_context &loop() { return io_; }
   /// Returns the configuration of the last accepted reload, or else that of the start.
   const Configuration &running() const { return configurations_.running(); }
 

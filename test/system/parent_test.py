@@ -9,11 +9,14 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.daemon import OPTIONS
 from lab.mail_server import MailServer
 from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.whole(config.pair_instance(config.V3, 1, config.OWNER))
+FILL_DISK = "mount -o remount,size=1m /run && ! cat /dev/zero > /run/full"
+USE_UP_INODES = "mount -o remount,nr_inodes=64 /run && mkdir /run/full && ! touch $(seq -f /run/full/%g 64)"
 
 # Executes the daemon with a pending signal, as if it had arrived right after the start.
 HASTY = """
@@ -132,10 +135,41 @@ def test_a_process_that_hangs_when_its_parent_was_killed_is_replaced(node):
 def test_a_full_disk_ends_no_process(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
-    node.run("sh", "-c", "mount -o remount,size=1m /run && ! cat /dev/zero > /run/full")
+    node.run("sh", "-c", FILL_DISK)
     os.kill(vrrp_child(node), signal.SIGKILL)
     daemon.wait_states(["MASTER"] * 2)
     node.run("rm", "/run/full")
+
+
+def start_after(node, command, *options):
+    return node.start(CONFIG, options=options, prefix=("sh", "-c", f'{command} && exec "$@"', "sh"))
+
+
+def test_a_daemon_starts_on_a_full_disk_and_writes_its_pid_later(node):
+    start_after(node, FILL_DISK, *OPTIONS)
+    node.wait_holds(ADDRESS)
+    node.run("rm", "/run/full")
+    node.lab.watch.look(lambda: node.run("cat", "/run/keepalived.pid").strip().isdigit(), 10, "the pid is written", 0.1)
+
+
+def test_a_start_waits_until_it_can_create_its_pid_file(node):
+    start_after(node, USE_UP_INODES, *OPTIONS).wait_said("The start is delayed.*No space left on device")
+    node.run("rm", "-r", "/run/full")
+    node.wait_holds(ADDRESS)
+
+
+@pytest.mark.parametrize("number", (signal.SIGTERM, signal.SIGINT))
+def test_a_signal_ends_a_delayed_start(node, number):
+    daemon = start_after(node, USE_UP_INODES, *OPTIONS)
+    daemon.wait_said("The start is delayed")
+    daemon.signal(number)
+    assert daemon.wait_exit() == 0
+
+
+def test_a_start_command_does_not_wait_for_ever(node):
+    daemon = start_after(node, USE_UP_INODES, "--log-console")
+    assert daemon.wait_exit(60) == 1
+    assert daemon.said("Cannot open /run/keepalived.pid pidfile.*No space left on device")
 
 
 def test_a_temporarily_missing_interface_blocks_nothing_else(node):

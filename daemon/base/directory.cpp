@@ -1,0 +1,26 @@
+#include "base/directory.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+
+#include "base/shortage.hpp"
+
+namespace sempervivum::base {
+
+SystemResult<void> create_directory_of(const std::string &file) {
+  constexpr mode_t directory_mode = 0755;
+  const auto slash = file.rfind('/');
+  if (slash == std::string::npos || slash == 0) return {};
+  const auto directory = file.substr(0, slash);
+  if (access(directory.c_str(), F_OK) == 0) return {};
+  if (auto created = create_directory_of(directory); !created) return created;
+  if (mkdir(directory.c_str(), directory_mode) == 0)
+    chmod(directory.c_str(), directory_mode);
+  else if (is_shortage(errno))
+    return unexpected(SystemError{errno, "create " + directory});
+  return {};
+}
+
+}  // namespace sempervivum::base

@@ -1,0 +1,67 @@
+#include "daemon/parent/awaited_script.hpp"
+
+#include <fmt/format.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include <array>
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <stdexcept>
+#include <string>
+
+#include "base/descriptor.hpp"
+#include "base/retry.hpp"
+#include "daemon/scripts/script_runner.hpp"
+#include "event/signals.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+constexpr std::chrono::seconds default_startup_script_timeout{10};
+
+std::string describe_script_end(const base::RunResult &result) {
+  using Kind = base::RunResult::Kind;
+  switch (result.kind) {
+    case Kind::exited: return fmt::format("exited with status {}", result.code);
+    case Kind::signalled: return fmt::format("was ended by signal {}", result.code);
+    case Kind::timed_out: return fmt::format("timed out and ended with signal or status {}", result.code);
+    case Kind::not_started: return "could not be started: " + base::errno_text(result.code);
+  }
+  return {};
+}
+
+}  // namespace
+
+Shortage run_and_wait(std::string_view what, const parser::OptionalCommand &script,
+                      const std::optional<base::Duration> &timeout, const ResolvedCommands &commands,
+                      base::Log log) try {
+  const auto command = script ? commands.find(*script, std::nullopt) : std::nullopt;
+  if (!command) return std::nullopt;
+  boost::asio::io_context io{1};
+  if (const auto prepared = base::prepare_loop(io); !prepared) return prepared.error().message();
+  ScriptRunner runner{io};
+  const auto limit = timeout.value_or(default_startup_script_timeout);
+  const auto last_start = base::Clock::now() + limit;
+  std::function<void()> start;
+  base::Retry retry{io, [&start] { start(); }};
+  start = [&] {
+    runner.run(*command, limit, [&](const base::RunResult &result) {
+      if (result.lacked_resources() && base::Clock::now() < last_start) return retry.schedule();
+      if (!result.ok()) log.warning("{} {} {}", what, command->path, describe_script_end(result));
+      io.stop();
+    });
+  };
+  constexpr std::array end{SIGTERM};
+  const event::SignalWatcher sigterm_watcher{io, end, [&io](const signalfd_siginfo &) {
+                                               io.stop();
+                                               kill(getpid(), SIGTERM);  // stays pending for the next watcher
+                                             }};
+  start();
+  io.run();
+  return std::nullopt;
+} catch (const std::runtime_error &error) {
+  return error.what();
+}
+
+}  // namespace sempervivum::daemon
