@@ -110,6 +110,16 @@ def test_an_address_left_by_a_killed_daemon_is_removed_if_no_longer_configured(n
     wait_own_first(node)
 
 
+def test_an_address_left_on_a_vmac_is_removed_if_no_longer_configured(node):
+    text = config.whole(instance("use_vmac"))
+    node.start(text)
+    node.wait_holds("10.9.0.100")
+    node.daemon.kill()
+    node.start(text.replace("10.9.0.100", "10.9.0.101"))
+    node.wait_holds("10.9.0.101")
+    node.wait_lacks("10.9.0.100")
+
+
 @pytest.mark.parametrize("edit", [("eth0", "eth7"), ("vrrp_instance", "includem /nowhere\nvrrp_instance")], ids=["interface", "file"])
 def test_a_start_that_is_refused_removes_what_a_killed_daemon_left(node, edit):
     text = config.whole(instance("use_vmac", config.block("virtual_routes", "blackhole 172.16.5.0/24"),

@@ -57,7 +57,7 @@ base::SystemResult<void> HostSetup::remove_leftovers(Plan &plan) {
   const auto daemon_runs = find_vrrp_daemon();
   if (!daemon_runs) return base::unexpected(daemon_runs.error());
   const auto left = *daemon_runs ? StaleResources{} : marked_as_virtual(monitor_.picture());
-  if (auto removed = stale_addresses_.remove(left.addresses, plan, monitor_.picture()); !removed) return removed;
+  if (auto removed = stale_addresses_.remove(left, plan, monitor_.picture()); !removed) return removed;
   if (auto loaded = settings_.load_originals(); !loaded) return loaded;
   is_alone_at_start_ = !*daemon_runs;
   links_.recognise(left.links);

@@ -9,6 +9,7 @@
 
 #include "netlink/sysctl.hpp"
 #include "netlink/transient.hpp"
+#include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
@@ -41,10 +42,37 @@ std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlin
   return found;
 }
 
+/// Returns whether the daemon sets the address as the link's own, and not as a VIP.
+bool is_link_address(const VirtualLinkPlan &planned, netlink::Address address, const netlink::Picture &picture) {
+  if (planned.address && planned.address->address == address.address) return true;
+  const auto *base = picture.link(planned.base);
+  if (!planned.copies_link_local || base == nullptr) return false;
+  address.link = base->index;
+  return address.address.is_link_local() && picture.address(address.key()) != nullptr;
+}
+
+/// Returns the VIPs on those of `links` that the plan goes on using. The others disappear with their links.
+std::vector<netlink::Address> vips_on_reused_links(const std::set<base::InterfaceIndex> &links, const Plan &plan,
+                                                   const netlink::Picture &picture) {
+  std::vector<netlink::Address> found;
+  for (const auto &planned : plan.links) {
+    const auto *link = picture.link(planned.name);
+    if (link == nullptr || !links.contains(link->index)) continue;
+    picture.for_each_address(link->index, [&](const netlink::Address &address) {
+      const bool is_misplaced = link->kind == netlink::Ipvlan::name && has_address(plan, address, planned.base);
+      if (is_marked_virtual(address) && !is_misplaced && !is_link_address(planned, address, picture))
+        found.push_back(address);
+    });
+  }
+  return found;
+}
+
 }  // namespace
 
-base::SystemResult<void> StaleAddresses::remove(std::vector<netlink::Address> left, const Plan &plan,
+base::SystemResult<void> StaleAddresses::remove(const StaleResources &stale, const Plan &plan,
                                                 const netlink::Picture &picture) {
+  auto left = stale.addresses;
+  std::ranges::copy(vips_on_reused_links(stale.links, plan, picture), std::back_inserter(left));
   std::ranges::copy(misplaced_addresses(plan, picture), std::back_inserter(left));
   for (const auto &address : left) {
     const auto *link = picture.link(address.link);
@@ -67,7 +95,7 @@ base::SystemResult<void> StaleAddresses::remove_one(const netlink::Address &addr
   }
   netlink::Batch batch;
   netlink::remove_address(batch, address);
-  const auto removed = request(std::move(batch));
+  auto removed = request(std::move(batch));
   if (netlink::failed_transiently(removed)) return removed;
   const auto what = describe(PlannedAddress{link.name, address});
   if (removed)

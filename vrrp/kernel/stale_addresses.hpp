@@ -6,12 +6,12 @@
 
 #include <optional>
 #include <set>
-#include <vector>
 
 #include "base/expected.hpp"
 #include "base/log.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/picture.hpp"
+#include "vrrp/kernel/clean_up.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -20,10 +20,10 @@ class StaleAddresses {
  public:
   explicit StaleAddresses(base::Log log) : log_{log} {}
 
-  /// Removes those of `left` that `plan` does not have, and the VIPs that earlier releases put on an ipvlan instead of
-  /// its base. Fails only with a transient error; the call must then be repeated.
-  base::SystemResult<void> remove(std::vector<netlink::Address> left, const Plan &plan,
-                                  const netlink::Picture &picture);
+  /// Removes the stale addresses that `plan` does not have, also from links that it goes on using, and the VIPs that
+  /// earlier releases put on an ipvlan instead of its base. Fails only with a transient error; the call must then be
+  /// repeated.
+  base::SystemResult<void> remove(const StaleResources &stale, const Plan &plan, const netlink::Picture &picture);
 
  private:
   base::SystemResult<void> remove_one(const netlink::Address &address, const netlink::Link &link);
