@@ -104,9 +104,16 @@ void VipGuard::check_lease() {
 
 void VipGuard::on_stall_check() {
   if (listener_) check_lease();
-  if (!listener_ || !checks_since_takeover_ || ++*checks_since_takeover_ != stall_checks_before_kill) return;
-  log_.error(messages::child_hangs, vrrp_.facts().name, vrrp_.pid,
-             (stall_checks_before_kill * stall_check_interval).count());
+  if (!listener_ || !checks_since_takeover_ || *checks_since_takeover_ == stall_checks_before_kill) return;
+  if (++*checks_since_takeover_ == stall_checks_before_kill)
+    log_.error(messages::child_hangs, vrrp_.facts().name, vrrp_.pid,
+               (stall_checks_before_kill * stall_check_interval).count());
+  else if (listener_->is_successor_silent(base::Clock::now()))
+    log_.error("{} child process({}) is stalled, and the node that took its VIPs has stopped advertising: killed",
+               vrrp_.facts().name, vrrp_.pid);
+  else
+    return;
+  checks_since_takeover_ = stall_checks_before_kill;
   kill(vrrp_.pid, SIGKILL);
 }
 

@@ -3,7 +3,8 @@
 /// The lease on the VIPs (vrrp/guard/lease.hpp) expires when the backups are about to take over. If the VRRP process
 /// has died and no new one has started by then, the guard removes all its VIPs. If the process has stalled, the guard
 /// removes only the VIPs that another node advertises, so that a master without a backup keeps serving. If the stall
-/// goes on after that, the guard kills the process, because only a new one could take the VIPs back.
+/// goes on after that, or the other node stops advertising, the guard kills the process, because only a new one could
+/// take the VIPs back.
 ///
 /// With --dont-release-vrrp the guard does nothing.
 ///

@@ -80,9 +80,18 @@ def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(la
     node.wait_lacks(ADDRESS)
     assert " 10.9.0.101/" in node.run("ip", "-o", "address")
     assert "10.60.0.0/24" in node.run("ip", "route")
-    peer.daemon.stop()
     node.daemon.wait_said("has not answered for 30 s: killed", 60)
     node.wait_holds(ADDRESS)
+
+
+@pytest.mark.parametrize("end", ("stop", "kill"))
+def test_a_stalled_master_is_replaced_when_the_node_that_took_over_ends(lab, binaries, slack, end):
+    pair = converged(lab, binaries, slack, config.V3)
+    os.kill(vrrp_process(pair.high), signal.SIGSTOP)
+    pair.settle_addresses(pair.low, pair.high)
+    getattr(pair.low.daemon, end)()
+    pair.high.daemon.wait_said("the node that took its VIPs has stopped advertising: killed")
+    pair.high.wait_holds(ADDRESS)
 
 
 def test_a_successor_kills_a_stalled_predecessor(lab, node):

@@ -68,7 +68,7 @@ TakeoverListener::TakeoverListener(boost::asio::io_context &io, std::vector<Inst
   for (auto &instance : instances) {
     const std::pair key{instance.family, instance.router.vrid};
     sockets_.try_emplace(instance.family);
-    instances_.emplace(key, std::move(instance));
+    instances_.emplace(key, Watched{std::move(instance)});
   }
   open_sockets();
 }
@@ -90,13 +90,18 @@ void TakeoverListener::open_sockets() {
 
 void TakeoverListener::on_packet(base::Family family, std::span<const std::byte> packet) {
   const auto message = vrrp_message_in(family, packet);
-  for (auto [at, end] = instances_.equal_range({family, claimed_vrid(message)}); at != end;) {
-    const auto current = at++;
-    auto part = taken_over_part(current->second, message);
-    if (!part) continue;
-    instances_.erase(current);
-    callback_(std::move(*part));
+  for (auto [at, end] = instances_.equal_range({family, claimed_vrid(message)}); at != end; ++at) {
+    auto part = taken_over_part(at->second.instance, message);
+    if (part && !std::exchange(at->second.heard, base::Clock::now())) callback_(std::move(*part));
   }
+}
+
+// One more advert interval stands for the skew time.
+bool TakeoverListener::is_successor_silent(base::Instant now) const {
+  return std::ranges::any_of(instances_, [now](const auto &entry) {
+    const auto &[instance, heard] = entry.second;
+    return heard && now - *heard > (instance.router.down_timer_adverts + 1) * instance.router.advert_interval;
+  });
 }
 
 }  // namespace sempervivum::vrrp

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/clock.hpp"
 #include "base/retry.hpp"
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -35,12 +36,21 @@ class TakeoverListener {
 
   TakeoverListener(boost::asio::io_context &io, std::vector<InstancePlan> instances, Callback callback);
 
+  /// Returns whether a node that has taken an instance over has not advertised it for a master down interval.
+  bool is_successor_silent(base::Instant now) const;
+
  private:
+  struct Watched {
+    InstancePlan instance;
+    /// When another node last advertised it.
+    std::optional<base::Instant> heard{};
+  };
+
   void open_sockets();
   void on_packet(base::Family family, std::span<const std::byte> packet);
 
   boost::asio::io_context &io_;
-  std::multimap<std::pair<base::Family, base::Vrid>, InstancePlan> instances_;
+  std::multimap<std::pair<base::Family, base::Vrid>, Watched> instances_;
   Callback callback_;
   std::map<base::Family, std::unique_ptr<PacketSocket>> sockets_;
   base::Retry retry_;
