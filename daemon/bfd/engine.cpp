@@ -1,9 +1,11 @@
 #include "bfd/engine.hpp"
 
+#include <fmt/format.h>
 #include <net/if.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <iterator>
 #include <utility>
 
 #include "base/expected.hpp"
@@ -202,6 +204,15 @@ bool Engine::cannot_receive(const Running &one) const {
     const bool is_short = local->listener ? local->listener->lacks_resources() : base::is_shortage(local->error);
     return is_short && local->serves(one.plan);
   });
+}
+
+std::vector<std::string> Engine::shortages() const {
+  const auto is_affected = [this](const auto &one) { return one->is_silenced || cannot_receive(*one); };
+  const auto first = std::ranges::find_if(sessions_, is_affected);
+  if (first == sessions_.end()) return {};
+  const auto others = std::count_if(std::next(first), sessions_.end(), is_affected);
+  return {fmt::format("BFD session {}{} cannot send or receive for lack of resources", (*first)->plan.name,
+                      others > 0 ? fmt::format(" and {} more", others) : "")};
 }
 
 void Engine::receive(std::uint16_t port, const Arrival &arrival) {

@@ -62,6 +62,8 @@ class Engine {
   void for_each(const std::function<void(const SessionPlan &, const Session &, const Sending &)> &visit) const;
   /// For the dump: the first socket that listens; -1 without one.
   int listening_descriptor() const;
+  /// Describes the sessions that a shortage keeps from sending or receiving, in one text at most.
+  std::vector<std::string> shortages() const;
 
  private:
   struct Running;

@@ -22,6 +22,7 @@ class BfdProcess final : public Engine {
   /// The death of the daemon is a failure, so the neighbours get no AdminDown.
   void lose_parent() override { engine_.abandon(); }
   void stop(std::function<void()> done) override;
+  std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
 
  private:

@@ -22,6 +22,8 @@ TEST_CASE("a session without sockets has no verdict, and gets them soon after th
     const test::WithoutDescriptors shortage;
     engine.start({{.name = "peer", .neighbor = *base::IpAddress::parse("127.0.0.2")}}, {}, false);
     io.run_for(200ms);
+    CHECK(engine.shortages() ==
+          std::vector<std::string>{"BFD session peer cannot send or receive for lack of resources"});
   }
   CHECK(events.empty());
   const auto end = base::Clock::now();
@@ -29,6 +31,7 @@ TEST_CASE("a session without sockets has no verdict, and gets them soon after th
   CHECK(base::Clock::now() - end < 5s);
   REQUIRE(test::run_until(io, [&events] { return !events.empty(); }));
   CHECK_FALSE(is_good(events.front()));
+  CHECK(engine.shortages().empty());
 }
 
 }  // namespace bfd_shortage_test
