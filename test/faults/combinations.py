@@ -12,15 +12,18 @@ from scenarios import SCENARIOS, Scenario
 # Each scenario has the events that reach code which the scenarios before it do not.
 PAIRS = {
     "plain": """nothing peer-stops peer-preempts file-fails file-recovers script-fails script-recovers link-fails link-recovers
-                link-is-replaced vip-is-removed reload-adds reload-removes vrrp-crashes handover mid-handover stop dump
+                link-is-replaced vip-is-removed reload-adds reload-removes vrrp-crashes handover mid-handover start stop dump
                 ctl-status ctl-reload-adds ctl-failover ctl-failback ctl-maintenance-on ctl-maintenance-off""",
     "group": "peer-stops peer-preempts file-fails script-recovers handover ctl-failover",
-    "vmac": "peer-stops peer-preempts link-is-replaced reload-adds vrrp-crashes handover stop",
+    "vmac": "peer-stops peer-preempts link-is-replaced reload-adds vrrp-crashes handover start stop",
     "routes": "peer-stops file-fails link-recovers vip-is-removed ctl-reload-removes stop",
     "ipv6": "peer-stops peer-preempts link-is-replaced ctl-maintenance-on stop",
+    "unicast": "peer-stops peer-preempts link-is-replaced reload-adds vrrp-crashes handover",
+    "version2": "peer-stops peer-preempts vrrp-crashes handover",
     "director": """nothing tcp-fails tcp-recovers misc-fails misc-recovers reload-adds reload-removes checkers-crashes handover
-                   mid-handover stop ctl-drain ctl-ready""",
-    "bfd": "nothing gateway-fails gateway-recovers reload-adds reload-removes bfd-crashes handover",
+                   mid-handover start stop ctl-drain ctl-ready""",
+    "web": "nothing tcp-fails tcp-recovers reload-adds checkers-crashes",
+    "bfd": "nothing gateway-fails gateway-recovers reload-adds reload-removes bfd-crashes handover start",
     "burst": "gateway-fails gateway-recovers",
 }
 # The kinds of calls that the daemon makes at any event, when it sets something up, when it serves a client, and when it
@@ -28,9 +31,12 @@ PAIRS = {
 ALWAYS = ("send", "receive", "poll", "fork", "exec", "open", "descriptor", "epoll", "socket")
 SETTING_UP = ("option", "bind", "memory", "write")
 SERVING = ("accept", "memory", "write")
-CHECKING = ("connect",)
+CHECKING = ("connect", "port")
+# A process starts during these events.
+STARTING = ("-crashes", "mid-handover", "start")
 # Further kinds, by a pattern of the event's name.
 SPECIAL = {"*-crashes": ("inotify", "lock", "store", "stat", "read"), "*reload-*": ("stat", "read"), "file-*": ("read",),
+           "start": ("inotify", "lock", "store", "stat", "read", "connect"),
            "ctl-*": ("store",), "mid-handover": ("accept", "connect", "lock", "inotify", "read"),
            "dump": ("store",), "stop": ("write", "option"), "peer-*": ("option", "memory")}
 # Tracing hundreds of sessions is too slow for more.
@@ -64,12 +70,14 @@ def named(name):
 
 def kinds_of_calls(scenario, event):
     special = [kind for pattern, kinds in SPECIAL.items() if fnmatch.fnmatch(event.name, pattern) for kind in kinds]
-    return dict.fromkeys((*ALWAYS, *SETTING_UP * event.sets_up, *SERVING * event.serves, *CHECKING * scenario.director, *special))
+    kinds = dict.fromkeys((*ALWAYS, *SETTING_UP * event.sets_up, *SERVING * event.serves, *CHECKING * scenario.director, *special))
+    # A new checker process connects to the stand-in for IPVS, where the kernel's socket would need no port.
+    return [kind for kind in kinds if kind != "port" or not event.name.endswith(STARTING)]
 
 
 def signals(scenario, event):
-    if event.name.endswith(("-crashes", "mid-handover")):
-        return ["parent-stalls"]
+    if event.name.endswith(STARTING):
+        return ["parent-stalls"] * event.before.running
     own = scenario.processes[3:]
     names = ["parent-stalls", *(f"{role}-{how}" for role in ("vrrp", *own) for how in ("stalls", "dies"))]
     names += ["parent-dies"] * (event.name in WITHOUT_PARENT)

@@ -111,5 +111,6 @@ EVENTS = {one.name: one for one in (
     *(Event(f"{role}-crashes", action=kill(role), sets_up=True) for role in ("vrrp", "checkers", "bfd")),
     Event("handover", action=hand_over, options=HANDOVER, serves=True),
     Event("mid-handover", prelude=halt_handover, action=lambda stage: signal_all(stage, signal.SIGCONT), options=HANDOVER, sets_up=True),
+    Event("start", USUAL.but(running=False), prelude=lambda stage: stage.start_halfway(USUAL), sets_up=True),
     Event("stop", after=USUAL.but(running=False)),
 )}

@@ -8,7 +8,8 @@ import dataclasses
 from lab import config
 from lab.config import block
 
-ADVERT_INTERVAL = 0.5
+# By the version of VRRP.
+ADVERT_INTERVALS = {2: 1, 3: 0.5}
 # The test's own files, on a file system that never fills up.
 FILES = "/run/scene"
 TRACKED, SCRIPT_FAILS, MISC_FAILS, NOTIFY, TOLD = (f"{FILES}/{name}" for name in ("tracked", "script", "misc", "notify", "told"))
@@ -54,12 +55,14 @@ class Situation:
 
 @dataclasses.dataclass(frozen=True)
 class Router:
-    """A VRRP instance. Both nodes have `lines`, and only node a has `own_lines`."""
+    """A VRRP instance. Both nodes have `lines`, only node a has `own_lines`, and only node b has `peer_lines`."""
 
     vrid: int
     addresses: tuple
     lines: tuple = ()
     own_lines: tuple = ()
+    peer_lines: tuple = ()
+    version: int = 3
 
     @property
     def name(self):
@@ -70,8 +73,8 @@ class Router:
         return {address.split("/")[0] for address in self.addresses}
 
     def text(self, priority, *more):
-        return config.instance(f"priority {priority}", f"advert_int {ADVERT_INTERVAL}", block("virtual_ipaddress", *self.addresses),
-                               *self.lines, *more, name=self.name, vrid=self.vrid)
+        return config.instance(f"priority {priority}", f"version {self.version}", f"advert_int {ADVERT_INTERVALS[self.version]}",
+                               block("virtual_ipaddress", *self.addresses), *self.lines, *more, name=self.name, vrid=self.vrid)
 
 
 def routing(network, gateway, table):
@@ -83,6 +86,10 @@ def neighbour(number):
     return f"10.20.{number // 200}.{number % 200 + 1}"
 
 
+def unicast(own, other):
+    return (f"unicast_src_ip {own}", block("unicast_peer", other))
+
+
 def real_server(server, check):
     return block(f"real_server {server.replace(':', ' ')}", check)
 
@@ -91,7 +98,13 @@ def virtual_server(service, *servers):
     return block(f"virtual_server {service.replace(':', ' ')}", "delay_loop 1", "lb_algo rr", "lb_kind NAT", "protocol TCP", *servers)
 
 
-TCP_CHECK = block("TCP_CHECK", "connect_timeout 2", "retry 0")
+def network_check(keyword):
+    return block(keyword, *[block("url", "path /", "status_code 200")] * keyword.endswith("_GET"), "connect_timeout 2", "retry 0")
+
+
+# The servers that listen, and the keywords of their checks.
+CONNECTED_ONLY = dict.fromkeys((STEADY_SERVER, TCP_SERVER, ADDED_SERVER), "TCP_CHECK")
+WITH_PROTOCOLS = {STEADY_SERVER: "SSL_GET", TCP_SERVER: "HTTP_GET", ADDED_SERVER: "SMTP_CHECK"}
 MISC_CHECK = block("MISC_CHECK", f'misc_path "/usr/bin/test ! -e {MISC_FAILS}"', "misc_timeout 5")
 TRACKERS = (block("vrrp_script chk", f'script "/usr/bin/test ! -e {SCRIPT_FAILS}"', "interval 1", "timeout 5"),
             block("track_file tracked", f"file {TRACKED}", "weight 0"))
@@ -107,10 +120,15 @@ class Scenario:
     name: str
     routers: tuple
     blocks: tuple = ()
-    director: bool = False
+    # The network checks of a director.
+    checks: dict = dataclasses.field(default_factory=dict)
     sessions: int = 0
     # Without a peer there is no notify script either: hundreds of instances would keep a processor busy.
     paired: bool = True
+
+    @property
+    def director(self):
+        return bool(self.checks)
 
     @property
     def processes(self):
@@ -135,7 +153,7 @@ class Scenario:
         return config.whole(*parts, *self._services(situation), globals_=("script_user root",))
 
     def peer_text(self, situation):
-        return config.whole(*self.blocks, *(router.text(PEER_PRIORITIES[situation.peer]) for router in self.routers))
+        return config.whole(*self.blocks, *(router.text(PEER_PRIORITIES[situation.peer], *router.peer_lines) for router in self.routers))
 
     def gateway_text(self):
         return config.whole(*(self._session(number, "10.9.0.1", neighbour(number)) for number in range(self.sessions + 1)))
@@ -168,8 +186,11 @@ class Scenario:
         if not self.director:
             return []
         checked = (STEADY_SERVER, TCP_SERVER, *[ADDED_SERVER] * situation.extended)
-        return [virtual_server(SERVICE, real_server(MISC_SERVER, MISC_CHECK), *(real_server(one, TCP_CHECK) for one in checked)),
-                *(virtual_server(one, real_server(STEADY_SERVER, TCP_CHECK)) for one in self._further_services(situation))]
+        return [virtual_server(SERVICE, real_server(MISC_SERVER, MISC_CHECK), *map(self._checked, checked)),
+                *(virtual_server(one, self._checked(STEADY_SERVER)) for one in self._further_services(situation))]
+
+    def _checked(self, server):
+        return real_server(server, network_check(self.checks[server]))
 
     @staticmethod
     def _further_services(situation):
@@ -193,7 +214,10 @@ SCENARIOS = {one.name: one for one in (
     Scenario("vmac", (Router(1, FIRST, ("use_vmac", "no_accept")),)),
     Scenario("routes", (Router(1, FIRST, own_lines=routing("10.50.0.0/24", "10.9.0.254", 50)),)),
     Scenario("ipv6", (Router(1, ("fe80::100/64", "fd00:9::100/64"), ("use_vmac",), routing("fd00:50::/64", "fd00:9::fe", 50)),)),
-    Scenario("director", (Router(1, FIRST),), director=True),
+    Scenario("unicast", (Router(1, FIRST, (), unicast("10.9.0.1", "10.9.0.2"), unicast("10.9.0.2", "10.9.0.1")),)),
+    Scenario("version2", (Router(1, FIRST, (block("authentication", "auth_type AH", "auth_pass 1234"),), version=2),)),
+    Scenario("director", (Router(1, FIRST),), checks=CONNECTED_ONLY),
+    Scenario("web", (Router(1, FIRST),), checks=WITH_PROTOCOLS),
     Scenario("bfd", (Router(1, FIRST, own_lines=(block("track_bfd", "b0"),)),), sessions=1),
     Scenario("burst", BURST_ROUTERS, sessions=BURST, paired=False),
 )}

@@ -1,11 +1,11 @@
 """The machines of a scenario: puts them into a situation, and observes node a."""
 
 import contextlib
+import fcntl
 import os
 import pathlib
 import re
 import signal
-import socket
 import subprocess
 
 import scenarios
@@ -15,6 +15,7 @@ from lab import kernel
 from lab.daemon import OPTIONS
 from lab.namespace import children
 from scenarios import FILES, Situation
+from servers import Server
 
 CTL = "/run/lab/keepalivedctl"
 MAIN = f"{FILES}/main.conf"
@@ -56,6 +57,7 @@ class Stage:
         self.situation = Situation(running=False, peer="absent")
         # Each command of keepalivedctl, with its exit status and output.
         self.commands = []
+        self._lease = None
         self._binary, self._options, self._listeners = binary, (*QUIET, *options), {}
         self._table = IpvsStandIn(folder) if scenario.director else None
         binds = {CTL: binary.parent / "ctl/keepalivedctl"}
@@ -65,11 +67,10 @@ class Stage:
         self._configure_link()
         self.a.run("sh", "-c", f"mkdir {FILES} && mount -t tmpfs -o mode=755 tmpfs {FILES}")
         self.a.namespace.write(scenarios.NOTIFY, NOTIFY_SCRIPT, 0o755)
-        self.a.namespace.write(scenarios.TOLD, "")
+        self.a.namespace.write(scenarios.TOLD, "".join(f"{router.name} STOP\n" for router in scenario.routers if scenario.paired))
         self.a.namespace.write(scenarios.TRACKED, "0\n")
-        if scenario.director:
-            for server in (scenarios.STEADY_SERVER, scenarios.TCP_SERVER, scenarios.ADDED_SERVER):
-                self._serve(server, True)
+        for server in scenario.checks:
+            self._serve(server, True)
         if scenario.sessions:
             self._gateway = lab.node("gateway", binary)
             self._gateway.run("ip", "route", "add", "local", scenarios.NEIGHBOURS, "dev", "lo")
@@ -82,7 +83,10 @@ class Stage:
         changed = {name for name, value in vars(wanted).items() if value != getattr(was, name)}
         self._move_surroundings(changed, wanted)
         commands = [words[not getattr(wanted, name)] for name, words in ORDERS.items() if name in changed]
-        if "running" in changed and wanted.running:
+        if "running" in changed and self._lease:
+            self._lease.close()
+            self._lease = None
+        elif "running" in changed and wanted.running:
             self.start()
         elif "running" in changed:
             self.a.daemon.signal(signal.SIGTERM)
@@ -96,7 +100,17 @@ class Stage:
 
     def start(self):
         self.a.namespace.write(MAIN, self.scenario.text(self.situation))
-        self.a.start(f"include {MAIN}\n", self._options, prefix=PRELOADED if self._table else ())
+        self._launch()
+
+    def start_halfway(self, wanted):
+        """Starts a daemon that cannot open its configuration, because of a lease, until the move to `wanted`."""
+        self.a.namespace.write(MAIN, self.scenario.text(wanted))
+        self._lease = open(self.a.namespace.path(MAIN))
+        # The signal that asks for the lease is one that is ignored by default.
+        fcntl.fcntl(self._lease, fcntl.F_SETSIG, signal.SIGURG)
+        fcntl.fcntl(self._lease, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        self._launch()
+        self.a.daemon.wait_said("The start is delayed")
 
     def ask(self, *words):
         """Runs keepalivedctl, which suffers no failure itself, and returns its exit status."""
@@ -165,6 +179,9 @@ class Stage:
         if self._table:
             self._table.close()
 
+    def _launch(self):
+        self.a.start(f"include {MAIN}\n", self._options, prefix=PRELOADED if self._table else ())
+
     def _move_surroundings(self, changed, wanted):
         if "file_fails" in changed:
             self.a.namespace.write(scenarios.TRACKED, f"{int(wanted.file_fails)}\n")
@@ -191,13 +208,10 @@ class Stage:
         self.b.start(self.scenario.peer_text(wanted), QUIET)
 
     def _serve(self, server, listening):
-        """A TCP check only connects, so the kernel's backlog is server enough."""
-        if not listening:
+        if listening:
+            self._listeners[server] = Server(self.a.namespace, server, self.scenario.checks[server], self.folder)
+        else:
             self._listeners.pop(server).close()
-            return
-        address, port = server.split(":")
-        with self.a.namespace.network():
-            self._listeners[server] = socket.create_server((address, int(port)), backlog=1024)
 
     def _configure_link(self):
         """With a fixed MAC address and no generated link-local address, the pictures of different runs are equal."""

@@ -98,7 +98,8 @@ class Trial:
 
         # A reload could repair what no longer reacts, so the way back comes first.
         self.step = "when the event is undone"
-        self._go_to(event.before, before)
+        if event.before.running:
+            self._go_to(event.before, before)
         if self._scenario.paired and event.before.state == "MASTER":
             self.step = "when the peer preempts later"
             self._go_to(event.before.but(peer="strong"))
