@@ -1,8 +1,6 @@
 /// Makes system calls fail, in a runner that links failing_calls.cpp. Each failure lasts until the end of its scope.
 #pragma once
 
-#include <sys/resource.h>
-
 namespace sempervivum::test {
 
 class FailingCall {
@@ -21,23 +19,6 @@ class FailingCall {
 
  private:
   Call call_;
-};
-
-/// No descriptor can be opened (EMFILE). It needs no failing_calls.cpp.
-class NoDescriptors {
- public:
-  NoDescriptors() {
-    getrlimit(RLIMIT_NOFILE, &before_);
-    // poll(2) refuses more descriptors than the limit. The first three are in use.
-    const rlimit none{3, before_.rlim_max};
-    setrlimit(RLIMIT_NOFILE, &none);
-  }
-  NoDescriptors(const NoDescriptors &) = delete;
-  NoDescriptors &operator=(const NoDescriptors &) = delete;
-  ~NoDescriptors() { setrlimit(RLIMIT_NOFILE, &before_); }
-
- private:
-  rlimit before_{};
 };
 
 }  // namespace sempervivum::test

@@ -8,8 +8,8 @@
 #include <limits>
 
 #include "catch.hpp"
-#include "failing_calls.hpp"
 #include "fake_runner.hpp"
+#include "without_descriptors.hpp"
 
 namespace tracked_files_test {
 
@@ -181,7 +181,7 @@ TEST_CASE("a file that cannot be read keeps its number, and is read again") {
   channel.watch();
   channel.put("5");
   {
-    const test::NoDescriptors none;
+    const test::WithoutDescriptors none;
     channel.io.run_for(200ms);
     CHECK(channel.files.number("flag") == 3);
     CHECK(channel.files.retries().size() == 1);
@@ -196,7 +196,7 @@ TEST_CASE("a file is initialised and watched once descriptors are available") {
   REQUIRE(base::prepare_loop(channel.io));
   const bool is_written_meanwhile = GENERATE(false, true);
   {
-    const test::NoDescriptors none;
+    const test::WithoutDescriptors none;
     channel.files.watch({{.name = "flag", .path = channel.file().string(), .initial_value = 7, .overwrite = true}},
                         true);
     CHECK(channel.files.number("flag") == 7);

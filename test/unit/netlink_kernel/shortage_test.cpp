@@ -7,6 +7,7 @@
 #include "laboratory.hpp"
 #include "netlink/packet_filter.hpp"
 #include "netlink/sysctl.hpp"
+#include "without_descriptors.hpp"
 
 namespace shortage_test {
 
@@ -16,8 +17,8 @@ using sempervivum::base::Family;
 using sempervivum::base::IpAddress;
 using sempervivum::test::FailingCall;
 using sempervivum::test::ip;
-using sempervivum::test::NoDescriptors;
 using sempervivum::test::run_until;
+using sempervivum::test::WithoutDescriptors;
 
 TEST_CASE("requests that cannot be sent are kept, and executed in order") {
   IN_NETWORK_NAMESPACE
@@ -78,7 +79,7 @@ TEST_CASE("a setting that cannot be restored stays held") {
   SysctlOverrides overrides;
   REQUIRE(overrides.hold(path, 1));
   {
-    const NoDescriptors none;
+    const WithoutDescriptors none;
     CHECK_FALSE(overrides.release(path));
   }
   CHECK(overrides.release(path));

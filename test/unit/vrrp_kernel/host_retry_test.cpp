@@ -9,6 +9,7 @@
 #include "namespace.hpp"
 #include "vrrp/announce/pacer.hpp"
 #include "vrrp/kernel/host_setup.hpp"
+#include "without_descriptors.hpp"
 
 namespace host_retry_test {
 
@@ -16,8 +17,8 @@ using namespace sempervivum;
 using namespace std::chrono_literals;
 using sempervivum::test::FailingCall;
 using sempervivum::test::ip;
-using sempervivum::test::NoDescriptors;
 using sempervivum::test::run_until;
+using sempervivum::test::WithoutDescriptors;
 
 const std::string owner = "VI_1";
 
@@ -142,7 +143,7 @@ TEST_CASE("sysctls are set and restored once files can be opened") {
   host.setup.prepare(nothing, [] {});
   auto plan = with_vmac();
   {
-    const NoDescriptors none;
+    const WithoutDescriptors none;
     host.setup.prepare(plan, [] {});
     host.io.run_for(100ms);
     CHECK_FALSE(host.is_up("vrrp.51"));
@@ -150,7 +151,7 @@ TEST_CASE("sysctls are set and restored once files can be opened") {
   REQUIRE(host.until([&] { return host.is_up("vrrp.51") && host.setup.retries().empty(); }));
   CHECK(arp_ignore() == 1);
   {
-    const NoDescriptors none;
+    const WithoutDescriptors none;
     host.setup.release(false, [] {});
     host.io.run_for(100ms);
     CHECK_FALSE(host.setup.is_released());
@@ -170,7 +171,7 @@ TEST_CASE("a leftover VIP is removed after a shortage at the start, even if a st
   vrrp::Plan nothing;
   bool ready = false;
   {
-    const NoDescriptors none;
+    const WithoutDescriptors none;
     host.setup.prepare(nothing, [&] { ready = true; });
     CHECK_FALSE(ready);
     if (stops) host.setup.release(false, [] {});
