@@ -11,7 +11,6 @@
 #include <climits>
 #include <ctime>
 #include <string>
-#include <thread>
 #include <tuple>
 #include <utility>
 
@@ -57,7 +56,7 @@ void RelaySink::start() {
   if (fcntl(write_end_.number(), F_SETFL, O_NONBLOCK) != 0 || pthread_create(&thread, nullptr, relay, this) != 0)
     return;
   // The start of a thread takes locks in the sanitizers, which a forked child would inherit.
-  while (!has_begun_) std::this_thread::sleep_for(std::chrono::microseconds{50});
+  has_begun_.wait(false);
   pthread_setname_np(thread, "log");
   thread_ = thread;
   owner_ = getpid();
@@ -68,6 +67,7 @@ void *RelaySink::relay(void *sink) {
   auto &self = *static_cast<RelaySink *>(sink);
   std::array<char, PIPE_BUF> buffer{};
   self.has_begun_ = true;
+  self.has_begun_.notify_one();
   for (std::size_t filled = 0;;) {
     const auto size = read(self.read_end_.number(), buffer.data() + filled, buffer.size() - filled);
     if (size <= 0) {
