@@ -93,7 +93,7 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient
   return state;
 }
 
-void CheckersProcess::prepare_hand_over(std::function<void()> done) { engine_->prepare_hand_over(std::move(done)); }
+void CheckersProcess::prepare_hand_over(const std::function<void()> &done) { engine_->prepare_hand_over(done); }
 
 std::string CheckersProcess::hand_over() {
   messenger_.keep_fifos();

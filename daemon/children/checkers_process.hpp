@@ -35,11 +35,11 @@ class CheckersProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  void when_applied(std::function<void()> done) override { engine_->when_settled(std::move(done)); }
+  void when_applied(const std::function<void()> &done) override { engine_->when_settled(done); }
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
-  void prepare_hand_over(std::function<void()> done) override;
+  void prepare_hand_over(const std::function<void()> &done) override;
   std::string hand_over() override;
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;

@@ -65,7 +65,7 @@ class Engine {
   /// Changes to a new configuration that the parent has accepted.
   virtual base::Expected<void, std::string> reload(const Configuration &configuration) = 0;
   /// Calls `done`, at once or from the loop, when the latest configuration is in force. It may be dropped at a stop.
-  virtual void when_applied(std::function<void()> done) { done(); }
+  virtual void when_applied(const std::function<void()> &done) { done(); }
   /// Is called when DNS lookups have updated `configuration.names`.
   virtual void update_names(const Configuration &configuration) { std::ignore = configuration; }
   /// Handles a state change of a BFD session.
@@ -73,7 +73,7 @@ class Engine {
   /// Stops the engine. `done` is called from the event loop once all pending output has been sent.
   virtual void stop(std::function<void()> done) = 0;
   /// Calls `done`, at once or from the loop, when hand_over() would leave nothing half done.
-  virtual void prepare_hand_over(std::function<void()> done) { done(); }
+  virtual void prepare_hand_over(const std::function<void()> &done) { done(); }
   /// Returns the state that the successor needs, or an empty string if there is none. The engine changes nothing
   /// afterwards.
   virtual std::string hand_over() { return {}; }

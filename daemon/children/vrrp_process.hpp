@@ -40,7 +40,7 @@ class VrrpProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  void when_applied(std::function<void()> done) override { engine_->when_applied(std::move(done)); }
+  void when_applied(const std::function<void()> &done) override { engine_->when_applied(done); }
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;

@@ -45,9 +45,9 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
                        [this](ChildKind kind, ControlCommand order, ReplyCallback answer) {
                          execute(kind, std::move(order), std::move(answer));
                        }} {
-  control_service_.serve("/v1/reload/dry-run", "", [this](const HttpRequest &request, HttpServer::Respond respond) {
-    this->preview(request, std::move(respond));
-  });
+  control_service_.serve(
+      "/v1/reload/dry-run", "",
+      [this](const HttpRequest &request, const HttpServer::Respond &respond) { this->preview(request, respond); });
   control_service_.serve("/v1/report", "Report", [this](const HttpRequest &, HttpServer::Respond respond) {
     report_writer_.request(children_[ChildKind::vrrp], std::move(respond));
   });
@@ -75,7 +75,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
   }
 }
 
-void OperatorApi::preview(const HttpRequest &request, HttpServer::Respond respond) {
+void OperatorApi::preview(const HttpRequest &request, const HttpServer::Respond &respond) {
   const auto body = read_json(request.body);
   const std::string file{get_string(as_object(body), "file")};
   auto answer = [respond](std::optional<std::string> result) {

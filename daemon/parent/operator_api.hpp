@@ -69,7 +69,7 @@ class OperatorApi {
   std::vector<Problem> problems_with(const Child &child) const;
   void send_own_status();
   void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
-  void preview(const HttpRequest &request, HttpServer::Respond respond);
+  void preview(const HttpRequest &request, const HttpServer::Respond &respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
   void request_events(std::string_view after);
   void send_new_events();

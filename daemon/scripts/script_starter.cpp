@@ -35,11 +35,10 @@ bool ScriptStarter::Start::is_slow(base::Instant now) const {
 }
 
 ScriptStarter::ScriptStarter(boost::asio::io_context &io)
-    : io_{io},
-      context_{std::make_shared<StartContext>(StartContext{script_environment()})},
-      done_{io},
-      slow_timer_{io},
-      retry_{io, [this] { update(); }} {
+    : io_{io}, context_{std::make_shared<StartContext>()}, done_{io}, slow_timer_{io}, retry_{io, [this] {
+                                                                                                update();
+                                                                                              }} {
+  context_->environment = script_environment();
   // Each start tries again, and reports the error.
   std::ignore = context_->open();
 }

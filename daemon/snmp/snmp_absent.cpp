@@ -4,6 +4,7 @@
 
 namespace sempervivum::daemon {
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the real agent keeps the handlers
 SnmpAgent::SnmpAgent(boost::asio::io_context &, base::Log log, SnmpSettings settings, Handlers)
     : channel_{std::make_shared<SnmpChannel>(std::move(settings))} {
   channel_->closed = true;

@@ -109,9 +109,9 @@ bool OwnedResources::hold(const Resources &wanted, const std::string &owner) {
   auto found = reconciler_.resolve(wanted, owner);
   auto removed = held_ ? difference(held(), contents(found.held)) : Resources{};
   reconciler_.exclude_kept(removed);
-  auto added = held_ ? share(difference(contents(found.held), held())) : found.held;
+  const auto added = held_ ? share(difference(contents(found.held), held())) : found.held;
   const bool new_address = !contents(added).addresses.empty();
-  reconciler_.send(*this, {share(removed), std::move(added)}, owner);
+  reconciler_.send(*this, {share(removed), added}, owner);
   take(std::move(found));
   return new_address;
 }
