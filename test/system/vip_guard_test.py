@@ -106,8 +106,9 @@ def test_a_successor_kills_a_stalled_predecessor(lab, node):
     node.wait_holds(ADDRESS)
 
 
-def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab, node, peer):
-    node.start(ALONE)
+@pytest.mark.parametrize("block", ("virtual_ipaddress", "no_virtual_ipaddress\nvirtual_ipaddress_excluded"), ids=("vip", "excluded"))
+def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab, node, peer, block):
+    node.start(ALONE.replace("virtual_ipaddress", block))
     node.wait_holds(ADDRESS)
     stalled = vrrp_process(node)
     os.kill(stalled, signal.SIGSTOP)

@@ -57,7 +57,7 @@ std::optional<InstancePlan> taken_over_part(const InstancePlan &instance, std::s
   }
   auto part = instance;
   std::erase_if(part.addresses, [&](const PlannedAddress &vip) { return !advertised.contains(vip.address.address); });
-  if (part.addresses.empty() && !instance.addresses.empty()) return std::nullopt;
+  if (part.addresses.empty() && !(instance.addresses.empty() && advertised.empty())) return std::nullopt;
   part.routes.clear();
   part.rules.clear();
   return part;

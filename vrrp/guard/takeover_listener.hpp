@@ -25,7 +25,8 @@ namespace sempervivum::vrrp {
 
 /// Returns the part of the instance that the sender of a VRRP message has taken over: the VIPs that it advertises, and
 /// the excluded ones. Routes and rules are not part of it, because other instances may need them. Returns nothing
-/// unless the sender is a master with the instance's VRID and one of its VIPs; otherwise it belongs to another cluster.
+/// unless the sender is a master with the instance's VRID and one of its VIPs, or neither has any; otherwise it belongs
+/// to another cluster.
 std::optional<InstancePlan> taken_over_part(const InstancePlan &instance, std::span<const std::byte> message);
 
 class TakeoverListener {
