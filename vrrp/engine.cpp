@@ -271,7 +271,8 @@ DumpView Engine::view(const IndexedConfig &config) const {
 Engine::Failures Engine::failures() const {
   Failures found{reconciler_.unremoved_vips(), host_setup_.retries(), scripts_.shortages(),
                  host_setup_.lacks_filter_tables()};
-  for (const auto &texts : {notify_scripts_.shortages(), trackers_.files().retries()})
+  for (const auto &texts :
+       {notify_scripts_.shortages(), trackers_.files().retries(), trackers_.processes().shortages()})
     found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());
   return found;
 }

@@ -134,6 +134,11 @@ const Quorum *ProcessMonitor::quorum(const std::string &tracker) const {
   return at == tracked_.end() ? nullptr : &at->quorum;
 }
 
+std::vector<std::string> ProcessMonitor::shortages() const {
+  if (!is_stale_) return {};
+  return {"tracked processes cannot be counted for lack of resources"};
+}
+
 // A forked process matches the same trackers as its parent until it calls exec.
 void ProcessMonitor::take(const ProcessEvent &event) {
   if (std::exchange(event_support_, EventSupport::good) != EventSupport::good) next_scan_.cancel();

@@ -47,6 +47,8 @@ class ProcessMonitor {
   Verdict verdict(const std::string &tracker) const;
   /// Returns null for a tracker that is not watched.
   const Quorum *quorum(const std::string &tracker) const;
+  /// Describes the shortage that keeps the processes from being counted, if there is one.
+  std::vector<std::string> shortages() const;
 
  private:
   struct Tracked {

@@ -110,8 +110,10 @@ TEST_CASE("a process that cannot be read during a shortage does not count as gon
     kernel.tell({ProcessEvent::Kind::changed, getpid()});
     kernel.tell({ProcessEvent::Kind::lost});
     CHECK(kernel.monitor.verdict("kept") == vrrp::Verdict::good);
+    CHECK(kernel.monitor.shortages().size() == 1);
   }
   CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("kept") == vrrp::Verdict::bad; }, 10s));
+  CHECK(kernel.monitor.shortages().empty());
 }
 
 TEST_CASE("a tracker that is added during a shortage has no verdict until its end") {
