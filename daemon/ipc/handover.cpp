@@ -155,7 +155,7 @@ void HandoverServer::give_up() {
   pid_file_timer_.cancel();
   service_socket_.reset();
   // A successor that is still in the backlog takes the end of its connection for our exit.
-  if (accept_retry_.is_failing())
+  if (handlers_.holds_back_late_successor || accept_retry_.is_failing())
     listener_.cancel();
   else
     listener_.close();

@@ -45,6 +45,8 @@ class HandoverServer {
     std::function<void(pid_t successor)> handed_over;
     /// Is called if no successor takes over.
     std::function<void()> unclaimed;
+    /// A successor that comes after `unclaimed` has to wait until this process has exited.
+    bool holds_back_late_successor = false;
   };
 
   /// `service_socket` is the socket to the service manager, and may be closed. Fails with EADDRINUSE if another process

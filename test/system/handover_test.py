@@ -2,6 +2,7 @@
 
 import dataclasses
 import os
+import signal
 import socket
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 from lab import config
 from lab.daemon import OPTIONS
 from lab.echo_client import EchoClient
+from lab.namespace import children
 
 FAST = dataclasses.replace(config.V3, interval=0.01)
 # Adverts every 10 ms need realtime scheduling.
@@ -124,6 +126,29 @@ def test_without_a_successor_the_daemon_stops_normally(lab, node, peer):
     lab.wait_master(peer.name)
     assert lab.capture.adverts(node=node.name)[-1].priority == 0
     assert node.daemon.wait_exit() == 0
+
+
+@pytest.mark.parametrize("options", (HANDOVER, OPTIONS), ids=("handover", "plain"))
+def test_a_successor_that_comes_too_late_waits_for_the_stop_of_the_old_process(node, options):
+    text = whole(node, 200, lines=("use_vmac", "no_accept", 'notify_stop "/usr/bin/sleep 2"'))
+    old = node.start(text, options=(*OPTIONS, "--handover=1"))
+    node.wait_holds(ADDRESS)
+    (stopping,) = children(old.pid)
+    old.signal(signal.SIGTERM)
+    old.wait_said("No new process took over")
+    os.kill(stopping, signal.SIGSTOP)
+    try:
+        new = node.start(text, options=options)
+        new.wait_said("Starting VRRP child process")
+        node.lab.watch.observe(1)
+    finally:
+        os.kill(stopping, signal.SIGCONT)
+    old.wait_exit()
+    new.wait_state("MASTER")
+    node.wait_holds(ADDRESS)
+    assert "keepalived" in node.run("nft", "list", "tables")
+    assert node.run("cat", "/proc/sys/net/ipv4/conf/eth0/arp_ignore").strip() == "1"
+    new.stop_for_good()
 
 
 def test_the_end_of_the_service_ends_the_wait(lab, node):
