@@ -85,6 +85,7 @@ void HealthCheck::reload(const ReloadReport &reload) {
   if (const auto errors = reload.skipped_errors.value_or(0); errors > 0)
     warn(Kind::lines_skipped,
          fmt::format("a reload skipped {} wrong line{} of the configuration", errors, errors > 1 ? "s" : ""));
+  if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
   if (reload.file_is_newer) warn(Kind::file_changed, "the configuration file is newer than what runs");
 }
 

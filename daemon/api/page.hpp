@@ -99,8 +99,10 @@ struct ReloadReport {
   /// The configuration files differ from the running configuration.
   bool file_is_newer = false;
   std::optional<std::uint64_t> skipped_errors{};
+  /// The shortage that has delayed the reload that is in progress.
+  std::optional<std::string> delayed_by{};
 };
-BOOST_DESCRIBE_STRUCT(ReloadReport, (), (ok, at, succeeded_at, file_is_newer, skipped_errors))
+BOOST_DESCRIBE_STRUCT(ReloadReport, (), (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by))
 
 struct DaemonReport {
   std::optional<std::string> version{};

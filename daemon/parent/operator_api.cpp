@@ -135,7 +135,8 @@ void OperatorApi::send_own_status() {
                                  .at = base::rounded(reloads_.at),
                                  .succeeded_at = base::rounded(reloads_.succeeded_at),
                                  .file_is_newer = files_.differs(),
-                                 .skipped_errors = reloads_.skipped_errors}};
+                                 .skipped_errors = reloads_.skipped_errors,
+                                 .delayed_by = reload_delayed_by_}};
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
@@ -164,6 +165,7 @@ void OperatorApi::on_reload_begin() {
 }
 
 void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_errors) {
+  reload_delayed_by_.reset();
   reloads_.ok = result.taken;
   reloads_.skipped_errors = skipped_errors;
   reloads_.at = base::seconds_since_1970();

@@ -46,6 +46,7 @@ class OperatorApi {
   void on_message(Child &child, ControlMessage message);
   void on_death(const Child &child) { orders_.end(child.kind); }
   void on_reload_begin();
+  void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
   void add_event(EventKind kind, const std::string &name, const std::string &text);
 
@@ -83,6 +84,7 @@ class OperatorApi {
   std::map<unsigned, std::unique_ptr<SideProcess>> previews_;
   unsigned last_preview_ = 0;
   ReloadRecord reloads_;
+  std::optional<std::string> reload_delayed_by_;
   /// The clients that wait for the end of the current reload, and of the next one.
   std::vector<ControlService::Reloaded> waiting_;
   std::vector<ControlService::Reloaded> waiting_for_next_;

@@ -31,7 +31,7 @@ Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript,
       names_{io, log, [this] { distribute_names(); }},
       reading_{io, [this, read = std::move(load)] { return read(configurations_.running()); },
                [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); },
-               [this](const std::string &cause) { log_delay(cause); }},
+               [this](const std::string &cause) { report_delay(cause); }},
       startup_errors_{configurations.running().errors} {}
 
 void Reload::start() {
@@ -50,15 +50,17 @@ void Reload::request(ReloadRule rule) {
 
 void Reload::begin(ReloadRule rule) {
   rule_ = rule;
-  is_delay_logged_ = false;
+  is_delay_reported_ = false;
   log_.info(messages::reloading);
   manager_.reloading();
   callbacks_.began();
   reading_.begin(reading_timeout);
 }
 
-void Reload::log_delay(const std::string &cause) {
-  if (!std::exchange(is_delay_logged_, true)) log_.warning(messages::reload_delayed, cause);
+void Reload::report_delay(const std::string &cause) {
+  if (std::exchange(is_delay_reported_, true)) return;
+  log_.warning(messages::reload_delayed, cause);
+  callbacks_.delayed(cause);
 }
 
 void Reload::abandon() {
@@ -126,7 +128,7 @@ void Reload::send_candidate(Child &child) {
 
 void Reload::on_postponed(Child &child, const std::string &cause) {
   if (!configurations_.candidate || children_.is_stopping() || child.retired) return;
-  log_delay(cause);
+  report_delay(cause);
   lifeline_.call_after(child.timer, postponement, [this, &child] {
     if (child.running() && configurations_.candidate) send_candidate(child);
   });

@@ -29,6 +29,8 @@ class Reload {
 
   struct Callbacks {
     std::function<void()> began;
+    /// Is called once for a reload that a shortage delays.
+    std::function<void(const std::string &cause)> delayed;
     /// All children run the accepted configuration again, which is the new one or the old one.
     std::function<void()> settled;
     std::function<void(bool succeeded)> ended;
@@ -56,7 +58,7 @@ class Reload {
 
  private:
   void begin(ReloadRule rule);
-  void log_delay(const std::string &cause);
+  void report_delay(const std::string &cause);
   void on_loaded(ConfigReading::Result loaded);
   void distribute();
   void update(Child &child);
@@ -77,7 +79,7 @@ class Reload {
   ConfigReading reading_;
   ReloadProgress course_;
   bool rolling_back_ = false;
-  bool is_delay_logged_ = false;
+  bool is_delay_reported_ = false;
   ReloadRule rule_ = ReloadRule::tolerant;
   /// The rule of the queued reload, if there is one.
   std::optional<ReloadRule> queued_rule_;

@@ -107,7 +107,10 @@ Reload::Callbacks Supervisor::reload_callbacks() {
   const auto ended = [this](bool succeeded) {
     operators_.on_reload_end({succeeded, transcript_.end()}, reload_.skipped_errors());
   };
-  return {.began = began, .settled = [this] { on_configuration_settled(); }, .ended = ended};
+  return {.began = began,
+          .delayed = [this](const std::string &cause) { operators_.on_reload_delayed(cause); },
+          .settled = [this] { on_configuration_settled(); },
+          .ended = ended};
 }
 
 Outcome Supervisor::run() {

@@ -1,11 +1,14 @@
 """`keepalivedctl health` names what the daemon has failed to do, for as long as that lasts."""
 
+import fcntl
 import pathlib
+import signal
 import subprocess
 
 import pytest
 
 from lab import config
+from lab.daemon import CONFIG
 from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
@@ -29,6 +32,19 @@ def test_rules_that_another_program_has_flushed_are_a_warning_until_a_reload(nod
     node.run("nft", "flush ruleset")
     wait_health(node, "WARNING, another program has removed our nftables rules")
     node.reload()
+    wait_health(node, "OK")
+
+
+def test_a_delayed_reload_is_a_warning_until_it_is_complete(node):
+    node.start(config.pair(config.V3, 1, 150))
+    node.wait_holds(ADDRESS)
+    # While a file is leased, an attempt to open it fails with EAGAIN.
+    with open(node.namespace.path(CONFIG)) as leased:
+        fcntl.fcntl(leased, fcntl.F_SETSIG, signal.SIGURG)
+        fcntl.fcntl(leased, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        node.reload()
+        wait_health(node, f"the reload is delayed: read {CONFIG}")
+    node.daemon.wait_said("Reload complete")
     wait_health(node, "OK")
 
 
