@@ -193,7 +193,7 @@ void ChildProcess::hand_over(ControlMessage message) {
                                     },
                                     [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
   // A stopping VRRP process would remove the filter rules and sysctls of a successor that ran beside it.
-  handlers.holds_back_late_successor = kind_ == ChildKind::vrrp;
+  handlers.is_exclusive = kind_ == ChildKind::vrrp;
   auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), std::move(handlers));
   if (!opened) {
     log_.error("Cannot wait for a handover: {}", opened.error().message());

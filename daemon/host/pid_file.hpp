@@ -47,6 +47,9 @@ class PidFile {
 /// killed. This blocks, so call it before the protocol starts.
 void wait_for_predecessor(const std::string &path, std::chrono::milliseconds limit);
 
+/// Returns whether a process holds the lock. keepalived takes none of this kind.
+bool is_locked(const std::string &path);
+
 /// Returns whether the pid file at `path` names a running keepalived or Sempervivum process other than this one.
 bool is_running(const std::string &path);
 

@@ -144,7 +144,8 @@ void HandoverServer::watch_service_socket() {
 // A successor connects just after it has written the pid file, so the file must be found taken twice in a row.
 void HandoverServer::watch_pid_file(std::string path, bool was_taken) {
   lifeline_.call_after(pid_file_timer_, pid_file_interval, [this, path = std::move(path), was_taken] {
-    const bool is_taken = successor_ == 0 && !accept_retry_.is_failing() && is_running(path);
+    const bool is_taken = successor_ == 0 && !accept_retry_.is_failing() && is_running(path) &&
+                          !(handlers_.is_exclusive && is_locked(path));
     if (is_taken && was_taken) return give_up();
     watch_pid_file(path, is_taken);
   });
@@ -155,7 +156,7 @@ void HandoverServer::give_up() {
   pid_file_timer_.cancel();
   service_socket_.reset();
   // A successor that is still in the backlog takes the end of its connection for our exit.
-  if (handlers_.holds_back_late_successor || accept_retry_.is_failing())
+  if (handlers_.is_exclusive || accept_retry_.is_failing())
     listener_.cancel();
   else
     listener_.close();

@@ -45,8 +45,9 @@ class HandoverServer {
     std::function<void(pid_t successor)> handed_over;
     /// Is called if no successor takes over.
     std::function<void()> unclaimed;
-    /// A successor that comes after `unclaimed` has to wait until this process has exited.
-    bool holds_back_late_successor = false;
+    /// Set if a successor of any release connects before it starts, and must not run beside this process. A slow one is
+    /// then waited for, and one that comes after `unclaimed` has to wait until this process has exited.
+    bool is_exclusive = false;
   };
 
   /// `service_socket` is the socket to the service manager, and may be closed. Fails with EADDRINUSE if another process

@@ -151,6 +151,18 @@ def test_a_successor_that_comes_too_late_waits_for_the_stop_of_the_old_process(n
     new.stop_for_good()
 
 
+def test_a_slow_successor_is_waited_for(lab, node):
+    """A process that has locked the pid file stands for a successor that has yet to connect."""
+    old = node.start(whole(node, 200), options=(*OPTIONS, "--handover=60"))
+    node.wait_holds(ADDRESS)
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    node.run("sh", "-c", "cp /usr/bin/flock /tmp/keepalived && echo $$ > /run/vrrp.pid && exec /tmp/keepalived /run/vrrp.pid sleep 3")
+    node.start(whole(node, 200), options=HANDOVER).wait_said("goes on as MASTER")
+    assert not old.said("No new process took over")
+    node.daemon.stop_for_good()
+
+
 def test_the_end_of_the_service_ends_the_wait(lab, node):
     """systemd keeps our socket across a restart and closes it at a stop."""
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
