@@ -119,6 +119,7 @@ class Engine {
   void reload(Plan plan) { prepare(std::move(plan)); }
   /// Calls `done` when the latest plan is in force and the kernel has answered its changes, unless stop() comes first.
   void when_applied(std::function<void()> done);
+  bool has_waiting_scripts() const { return notify_scripts_.has_waiting(); }
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
   /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a

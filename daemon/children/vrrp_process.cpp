@@ -160,6 +160,17 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
   return handover_state;
 }
 
+// hand_over() starts all waiting notify scripts at once, which loses their order. The successor waits for a second.
+void VrrpProcess::prepare_hand_over(const std::function<void()> &done) {
+  await_scripts(base::Clock::now() + std::chrono::milliseconds{500}, done);
+}
+
+void VrrpProcess::await_scripts(base::Instant deadline, const std::function<void()> &done) {
+  if (!engine_->has_waiting_scripts() || base::Clock::now() >= deadline) return done();
+  lifeline_.call_after(scripts_timer_, std::chrono::milliseconds{10},
+                       [this, deadline, done] { await_scripts(deadline, done); });
+}
+
 std::string VrrpProcess::hand_over() {
   messenger_.keep_fifos();
   return engine_ ? vrrp::encode(engine_->hand_over()) : std::string{};

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/script.hpp"
 #include "daemon/children/child_process.hpp"
@@ -45,6 +46,7 @@ class VrrpProcess final : public Engine {
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void obey(const ControlCommand &order, const ReplyCallback &answer) override;
+  void prepare_hand_over(const std::function<void()> &done) override;
   std::string hand_over() override;
   void report(const std::string &what, const ReportCallback &to) override;
   std::vector<Problem> problems() override;
@@ -57,6 +59,7 @@ class VrrpProcess final : public Engine {
   VrrpObserver::Handlers observer_handlers();
   void answer(BusRequest request);
   base::SystemResult<void> find_predecessor(const Configuration &configuration);
+  void await_scripts(base::Instant deadline, const std::function<void()> &done);
   void trim_heap_later();
   void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
@@ -92,6 +95,8 @@ class VrrpProcess final : public Engine {
   DumpWriter dumps_{io_, log_};
   VrrpReporter reporter_{io_, [this] { return engine_->view(*indexed_config_); }};
   boost::asio::steady_timer trim_timer_{io_};
+  boost::asio::steady_timer scripts_timer_{io_};
+  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::daemon

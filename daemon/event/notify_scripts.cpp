@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <deque>
 #include <utility>
 
@@ -72,6 +73,13 @@ void NotifyScripts::release() {
 void NotifyScripts::close() {
   release();
   closed_ = true;
+}
+
+bool NotifyScripts::has_waiting() const {
+  return std::ranges::any_of(queues_, [](const auto &entry) {
+    const auto &queue = *entry.second;
+    return queue.is_postponed || queue.current.size() > 1 || !queue.waiting.empty();
+  });
 }
 
 // The runner reports only the end of a script. A retry that has not failed within a second has started it.

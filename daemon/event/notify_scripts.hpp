@@ -52,6 +52,8 @@ class NotifyScripts {
   /// Calls release(), and makes submit() start its scripts in the same way from now on.
   void close();
 
+  /// Returns whether a script waits for an earlier one, or for resources.
+  bool has_waiting() const;
   bool idle() const { return queues_.empty(); }
   /// Returns a text for each subject whose script waits for resources: "notify script /bin/x of VI_1 cannot be
   /// started: Too many open files".

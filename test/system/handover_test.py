@@ -163,6 +163,24 @@ def test_a_slow_successor_is_waited_for(lab, node):
     node.daemon.stop_for_good()
 
 
+@pytest.mark.alone
+def test_a_handover_keeps_the_order_of_short_notify_scripts(lab, node):
+    """The script of BACKUP ends 0.1 s after the successor has started, and that of MASTER waits for it."""
+    node.namespace.write("/run/notify", '#!/bin/sh\n[ $3 != BACKUP ] || { until [ -e /run/go ]; do sleep 0.01; done; sleep 0.1; }\n'
+                         "echo $3 >> /run/told\n", 0o755)
+    text = whole(node, 200, lines=("notify /run/notify",))
+    node.start(text, options=HANDOVER)
+    node.wait_holds(ADDRESS)
+    _, new = restart(node, text)
+    new.wait_said("Starting VRRP child process")
+    node.namespace.path("/run/go").touch()
+    new.wait_said("goes on as MASTER")
+    told = node.namespace.path("/run/told")
+    lab.watch.look(lambda: told.exists() and len(told.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
+    assert told.read_text().split() == ["BACKUP", "MASTER"]
+    new.stop_for_good()
+
+
 def test_the_end_of_the_service_ends_the_wait(lab, node):
     """systemd keeps our socket across a restart and closes it at a stop."""
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
