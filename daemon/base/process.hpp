@@ -48,6 +48,18 @@ class Environment {
   std::vector<char *> pointers_{nullptr};
 };
 
+/// Shows the child of a spawn() that has not returned yet to another thread, which can then end a start that hangs.
+struct StartingChild {
+  /// Signals the child's process group or, if the child has not run yet, the child. The latter needs a pidfd. Returns
+  /// false if there is no child to signal.
+  bool signal(int number) const;
+
+  /// Is 0 until the child has created its process group.
+  std::atomic<pid_t> pid = 0;
+  /// The kernel stores it before the child can run.
+  std::atomic<int> pidfd = -1;
+};
+
 struct SpawnRequest {
   const Command *command = nullptr;
   const Environment *environment = nullptr;
@@ -56,9 +68,8 @@ struct SpawnRequest {
   /// The kernel sends the program SIGALRM after this time, even if the daemon has exited. Zero means no limit.
   std::chrono::seconds time_limit{0};
   bool want_pidfd = true;
-  /// If set, it holds the child's pid from the creation of its process group until spawn() returns, and 0 otherwise.
-  /// Another thread can then signal a child whose exec hangs.
-  std::atomic<pid_t> *executing = nullptr;
+  /// May be null.
+  StartingChild *starting = nullptr;
 };
 
 struct Spawned {

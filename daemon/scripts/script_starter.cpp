@@ -31,7 +31,7 @@ void clear_eventfd(base::Fd descriptor) {
 
 // A child that has not been scheduled yet means a busy host, where another thread would only disturb the order.
 bool ScriptStarter::Start::is_slow(base::Instant now) const {
-  return now - began >= (thread->executing() != 0 ? slow_exec : hung_start);
+  return now - began >= (thread->child().pid != 0 ? slow_exec : hung_start);
 }
 
 ScriptStarter::ScriptStarter(boost::asio::io_context &io)
@@ -45,10 +45,8 @@ ScriptStarter::ScriptStarter(boost::asio::io_context &io)
 
 ScriptStarter::~ScriptStarter() {
   start_remaining();
-  for (const auto &start : active_) {
-    const auto pid = start.thread->executing();
-    if (pid > 0 && start.request.time_limit.count() > 0) kill(-pid, SIGKILL);
-  }
+  for (const auto &start : active_)
+    if (start.request.time_limit.count() > 0) start.thread->child().signal(SIGKILL);
   if (idle_thread_) idle_thread_->join_within(starter_close_timeout);
   deliver();
 }
@@ -86,13 +84,11 @@ void ScriptStarter::submit(Start start) {
 
 bool ScriptStarter::interrupt(Id id, int signal) {
   const auto now = base::Clock::now();
-  if (const auto start = std::ranges::find(active_, id, &Start::id); start != active_.end()) {
-    const auto pid = start->thread->executing();
-    return pid > 0 && start->is_slow(now) && kill(-pid, signal) == 0;
-  }
+  if (const auto start = std::ranges::find(active_, id, &Start::id); start != active_.end())
+    return start->is_slow(now) && start->thread->child().signal(signal);
   const auto start = std::ranges::find(waiting_, id, &Start::id);
   const auto blocks = [&](const Start &other) {
-    return other.request.command.path == start->request.command.path && other.thread->executing() != 0 &&
+    return other.request.command.path == start->request.command.path && other.thread->child().pid != 0 &&
            other.is_slow(now);
   };
   if (start == waiting_.end() || std::ranges::none_of(active_, blocks)) return false;

@@ -26,10 +26,10 @@ base::SystemResult<void> StartContext::open() {
 }
 
 StartResult StartContext::spawn(base::Spawner &spawner, const StartRequest &request,
-                                std::atomic<pid_t> *executing) const {
+                                base::StartingChild *starting) const {
   if (const auto probed = base::probe_for_shortage(); !probed) return base::unexpected(probed.error());
   return spawner.spawn(
-      {&request.command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, executing});
+      {&request.command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, starting});
 }
 
 /// `request` and `result` belong to the thread from the post of `wakeup` until it sets `has_result`.
@@ -46,7 +46,7 @@ struct StarterThread::Shared {
     for (;;) {
       if (sem_wait(&wakeup) != 0) continue;
       if (closed) return;
-      result = context->spawn(spawner, request, &executing);
+      result = context->spawn(spawner, request, &child);
       has_result = true;
       while (eventfd_write(context->done.number(), 1) != 0 && !closed)
         std::this_thread::sleep_for(base::Retry::first_delay);
@@ -64,7 +64,7 @@ struct StarterThread::Shared {
   std::optional<StartResult> result;
   std::atomic<bool> has_result = false;
   std::atomic<bool> closed = false;
-  std::atomic<pid_t> executing = 0;
+  base::StartingChild child;
 };
 
 base::SystemResult<std::unique_ptr<StarterThread>> StarterThread::create(std::shared_ptr<const StartContext> context) {
@@ -89,7 +89,7 @@ std::optional<StartResult> StarterThread::take_result() {
   return std::exchange(shared_->result, std::nullopt);
 }
 
-pid_t StarterThread::executing() const { return shared_->executing; }
+const base::StartingChild &StarterThread::child() const { return shared_->child; }
 
 void StarterThread::join_within(std::chrono::milliseconds timeout) {
   shared_->close();

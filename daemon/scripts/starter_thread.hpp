@@ -37,7 +37,7 @@ struct StartContext {
   base::SystemResult<void> open();
   /// Blocks until the exec. It starts nothing while the host is short of descriptors, because the program would fail
   /// in a way that looks like its own result.
-  StartResult spawn(base::Spawner &spawner, const StartRequest &request, std::atomic<pid_t> *executing) const;
+  StartResult spawn(base::Spawner &spawner, const StartRequest &request, base::StartingChild *starting) const;
 };
 
 class StarterThread {
@@ -53,8 +53,8 @@ class StarterThread {
   void start(StartRequest request);
   /// Returns nothing while the start is in progress.
   std::optional<StartResult> take_result();
-  /// Returns the pid of the child that has not completed its exec yet, or 0.
-  pid_t executing() const;
+  /// Returns the child that has not completed its exec yet.
+  const base::StartingChild &child() const;
   /// Ends the thread, and waits up to `timeout` for that.
   void join_within(std::chrono::milliseconds timeout);
 

@@ -5,6 +5,7 @@ import fcntl
 import os
 import resource
 import signal
+import subprocess
 import time
 
 import pytest
@@ -98,3 +99,20 @@ def test_a_script_runs_again_when_its_exec_no_longer_hangs(ours):
         ours.start(tracking("hanging"))
         ours.daemon.wait_state("FAULT")
     ours.wait_holds(ADDRESS)
+
+
+def test_a_process_that_has_never_run_does_not_block_the_next_run_of_its_script(ours):
+    ours.start(tracking("local").replace(f"notify {NOTIFY}", ""))
+    ours.wait_holds(ADDRESS)
+    trace = ours.namespace.path("/run/lab/trace")
+    # setpgid is the first system call of a script's process.
+    command = ["strace", "-f", "-o", trace, "-e", "trace=setpgid", "-e", "inject=setpgid:delay_enter=60s",
+               "-p", str(children(ours.daemon.pid)[-1])]
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
+        try:
+            if "attached" not in (said := tracer.stderr.readline()):
+                pytest.skip(f"ptrace is impossible here: {said.strip()}")
+            ours.lab.watch.look(lambda: trace.read_text().count("setpgid(") > 1, 15, "the next run", 0.1)
+        finally:
+            tracer.kill()
+    ours.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"], 15)
