@@ -1,7 +1,6 @@
 """The machines of a scenario: puts them into a situation, and observes node a."""
 
 import contextlib
-import fcntl
 import os
 import pathlib
 import re
@@ -105,10 +104,7 @@ class Stage:
     def start_halfway(self, wanted):
         """Starts a daemon that cannot open its configuration, because of a lease, until the move to `wanted`."""
         self.a.namespace.write(MAIN, self.scenario.text(wanted))
-        self._lease = open(self.a.namespace.path(MAIN))
-        # The signal that asks for the lease is one that is ignored by default.
-        fcntl.fcntl(self._lease, fcntl.F_SETSIG, signal.SIGURG)
-        fcntl.fcntl(self._lease, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        self._lease = self.a.namespace.lease(MAIN)
         self._launch()
         self.a.daemon.wait_said("The start is delayed")
 

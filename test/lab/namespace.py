@@ -7,8 +7,10 @@ of a PID namespace the kernel ends all others.
 
 import contextlib
 import ctypes
+import fcntl
 import os
 import pathlib
+import signal
 import subprocess
 
 CLONE_NEWNET = 0x40000000
@@ -58,6 +60,14 @@ class Namespace:
     def path(self, inside):
         """The path from outside of the file `inside`."""
         return pathlib.Path(f"/proc/{self.pid}/root{inside}")
+
+    def lease(self, inside):
+        """Returns the file, opened with a lease. Until it is closed, an exec of it waits and a non-blocking open fails
+        with EAGAIN."""
+        file = open(self.path(inside))
+        fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)  # The default signal would end the test.
+        fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        return file
 
     def write(self, inside, text, mode=0o644):
         """Puts a file in place as a whole."""

@@ -1,8 +1,6 @@
 """`keepalivedctl health` names what the daemon has failed to do, for as long as that lasts."""
 
-import fcntl
 import pathlib
-import signal
 import subprocess
 
 import pytest
@@ -38,10 +36,7 @@ def test_rules_that_another_program_has_flushed_are_a_warning_until_a_reload(nod
 def test_a_delayed_reload_is_a_warning_until_it_is_complete(node):
     node.start(config.pair(config.V3, 1, 150))
     node.wait_holds(ADDRESS)
-    # While a file is leased, an attempt to open it fails with EAGAIN.
-    with open(node.namespace.path(CONFIG)) as leased:
-        fcntl.fcntl(leased, fcntl.F_SETSIG, signal.SIGURG)
-        fcntl.fcntl(leased, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+    with node.namespace.lease(CONFIG):
         node.reload()
         wait_health(node, f"the reload is delayed: read {CONFIG}")
     node.daemon.wait_said("Reload complete")

@@ -99,8 +99,9 @@ def test_a_link_that_a_killed_daemon_left_is_removed(node, change):
     assert virtual_links(node) == {} and not node.holds("10.9.0.100")
 
 
-def test_an_address_left_by_a_killed_daemon_is_removed_if_no_longer_configured(node):
-    text = config.whole(instance())
+@pytest.mark.parametrize("lines", ((), ("use_vmac",)), ids=("plain", "vmac"))
+def test_an_address_left_by_a_killed_daemon_is_removed_if_no_longer_configured(node, lines):
+    text = config.whole(instance(*lines))
     node.start(text)
     node.wait_holds("10.9.0.100")
     node.daemon.kill()
@@ -108,16 +109,6 @@ def test_an_address_left_by_a_killed_daemon_is_removed_if_no_longer_configured(n
     node.wait_holds("10.9.0.101")
     node.wait_lacks("10.9.0.100")
     wait_own_first(node)
-
-
-def test_an_address_left_on_a_vmac_is_removed_if_no_longer_configured(node):
-    text = config.whole(instance("use_vmac"))
-    node.start(text)
-    node.wait_holds("10.9.0.100")
-    node.daemon.kill()
-    node.start(text.replace("10.9.0.100", "10.9.0.101"))
-    node.wait_holds("10.9.0.101")
-    node.wait_lacks("10.9.0.100")
 
 
 @pytest.mark.parametrize("edit", [("eth0", "eth7"), ("vrrp_instance", "includem /nowhere\nvrrp_instance")], ids=["interface", "file"])

@@ -1,10 +1,7 @@
 """Scripts that cannot be started for lack of resources, and scripts that hang in their exec."""
 
 import contextlib
-import fcntl
-import os
 import resource
-import signal
 import subprocess
 import time
 
@@ -54,18 +51,6 @@ def no_descriptors(node):
     resource.prlimit(vrrp, resource.RLIMIT_NOFILE, limits)
 
 
-@contextlib.contextmanager
-def exec_hangs(node, path):
-    """An exec waits for the holder of a lease on the file."""
-    lease = os.open(node.namespace.path(path), os.O_RDONLY)
-    try:
-        fcntl.fcntl(lease, fcntl.F_SETSIG, signal.SIGURG)  # The default signal would end the test.
-        fcntl.fcntl(lease, fcntl.F_SETLEASE, fcntl.F_WRLCK)
-        yield
-    finally:
-        os.close(lease)
-
-
 def test_a_shortage_is_no_verdict_and_the_notify_script_runs_after_it(ours):
     ours.start(tracking("local"))
     wait_notified(ours, "BACKUP", "MASTER")
@@ -81,7 +66,7 @@ def test_a_shortage_is_no_verdict_and_the_notify_script_runs_after_it(ours):
 
 
 def test_a_script_that_hangs_in_its_exec_delays_neither_other_scripts_nor_the_stop(ours):
-    with exec_hangs(ours, HANGING):
+    with ours.namespace.lease(HANGING):
         ours.start(tracking("hanging weight -1", "local"))
         ours.wait_holds(ADDRESS)
         ours.daemon.wait_said(r"VRRP_Script\(hanging\) timed_out")
@@ -95,7 +80,7 @@ def test_a_script_that_hangs_in_its_exec_delays_neither_other_scripts_nor_the_st
 
 
 def test_a_script_runs_again_when_its_exec_no_longer_hangs(ours):
-    with exec_hangs(ours, HANGING):
+    with ours.namespace.lease(HANGING):
         ours.start(tracking("hanging"))
         ours.daemon.wait_state("FAULT")
     ours.wait_holds(ADDRESS)
