@@ -160,7 +160,8 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
   return handover_state;
 }
 
-// hand_over() starts all waiting notify scripts at once, which loses their order. The successor waits for a second.
+// hand_over() starts all waiting notify scripts at once, which loses their order. They get half a second, because
+// the successor gives up on the handover after one second.
 void VrrpProcess::prepare_hand_over(const std::function<void()> &done) {
   await_scripts(base::Clock::now() + std::chrono::milliseconds{500}, done);
 }

@@ -45,8 +45,9 @@ class HandoverServer {
     std::function<void(pid_t successor)> handed_over;
     /// Is called if no successor takes over.
     std::function<void()> unclaimed;
-    /// Set if a successor of any release connects before it starts, and must not run beside this process. A slow one is
-    /// then waited for, and one that comes after `unclaimed` has to wait until this process has exited.
+    /// Set if a successor must not run beside this process. This process then waits for a slow successor, and one that
+    /// comes after `unclaimed` waits until this process has exited. It works only if successors of every release
+    /// connect before they start.
     bool is_exclusive = false;
   };
 
