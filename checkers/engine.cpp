@@ -38,8 +38,7 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
       options_{options},
       tools_{world.loop, world.runner, tls_},
       table_{world.loop, std::move(table), std::move(picture), world.log},
-      scripts_{
-          world.loop, world.runner, timers_of(world.loop), world.log, {.max_waiting = 16, .max_wait = std::nullopt}},
+      scripts_{world.loop, world.runner, timers_of(world.loop), world.log, {.max_waiting = 16}},
       files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{world.loop},
       random_{std::random_device{}()} {}

@@ -7,8 +7,10 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// How long stop scripts may keep the process alive.
+/// How long notify scripts may keep the process alive.
 constexpr auto stop_grace = std::chrono::seconds{1};
+/// How long the scripts of earlier states may hold back the stop scripts.
+constexpr auto stop_script_delay = std::chrono::milliseconds{500};
 
 }  // namespace
 
@@ -18,6 +20,7 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   hold = effective_hold(hold, plan_);
   early_runner_.reset();
   scripts_.stop();
+  notify_scripts_.hurry(stop_script_delay);
   examiner_.stop();
   const auto now = base::Clock::now();
   const bool quietly = options_.keep_addresses_at_stop;

@@ -16,6 +16,12 @@ constexpr int first_weight_status = 2;
 
 Outcome weighed(Contribution contribution) { return {Outcome::Kind::good, {}, contribution}; }
 
+Outcome unrunnable(const base::RunResult &result, bool dynamic) {
+  auto outcome = dynamic ? weighed({}) : good();
+  outcome.why = "the script cannot be run: " + base::why_not_run(result);
+  return outcome;
+}
+
 asio::awaitable<base::RunResult> run(const MiscProbe &plan, ProbeTools tools) {
   const auto start = [&plan, tools](auto handler) {
     auto held = std::make_shared<decltype(handler)>(std::move(handler));
@@ -33,7 +39,8 @@ Outcome evaluate_misc(const base::RunResult &result, bool dynamic) {
     case base::RunResult::Kind::exited: break;
     case base::RunResult::Kind::signalled: return bad(fmt::format("due to signal {}", result.code));
     case base::RunResult::Kind::timed_out: return bad("timed out");
-    case base::RunResult::Kind::not_started: return bad("could not be started: " + base::errno_text(result.code));
+    case base::RunResult::Kind::not_started:
+    case base::RunResult::Kind::shell_failed: return unrunnable(result, dynamic);
   }
   if (result.code == 0) return dynamic ? weighed({}) : good();
   if (dynamic && result.code >= first_weight_status) return weighed({result.code - first_weight_status, true});

@@ -55,7 +55,8 @@ struct Outcome {
     untried,
   };
   Kind kind = Kind::good;
-  /// Why the probe failed or could not run: "Connection refused", "HTTP status code 503".
+  /// Why the probe failed or could not run: "Connection refused", "HTTP status code 503". A good outcome has
+  /// one only if its script cannot be run.
   std::string why;
   /// Set if the check affects the weight.
   std::optional<Contribution> contribution;

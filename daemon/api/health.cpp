@@ -26,7 +26,8 @@ constexpr std::array<std::string_view, 4> level_names{"OK", "WARNING", "CRITICAL
 
 class HealthCheck {
  public:
-  HealthCheck(const StatusPage &page, double now) : now_{now}, started_{page.daemon.started.value_or(now)} {}
+  HealthCheck(const StatusPage &page, double now)
+      : page_{page}, now_{now}, started_{page.daemon.started.value_or(now)} {}
 
   void process(const ProcessReport &process);
   void reload(const ReloadReport &reload);
@@ -49,6 +50,7 @@ class HealthCheck {
   void recent_trouble(const InstanceStatus &instance);
   bool is_recent(std::optional<double> at) const { return at && now_ - *at < reminder_time; }
 
+  const StatusPage &page_;
   double now_;
   double started_;
   Health health_;
@@ -86,6 +88,10 @@ void HealthCheck::reload(const ReloadReport &reload) {
     warn(Kind::lines_skipped,
          fmt::format("a reload skipped {} wrong line{} of the configuration", errors, errors > 1 ? "s" : ""));
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
+  // The instances report their own track scripts.
+  for (const auto &script : reload.unused_scripts.value_or(std::vector<UnusedScript>{}))
+    if (script.tracker.empty())
+      warn(Kind::script_unusable, fmt::format("script {} is not used: {}", script.path, script.why));
   if (reload.file_is_newer) warn(Kind::file_changed, "the configuration file is newer than what runs");
 }
 
@@ -97,8 +103,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
     return warn(Kind::maintenance,
                 fmt::format("maintenance since {}, ordered by {}", time_text(*command), command->by));
   }
-  for (const auto &name : instance.dropped_trackers)
-    warn(Kind::check_dropped, fmt::format("{} is configured but not tracked; the log says why", name));
+  for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name));
   if (instance.state == State::fault) return fault(instance);
   if (instance.state == State::master) master(instance);
   if (instance.state == State::init) waiting(instance.name, "has been in INIT", since);
@@ -178,6 +183,13 @@ Health HealthCheck::result() {
 }  // namespace
 
 std::string_view to_words(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
+
+std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {
+  for (const auto &script : page.reload.unused_scripts.value_or(std::vector<UnusedScript>{}))
+    if (script.tracker == name)
+      return fmt::format("{} is configured but not tracked: {}: {}", name, script.path, script.why);
+  return name + " is configured but not tracked; the log says why";
+}
 
 Health evaluate_health(const StatusPage &page, double now) {
   HealthCheck check{page, now};

@@ -25,6 +25,9 @@ struct Health {
   HealthLevel level() const { return problems.empty() ? HealthLevel::ok : problems.front().level; }
 };
 
+/// Says that an instance does not track `name`, with the cause if it is a script.
+std::string dropped_tracker_text(const StatusPage &page, const std::string &name);
+
 /// `now` is in seconds since 1970.
 Health evaluate_health(const StatusPage &page, double now);
 

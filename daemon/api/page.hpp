@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "daemon/api/record.hpp"
+#include "daemon/api/unused_script.hpp"
 #include "vrrp/dump/instance_status.hpp"
 
 namespace sempervivum::daemon {
@@ -24,7 +25,7 @@ BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
 BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refused, lines_skipped, file_changed,
                         maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
                         split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
-                        address_in_use, process_died, vip_left, shortage, filter_missing)
+                        address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable)
 
 struct Problem {
   HealthLevel level = HealthLevel::warning;
@@ -101,8 +102,11 @@ struct ReloadReport {
   std::optional<std::uint64_t> skipped_errors{};
   /// The shortage that has delayed the reload that is in progress.
   std::optional<std::string> delayed_by{};
+  /// The scripts of the running configuration that the daemon does not run.
+  Omittable<std::vector<UnusedScript>> unused_scripts{};
 };
-BOOST_DESCRIBE_STRUCT(ReloadReport, (), (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by))
+BOOST_DESCRIBE_STRUCT(ReloadReport, (),
+                      (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by, unused_scripts))
 
 struct DaemonReport {
   std::optional<std::string> version{};

@@ -9,6 +9,8 @@
 /// an empty signal mask, and the requested user and group with exactly one supplementary group. Its nice value, CPU
 /// affinity, RLIMIT_RTTIME and RLIMIT_NOFILE are those that the Spawner was constructed with. The child closes our
 /// descriptors before the exec, so an exec that hangs keeps no lock or socket.
+///
+/// A text file that the kernel cannot execute, because it has no `#!` line, is run by /bin/sh.
 #pragma once
 
 #include <sched.h>
@@ -76,6 +78,8 @@ struct Spawned {
   pid_t pid = 0;
   /// Not open if it was not requested or the kernel has no pidfds.
   UniqueFd pidfd;
+  /// The program is a script without a `#!` line, and `pid` is the shell that runs it.
+  bool by_shell = false;
 };
 
 /// The scheduling settings and resource limits that a child inherits.
@@ -102,6 +106,8 @@ class Spawner {
   struct Unmap {
     void operator()(std::byte *stack) const;
   };
+
+  SystemResult<Spawned> execute(const SpawnRequest &request, const char *path);
 
   /// Mapped by the first spawn(), so that it takes no memory until a script runs.
   std::unique_ptr<std::byte[], Unmap> stack_;

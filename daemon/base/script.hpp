@@ -6,15 +6,20 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
 #include "base/shortage.hpp"
 
 namespace sempervivum::base {
+
+/// Runs the scripts that have no `#!` line.
+inline constexpr const char *fallback_shell = "/bin/sh";
 
 /// A command that passed the security checks and can be executed.
 struct Command {
@@ -28,7 +33,14 @@ struct Command {
 };
 
 struct RunResult {
-  enum class Kind : std::uint8_t { exited, signalled, timed_out, not_started };
+  enum class Kind : std::uint8_t {
+    exited,
+    signalled,
+    timed_out,
+    not_started,
+    /// The script has no `#!` line, and the shell has exited with 126 or 127.
+    shell_failed,
+  };
   Kind kind = Kind::exited;
   /// Exit status, signal number, or errno.
   int code = 0;
@@ -36,12 +48,21 @@ struct RunResult {
   bool ok() const { return kind == Kind::exited && code == 0; }
   /// Whether the script could not be started for lack of resources. That says nothing about the script or its subject.
   bool lacked_resources() const { return kind == Kind::not_started && is_shortage(code); }
+  /// Whether the script could not be run for a reason of its own, such as a missing file. As in keepalived, a check
+  /// does not fail then: the same mistake is usually on all nodes.
+  bool is_unrunnable() const { return kind == Kind::shell_failed || (kind == Kind::not_started && !is_shortage(code)); }
   bool operator==(const RunResult &) const = default;
 };
+
+/// Returns the cause of a result that is `not_started` or `shell_failed`, in words.
+std::string why_not_run(const RunResult &result);
 
 class ScriptRunner {
  public:
   using Done = std::function<void(const RunResult &)>;
+
+  /// The delay between SIGTERM and SIGKILL.
+  static constexpr std::chrono::seconds kill_delay{2};
 
   ScriptRunner() = default;
   ScriptRunner(const ScriptRunner &) = delete;
@@ -49,10 +70,12 @@ class ScriptRunner {
   virtual ~ScriptRunner() = default;
 
   /// Starts `command` in its own process group, with its standard streams on /dev/null. After `timeout` (zero: never)
-  /// the group gets SIGTERM, two seconds later SIGKILL, and the result is `timed_out`. `done` is called exactly once,
-  /// from the event loop, unless the runner is destroyed first. A script that is still running then may finish, within
-  /// its own time limit.
+  /// the group gets SIGTERM, and `kill_delay` later SIGKILL. The result is `timed_out` unless the script still exits by
+  /// itself. `done` is called exactly once, from the event loop, unless the runner is destroyed first. A script that is
+  /// still running then may finish, within its own time limit.
   virtual void run(const Command &command, Duration timeout, Done done) = 0;
+  /// Starts `command` without a timeout. When this process ends, the script gets SIGTERM, and its children do not.
+  virtual void run_tied(const Command &command, Done done) { run(command, Duration::zero(), std::move(done)); }
   /// Starts `command` without a timeout or a result, for a process that is about to exit. A start that lacks resources
   /// is repeated for as long as the runner exists.
   virtual void run_detached(const Command &command) {

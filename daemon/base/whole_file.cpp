@@ -37,4 +37,13 @@ std::string read_file(const std::string &path) {
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
+SystemResult<std::string> read_start(const std::string &path, std::size_t limit) {
+  const UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
+  std::string text(limit, '\0');
+  const auto size = file ? read(file.number(), text.data(), text.size()) : -1;
+  if (size < 0) return unexpected(SystemError{errno, "read " + path});
+  text.resize(static_cast<std::size_t>(size));
+  return text;
+}
+
 }  // namespace sempervivum::base

@@ -1,6 +1,7 @@
 /// Reads and writes whole files, and replaces files atomically.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -18,5 +19,8 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text);
 
 /// Returns the content of a file, or an empty string if it cannot be opened.
 std::string read_file(const std::string &path);
+
+/// Returns at most the first `limit` bytes of a file. It does not wait for the writer of a FIFO.
+SystemResult<std::string> read_start(const std::string &path, std::size_t limit);
 
 }  // namespace sempervivum::base

@@ -85,14 +85,14 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   if (!written) pid_file_retry.schedule();
   std::optional<SyslogPump> pump;
   if (auto *syslog = logging.syslog()) pump.emplace(io, *syslog);
-  ScriptRunner runner{io};
+  ScriptRunner runner{io, ScriptRunner::ExitDetection::pidfd, log};
   Messenger messenger{io, log, runner.starter()};
   allow_many_files();
   const auto process_events = std::move(role.process_events);
   const auto lease = std::move(role.lease);
   const auto engine =
       make_engine(role.kind, io, log, runner, messenger, options, {process_events.borrow(), lease.borrow()});
-  ChildProcess process{io, log, std::move(role), *engine, pid_file, options};
+  ChildProcess process{io, log, std::move(role), *engine, runner, pid_file, options};
   return process.run();
 }
 

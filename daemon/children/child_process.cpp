@@ -26,12 +26,13 @@ void add_warnings(std::vector<Problem> &problems, ProblemKind kind, std::vector<
 }
 
 ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine,
-                           PidFile &pid_file, const Options &options)
+                           ScriptRunner &runner, PidFile &pid_file, const Options &options)
     : io_{io},
       log_{log},
       kind_{role.kind},
       configuration_{std::move(role.configuration)},
       engine_{engine},
+      runner_{runner},
       pid_file_{pid_file},
       options_{options},
       signals_{io_, watched_signals(), [this](const signalfd_siginfo &info) { on_signal(info); }},
@@ -126,6 +127,7 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   (*configuration)->names.merge(names);
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);
+  runner_.unrunnable().clear();
   tune();
   engine_.when_applied([done = std::move(done)] { done({}); });
 }
@@ -141,8 +143,11 @@ void ChildProcess::update_names(const std::string &text) {
 
 // Even an empty report is sent, because it shows that this process does not hang.
 void ChildProcess::report(const std::string &what) {
-  if (what.empty())
-    channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(engine_.problems())});
+  if (what.empty()) {
+    auto problems = engine_.problems();
+    add_warnings(problems, ProblemKind::script_unusable, runner_.unrunnable().texts());
+    channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(problems)});
+  }
   engine_.report(what, [reports = reports_, what](std::string json) {
     reports->put({.kind = ControlMessage::Kind::report, .text = what, .body = std::move(json)});
   });
@@ -189,6 +194,7 @@ void ChildProcess::hand_over(ControlMessage message) {
                                     [this] { return engine_.hand_over(); },
                                     [this](pid_t successor) {
                                       log_.info("Handed over to process {}", successor);
+                                      runner_.untie();
                                       io_.stop();
                                     },
                                     [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
@@ -226,6 +232,7 @@ void ChildProcess::release_table(const std::string &pid_path) {
   stopping_ = true;
   // The other process has read the table from the kernel, and needs no state.
   std::ignore = engine_.hand_over();
+  runner_.untie();
   io_.stop();
 }
 

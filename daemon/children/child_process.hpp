@@ -30,6 +30,7 @@
 #include "daemon/ipc/handover.hpp"
 #include "daemon/ipc/order.hpp"
 #include "daemon/options/options.hpp"
+#include "daemon/scripts/script_runner.hpp"
 #include "event/message_queue.hpp"
 #include "event/signals.hpp"
 
@@ -97,8 +98,8 @@ class Engine {
 
 class ChildProcess {
  public:
-  ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine, PidFile &pid_file,
-               const Options &options);
+  ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine, ScriptRunner &runner,
+               PidFile &pid_file, const Options &options);
 
   /// Runs the event loop until the process stops, and returns the exit status.
   int run();
@@ -127,6 +128,7 @@ class ChildProcess {
   ProcessTuner tuner_{log_};
   std::shared_ptr<Configuration> configuration_;
   Engine &engine_;
+  ScriptRunner &runner_;
   PidFile &pid_file_;
   const Options &options_;
   bool stopping_ = false;

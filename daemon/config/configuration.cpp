@@ -140,6 +140,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
                                                                        {},
                                                                        std::move(snapshot),
                                                                        error_messages_of(parsed.diagnostics)});
+  loaded.configuration->unused_scripts = std::move(survey.unused);
   loaded.configuration->digest = digest_of(parsed.source);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
   return loaded;

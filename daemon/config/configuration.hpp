@@ -38,6 +38,8 @@ struct Configuration {
   /// A hash of the statements, and the seed of ${_RANDOM}. Only the parent has these.
   std::uint32_t digest = 0;
   std::uint32_t random_seed = 0;
+  /// The scripts that do not run, and why. Only the parent has these.
+  std::vector<UnusedScript> unused_scripts{};
 };
 
 struct ConfigurationLine {

@@ -171,7 +171,7 @@ parser::ScriptFacts ThisHost::script(const parser::Command &command, const parse
                                      const parser::GlobalDefs &global) const {
   const auto user = run_as != nullptr ? std::optional{*run_as} : std::nullopt;
   const auto checked = ScriptSecurity{system_, global}.check(command, user);
-  return {verdict_of(checked.problem), checked.reason};
+  return {verdict_of(checked.problem), checked.reason, checked.interpreter};
 }
 
 }  // namespace sempervivum::daemon

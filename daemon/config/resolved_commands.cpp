@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "daemon/ipc/byte_stream.hpp"
@@ -59,7 +60,7 @@ class CommandResolver {
  private:
   void resolve_script(const parser::Script &script) {
     if (!script.script) return;
-    const auto problem = resolve(*script.script, script.user);
+    const auto problem = resolve(*script.script, script.user, script.name);
     if (problem == ScriptProblem::not_found) add_message(messages::track_script_not_found, script.name);
     if (problem == ScriptProblem::no_identity) add_message(messages::track_script_no_user, script.name);
     if (problem == ScriptProblem::insecure && config_.global.enable_script_security)
@@ -96,13 +97,21 @@ class CommandResolver {
     if (command) resolve(*command, std::nullopt);
   }
 
-  ScriptProblem resolve(const parser::Command &command, const std::optional<parser::Identity> &user) {
+  ScriptProblem resolve(const parser::Command &command, const std::optional<parser::Identity> &user,
+                        const std::string &tracker = {}) {
     auto checked = security_.check(command, user);
+    if (!checked.command) note_unused(command, checked, tracker);
     for (auto &line : checked.lines) result_.lines.push_back(std::move(line));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
     result_.resolved.add(command, user, std::move(checked.command));
-    return checked.problem;
+    return checked.interpreter.obstacle.empty() ? checked.problem : ScriptProblem::not_found;
+  }
+
+  void note_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
+    const auto &obstacle = checked.interpreter.obstacle;
+    UnusedScript script{command.argv.front(), obstacle.empty() ? checked.reason : obstacle, tracker};
+    if (std::ranges::find(result_.unused, script) == result_.unused.end()) result_.unused.push_back(std::move(script));
   }
 
   void report_violation() {

@@ -12,6 +12,7 @@
 
 #include "base/expected.hpp"
 #include "base/script.hpp"
+#include "daemon/api/unused_script.hpp"
 #include "daemon/scripts/script_security.hpp"
 #include "parser/model/common.hpp"
 #include "parser/model/model.hpp"
@@ -41,6 +42,7 @@ struct CommandResolution {
   ResolvedCommands resolved;
   /// The messages to log, in keepalived's wording.
   std::vector<std::string> lines;
+  std::vector<UnusedScript> unused;
 };
 
 CommandResolution resolve_commands(const parser::Config &config, ScriptSecurity &security);

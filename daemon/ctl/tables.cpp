@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/escape.hpp"
+#include "daemon/api/health.hpp"
 #include "daemon/api/routes.hpp"
 
 namespace sempervivum::ctl {
@@ -97,7 +98,7 @@ std::string failing(const vrrp::TrackerStatus &tracker, double now) {
 }
 
 /// Returns a line for each problem of the instance.
-std::vector<std::string> notes(const InstanceStatus &instance, double now) {
+std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceStatus &instance, double now) {
   auto lines = instance.faults;
   if (instance.awaits_link())
     lines.push_back(
@@ -109,8 +110,7 @@ std::vector<std::string> notes(const InstanceStatus &instance, double now) {
     lines.push_back("maintenance ends in " + duration_text(*instance.maintenance->until - now));
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) lines.push_back(failing(tracker, now));
-  for (const auto &name : instance.dropped_trackers)
-    lines.push_back(name + " is configured but not tracked; the log says why");
+  for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(page, name));
   lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
   for (const auto &router : instance.heard)
     if (router.rejected)
@@ -125,13 +125,13 @@ std::vector<std::string> notes(const InstanceStatus &instance, double now) {
   return lines;
 }
 
-Row row_of(const InstanceStatus &instance, double now, const TableStyle &style) {
+Row row_of(const daemon::StatusPage &page, const InstanceStatus &instance, double now, const TableStyle &style) {
   const bool raw = style.csv;
   Row row{{instance.name, or_none(instance.interface), std::to_string(instance.vrid.value()),
            record::to_text(instance.state), priority(instance, raw), since(instance.since, now, raw),
            master(instance, raw), addresses(instance, style.all || raw),
            instance.source ? instance.source->to_string() : "-", heard(instance, now)},
-          raw ? std::vector<std::string>{} : notes(instance, now)};
+          raw ? std::vector<std::string>{} : notes(page, instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
   if (raw || style.only.empty()) return row;
   for (const auto &tracker : instance.tracked)
@@ -239,7 +239,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   std::size_t left_out = 0;
   double shortest = now;
   for (const auto *instance : instances) {
-    auto row = row_of(*instance, now, style);
+    auto row = row_of(page, *instance, now, style);
     if (!brief || instance->state != common || !row.notes.empty()) {
       rows.push_back(std::move(row));
       continue;

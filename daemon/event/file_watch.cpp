@@ -16,6 +16,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
+#include "base/whole_file.hpp"
 
 namespace sempervivum::event {
 namespace {
@@ -55,14 +56,7 @@ bool is_link(const std::string &path) {
 
 }  // namespace
 
-base::SystemResult<std::string> try_read_file_start(const std::string &path) {
-  const base::UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
-  std::string text(64, '\0');
-  const auto size = file ? read(file.number(), text.data(), text.size()) : -1;
-  if (size < 0) return base::unexpected(base::SystemError{errno, "read " + path});
-  text.resize(static_cast<std::size_t>(size));
-  return text;
-}
+base::SystemResult<std::string> try_read_file_start(const std::string &path) { return base::read_start(path, 64); }
 
 std::string read_file_start(const std::string &path) { return try_read_file_start(path).value_or(std::string{}); }
 

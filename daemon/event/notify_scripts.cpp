@@ -10,30 +10,38 @@
 
 namespace sempervivum::event {
 
-/// The remaining scripts of one subject's current event, and its waiting events.
+struct NotifyScripts::Script {
+  base::Command command;
+  AtExit at_exit = AtExit::signalled;
+  /// The number of its run, or 0 before its start.
+  std::size_t run = 0;
+  /// The errno that has kept it from starting, or 0.
+  int shortage = 0;
+  bool is_postponed = false;
+};
+
+/// The scripts of one subject's current event that have not ended, and its waiting events.
 class NotifyScripts::Queue {
  public:
   Queue(std::string name, Timers &timers, Alarm::Callback on_timeout)
       : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
 
-  void add(Commands commands, std::size_t max_waiting) {
-    waiting.push_back(std::move(commands));
+  void add(Commands commands, AtExit at_exit, std::size_t max_waiting) {
+    auto &scripts = waiting.emplace_back();
+    for (auto &command : commands) scripts.push_back({std::move(command), at_exit});
     if (waiting.size() <= max_waiting) return;
     waiting.pop_front();
     ++skipped;
   }
 
+  bool has_postponed() const { return std::ranges::any_of(current, &Script::is_postponed); }
+
   std::string subject;
-  /// The scripts of the current event. The first one is running, unless it is postponed.
-  std::deque<base::Command> current;
-  std::deque<Commands> waiting;
-  /// The number of the run that the queue is waiting for.
-  std::size_t run = 0;
+  std::vector<Script> current;
+  std::deque<std::vector<Script>> waiting;
   std::size_t skipped = 0;
-  /// The errno that kept the first script from starting, or 0.
-  int shortage = 0;
-  bool is_postponed = false;
-  base::Instant retried_at{};
+  /// When a script of the current event was last started.
+  base::Instant started_at{};
   Alarm wait_timer;
 };
 
@@ -43,30 +51,34 @@ NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &ru
 
 NotifyScripts::~NotifyScripts() = default;
 
-void NotifyScripts::submit(const std::string &subject, Commands commands) {
+void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit) {
   if (closed_)
     for (const auto &command : commands) runner_.run_detached(command);
   if (closed_ || commands.empty()) return;
   auto &queue = queues_[subject];
-  const bool fresh = !queue;
-  if (fresh) {
+  if (!queue) {
     auto on_timeout = [this, &queue](base::Instant) { stop_waiting(*queue); };
     queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
-  const bool first_to_wait = queue->waiting.empty();
-  queue->add(std::move(commands), limits_.max_waiting);
-  if (fresh) return run_next(*queue);
-  if (first_to_wait) arm_wait_timer(*queue);
+  queue->add(std::move(commands), at_exit, limits_.max_waiting);
+  if (queue->current.empty()) return advance(*queue);
+  arm_wait_timer(*queue);
+}
+
+void NotifyScripts::hurry(base::Duration wait) {
+  limits_.max_wait = std::min(limits_.max_wait, wait);
+  waits_end_ = base::Clock::now() + wait;
+  for (const auto &[subject, queue] : queues_) arm_wait_timer(*queue);
 }
 
 void NotifyScripts::release() {
   postponed_.clear();
   retry_.reset();
   for (const auto &[subject, queue] : std::exchange(queues_, {})) {
-    if (!queue->is_postponed) released_.emplace(queue->run, queue->current.front());
-    queue->waiting.emplace_front(queue->current.begin() + (queue->is_postponed ? 0 : 1), queue->current.end());
-    for (const auto &commands : queue->waiting)
-      for (const auto &command : commands) runner_.run_detached(command);
+    for (const auto &script : queue->current)
+      if (script.is_postponed) runner_.run_detached(script.command);
+    for (const auto &scripts : queue->waiting)
+      for (const auto &script : scripts) runner_.run_detached(script.command);
   }
 }
 
@@ -76,10 +88,8 @@ void NotifyScripts::close() {
 }
 
 bool NotifyScripts::has_waiting() const {
-  return std::ranges::any_of(queues_, [](const auto &entry) {
-    const auto &queue = *entry.second;
-    return queue.is_postponed || queue.current.size() > 1 || !queue.waiting.empty();
-  });
+  return std::ranges::any_of(
+      queues_, [](const auto &entry) { return entry.second->has_postponed() || !entry.second->waiting.empty(); });
 }
 
 // The runner reports only the end of a script. A retry that has not failed within a second has started it.
@@ -87,83 +97,92 @@ std::vector<std::string> NotifyScripts::shortages() const {
   std::vector<std::string> texts;
   const auto recently = base::Clock::now() - std::chrono::seconds{1};
   for (const auto &[subject, queue] : queues_)
-    if (queue->is_postponed || (queue->shortage != 0 && queue->retried_at > recently))
-      texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", queue->current.front().path, subject,
-                                  base::errno_text(queue->shortage)));
+    for (const auto &script : queue->current)
+      if (script.is_postponed || (script.shortage != 0 && queue->started_at > recently))
+        texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", script.command.path, subject,
+                                    base::errno_text(script.shortage)));
   return texts;
 }
 
-void NotifyScripts::postpone(Queue &queue, int error) {
-  if (std::exchange(queue.shortage, error) == 0)
-    log_.warning("({}) cannot run notify script {} for now: {}", queue.subject, queue.current.front().path,
+/// Starts the next event's scripts, or removes the queue if there is none.
+void NotifyScripts::advance(Queue &queue) {
+  if (queue.waiting.empty()) {
+    busy_until_ = base::Clock::now();
+    queues_.erase(queues_.find(queue.subject));
+    return;
+  }
+  if (queue.skipped > 0)
+    log_.warning("({}) notify scripts are slower than events: {} older ones were skipped", queue.subject,
+                 std::exchange(queue.skipped, 0));
+  queue.current = std::move(queue.waiting.front());
+  queue.waiting.pop_front();
+  for (auto &script : queue.current) start(queue, script);
+}
+
+void NotifyScripts::start(Queue &queue, Script &script) {
+  script.run = ++runs_;
+  script.is_postponed = false;
+  ++running_;
+  queue.started_at = base::Clock::now();
+  arm_wait_timer(queue);
+  auto done = lifeline_.guard(
+      [this, subject = queue.subject, run = script.run, command = script.command](const base::RunResult &result) {
+        --running_;
+        finished(subject, run, command, result);
+        if (idle() && on_idle_) on_idle_();
+      });
+  if (script.at_exit == AtExit::signalled) return runner_.run_tied(script.command, std::move(done));
+  runner_.run(script.command, base::Duration::zero(), std::move(done));
+}
+
+void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::Command &command,
+                             const base::RunResult &result) {
+  if (result.is_unrunnable())
+    log_.warning("({}) cannot run notify script {}: {}", subject, command.path, base::why_not_run(result));
+  const auto at = queues_.find(subject);
+  const bool is_awaited = at != queues_.end() && std::ranges::count(at->second->current, run, &Script::run) > 0;
+  if (!is_awaited) {
+    if (result.lacked_resources()) runner_.run_detached(command);
+    return;
+  }
+  auto &queue = *at->second;
+  const auto script = std::ranges::find(queue.current, run, &Script::run);
+  if (result.lacked_resources()) return postpone(queue, *script, result.code);
+  if (script->shortage != 0 && postponed_.empty()) retry_.reset();
+  queue.current.erase(script);
+  if (queue.current.empty()) advance(queue);
+}
+
+void NotifyScripts::postpone(Queue &queue, Script &script, int error) {
+  if (std::exchange(script.shortage, error) == 0)
+    log_.warning("({}) cannot run notify script {} for now: {}", queue.subject, script.command.path,
                  base::errno_text(error));
-  queue.is_postponed = true;
-  postponed_.push_back(queue.subject);
+  if (!queue.has_postponed()) postponed_.push_back(queue.subject);
+  script.is_postponed = true;
   retry_.schedule();
 }
 
 void NotifyScripts::run_postponed() {
   for (const auto &subject : std::exchange(postponed_, {})) {
     auto &queue = *queues_.at(subject);
-    queue.is_postponed = false;
-    queue.retried_at = base::Clock::now();
-    arm_wait_timer(queue);
-    run_front(queue);
+    for (auto &script : queue.current)
+      if (script.is_postponed) start(queue, script);
   }
 }
 
 void NotifyScripts::arm_wait_timer(Queue &queue) const {
-  if (queue.waiting.empty() || !limits_.max_wait) return queue.wait_timer.cancel();
-  queue.wait_timer.arm(base::Clock::now() + *limits_.max_wait);
+  queue.wait_timer.arm(std::min(queue.started_at + limits_.max_wait, waits_end_));
 }
 
-void NotifyScripts::run_next(Queue &queue) {
-  if (queue.skipped > 0)
-    log_.warning("({}) notify scripts are slower than events: {} older ones were skipped", queue.subject,
-                 std::exchange(queue.skipped, 0));
-  auto &next = queue.waiting.front();
-  queue.current.assign(std::make_move_iterator(next.begin()), std::make_move_iterator(next.end()));
-  queue.waiting.pop_front();
-  arm_wait_timer(queue);
-  run_front(queue);
-}
-
-void NotifyScripts::run_front(Queue &queue) {
-  queue.run = ++runs_;
-  const auto never = base::Duration::zero();
-  runner_.run(queue.current.front(), never,
-              lifeline_.guard([this, subject = queue.subject, run = queue.run](const base::RunResult &result) {
-                finished(subject, run, result);
-              }));
-}
-
-void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::RunResult &result) {
-  if (const auto released = released_.extract(run); released && result.lacked_resources())
-    runner_.run_detached(released.mapped());
-  const auto at = queues_.find(subject);
-  if (at == queues_.end() || at->second->run != run) return;
-  auto &queue = *at->second;
-  if (result.lacked_resources()) return postpone(queue, result.code);
-  if (std::exchange(queue.shortage, 0) != 0 && postponed_.empty()) retry_.reset();
-  if (result.kind == base::RunResult::Kind::not_started)
-    log_.warning("({}) cannot run notify script {}: {}", subject, queue.current.front().path,
-                 base::errno_text(result.code));
-  queue.current.pop_front();
-  if (!queue.current.empty()) return run_front(queue);
-  if (!queue.waiting.empty()) return run_next(queue);
-  queues_.erase(at);
-  if (queues_.empty() && on_idle_) on_idle_();
-}
-
-/// The running script is not killed, because it may be meant to keep running.
+/// The running scripts are not ended, because they may be meant to keep running.
 void NotifyScripts::stop_waiting(Queue &queue) {
-  if (queue.is_postponed) return;
-  queue.shortage = 0;
-  log_.warning(
-      "({}) notify script {} is still running while a later event has waited {} s: not waiting for it any longer",
-      queue.subject, queue.current.front().path, limits_.max_wait->count());
-  queue.current.clear();
-  run_next(queue);
+  const bool is_stopping = waits_end_ != base::Instant::max();
+  // At shutdown the last scripts stay in the queue, so that a start that lacks resources is tried again.
+  if (queue.has_postponed() || (is_stopping && queue.waiting.empty())) return;
+  if (!queue.waiting.empty() && !is_stopping)
+    log_.warning("({}) notify script {} has run for {:g} s: the scripts of the next event start beside it",
+                 queue.subject, queue.current.front().command.path, base::in_seconds(limits_.max_wait));
+  advance(queue);
 }
 
 }  // namespace sempervivum::event

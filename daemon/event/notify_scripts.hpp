@@ -1,22 +1,23 @@
 /// Runs notify scripts in the order of their events.
 ///
-/// The scripts of one subject (an instance, a sync group, a real or a virtual server) run one at a time, so the script
-/// of a later state never overtakes or overlaps an earlier one. Subjects do not wait for each other. keepalived starts
-/// all scripts at once.
+/// The scripts of one event start together. Those of the next event of the same subject (an instance, a sync group, a
+/// real or a virtual server) wait until they have ended, so the script of a later state does not overtake an earlier
+/// one. Subjects do not wait for each other. keepalived starts all scripts at once.
 ///
 /// Two limits apply to slow scripts. If more than `max_waiting` events are waiting, the oldest are skipped; the latest
-/// never is. Once a later event has waited for `max_wait`, its scripts start although an earlier one is still running.
+/// never is. A script that has run for `max_wait` is not waited for, because it may be meant to last as long as its
+/// state. It gets SIGTERM when the process ends.
 ///
-/// A script that cannot be started for lack of resources is tried again, and the later scripts of its subject wait.
+/// A script that cannot be started for lack of resources is tried again, and the later events of its subject wait.
 ///
 /// Runs on the thread of the timers, and never blocks it.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,14 +31,16 @@ namespace sempervivum::event {
 
 struct NotifyLimits {
   std::size_t max_waiting = 64;
-  /// How long an event waits for an earlier script. Empty means no limit.
-  std::optional<std::chrono::seconds> max_wait{60};
+  /// How long a script holds back later events, counted from its start.
+  base::Duration max_wait = std::chrono::seconds{60};
 };
 
 class NotifyScripts {
  public:
-  /// The scripts of one event, in their order.
+  /// The scripts of one event, in the order in which they start.
   using Commands = std::vector<base::Command>;
+  /// What happens to a script that still runs when the process ends.
+  enum class AtExit : std::uint8_t { signalled, continues };
 
   NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &runner, Timers &timers, base::Log log,
                 NotifyLimits limits = {});
@@ -46,28 +49,35 @@ class NotifyScripts {
   ~NotifyScripts();
 
   /// Runs `commands` after everything already submitted for `subject`.
-  void submit(const std::string &subject, Commands commands);
-  /// At shutdown, starts all waiting scripts at once. They continue after the daemon exits.
+  void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled);
+  /// At shutdown, shortens `max_wait` to `wait`. After that time no script waits for another any more.
+  void hurry(base::Duration wait);
+  /// Starts all waiting scripts at once. They continue after the process has ended.
   void release();
   /// Calls release(), and makes submit() start its scripts in the same way from now on.
   void close();
 
   /// Returns whether a script waits for an earlier one, or for resources.
   bool has_waiting() const;
-  bool idle() const { return queues_.empty(); }
-  /// Returns a text for each subject whose script waits for resources: "notify script /bin/x of VI_1 cannot be
-  /// started: Too many open files".
+  /// Returns whether no script runs or waits.
+  bool idle() const { return queues_.empty() && running_ == 0; }
+  /// Returns the last time up to `now` at which a script was waiting, or running within its `max_wait`.
+  base::Instant busy_until(base::Instant now) const { return queues_.empty() ? busy_until_ : now; }
+  /// Returns a text for each script that waits for resources: "notify script /bin/x of VI_1 cannot be started: Too
+  /// many open files".
   std::vector<std::string> shortages() const;
   /// Sets a callback for each time the last script has ended.
   void when_idle(std::function<void()> callback) { on_idle_ = std::move(callback); }
 
  private:
+  struct Script;
   class Queue;
 
-  void run_next(Queue &queue);
-  void run_front(Queue &queue);
-  void finished(const std::string &subject, std::size_t run, const base::RunResult &result);
-  void postpone(Queue &queue, int error);
+  void advance(Queue &queue);
+  void start(Queue &queue, Script &script);
+  void finished(const std::string &subject, std::size_t run, const base::Command &command,
+                const base::RunResult &result);
+  void postpone(Queue &queue, Script &script, int error);
   void run_postponed();
   void arm_wait_timer(Queue &queue) const;
   void stop_waiting(Queue &queue);
@@ -76,13 +86,18 @@ class NotifyScripts {
   Timers &timers_;
   base::Log log_;
   NotifyLimits limits_;
+  /// The subjects whose scripts hold back a later event, or would.
   std::map<std::string, std::unique_ptr<Queue>> queues_;
+  /// The number of the last run.
   std::size_t runs_ = 0;
+  /// The number of running scripts, including those that are no longer waited for.
+  std::size_t running_ = 0;
+  base::Instant busy_until_ = base::Instant::min();
+  /// Set by hurry().
+  base::Instant waits_end_ = base::Instant::max();
   /// The subjects that wait for `retry_`, in the order of their failures.
   std::vector<std::string> postponed_;
   base::Retry retry_;
-  /// The scripts that were starting or running at release(), by the number of their run.
-  std::map<std::size_t, base::Command> released_;
   bool closed_ = false;
   std::function<void()> on_idle_;
   base::Lifeline lifeline_;

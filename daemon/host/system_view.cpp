@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "base/whole_file.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -51,6 +52,11 @@ std::optional<std::string> ThisSystem::link_target(const std::string &path) cons
   const auto size = readlink(path.c_str(), target.data(), target.size());
   if (size < 0) return std::nullopt;
   return std::string{target.data(), static_cast<std::size_t>(size)};
+}
+
+std::optional<base::ScriptHeader> ThisSystem::script_header(const std::string &path) const {
+  const auto start = base::read_start(path, base::ScriptHeader::size);
+  return start ? std::optional{base::parse_script_header(*start)} : std::nullopt;
 }
 
 std::optional<UserFacts> ThisSystem::user(const std::string &name) const {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "base/script_header.hpp"
 
 namespace sempervivum::daemon {
 
@@ -40,6 +41,8 @@ class SystemView {
   virtual base::Expected<std::string, int> real_path(const std::string &path) const = 0;
   /// Returns the target of the symbolic link at `path`, or nothing if it is not a link.
   virtual std::optional<std::string> link_target(const std::string &path) const = 0;
+  /// Returns nothing if the file cannot be read.
+  virtual std::optional<base::ScriptHeader> script_header(const std::string &path) const = 0;
   /// Looks up a user by name or number. The result has the user's primary group.
   virtual std::optional<UserFacts> user(const std::string &name) const = 0;
   virtual std::optional<gid_t> group(const std::string &name) const = 0;
@@ -55,6 +58,7 @@ class ThisSystem final : public SystemView {
   std::optional<FileFacts> facts(const std::string &path) const override;
   base::Expected<std::string, int> real_path(const std::string &path) const override;
   std::optional<std::string> link_target(const std::string &path) const override;
+  std::optional<base::ScriptHeader> script_header(const std::string &path) const override;
   std::optional<UserFacts> user(const std::string &name) const override;
   std::optional<gid_t> group(const std::string &name) const override;
   std::vector<std::string> search_path() const override;

@@ -81,6 +81,8 @@ inline constexpr Text script_by_path =
     "WARNING - script `{}` resolved by path search to `{}`. Please specify full path.";  // [k]
 inline constexpr Text script_not_executable =
     "WARNING - script '{}' is not executable for uid:gid {}:{} - disabling.";                             // [k]
+inline constexpr Text script_without_shebang = "Please add a #! shebang to script {}";                    // [k]
+inline constexpr Text script_exec_failed = "Error exec-ing command '{}', error {}: {}";                   // [k]
 inline constexpr Text script_unsafe = "Unsafe permissions found for script '{}'.";                        // [k]
 inline constexpr Text script_unsafe_disabled = "Unsafe permissions found for script '{}' - disabling.";   // [k]
 inline constexpr Text script_identity_unknown = "Unable to set uid/gid for script '{}'";                  // [k]

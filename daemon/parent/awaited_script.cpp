@@ -25,8 +25,9 @@ std::string describe_script_end(const base::RunResult &result) {
   switch (result.kind) {
     case Kind::exited: return fmt::format("exited with status {}", result.code);
     case Kind::signalled: return fmt::format("was ended by signal {}", result.code);
-    case Kind::timed_out: return fmt::format("timed out and ended with signal or status {}", result.code);
-    case Kind::not_started: return "could not be started: " + base::errno_text(result.code);
+    case Kind::timed_out: return fmt::format("timed out and ended with signal {}", result.code);
+    case Kind::not_started:
+    case Kind::shell_failed: return "could not be run: " + base::why_not_run(result);
   }
   return {};
 }

@@ -21,7 +21,7 @@ std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
   out.put(loaded.shortage, loaded.exit_status, loaded.loss, loaded.lines);
   if (const auto &fresh = loaded.configuration)
-    out.put(fresh->snapshot, fresh->errors, fresh->digest, fresh->random_seed);
+    out.put(fresh->snapshot, fresh->errors, fresh->digest, fresh->random_seed, fresh->unused_scripts);
   return out.take();
 }
 
@@ -36,7 +36,7 @@ std::optional<ConfigReading::Result> deserialise_reading(std::string_view bytes)
   if (!configuration) return ConfigReading::Result{base::unexpected(std::move(configuration.error()))};
   loaded.configuration = std::move(*configuration);
   loaded.configuration->errors = std::move(errors);
-  in.read(loaded.configuration->digest, loaded.configuration->random_seed);
+  in.read(loaded.configuration->digest, loaded.configuration->random_seed, loaded.configuration->unused_scripts);
   return loaded;
 } catch (const std::bad_alloc &) {
   return std::nullopt;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/descriptor.hpp"
+#include "daemon/scripts/crash_signal.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -23,9 +24,17 @@ constexpr std::array<std::string_view, 5> hidden_variables{"IFS", "LD_PRELOAD", 
 /// How often a start that has outlasted its timeout is checked for a hang.
 constexpr std::chrono::milliseconds overdue_start_interval{100};
 
+/// Most notify scripts have ended by then, and need no descriptors for a CrashSignal.
+constexpr std::chrono::milliseconds crash_signal_delay{250};
+
 std::chrono::seconds max_script_lifetime(base::Duration timeout) {
   if (timeout == base::Duration::zero()) return std::chrono::seconds{0};
   return std::chrono::ceil<std::chrono::seconds>(timeout) + ScriptRunner::grace;
+}
+
+/// By convention, a program that a signal has ended exits with 128 plus its number.
+bool has_own_status(const base::RunResult &result) {
+  return result.kind == base::RunResult::Kind::exited && result.code != 128 + SIGTERM;
 }
 
 bool is_failure_to_load(const base::RunResult &result) {
@@ -40,9 +49,10 @@ std::unique_ptr<base::Environment> script_environment() {
 }
 
 struct ScriptRunner::Run {
-  Run(boost::asio::io_context &io, base::Duration its_timeout, Done callback)
-      : timeout{its_timeout}, done{std::move(callback)}, pidfd{io}, timer{io} {}
+  Run(boost::asio::io_context &io, const base::Command &command, base::Duration its_timeout, Done callback)
+      : script{command.path, command.user}, timeout{its_timeout}, done{std::move(callback)}, pidfd{io}, timer{io} {}
 
+  UnrunnableScripts::Script script;
   base::Duration timeout;
   /// Empty if the result is not needed, or has been reported.
   Done done;
@@ -50,24 +60,45 @@ struct ScriptRunner::Run {
   /// 0 until the exec has completed.
   pid_t pid = 0;
   bool timed_out = false;
+  bool by_shell = false;
+  bool is_tied = false;
+  std::unique_ptr<CrashSignal> crash_signal;
   base::Descriptor pidfd;
   boost::asio::steady_timer timer;
   base::Lifeline lifeline;
 };
 
-ScriptRunner::ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection)
-    : io_{io}, exit_detection_{exit_detection}, starter_{io}, sigchld_retry_{io, [this] { watch_sigchld(); }} {}
+ScriptRunner::ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection, base::Log log)
+    : io_{io}, exit_detection_{exit_detection}, unrunnable_{log}, starter_{io}, sigchld_retry_{io, [this] {
+                                                                                                 watch_sigchld();
+                                                                                               }} {}
 
-ScriptRunner::~ScriptRunner() = default;
+ScriptRunner::~ScriptRunner() {
+  for (const auto &run : runs_)
+    if (run.is_tied && run.pid != 0) kill(run.pid, SIGTERM);
+}
 
 void ScriptRunner::run(const base::Command &command, base::Duration timeout, Done done) {
-  const auto run = runs_.emplace(runs_.end(), io_, timeout, std::move(done));
+  const auto run = runs_.emplace(runs_.end(), io_, command, timeout, std::move(done));
   run->start = starter_.start(request_for(command, timeout), on_started(run));
   if (timeout > base::Duration::zero()) arm(run, timeout, SIGTERM);
 }
 
+void ScriptRunner::run_tied(const base::Command &command, Done done) {
+  const auto run = runs_.emplace(runs_.end(), io_, command, base::Duration::zero(), std::move(done));
+  run->is_tied = true;
+  run->start = starter_.start(request_for(command, run->timeout), on_started(run));
+}
+
+void ScriptRunner::untie() {
+  for (auto &run : runs_) {
+    run.is_tied = false;
+    run.crash_signal.reset();
+  }
+}
+
 void ScriptRunner::run_detached(const base::Command &command) {
-  const auto run = runs_.emplace(runs_.end(), io_, base::Duration::zero(), nullptr);
+  const auto run = runs_.emplace(runs_.end(), io_, command, base::Duration::zero(), nullptr);
   starter_.start_persistently(request_for(command, run->timeout), on_started(run));
 }
 
@@ -84,12 +115,14 @@ ScriptStarter::Started ScriptRunner::on_started(Position run) {
 
 void ScriptRunner::begin(Position run, base::Spawned spawned) {
   run->pid = spawned.pid;
+  run->by_shell = spawned.by_shell;
   if (spawned.pidfd) {
     run->pidfd.assign(std::move(spawned.pidfd));
     watch(run);
   } else {
     watch_sigchld();
   }
+  if (run->is_tied) arm_crash_signal(run);
   // The time in the queue does not count.
   if (run->timeout > base::Duration::zero() && !run->timed_out) arm(run, run->timeout, SIGTERM);
 }
@@ -97,6 +130,17 @@ void ScriptRunner::begin(Position run, base::Spawned spawned) {
 void ScriptRunner::watch(Position run) {
   run->pidfd.when_readable([this, run] {
     if (!collect(run)) watch(run);
+  });
+}
+
+void ScriptRunner::arm_crash_signal(Position run) {
+  run->lifeline.call_after(run->timer, crash_signal_delay, [this, run] {
+    if (!run->is_tied) return;
+    auto armed = CrashSignal::arm(run->pid);
+    if (armed)
+      run->crash_signal = std::move(*armed);
+    else if (base::is_shortage(armed.error().code))
+      arm_crash_signal(run);
   });
 }
 
@@ -121,15 +165,22 @@ void ScriptRunner::interrupt_start(Position run, int signal) {
 bool ScriptRunner::collect(Position run) {
   auto result = base::reap(run->pid);
   if (!result) return false;
-  if (is_failure_to_load(*result))
+  using Kind = base::RunResult::Kind;
+  if (is_failure_to_load(*result)) {
     if (const auto probed = starter_.probe(); !probed)
-      result = {base::RunResult::Kind::not_started, probed.error().code};
+      result = {Kind::not_started, probed.error().code};
+    else if (run->by_shell && result->kind == Kind::exited)
+      result->kind = Kind::shell_failed;
+  }
+  // The processes of the script may have ignored the SIGTERM that has ended it.
+  if (run->timed_out && result->kind == Kind::signalled) kill(-run->pid, SIGKILL);
   finish(run, *result);
   return true;
 }
 
 void ScriptRunner::finish(Position run, base::RunResult result) {
-  if (run->timed_out) result.kind = base::RunResult::Kind::timed_out;
+  if (run->timed_out && !has_own_status(result)) result.kind = base::RunResult::Kind::timed_out;
+  unrunnable_.note(run->script, result);
   const auto done = std::move(run->done);
   runs_.erase(run);
   if (done) done(result);

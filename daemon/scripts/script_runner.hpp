@@ -7,6 +7,9 @@
 /// may be restarting it. A script with a timeout also has its own kernel timer, which ends it at most `grace` after the
 /// timeout. A script whose exec hangs times out too. If even SIGKILL does not end it, its result is reported anyway.
 ///
+/// Only the scripts of run_tied() are signalled when the process ends: by the destructor, or after a crash by the
+/// kernel (crash_signal.hpp).
+///
 /// A program that cannot be loaded exits with 126 or 127, or dies of SIGSEGV if memory runs out in the exec or in the
 /// dynamic loader. If the host is short of resources at that moment, the result is `not_started` with that errno.
 ///
@@ -19,10 +22,12 @@
 #include <optional>
 
 #include "base/lifeline.hpp"
+#include "base/log.hpp"
 #include "base/process.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"
 #include "daemon/scripts/script_starter.hpp"
+#include "daemon/scripts/unrunnable_scripts.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {
@@ -32,19 +37,24 @@ std::unique_ptr<base::Environment> script_environment();
 
 class ScriptRunner final : public base::ScriptRunner {
  public:
-  /// The delay between SIGTERM and SIGKILL.
-  static constexpr std::chrono::seconds kill_delay{2};
   /// How long a script may outlive its timeout after the daemon has exited.
   static constexpr std::chrono::seconds grace{60};
 
   /// How the exit of a script is detected.
   enum class ExitDetection : unsigned char { pidfd, sigchld };
 
-  explicit ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection = ExitDetection::pidfd);
+  /// `log` receives the lines about scripts that cannot be run.
+  explicit ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection = ExitDetection::pidfd,
+                        base::Log log = {});
   ~ScriptRunner() override;
 
   void run(const base::Command &command, base::Duration timeout, Done done) override;
+  void run_tied(const base::Command &command, Done done) override;
   void run_detached(const base::Command &command) override;
+  /// Lets the scripts of run_tied() outlive this process, whose instances another one continues.
+  void untie();
+
+  UnrunnableScripts &unrunnable() { return unrunnable_; }
 
   /// The number of scripts that are running or waiting to start.
   std::size_t running() const { return runs_.size(); }
@@ -60,6 +70,7 @@ class ScriptRunner final : public base::ScriptRunner {
   ScriptStarter::Started on_started(Position run);
   void begin(Position run, base::Spawned spawned);
   void watch(Position run);
+  void arm_crash_signal(Position run);
   void arm(Position run, base::Duration delay, int signal);
   void interrupt_start(Position run, int signal);
   [[nodiscard]] bool collect(Position run);
@@ -69,6 +80,7 @@ class ScriptRunner final : public base::ScriptRunner {
 
   boost::asio::io_context &io_;
   ExitDetection exit_detection_;
+  UnrunnableScripts unrunnable_;
   ScriptStarter starter_;
   std::list<Run> runs_;
   std::optional<event::SignalWatcher> sigchld_;

@@ -9,6 +9,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
+#include "daemon/scripts/interpreter.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -112,8 +113,18 @@ CheckedScript ScriptSecurity::check(const parser::Command &command, const std::o
     return result;
   }
   base::Command found{*path, command.argv, run_as->user, run_as->group};
-  if (may_run(found, *file, *run_as, result)) result.command = std::move(found);
+  if (may_run(found, *file, *run_as, result) && has_interpreter(found, result)) result.command = std::move(found);
   return result;
+}
+
+bool ScriptSecurity::has_interpreter(const base::Command &command, CheckedScript &result) const {
+  const auto &name = command.argv.front();
+  result.interpreter = find_interpreter(system_, command.path);
+  if (result.interpreter.kind == parser::InterpreterFacts::Kind::unnamed)
+    result.lines.push_back(fmt::format(messages::script_without_shebang, name));
+  if (result.interpreter.obstacle.empty()) return true;
+  result.lines.push_back(fmt::format("Script {} is not used: {}", name, result.interpreter.obstacle));
+  return false;
 }
 
 /// Decides whether a program that was found may run.

@@ -16,6 +16,7 @@
 
 #include "base/script.hpp"
 #include "daemon/host/system_view.hpp"
+#include "parser/check/script_facts.hpp"
 #include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {
@@ -38,6 +39,8 @@ struct CheckedScript {
   std::string reason;
   /// The lines to log, in order.
   std::vector<std::string> lines;
+  /// A script without a usable interpreter has no `command`, whatever `problem` says.
+  parser::InterpreterFacts interpreter;
 };
 
 class ScriptSecurity {
@@ -54,6 +57,7 @@ class ScriptSecurity {
   UserFacts script_user(const std::optional<UserFacts> &known);
 
  private:
+  bool has_interpreter(const base::Command &command, CheckedScript &result) const;
   std::optional<UserFacts> identity(const parser::Command &command, const std::optional<parser::Identity> &user,
                                     CheckedScript &result);
   std::optional<UserFacts> default_identity(CheckedScript &result);

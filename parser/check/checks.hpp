@@ -7,19 +7,12 @@
 #include <string>
 #include <string_view>
 
+#include "parser/check/script_facts.hpp"
 #include "parser/findings/diagnostics.hpp"
 #include "parser/model/model.hpp"
 #include "parser/schema/setting_locator.hpp"
 
 namespace sempervivum::parser {
-
-/// What is known about a script on this host.
-struct ScriptFacts {
-  enum class Verdict : std::uint8_t { fine, not_found, not_executable, unsafe, unknown_user };
-  Verdict verdict = Verdict::fine;
-  /// The cause: "/opt/x is writable by group users".
-  std::string reason;
-};
 
 /// The kinds of names that iproute2's files and protocols(5) map to numbers.
 enum class RoutingNameKind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };

@@ -104,6 +104,20 @@ class HostCheck {
     return !is(given, global.notify_fifo.script) || !config_.instances.empty() || !config_.virtual_servers.empty();
   }
 
+  void interpreter(const Command &given, const InterpreterFacts &facts) {
+    using Kind = InterpreterFacts::Kind;
+    const auto &name = given.argv.front();
+    if (facts.kind == Kind::unnamed)
+      diagnostics_.add(FindingId::script_without_shebang, given.span,
+                       fmt::format("script {} does not begin with #!, so /bin/sh runs it", name),
+                       "make `#!/bin/sh` or `#!/bin/bash` its first line, with nothing before it");
+    if (facts.obstacle.empty()) return;
+    diagnostics_.add(FindingId::interpreter_not_found, given.span,
+                     fmt::format("script {} is not used: {}", name, facts.obstacle),
+                     facts.kind == Kind::missing ? "install the interpreter, or correct the script's first line"
+                                                 : fmt::format("convert it with `dos2unix {}`", name));
+  }
+
   void command(const Command &given, const Identity *run_as, CommandRole role) {
     const auto *identity = run_as ? run_as : config_.global.script_user ? &*config_.global.script_user : nullptr;
     const auto facts = host_.script(given, identity, config_.global);
@@ -111,6 +125,7 @@ class HostCheck {
         facts.verdict == Verdict::fine || (facts.verdict == Verdict::unsafe && !config_.global.enable_script_security);
     if (runnable_scripts_ == 0) first_script_ = given.span;
     runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && would_run(given);
+    interpreter(given, facts.interpreter);
     if (facts.verdict == Verdict::fine) return;
     // The first word after an unquoted command is read as a user name.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;

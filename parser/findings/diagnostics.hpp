@@ -213,6 +213,8 @@ enum class FindingId : std::uint8_t {
   script_not_found,
   notify_not_found,
   script_not_executable,
+  script_without_shebang,
+  interpreter_not_found,
   script_unsafe,
   notify_unsafe,
   script_security_off,

@@ -1,16 +1,25 @@
 """Notify scripts: which run, with which arguments, in which order."""
 
+import pytest
+
 from lab import config
+from lab.daemon import OPTIONS
 
 LOG = "/run/lab/notified"
 SCRIPT = "/run/lab/notify.sh"
 RECORD = f"""#!/bin/sh
 echo "$@" >> {LOG}
 """
-SLOW = f"""#!/bin/sh
+SLOW = f"""#!/bin/bash
 echo "begin $@" >> {LOG}
-read -t 0.3 nothing < /run/lab/never
+read -t 0.3 nothing <> /run/lab/never
 echo "end $@" >> {LOG}
+"""
+LASTING = f"""#!/bin/sh
+trap 'echo terminated >> {LOG}; exit' TERM
+sleep 777 &
+echo started >> {LOG}
+wait
 """
 ADDRESS = config.V3.virtual_address
 EACH_STATE = tuple(f'notify_{state} "{SCRIPT} {state} was entered"'
@@ -32,7 +41,7 @@ def wait_notified(node, count, within=5):
 
 
 def test_every_state_has_its_script_and_the_general_one_gets_four_arguments(subject):
-    """Within one transition keepalived runs both at once, so only their set is compared."""
+    """Within one transition both scripts run at once, so only their set is compared."""
     subject.namespace.write(SCRIPT, RECORD, mode=0o755)
     subject.start(notifying(*EACH_STATE, GENERAL))
     wait_notified(subject, 4)
@@ -57,14 +66,81 @@ def test_scripts_receive_the_effective_priority(subject):
 
 
 def test_pain_order_a_later_script_waits_for_an_earlier_one(node):
-    node.namespace.write(SCRIPT, SLOW.replace("#!/bin/sh", "#!/bin/bash"), mode=0o755)
     node.run("mkfifo", "/run/lab/never")
-    node.namespace.write(SCRIPT, SLOW.replace("#!/bin/sh", "#!/bin/bash").replace("< ", "<> "), mode=0o755)
+    node.namespace.write(SCRIPT, SLOW, mode=0o755)
     node.start(notifying(*EACH_STATE, GENERAL))
     node.wait_holds(ADDRESS)
     node.cut()
     node.daemon.wait_state("FAULT")
     wait_notified(node, 12)
     steps = ("backup", "master", "fault")
-    calls = [call for step in steps for call in (f"{step} was entered", f"INSTANCE VI_1 {step.upper()} 100")]
-    assert notified(node) == [f"{edge} {call}" for call in calls for edge in ("begin", "end")]
+    calls = [(f"{step} was entered", f"INSTANCE VI_1 {step.upper()} 100") for step in steps]
+    seen = notified(node)
+    assert [set(seen[at:at + 4]) for at in range(0, 12, 4)] == [
+        {f"{edge} {call}" for call in event for edge in ("begin", "end")} for event in calls]
+
+
+def start_lasting(node, *lines, options=OPTIONS):
+    """notify_master starts a service in the background, and stays in the foreground itself."""
+    node.namespace.write(SCRIPT, RECORD, mode=0o755)
+    node.namespace.write("/run/lab/lasting", LASTING, mode=0o755)
+    node.start(notifying("notify_master /run/lab/lasting", *lines), options=options)
+    wait_for(node, "started")
+    node.lab.wait_adverts(5, node.name)
+
+
+def wait_for(node, line):
+    node.lab.watch.look(lambda: line in notified(node), 10, f"the notification {line}")
+
+
+def runs(node, command):
+    return any(line.endswith(command) for line in node.run("ps", "-e", "-o", "args").splitlines())
+
+
+def test_a_lasting_script_does_not_hold_back_the_general_one(subject):
+    start_lasting(subject, GENERAL)
+    wait_for(subject, "INSTANCE VI_1 MASTER 100")
+
+
+@pytest.mark.parametrize("end", ("stop", "kill"))
+def test_a_lasting_script_gets_sigterm_at_the_end_and_its_service_does_not(subject, end):
+    start_lasting(subject)
+    getattr(subject.daemon, end)()
+    wait_for(subject, "terminated")
+    assert runs(subject, "sleep 777")
+
+
+def test_the_stop_script_runs_before_a_lasting_script_is_signalled(subject):
+    start_lasting(subject, f'notify_stop "{SCRIPT} stop"')
+    subject.daemon.stop()
+    wait_for(subject, "terminated")
+    assert notified(subject) == ["started", "stop", "terminated"]
+
+
+def test_a_stop_script_may_outlive_the_daemon(node):
+    node.namespace.write(SCRIPT, f"#!/bin/sh\nread line < /run/lab/go\necho $line >> {LOG}\n", mode=0o755)
+    node.run("mkfifo", "/run/lab/go")
+    node.start(notifying(f"notify_stop {SCRIPT}"))
+    node.wait_holds(ADDRESS)
+    node.daemon.stop()
+    node.run("timeout", "5", "sh", "-c", "echo finished > /run/lab/go")
+    wait_for(node, "finished")
+
+
+def test_a_lasting_script_survives_a_handover(node):
+    options = (*OPTIONS, "--handover=10")
+    start_lasting(node, options=options)
+    old = node.daemon
+    old.signal(15)
+    old.wait_parent_exit()
+    node.start(notifying("notify_master /run/lab/lasting"), options=(*OPTIONS, "--handover=1"))
+    old.wait_said("Handed over to process")
+    old.wait_exit()
+    node.lab.wait_adverts(3, node.name)
+    assert notified(node) == ["started"] and runs(node, "/run/lab/lasting")
+
+
+def test_a_lasting_script_is_signalled_if_no_successor_comes(node):
+    start_lasting(node, options=(*OPTIONS, "--handover=1"))
+    node.daemon.stop_for_good()
+    wait_for(node, "terminated")

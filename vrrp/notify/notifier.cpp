@@ -15,7 +15,10 @@ std::string queue_name(const Subject &subject) {
 }  // namespace
 
 void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
-  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan));
+  using AtExit = event::NotifyScripts::AtExit;
+  const bool is_last = notice.event == Event::stop || notice.event == Event::deleted;
+  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan),
+                  is_last ? AtExit::continues : AtExit::signalled);
   messenger_.write_line(fifo_line(notice, plan));
   observer_.note({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));

@@ -1,6 +1,6 @@
 /// Sends notifications to scripts, FIFOs, D-Bus and SNMP, and by mail, in this order.
 ///
-/// All instances and sync groups share the one Notifier of the process. The scripts of one subject run sequentially.
+/// All instances and sync groups share the one Notifier of the process. The scripts of one subject run event by event.
 /// FIFO lines are written at once, so they are in the order of the events across all subjects.
 ///
 /// Thread: the protocol thread only. Never blocks.

@@ -18,7 +18,8 @@ std::string failure(const base::RunResult &result) {
     case RunKind::exited: return fmt::format("failed (exited with status {})", result.code);
     case RunKind::signalled: return fmt::format("failed (due to signal {})", result.code);
     case RunKind::timed_out: return "timed_out";
-    case RunKind::not_started: return fmt::format("failed (cannot be started: {})", base::errno_text(result.code));
+    case RunKind::not_started:
+    case RunKind::shell_failed: break;
   }
   return "failed";
 }
@@ -30,9 +31,10 @@ std::string describe(const base::RunResult &run) {
     case RunKind::exited: return fmt::format("exit status {}", run.code);
     case RunKind::signalled: return fmt::format("ended by signal {}", run.code);
     case RunKind::timed_out: return "timed out";
-    case RunKind::not_started: break;
+    case RunKind::not_started:
+    case RunKind::shell_failed: break;
   }
-  return fmt::format("cannot be started: error {}", run.code);
+  return "cannot be run: " + base::why_not_run(run);
 }
 
 /// One script with its schedule, its current run and its verdict.
@@ -107,7 +109,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     running_ = true;
     reported_ = false;
     began_ = now;
-    timeout_.arm(now + plan_.timeout);
+    timeout_.arm(now + plan_.timeout + base::ScriptRunner::kill_delay);
     monitor_.runner_.run(plan_.command, plan_.timeout, [weak = weak_from_this()](const base::RunResult &result) {
       if (const auto self = weak.lock()) self->ended(result);
     });
@@ -117,7 +119,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     running_ = false;
     timeout_.cancel();
     if (result.lacked_resources()) return postpone(result.code);
-    report(result);
+    // The file may be in the middle of its replacement, so the first run that finds it unusable has no result.
+    if (std::exchange(was_executed_, !result.is_unrunnable()) && result.is_unrunnable()) return;
+    report(result.is_unrunnable() ? base::RunResult{} : result);
   }
 
   void postpone(int error) {
@@ -127,7 +131,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (next_run_.is_armed()) retry_.schedule();
   }
 
-  /// Counts each run once: at its end or at its timeout, whichever comes first.
+  /// Counts each run once: at its end, or when it should have been killed if that comes first.
   void report(const base::RunResult &result) {
     if (std::exchange(reported_, true)) return;
     retry_.reset();
@@ -159,6 +163,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::uint64_t early_runs_ = 0;
   bool running_ = false;
   bool reported_ = false;
+  bool was_executed_ = false;
   int last_status_ = 0;
   std::optional<VerdictChange> turn_;
 };

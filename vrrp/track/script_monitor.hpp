@@ -2,7 +2,10 @@
 ///
 /// Each script runs at once and then on a fixed schedule, regardless of how long its runs take. The phases are spread
 /// (script_phase.hpp), so that scripts with the same interval do not start together. A run is skipped if the previous
-/// one has not ended. A run fails at the moment of its timeout, however long the script takes to exit.
+/// one has not ended. A script that survives the SIGTERM of its timeout may still exit with a result. The run fails
+/// when SIGKILL is due, however long the script then takes to end.
+///
+/// A script that cannot be executed counts as successful, but the first such run after an ordinary one has no result.
 ///
 /// A run that cannot be started for lack of resources has no result. The script keeps its verdict, and the run is
 /// repeated within a second or two, however long the interval is.

@@ -66,7 +66,9 @@ TEST_CASE("a script's exit status decides the result") {
       Row{{RunKind::exited, 255}, true, weighed({253, true})},
       Row{{RunKind::signalled, 9}, true, bad("due to signal 9")},
       Row{{RunKind::timed_out, 0}, false, bad("timed out")},
-      Row{{RunKind::not_started, 2}, false, bad("could not be started: No such file or directory")},
+      Row{{RunKind::not_started, EACCES},
+          false,
+          {Outcome::Kind::good, "the script cannot be run: Permission denied", {}}},
       Row{{RunKind::not_started, ENOMEM}, false, postponed("could not be started: Cannot allocate memory")},
   };
   for (const auto &row : rows) {

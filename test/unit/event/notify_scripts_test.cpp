@@ -76,17 +76,18 @@ TEST_CASE("a script that cannot be started is reported and the next one runs") {
   Site site;
   site.submit("VI_1", "/gone");
   site.submit("VI_1", "/b");
-  site.runner.end({base::RunResult::Kind::not_started, ENOENT});
+  site.runner.end({base::RunResult::Kind::not_started, EACCES});
   CHECK(site.book.lines.size() == 1);
-  CHECK(site.book.has("(VI_1) cannot run notify script /gone: No such file or directory"));
+  CHECK(site.book.has("(VI_1) cannot run notify script /gone: Permission denied"));
   CHECK(site.runner.started.back() == "/b");
 }
 
-TEST_CASE("the scripts of one event stay together") {
+TEST_CASE("the scripts of one event start together, and the next event waits for all of them") {
   Site site;
   site.notify_scripts.submit("VI_1", {command("/master"), command("/any")});
   site.submit("VI_1", "/backup");
   site.runner.end();
+  CHECK(site.runner.started == Started{"/master", "/any"});
   site.runner.end();
   CHECK(site.runner.started == Started{"/master", "/any", "/backup"});
 }
@@ -103,12 +104,32 @@ TEST_CASE("when many events are queued the oldest are skipped, but never the las
 }
 
 TEST_CASE("a later event waits for a long-running script only until the timeout") {
-  const bool limited = GENERATE(true, false);
-  Site site{{.max_wait = limited ? std::optional{0s} : std::nullopt}};
+  Site site{{.max_wait = 1ms}};
   site.submit("VI_1", "/stays");
   site.submit("VI_1", "/later");
+  CHECK(site.runner.started == Started{"/stays"});
   site.io.run();
-  CHECK(site.runner.started.back() == (limited ? "/later" : "/stays"));
+  CHECK(site.runner.started == Started{"/stays", "/later"});
+  CHECK(site.book.lines.size() == 1);
+}
+
+TEST_CASE("a script that has run for the whole timeout delays nothing") {
+  Site site{{.max_wait = 1ms}};
+  site.submit("VI_1", "/stays");
+  site.io.run();
+  CHECK_FALSE(site.notify_scripts.idle());
+  CHECK(site.notify_scripts.busy_until(base::Instant::max()) <= base::Clock::now());
+  site.submit("VI_1", "/later");
+  CHECK(site.runner.started == Started{"/stays", "/later"});
+  CHECK(site.book.lines.empty());
+}
+
+TEST_CASE("in a hurry all waiting events start, in their order") {
+  Site site;
+  for (const auto *path : {"/master", "/backup", "/stop"}) site.submit("VI_1", path);
+  site.notify_scripts.hurry(1ms);
+  while (site.runner.running() < 3) REQUIRE(site.io.run_one_for(10s) == 1);
+  CHECK(site.runner.started == Started{"/master", "/backup", "/stop"});
 }
 
 TEST_CASE("at shutdown each queued script is started once") {

@@ -41,6 +41,8 @@ class SomeHost final : public HostFacts {
     if (name == "/missing") return {Verdict::not_found, "No such file or directory"};
     if (name == "/unsafe") return {Verdict::unsafe, "/ is writable by everybody (o+w)"};
     if (name == "/plain") return {Verdict::not_executable, "it is not executable for its user"};
+    if (name == "/bare") return {Verdict::fine, "", {InterpreterFacts::Kind::unnamed}};
+    if (name == "/old") return {Verdict::fine, "", {InterpreterFacts::Kind::missing, "its interpreter is missing"}};
     return {};
   }
 };
@@ -269,6 +271,8 @@ const std::multimap<std::string_view, std::string> examples{
     {"script-not-found", script("", "/missing") + parse::instance(tracking)},
     {"notify-not-found", parse::instance("notify /missing")},
     {"script-not-executable", script("", "/plain") + parse::instance(tracking)},
+    {"script-without-shebang", script("", "/bare") + parse::instance(tracking)},
+    {"interpreter-not-found", script("", "/old") + parse::instance(tracking)},
     {"script-unsafe", script("", "/unsafe") + parse::instance(tracking)},
     {"notify-unsafe", parse::instance("notify /unsafe")},
     {"script-security-off", script("") + parse::instance(tracking)},

@@ -101,6 +101,12 @@ TEST_CASE("a script that ignores SIGTERM is killed after two seconds") {
   CHECK(base::Clock::now() - before >= 2s);
 }
 
+TEST_CASE("a script that survives the SIGTERM of its timeout has its own result, unless that reports the signal") {
+  Loop loop;
+  CHECK(loop.run(shell("trap 'exit 0' TERM; sleep 3 & wait"), 500ms) == RunResult{Kind::exited, 0});
+  CHECK(loop.run(shell("trap 'exit 143' TERM; sleep 3 & wait"), 500ms).kind == Kind::timed_out);
+}
+
 TEST_CASE("a hundred scripts run at once") {
   Loop loop;
   int ended = 0;

@@ -51,6 +51,7 @@ class FakeSystem final : public SystemView {
     const auto target = targets.find(path);
     return target != targets.end() ? std::optional{target->second} : std::nullopt;
   }
+  std::optional<base::ScriptHeader> script_header(const std::string &) const override { return std::nullopt; }
   std::optional<UserFacts> user(const std::string &name) const override {
     const auto found = users.find(name);
     return found != users.end() ? std::optional{found->second} : std::nullopt;

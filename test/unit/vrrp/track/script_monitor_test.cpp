@@ -91,7 +91,7 @@ TEST_CASE("a run that is still going is left alone") {
   CHECK(bench.runner.started.size() == 1);
 }
 
-TEST_CASE("a run fails once, at the moment of its timeout") {
+TEST_CASE("a run that does not end fails once, when it should have been killed") {
   Bench bench;
   auto hangs = script("hangs", 1h);
   hangs.timeout = 2ms;
@@ -152,8 +152,20 @@ TEST_CASE("a run that lacks resources has no result, and is repeated before the 
     CHECK(bench.monitor.shortages().empty());
     bench.monitor.run_now("chk", base::Clock::now());
   }
-  bench.runner.end({Kind::not_started, ENOENT});
-  CHECK(bench.monitor.verdict("chk") == Verdict::bad);
+}
+
+TEST_CASE("a script that cannot be executed counts as successful, except in the first run after an ordinary one") {
+  Bench bench;
+  bench.watch({script("chk", 1h)});
+  const auto verdict_after = [&bench](const base::RunResult &result) {
+    bench.runner.end(result);
+    bench.monitor.run_now("chk", base::Clock::now());
+    return bench.monitor.verdict("chk");
+  };
+  CHECK(verdict_after({Kind::not_started, ENOEXEC}) == Verdict::good);
+  CHECK(verdict_after({Kind::exited, 1}) == Verdict::bad);
+  CHECK(verdict_after({Kind::not_started, ETXTBSY}) == Verdict::bad);
+  CHECK(verdict_after({Kind::shell_failed, 127}) == Verdict::good);
 }
 
 }  // namespace script_monitor_test

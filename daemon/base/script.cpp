@@ -1,0 +1,20 @@
+#include "base/script.hpp"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+
+#include "base/expected.hpp"
+
+namespace sempervivum::base {
+
+std::string why_not_run(const RunResult &result) {
+  if (result.kind == RunResult::Kind::shell_failed)
+    return fmt::format("it has no #! line, and {} has not found or cannot execute a command in it (exit status {})",
+                       fallback_shell, result.code);
+  if (result.code == ENOENT) return "the file does not exist, or the interpreter that its first line names does not";
+  if (result.code == ENOEXEC) return "it is neither a script nor a program for this system";
+  return errno_text(result.code);
+}
+
+}  // namespace sempervivum::base

@@ -1,0 +1,35 @@
+/// Remembers the scripts whose last run could not be executed, for the log and for `keepalivedctl health`.
+#pragma once
+
+#include <sys/types.h>
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/log.hpp"
+#include "base/script.hpp"
+
+namespace sempervivum::daemon {
+
+class UnrunnableScripts {
+ public:
+  /// The path and the user of a script.
+  using Script = std::pair<std::string, uid_t>;
+
+  explicit UnrunnableScripts(base::Log log) : log_{log} {}
+
+  /// Logs each change: a script that cannot be run, a new cause, and a script that runs again.
+  void note(const Script &script, const base::RunResult &result);
+  /// Forgets all scripts, because a reload may have removed them.
+  void clear() { results_.clear(); }
+  /// Returns a text for each script: "script /opt/check cannot be run: Permission denied".
+  std::vector<std::string> texts() const;
+
+ private:
+  base::Log log_;
+  std::map<Script, base::RunResult> results_;
+};
+
+}  // namespace sempervivum::daemon
