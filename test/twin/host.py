@@ -24,18 +24,14 @@ from configuration import Instance, instances, parse
 from ipvs import Table
 from real_servers import RealServers
 from rival import GROUP4, GROUP6, Rival, open_port
+from scripts import CALLS, PLACE, SCRIPTS, sleepers
 
 from lab import dumps
 from lab.packets import Advert, decode
 
-PLACE = "/run/t"
-FILE, LOG, FIFO, CALLS = (f"{PLACE}/{name}" for name in ("keepalived.conf", "log", "fifo", "calls"))
+FILE, LOG, FIFO = (f"{PLACE}/{name}" for name in ("keepalived.conf", "log", "fifo"))
 PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{PLACE}/{name}.pid" for name in ("parent", "vrrp", "checkers"))
 OPTIONS = ("-n", "-l", "-D", "-G", "-f", FILE, "-p", PARENT_PID, "-r", CHILD_PID, "-c", CHECKERS_PID)
-SCRIPTS = {
-    "tell": f'#!/bin/sh\necho "$*" >{CALLS}\n',
-    "check": f"#!/bin/sh\n[ -e {PLACE}/hang ] && exec sleep 60\n[ ! -e {PLACE}/bad ]\n",
-}
 INTERFACES = {"eth0": 9, "eth1": 8}
 CUT_OFF, CUT_OFF_OF_TWO_MASTERS = 12.0, 3.0
 # A failure is known after a delay_loop, two attempts and the time between them.
@@ -106,8 +102,8 @@ class Host:
 
     def _furnish(self) -> None:
         pathlib.Path(PLACE).mkdir()
-        for name, text in SCRIPTS.items():
-            self.write(name, text, 0o755)
+        for name, script in SCRIPTS.items():
+            self.write(name, *script.for_daemon(self._is_ours))
         self.write("tracked/file", "0\n")
         for path in (FIFO, CALLS):
             os.mkfifo(path)
@@ -400,6 +396,7 @@ class Host:
         lines["told"] = last_words(self.told[FIFO])
         lines["scripts"] = last_words(self.told[CALLS])
         lines["process"] = self.ended
+        lines["left running"] = sleepers() if self.pid is None else []
         called, self._seen_calls = self.told[CALLS][self._seen_calls:], len(self.told[CALLS])
         self.ended = []
         who = lambda rivals: {(one.instance.vrid, one.instance.family) for one in rivals}
