@@ -140,13 +140,18 @@ CommandExecutor::Site Engine::order_site() {
           .keep = options_.keep_orders};
 }
 
+EarlyRunner::Services Engine::early_services() {
+  const auto notified_until = [this](base::Instant now) {
+    return plan_.notifies ? std::optional{notify_scripts_.busy_until(now)} : std::nullopt;
+  };
+  return {timers_, scripts_, options_.observer, log_, [this] { return drivers(); }, notified_until};
+}
+
 void Engine::start_instances(Plan plan) {
   const auto now = base::Clock::now();
   adopt_settings(plan);
   watch(plan.trackers, true);
-  if (plan.fast_failover)
-    early_runner_.emplace(*plan.fast_failover, EarlyRunner::Services{timers_, scripts_, options_.observer, log_,
-                                                                     [this] { return drivers(); }});
+  if (plan.fast_failover) early_runner_.emplace(*plan.fast_failover, early_services());
   startup_delay_ends_ = now + startup_wait(plan);
   distribute_plan(plan);
   own_.update();

@@ -189,6 +189,7 @@ class Engine {
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;
   CommandExecutor::Site order_site();
+  EarlyRunner::Services early_services();
   void leave_all();
   void shut_down_all(Hold hold, base::Instant now);
   void finish_if_all_stopped();

@@ -7,6 +7,8 @@
 // failures that the interval misses, and among more than two nodes a worse backup may be first. Those lives are
 // counted.
 //
+// Half of the lives draw notify scripts that restart the service (restarts.hpp). They must come to rest.
+//
 //     lives [COUNT [FIRST [DEFECT]]]
 //
 // With an injected DEFECT the test passes only if a run detects it.
@@ -23,6 +25,7 @@
 #include <vector>
 
 #include "sim/habits.hpp"
+#include "sim/restarts.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
 namespace {
@@ -34,9 +37,9 @@ using sim::interfaces;
 using sim::Random;
 using sim::script;
 
-/// The injected defect: none, group members that act independently, a best node that does not preempt, or a node whose
-/// adverts are not received.
-constexpr std::array<std::string_view, 4> defects{"", "apart", "content", "unheard"};
+/// The injected defect: none, group members that act independently, a best node that does not preempt, a node whose
+/// adverts are not received, or --fast-failover without regard to notify scripts.
+constexpr std::array<std::string_view, 5> defects{"", "apart", "content", "unheard", "heedless"};
 
 simulation::NodeEvent choose_mishap(Random &random, std::size_t nodes) {
   constexpr std::array kinds{Kind::starts,          Kind::dies,       Kind::stops,          Kind::freezes,
@@ -59,22 +62,24 @@ void mend(simulation::Cluster &cluster) {
     cluster.inject({Kind::starts, node});
     cluster.inject({Kind::script_recovers, node, script});
   }
-  cluster.run_for(2 * simulation::time_to_settle(cluster.plan()));
 }
 
 void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
   for (auto &node : plan.nodes) {
     if (defect == "apart") node.plan.groups.clear();
+    if (defect == "heedless") node.plan.notifies = false;
     for (auto &instance : node.plan.instances)
       instance.router.nopreempt = instance.router.nopreempt || defect == "content";
   }
   if (defect == "unheard") plan.receivers.front().assign(plan.receivers.front().size(), {});
 }
 
-/// The options of all daemons of a life.
+/// The options and the notify scripts of all daemons of a life.
 struct DaemonOptions {
   std::optional<base::Duration> fast_failover;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
+  std::optional<sim::RestartHabit> restarts;
+  unsigned rise = 1;
 };
 
 DaemonOptions choose_options(std::uint64_t seed) {
@@ -83,6 +88,10 @@ DaemonOptions choose_options(std::uint64_t seed) {
   DaemonOptions options;
   if (random.chance(500)) options.fast_failover = random.pick<base::Duration>(graces);
   if (random.chance(200)) options.await_link = vrrp::AwaitLink::always;
+  if (random.chance(500)) {
+    options.restarts = sim::choose_restart_habit(random);
+    options.rise = random.between(1U, 3U);
+  }
   return options;
 }
 
@@ -90,6 +99,10 @@ void set_options(const DaemonOptions &options, simulation::ClusterPlan &plan) {
   for (auto &node : plan.nodes) {
     vrrp::set_fast_failover(node.plan, options.fast_failover);
     for (auto &instance : node.plan.instances) instance.await_link = options.await_link;
+    if (!options.restarts) continue;
+    node.plan.notifies = true;
+    node.plan.scripts.front().interval = sim::interval_beside_restarts;
+    node.plan.scripts.front().rise = options.rise;
   }
 }
 
@@ -101,6 +114,7 @@ struct Ending {
   bool nopreempt = false;
   /// The best node is held after a manual failover.
   bool held = false;
+  std::uint64_t takeovers = 0;
 };
 
 Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &options) {
@@ -112,12 +126,18 @@ Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &op
   set_options(options, plans.front());
   put_in(defect, plans.front());
   simulation::Cluster cluster{plans.front()};
-  simulation::prepare(cluster, {});
+  sim::Restarts restarts{cluster, options.restarts, seed};
+  const auto pause = simulation::time_to_settle(cluster.plan());
+  cluster.favour(0);
+  for (std::size_t node = 0; node < nodes; ++node) cluster.inject({Kind::starts, node});
+  restarts.run_for(pause);
   for (auto count = random.between(1U, 12U); count > 0; --count) {
     cluster.inject(choose_mishap(random, nodes));
-    cluster.run_for(random.between(0s, 6s));
+    restarts.run_for(random.between(0s, 6s));
   }
   mend(cluster);
+  restarts.run_for(2 * pause);
+  if (options.restarts && !restarts.run_to_rest(pause, 1h)) return {"the cluster does not come to rest"};
   const auto master = simulation::master_of(cluster);
   if (!master) return {"there is not one master although all is well"};
   const bool held = cluster.node(0).router(0).is_held_backup();
@@ -126,7 +146,11 @@ Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &op
   for (const auto &router : plans.front().routers)
     for (const auto &place : router)
       if (cluster.current_state(place).answers != (place.node == *master)) return {"a sync group is on two nodes"};
-  return {.master = *master, .nodes = nodes, .nopreempt = habits.nopreempt, .held = held};
+  return {.master = *master,
+          .nodes = nodes,
+          .nopreempt = habits.nopreempt,
+          .held = held,
+          .takeovers = restarts.takeovers()};
 }
 
 /// Counts, by kind of life, those that end with another master than without --fast-failover.
@@ -139,7 +163,15 @@ class Comparison {
     if (with.master != without.master) ++count.differ;
   }
 
+  void add_restarts(const Ending &with, const Ending &without) {
+    ++restarts_.lives;
+    restarts_.with += with.takeovers;
+    restarts_.without += without.takeovers;
+  }
+
   void print() const {
+    fmt::print("{} lives with --fast-failover and restarts had {} takeovers, and {} without the option\n",
+               restarts_.lives, restarts_.with, restarts_.without);
     for (const auto &[kind, count] : counts_)
       fmt::print("{}: {} of {} end with another master than without --fast-failover\n", kind, count.differ,
                  count.lives);
@@ -150,7 +182,13 @@ class Comparison {
     std::uint64_t lives = 0;
     std::uint64_t differ = 0;
   };
+  struct Takeovers {
+    std::uint64_t lives = 0;
+    std::uint64_t with = 0;
+    std::uint64_t without = 0;
+  };
   std::map<std::string, Count> counts_;
+  Takeovers restarts_;
 };
 
 /// Returns the broken invariant, or an empty string.
@@ -161,6 +199,7 @@ std::string live_and_compare(std::uint64_t seed, std::string_view defect, Compar
   options.fast_failover.reset();
   const auto without = live(seed, defect, options);
   comparison.add(with, without);
+  if (options.restarts) comparison.add_restarts(with, without);
   return without.wrong;
 }
 

@@ -41,7 +41,7 @@ lives = executable('lives', 'lives.cpp',
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
 test('lives from files', lives, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
-foreach defect : ['apart', 'content', 'unheard']
+foreach defect : ['apart', 'content', 'unheard', 'heedless']
   test('notices ' + defect + ' lives', lives, args: ['200', '0', defect], suite: 'sim')
 endforeach
 

@@ -74,6 +74,34 @@ def test_a_service_that_is_dead_on_both_nodes_moves_nothing(lab, node, backup):
     assert backup.daemon.states() == ["BACKUP"]
 
 
+def test_a_notify_script_that_restarts_the_service_moves_nothing(lab, node):
+    node.namespace.write("/run/lab/restart", "#!/bin/sh\nread line < /run/lab/restarted\n", mode=0o755)
+    node.run("mkfifo", "/run/lab/restarted")
+    with listen(node):
+        node.start(text(node, 150, 0).replace("track_script", "notify_master /run/lab/restart\ntrack_script"), options=FAST)
+        node.wait_holds(VIP)
+        lab.wait_adverts(3, node.name)
+        node.namespace.write(DEAD, "")
+    lab.wait_adverts(10, node.name)
+    assert node.daemon.states() == ["BACKUP", "MASTER"]
+
+
+@pytest.mark.parametrize("grouped", (False, True), ids=("instance", "sync group"))
+def test_a_lone_node_is_master_again_as_soon_as_its_service_is_back(lab, node, grouped):
+    other = config.instance("priority 120", config.block("virtual_ipaddress", "10.9.0.101/24"), name="VI_2", vrid=52)
+    group = f"{other}\nvrrp_sync_group G {{\n group {{\n VI_1\n VI_2\n }}\n}}\n" if grouped else ""
+    with listen(node):
+        node.start(text(node, 150, 0) + group, options=FAST)
+        node.wait_holds(VIP)
+        lab.wait_adverts(3, node.name)
+        node.namespace.write(DEAD, "")
+    node.wait_lacks(VIP)
+    node.namespace.path(DEAD).unlink()
+    with listen(node):
+        node.daemon.wait_said("chk succeeds again and no other node has taken over")
+        node.wait_holds(VIP)
+
+
 def test_a_reload_that_replaces_a_weighted_script_moves_nothing(lab, node, backup):
     start(node, backup, 60)
     node.reload(text(node, 150, 60, name="slow", command="/usr/bin/sleep 0.5"))
@@ -103,6 +131,7 @@ def test_thousands_of_listeners_are_polled_less_often(node):
         listeners = [socket.create_server(("", port)) for port in range(10000, 14100)]
     try:
         node.start(text(node, 150, 0), options=FAST).wait_said("4100 sockets are listening, .* every 250 ms")
+        node.lab.wait_adverts(2, node.name)
         node.namespace.write(DEAD, "")
         listeners[0].close()
         node.daemon.wait_state("FAULT")

@@ -4,29 +4,22 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <chrono>
 
 #include "base/line_limit.hpp"
 #include "parser/model/early_runs.hpp"
 
 namespace sempervivum::vrrp {
-namespace {
-
-/// The runs of a series, counted from its beginning.
-constexpr std::array series_offsets{std::chrono::milliseconds{0}, std::chrono::milliseconds{50},
-                                    std::chrono::milliseconds{150}, std::chrono::milliseconds{400}};
-
-}  // namespace
 
 void EarlyChecks::note_state(base::Instant now) {
+  settling_.note_change(now);
   masters_outdated_ = true;
   input_at_ = now;
 }
 
 void EarlyChecks::note_reload(base::Instant now) {
   backups_.clear();
-  note_state(now);
+  masters_outdated_ = true;
+  input_at_ = now;
 }
 
 void EarlyChecks::request(InstanceDriver &instance, base::Instant now) {
@@ -35,17 +28,21 @@ void EarlyChecks::request(InstanceDriver &instance, base::Instant now) {
 }
 
 void EarlyChecks::note_result(base::Instant now) {
-  if (!backups_.empty()) input_at_ = now;
+  if (!backups_.empty() || !recoveries_.empty()) input_at_ = now;
 }
 
-std::optional<base::Instant> EarlyChecks::Series::deadline() const {
-  return next < series_offsets.size() ? std::optional{began + series_offsets[next]} : std::nullopt;
+std::optional<base::Duration> EarlyChecks::poll_interval(std::size_t listeners) const {
+  if (!tracks_scripts_) return std::nullopt;
+  if (masters_.empty() && recoveries_.empty() && backups_.empty()) return PortWatch::backup_poll_interval;
+  return PortWatch::poll_interval(listeners);
 }
 
 std::optional<base::Instant> EarlyChecks::deadline() const {
   auto first = input_at_.value_or(never);
   if (ports_) first = std::min(first, ports_->deadline().value_or(never));
-  for (const auto &[script, series] : series_) first = std::min(first, series.deadline().value_or(never));
+  if (!backups_.empty()) first = std::min(first, restart_end_.value_or(never));
+  for (const auto &[script, series] : series_) first = std::min(first, series.runs.deadline());
+  for (const auto &recovery : recoveries_) first = std::min(first, recovery.restart.deadline());
   return first == never ? std::nullopt : std::optional{first};
 }
 
@@ -54,6 +51,8 @@ void EarlyChecks::update(base::Instant now) {
   const bool has_new_master = std::exchange(masters_outdated_, false) && find_masters();
   watch_ports(has_new_master, now);
   for (auto &[script, series] : series_) continue_series(script, series, now);
+  continue_recoveries(now);
+  restart_end_ = ports_ ? ports_->restart_end(now) : std::nullopt;
   for (auto *backup : std::exchange(backups_, {}))
     if (!serve(*backup, now)) backups_.push_back(backup);
 }
@@ -62,7 +61,9 @@ void EarlyChecks::update(base::Instant now) {
 bool EarlyChecks::find_masters() {
   const auto before = std::exchange(masters_, {});
   scripts_.clear();
+  tracks_scripts_ = false;
   for (const auto *instance : site_.instances()) {
+    tracks_scripts_ = tracks_scripts_ || !instance->plan().scripts.empty();
     if (instance->router().state() != State::master) continue;
     for (const auto &script : instance->plan().scripts) {
       masters_.insert(instance->plan().name);
@@ -75,13 +76,15 @@ bool EarlyChecks::find_masters() {
 
 // Without a list, what is known of the ports is stale: the watch begins anew with the next list.
 void EarlyChecks::watch_ports(bool has_new_master, base::Instant now) {
-  if (masters_.empty()) return ports_.reset();
+  if (!tracks_scripts_) return ports_.reset();
   auto open = site_.ports();
   if (!ports_ || !open) ports_.emplace(grace_);
   if (!open) return;
   const auto closed = ports_->update(std::move(*open), now);
   if (has_new_master) ports_->count_all();
-  if (!closed.empty()) begin_series(closed, now);
+  if (closed.empty()) return;
+  const auto notified = site_.notified_until(now);
+  if (!notified || !settling_.is_settling(*notified, now)) begin_series(closed, now);
 }
 
 void EarlyChecks::begin_series(const std::vector<ListeningPort> &closed, base::Instant now) {
@@ -89,9 +92,11 @@ void EarlyChecks::begin_series(const std::vector<ListeningPort> &closed, base::I
   for (const auto &[script, instance] : scripts_) {
     const auto state = site_.script(script);
     if (state.verdict != Verdict::good || state.interval > parser::longest_early_interval) continue;
-    if (const auto last = series_.find(script); last != series_.end() && now < last->second.began + state.interval)
+    if (const auto last = series_.find(script);
+        last != series_.end() && now < last->second.runs.began() + state.interval)
       continue;
-    series_[script] = {.ports = closed, .began = now};
+    series_.insert_or_assign(script, Series{closed, RunSeries{now}});
+    recoveries_.push_back({RestartRecovery{site_, script, closed, now}, settling_.is_recent(now)});
     by_instance[instance].push_back(script);
   }
   const auto port = closed.front().number;
@@ -107,14 +112,21 @@ bool EarlyChecks::may_report(std::uint16_t port, base::Instant now) {
 }
 
 void EarlyChecks::continue_series(const std::string &script, Series &series, base::Instant now) const {
-  if (series.deadline().value_or(never) > now) return;
+  if (!series.runs.take(now)) return;
   const auto is_open = [this](const ListeningPort &port) { return ports_->is_open(port); };
-  if (site_.script(script).verdict != Verdict::good || std::ranges::all_of(series.ports, is_open)) {
-    series.next = series_offsets.size();
-    return;
-  }
-  while (series.deadline().value_or(never) <= now) ++series.next;
+  if (site_.script(script).verdict != Verdict::good || std::ranges::all_of(series.ports, is_open))
+    return series.runs.end();
   site_.run(script, now);
+}
+
+void EarlyChecks::continue_recoveries(base::Instant now) {
+  const auto has_ended = [&](const Recovery &recovery) { return !ports_ || recovery.restart.has_ended(now); };
+  std::erase_if(recoveries_, has_ended);
+  for (auto &[restart, follows_change] : recoveries_) {
+    restart.update(*ports_, now);
+    if (follows_change && restart.has_reopened()) settling_.note_late_restart();
+  }
+  std::erase_if(recoveries_, has_ended);
 }
 
 /// Runs the scripts that have no fresh result, and returns whether the request has ended. A script that already fails
@@ -122,6 +134,7 @@ void EarlyChecks::continue_series(const std::string &script, Series &series, bas
 bool EarlyChecks::serve(InstanceDriver &backup, base::Instant now) const {
   const auto since = backup.router().scripts_wanted_at();
   if (!since) return true;
+  const bool may_run = !restart_end_ && site_.notified_until(now) != now;
   bool all_pass = true;
   bool all_fresh = true;
   for (const auto &tracked : backup.plan().scripts) {
@@ -130,7 +143,7 @@ bool EarlyChecks::serve(InstanceDriver &backup, base::Instant now) const {
       all_pass = false;
     } else if (state.result_from < *since) {
       all_fresh = false;
-      site_.run(tracked.name, now);
+      if (may_run) site_.run(tracked.name, now);
     }
   }
   if (all_fresh && all_pass) backup.apply({.what = RouterInput::What::scripts_pass, .at = now});

@@ -136,6 +136,9 @@ class Planner {
     plan.repeats_states_at_reload = config_.global.fifo_write_vrrp_states_on_reload;
     for (const auto &instance : config_.instances) plan.instances.push_back(plan_instance(instance));
     for (const auto &group : config_.sync_groups) plan_group(group, plan);
+    const auto has_scripts = [](const auto &subject) { return subject.notify.scripts.has_value(); };
+    plan.notifies = plan.has_notify_fifo || std::ranges::any_of(plan.instances, has_scripts) ||
+                    std::ranges::any_of(plan.groups, has_scripts);
     plan.remarks = std::move(remarks_);
     plan.trackers = std::move(trackers_);
     for (const auto &script : config_.scripts)

@@ -186,6 +186,8 @@ struct Plan {
   TrackerPlan trackers;
   /// A notify FIFO is configured.
   bool has_notify_fifo = false;
+  /// A change of state may run a notify script or write to a FIFO.
+  bool notifies = false;
   /// fifo_write_vrrp_states_on_reload
   bool repeats_states_at_reload = false;
   std::vector<VirtualLinkPlan> links{};

@@ -11,6 +11,7 @@ std::vector<ListeningPort> PortWatch::update(std::vector<ListeningPort> open, ba
   open.erase(std::unique(open.begin(), open.end()), open.end());
   note_changes(open, now);
   open_ = std::move(open);
+  std::erase_if(restarting_, [&](const auto &entry) { return entry.second <= now || is_open(entry.first); });
   std::vector<ListeningPort> due;
   for (const auto &[port, end] : closed_)
     if (end <= now) due.push_back(port);
@@ -28,13 +29,21 @@ void PortWatch::note_changes(const std::vector<ListeningPort> &open, base::Insta
   std::ranges::set_difference(open_, open, std::back_inserter(gone));
   for (const auto &port : gone) {
     const auto young = young_.extract(port);
-    if (young.empty() || young.mapped() <= now) closed_.emplace(port, now + grace_);
+    if (!young.empty() && young.mapped() > now) continue;
+    closed_.emplace(port, now + grace_);
+    restarting_[port] = now + restart_time;
   }
 }
 
 void PortWatch::count_all() { young_.clear(); }
 
 bool PortWatch::is_open(const ListeningPort &port) const { return std::ranges::binary_search(open_, port); }
+
+std::optional<base::Instant> PortWatch::restart_end(base::Instant now) const {
+  auto last = now;
+  for (const auto &[port, end] : restarting_) last = std::max(last, end);
+  return last > now ? std::optional{last} : std::nullopt;
+}
 
 std::optional<base::Instant> PortWatch::deadline() const {
   std::optional<base::Instant> first;

@@ -30,6 +30,10 @@ struct ListeningPort {
 class PortWatch {
  public:
   static constexpr std::chrono::seconds time_to_count{5};
+  /// For this long a port that has closed may belong to a service that is being restarted.
+  static constexpr std::chrono::seconds restart_time{2};
+  /// A backup only has to know which ports count.
+  static constexpr std::chrono::seconds backup_poll_interval{1};
   /// The cost of listing the sockets grows with their number, so more than this many are listed less often.
   static constexpr std::size_t many_listeners = 4096;
 
@@ -45,6 +49,9 @@ class PortWatch {
   /// Makes every open port count.
   void count_all();
   bool is_open(const ListeningPort &port) const;
+  /// Returns when the last port that counts and is closed will have been closed for `restart_time`. Returns nothing if
+  /// that is not after `now`.
+  std::optional<base::Instant> restart_end(base::Instant now) const;
   /// Returns when the grace time of a closed port ends.
   std::optional<base::Instant> deadline() const;
 
@@ -58,6 +65,8 @@ class PortWatch {
   std::map<ListeningPort, base::Instant> young_;
   /// The closed ports that count, each with the end of its grace time.
   std::map<ListeningPort, base::Instant> closed_;
+  /// The same ports, each with the end of its `restart_time`.
+  std::map<ListeningPort, base::Instant> restarting_;
 };
 
 }  // namespace sempervivum::vrrp

@@ -95,6 +95,8 @@ class Router {
   std::optional<base::Instant> scripts_wanted_at() const;
   /// Every track script has passed in a run that began at or after scripts_wanted_at().
   void confirm_scripts(base::Instant now, Effects &effects);
+  /// Ends the wait of a backup that was master until a moment ago, and has heard no other router since.
+  void reclaim(base::Instant now, Effects &effects);
 
   /// Sets the effective priority (1..254). An owner's 255 never changes.
   void set_priority(base::Priority effective, base::Instant now, Effects &effects);

@@ -60,6 +60,15 @@ void Router::confirm_scripts(base::Instant now, Effects &effects) {
   shorten_wait(step);
 }
 
+// The takeover is left to the timer, so that a sync group, a hold and --await-link keep their say.
+void Router::reclaim(base::Instant now, Effects &effects) {
+  if (vars_.state != State::backup) return;
+  report({.what = RouterInput::What::reclaim, .at = now});
+  routine_.reset();
+  Step step{.now = now, .effects = effects};
+  arm(Timer::master_down, now, step);
+}
+
 void Router::shorten_wait(Step &step) {
   constexpr int short_skew_divisor = 16;
   const auto since = vars_.scripts_wanted_at;

@@ -31,6 +31,7 @@ constexpr std::array<std::string_view, router_input_count> input_words{
     "link passes",
     "scripts pass",
     "recall reserve",
+    "reclaim",
 };
 
 }  // namespace
@@ -62,6 +63,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::link_passes: return router.set_link_passes(input.yes, now, effects);
     case What::scripts_pass: return router.confirm_scripts(now, effects);
     case What::restore_hold: return router.restore_hold(input.yes);
+    case What::reclaim: return router.reclaim(now, effects);
     case What::reload: break;
   }
   if (input.config) router.reconfigure(*input.config, now, effects);

@@ -41,6 +41,7 @@ struct RouterInput {
     link_passes,
     scripts_pass,
     restore_hold,
+    reclaim,
   };
   What what = What::start;
   /// The flag of the input. `start`: the router is ready; `fault`: it has a fault; `gate`: it may become master;
@@ -62,7 +63,7 @@ struct RouterInput {
   /// For `begin_switchover`.
   Switchover room{};
 };
-inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::restore_hold) + 1;
+inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::reclaim) + 1;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view to_words(RouterInput::What what);

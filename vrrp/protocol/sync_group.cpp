@@ -97,6 +97,10 @@ void SyncGroup::confirm_scripts(std::size_t member, Instant now, GroupEffects &e
   pass(member, effects, [&](Router &router, Effects &own) { router.confirm_scripts(now, own); });
 }
 
+void SyncGroup::reclaim(std::size_t member, Instant now, GroupEffects &effects) {
+  pass(member, effects, [&](Router &router, Effects &own) { router.reclaim(now, own); });
+}
+
 void SyncGroup::set_priority(std::size_t member, base::Priority effective, Instant now, GroupEffects &effects) {
   pass(member, effects, [&](Router &router, Effects &own) { router.set_priority(effective, now, own); });
 }

@@ -67,6 +67,7 @@ class SyncGroup {
   void lose_master(base::Instant now, GroupEffects &effects);
   void set_link_passes(std::size_t member, bool passes, base::Instant now, GroupEffects &effects);
   void confirm_scripts(std::size_t member, base::Instant now, GroupEffects &effects);
+  void reclaim(std::size_t member, base::Instant now, GroupEffects &effects);
   void set_priority(std::size_t member, base::Priority effective, base::Instant now, GroupEffects &effects);
   void set_health(std::size_t member, const MemberHealth &health, base::Instant now, GroupEffects &effects);
   void yield(std::size_t member, base::Instant now, GroupEffects &effects);

@@ -109,6 +109,16 @@ void Cluster::run_until(Instant end) {
   now_ = std::max(now_, end);
 }
 
+void Cluster::run_to_change(Instant end) {
+  const auto changes = course_.size();
+  for (auto due = next(); due <= end; due = next()) {
+    now_ = std::max(now_, due);
+    step();
+    if (course_.size() != changes) return;
+  }
+  now_ = std::max(now_, end);
+}
+
 void Cluster::run_to_advert(const InstanceRef &place, base::Duration limit) {
   const auto end = now_ + limit;
   const auto last = spoke_[place.node][place.instance];

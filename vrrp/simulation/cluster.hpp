@@ -87,6 +87,8 @@ class Cluster {
   void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
   void run_until(base::Instant end);
+  /// Runs until course() has grown, but no further than `end`.
+  void run_to_change(base::Instant end);
   /// Runs until just after the next advert of this instance, but for no longer than `limit`.
   void run_to_advert(const InstanceRef &place, base::Duration limit);
 

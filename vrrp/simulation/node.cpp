@@ -327,7 +327,7 @@ void Node::run_check(std::size_t script, Instant now) {
   auto &check = checks_[script];
   check.next = now + plan.interval;
   check.last = now;
-  if (check.tracker.report(!failing_.contains(plan.name))) look(now);
+  if (check.tracker.report(passes(plan.name))) look(now);
   if (early_) early_->note_result(now);
 }
 

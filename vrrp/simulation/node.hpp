@@ -88,6 +88,10 @@ class Node {
   void set_script(const std::string &script, bool succeeds, base::Instant next);
   /// The port of a script's service has opened or closed with set_script().
   void note_port_change(base::Instant now);
+  /// All services are down while they are restarted, so their scripts fail. The scripts keep their schedule.
+  void set_restarting(bool restarting, base::Instant now);
+  /// Sets when the notify scripts that have started will have ended.
+  void set_notified_until(base::Instant end) { notified_until_ = end; }
   void set_file(const std::string &file, int number, base::Instant now);
   void set_process(const std::string &process, bool runs, base::Instant now);
   void set_session(const std::string &session, base::BfdEvent event, base::Instant now);
@@ -158,7 +162,7 @@ class Node {
   std::vector<vrrp::InstanceDriver *> drivers();
   std::size_t script_index(const std::string &script) const;
   vrrp::CommandExecutor::Site order_site();
-  vrrp::EarlyChecks::Site early_site();
+  vrrp::EarlySite early_site();
   base::Instant early_deadline() const;
   void update_early_checks(base::Instant now);
   vrrp::LinkWaiter::Site waiter_site();
@@ -167,6 +171,7 @@ class Node {
   vrrp::Health judge(std::size_t instance) const;
   void look(base::Instant now);
   void refresh();
+  bool passes(const std::string &script) const { return !restarting_ && !failing_.contains(script); }
   void run_check(std::size_t script, base::Instant now);
   void carry_out(std::size_t instance, const vrrp::Effect &effect);
 
@@ -185,6 +190,8 @@ class Node {
   vrrp::InstanceOverrides stored_orders_;
   std::vector<bool> has_addresses_;
   bool gateway_answers_ = true;
+  bool restarting_ = false;
+  base::Instant notified_until_ = base::Instant::min();
 
   // The daemon.
   bool running_ = false;

@@ -54,6 +54,7 @@ vrrp::Plan PlanIndex::excerpt(std::span<const std::size_t> instances) const {
   const auto &trackers = plan_->trackers;
   vrrp::Plan part;
   part.has_notify_fifo = plan_->has_notify_fifo;
+  part.notifies = plan_->notifies;
   part.startup_delay = plan_->startup_delay;
   part.fast_failover = plan_->fast_failover;
   part.trackers.delays = trackers.delays;

@@ -229,6 +229,7 @@ Duration time_to_settle(const ClusterPlan &plan) {
                        2 * (down_interval(instance) + instance.router.advert_interval) + instance.router.preempt_delay);
     for (const auto &script : node.plan.scripts)
       checks = std::max(checks, script.interval * (std::max(script.fall, script.rise) + 1));
+    if (node.plan.fast_failover && node.plan.notifies) checks = std::max<Duration>(checks, vrrp::SettlingTime::usual);
     for (const auto &process : node.plan.trackers.processes)
       checks = std::max({checks, process.fork_delay, process.terminate_delay});
     for (const auto &session : node.sessions) begins = std::max(begins, session.detection + session.set_up);

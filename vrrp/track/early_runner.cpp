@@ -27,7 +27,7 @@ EarlyRunner::EarlyRunner(base::Duration grace, Services services)
 
 EarlyRunner::~EarlyRunner() { services_.scripts.on_result({}); }
 
-EarlyChecks::Site EarlyRunner::site() {
+EarlySite EarlyRunner::site() {
   const auto report = [this](const std::string &instance, const std::string &text) {
     services_.log.info("({}) {}", instance, text);
     services_.observer.note({Remark::Kind::check, instance, text});
@@ -36,7 +36,8 @@ EarlyChecks::Site EarlyRunner::site() {
           .ports = [this] { return poll_ports(); },
           .script = [this](const std::string &script) { return services_.scripts.state(script); },
           .run = [this](const std::string &script, base::Instant now) { services_.scripts.run_now(script, now); },
-          .report = report};
+          .report = report,
+          .notified_until = services_.notified_until};
 }
 
 void EarlyRunner::note_state() {
@@ -89,7 +90,8 @@ std::optional<std::vector<ListeningPort>> EarlyRunner::poll_ports() {
 
 void EarlyRunner::update(base::Instant now) {
   checks_.update(now);
-  next_poll_ = can_list_ && checks_.watches_ports() ? now + PortWatch::poll_interval(listeners_) : never;
+  const auto interval = checks_.poll_interval(listeners_);
+  next_poll_ = can_list_ && interval ? now + *interval : never;
   schedule();
 }
 

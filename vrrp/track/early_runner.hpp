@@ -31,6 +31,8 @@ class EarlyRunner {
     Observer &observer;
     base::Log log;
     std::function<std::vector<InstanceDriver *>()> instances;
+    /// See EarlySite.
+    std::function<std::optional<base::Instant>(base::Instant now)> notified_until;
   };
 
   EarlyRunner(base::Duration grace, Services services);
@@ -44,7 +46,7 @@ class EarlyRunner {
   void request(InstanceDriver &instance);
 
  private:
-  EarlyChecks::Site site();
+  EarlySite site();
   base::SystemResult<std::vector<ListeningPort>> list_ports();
   std::optional<std::vector<ListeningPort>> poll_ports();
   void update(base::Instant now);

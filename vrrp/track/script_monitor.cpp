@@ -56,7 +56,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   unsigned result() const { return tracker_.result(); }
   bool is_running() const { return running_; }
   const std::optional<VerdictChange> &turn() const { return turn_; }
-  ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_}; }
+  ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_, plan_.fall}; }
   std::uint64_t early_runs() const { return early_runs_; }
   int shortage() const { return shortage_; }
 

@@ -26,7 +26,7 @@
 #include "base/log.hpp"
 #include "base/script.hpp"
 #include "event/timers.hpp"
-#include "vrrp/driver/early_checks.hpp"
+#include "vrrp/driver/early_site.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/tracking.hpp"
 

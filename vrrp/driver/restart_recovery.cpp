@@ -1,0 +1,53 @@
+#include "vrrp/driver/restart_recovery.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace sempervivum::vrrp {
+
+RestartRecovery::RestartRecovery(const EarlySite &site, std::string script, std::vector<ListeningPort> ports,
+                                 base::Instant now)
+    : site_{&site}, script_{std::move(script)}, ports_{std::move(ports)}, began_{now} {
+  const auto state = site.script(script_);
+  end_ = now + state.interval * state.fall;
+  for (const auto *instance : site.instances())
+    if (instance->router().state() == State::master) masters_.insert(instance->plan().name);
+}
+
+void RestartRecovery::update(const PortWatch &watch, base::Instant now) {
+  reopened_ = reopened_ || std::ranges::any_of(ports_, [&watch](const auto &port) { return watch.is_open(port); });
+  if (!reopened_) return;
+  const auto verdict = site_->script(script_).verdict;
+  if (!runs_ && verdict != Verdict::bad) return;
+  const auto instances = unclaimed();
+  if (verdict == Verdict::good) reclaim(instances, now);
+  if (verdict == Verdict::good || instances.empty()) {
+    end_ = base::Instant::min();
+    return;
+  }
+  if (!runs_) runs_.emplace(now);
+  // The verdict is unknown while the script succeeds and has not reached its `rise`.
+  if (runs_->take(now) || verdict == Verdict::unknown) site_->run(script_, now);
+}
+
+std::vector<InstanceDriver *> RestartRecovery::unclaimed() const {
+  auto instances = site_->instances();
+  std::erase_if(instances, [this](const InstanceDriver *instance) {
+    return !masters_.contains(instance->plan().name) || instance->last_advert_at() >= began_;
+  });
+  return instances;
+}
+
+void RestartRecovery::reclaim(const std::vector<InstanceDriver *> &instances, base::Instant now) const {
+  for (auto *instance : instances) {
+    const auto &router = instance->router();
+    if (router.state() != State::backup || router.is_held_backup()) continue;
+    site_->report(instance->plan().name,
+                  fmt::format("{} succeeds again and no other node has taken over: becoming master at once", script_));
+    instance->apply({.what = RouterInput::What::reclaim, .at = now});
+  }
+}
+
+}  // namespace sempervivum::vrrp
