@@ -14,7 +14,6 @@ subdir('api')
 
 # The part of host/ that keepalivedctl needs too.
 shared_host_lib = static_library('shared_host',
-  'host/key_file.cpp',
   'host/net_namespace.cpp',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
@@ -62,6 +61,7 @@ daemon_lib = static_library('daemon',
   'scripts/unrunnable_scripts.cpp',
   'config/configuration.cpp',
   'config/host_facts.cpp',
+  'config/host_files.cpp',
   'config/resolved_commands.cpp',
   'config/resolved_names.cpp',
   'config/session_report.cpp',

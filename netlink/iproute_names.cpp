@@ -103,6 +103,13 @@ void IprouteNames::learn(Kind kind, std::string_view text) {
   }
 }
 
+std::string IprouteNames::to_text(Kind kind) const {
+  std::string text;
+  for (const auto &[key, number] : numbers_)
+    if (key.first == kind) text += std::to_string(number) + ' ' + key.second + '\n';
+  return text;
+}
+
 std::optional<std::uint32_t> IprouteNames::find(Kind kind, std::string_view text) const {
   if (const auto number = parse(text, kind == Kind::dsfield ? 16 : 10)) return number;
   if (const auto at = numbers_.find({kind, std::string{text}}); at != numbers_.end()) return at->second;

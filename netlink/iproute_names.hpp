@@ -2,6 +2,7 @@
 /// groups (ip-route(8), FILES).
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -14,7 +15,9 @@ namespace sempervivum::netlink {
 
 class IprouteNames {
  public:
-  enum class Kind : std::uint8_t { table, protocol, scope, realm, dsfield, group };
+  /// `ip_protocol` is for the names of protocols(5), which read() leaves to the caller.
+  enum class Kind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
+  static constexpr std::size_t kind_count = static_cast<std::size_t>(Kind::ip_protocol) + 1;
 
   /// Reads the files that exist in `directories`. A later directory overrides an earlier one. A file overrides its *.d
   /// fragments, because FRR's fragment defines "static" as 196 while the main file defines it as 4.
@@ -23,6 +26,8 @@ class IprouteNames {
   /// Parses lines of the form "NUMBER NAME"; # begins a comment. Malformed lines are skipped, and a name that is
   /// already defined keeps its number.
   void learn(Kind kind, std::string_view text);
+  /// Returns the names that were read or learnt, as the input of learn().
+  std::string to_text(Kind kind) const;
 
   /// Resolves a name or a number. A number is hexadecimal after 0x, and always for the DS field. The standard names
   /// (main, global, kernel and so on) are built in and need no file.

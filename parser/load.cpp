@@ -9,12 +9,21 @@ namespace sempervivum::parser {
 
 namespace {
 
-Loaded parse_and_check(Source source, Diagnostics diagnostics, const LoadOptions &options) {
+Loaded parse_source(Source source, Diagnostics diagnostics, const LoadOptions &options) {
   Loaded loaded{{}, std::move(diagnostics), std::move(source)};
   const auto tree = build_tree(loaded.source, root_table, loaded.diagnostics);
   loaded.config = build_config(loaded.source, tree, loaded.diagnostics, options.testing);
+  locate_key_files(loaded.config, loaded.source);
+  return loaded;
+}
+
+Loaded check_and_complete(Loaded loaded, const LoadOptions &options, std::optional<KeyFiles> key_files) {
   const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
-  if (!options.known) check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);
+  if (!options.known) {
+    check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);
+    check_keys(loaded.config, key_files ? &*key_files : nullptr, loaded.diagnostics);
+  }
+  if (key_files) loaded.key_files = std::move(*key_files);
   if (options.fast_failover) check_fast_failover(loaded.config, SettingLocator{loaded.source}, loaded.diagnostics);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
@@ -27,13 +36,17 @@ Loaded parse_and_check(Source source, Diagnostics diagnostics, const LoadOptions
 Loaded load(const LoadOptions &options, FileReader &files) {
   Diagnostics diagnostics;
   auto source = read_source(options.source, files, diagnostics);
-  return parse_and_check(std::move(source), std::move(diagnostics), options);
+  auto loaded = parse_source(std::move(source), std::move(diagnostics), options);
+  auto key_files = options.reads_key_files ? std::optional{read_key_files(loaded.config, files)} : std::nullopt;
+  return check_and_complete(std::move(loaded), options, std::move(key_files));
 }
 
-Loaded load_snapshot(std::string_view bytes, const LoadOptions &options) {
+Loaded load_snapshot(std::string_view bytes, const LoadOptions &options, const KeyFiles *key_files) {
   auto source = Source::deserialise(bytes);
   Diagnostics diagnostics;
-  if (source) return parse_and_check(std::move(*source), std::move(diagnostics), options);
+  if (source)
+    return check_and_complete(parse_source(std::move(*source), std::move(diagnostics), options), options,
+                              key_files != nullptr ? std::optional{*key_files} : std::nullopt);
   diagnostics.add(FindingId::file_unreadable, {}, source.error());
   return {{}, std::move(diagnostics), {}};
 }

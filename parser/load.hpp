@@ -34,12 +34,16 @@ struct LoadOptions {
   std::optional<std::string> net_namespace;
   /// Also reports the settings that limit the option --fast-failover.
   bool fast_failover = false;
+  /// Reads and checks the key files of auth_hmac. It is not for the configuration of another node.
+  bool reads_key_files = false;
 };
 
 struct Loaded {
   Config config;
   Diagnostics diagnostics;
   Source source;
+  /// Empty if they were not read.
+  KeyFiles key_files{};
 
   /// Whether there is no fatal finding, so that the daemon starts, as keepalived would.
   bool runnable() const { return !diagnostics.fatal(); }
@@ -49,8 +53,9 @@ struct Loaded {
 
 Loaded load(const LoadOptions &options, FileReader &files);
 
-/// Loads the output of Source::serialise(). An invalid snapshot produces one fatal finding.
-Loaded load_snapshot(std::string_view bytes, const LoadOptions &options);
+/// Loads the output of Source::serialise(). An invalid snapshot produces one fatal finding. `key_files` are those
+/// that were read with the source, or null.
+Loaded load_snapshot(std::string_view bytes, const LoadOptions &options, const KeyFiles *key_files = nullptr);
 
 /// The default config id: a host name up to its first dot.
 std::string config_id_of(std::string_view node_name);

@@ -181,10 +181,30 @@ std::optional<std::string> find_damage(const Diagnostics &running, const Diagnos
   return std::nullopt;
 }
 
+/// Returns whether a reload would continue `before` as `after`, or replace it by `after`.
+bool is_same_instance(const VrrpInstance &before, const VrrpInstance &after) {
+  return before.name == after.name || (before.virtual_router_id == after.virtual_router_id &&
+                                       before.interface == after.interface && before.family == after.family);
+}
+
+/// An instance without its active key goes to FAULT, also if auth_hmac or that key is new.
+std::optional<std::string> find_lost_key(const Loaded &running, const Loaded &fresh) {
+  for (const auto &after : fresh.config.instances) {
+    const auto problem = active_key_problem(after, fresh.key_files);
+    const auto runs = [&](const VrrpInstance &before) {
+      return is_same_instance(before, after) && active_key_problem(before, running.key_files).empty();
+    };
+    if (!problem.empty() && std::ranges::any_of(running.config.instances, runs))
+      return fmt::format("`vrrp_instance {}` would have no active key: {}", after.name, problem);
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh) {
   if (auto damage = find_damage(running.diagnostics, fresh.diagnostics)) return damage;
+  if (auto lost = find_lost_key(running, fresh)) return lost;
   const Outline before{running};
   const Outline after{fresh};
   const auto addresses = address_lines(fresh.config);

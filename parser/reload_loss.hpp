@@ -3,6 +3,8 @@
 /// A statement with an error is dropped. That is a loss if the new configuration lacks a correct statement that the
 /// running one has in the same block, and the dropped statement looks like its replacement: it has the same keyword, a
 /// misspelling of it, or the same values. An error in something new, in a route or in a rule is never a loss.
+///
+/// It is also a loss if an instance that runs would lack the active key of its auth_hmac.
 #pragma once
 
 #include <optional>
@@ -13,7 +15,7 @@
 namespace sempervivum::parser {
 
 /// Describes the first loss, or damage to the whole file (braces, encoding, include loops). Example: "the error in line
-/// 7 of keepalived.conf would remove `priority` of `vrrp_instance VI_1`".
+/// 7 of keepalived.conf would remove `priority` of `vrrp_instance VI_1`". Both must be loaded with their key files.
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh);
 
 }  // namespace sempervivum::parser

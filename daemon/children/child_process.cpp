@@ -106,7 +106,7 @@ void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::reload) reload(std::move(message));
 }
 
-// Planning looks up interfaces and reads files. During a shortage they would seem to be missing.
+// Planning looks up interfaces. During a shortage they would seem to be missing.
 void ChildProcess::reload(ControlMessage message) {
   if (const auto probe = base::probe_for_shortage(); !probe)
     return channel_.send({ControlMessage::Kind::reload_postponed, probe.error().message()});
@@ -122,7 +122,7 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (stopping_) return;
   log_.info(messages::child_reloading);
   if (handover_server_ && snapshot == configuration_->snapshot) return done({});
-  auto configuration = from_snapshot(std::move(snapshot));
+  auto configuration = from_snapshot(std::move(snapshot), configuration_->files);
   if (!configuration) return done(configuration.error());
   (*configuration)->names.merge(names);
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());

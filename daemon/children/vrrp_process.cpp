@@ -19,7 +19,6 @@
 #include "daemon/children/vrrp_orders.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
-#include "daemon/host/key_file.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -48,16 +47,6 @@ bool is_missing(const std::string &interface) {
   // glibc turns the failure to open a socket into ENOENT.
   if (index == 0 || if_indextoname(index, name.data()) == nullptr) return base::probe_for_shortage().has_value();
   return interface != name.data();
-}
-
-/// Reads the names that iproute2 and this host define, but only if the configuration has routes or rules.
-netlink::IprouteNames route_names(const parser::Config &config) {
-  const auto has_lines = [](const parser::VrrpInstance &instance) {
-    return !instance.virtual_routes.empty() || !instance.virtual_rules.empty();
-  };
-  if (config.static_routes.empty() && config.static_rules.empty() && std::ranges::none_of(config.instances, has_lines))
-    return {};
-  return netlink::IprouteNames::read(iproute_directories(config.global.files));
 }
 
 vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
@@ -318,7 +307,7 @@ vrrp::Plan VrrpProcess::plan(const Configuration &configuration) {
                                                             const std::optional<parser::Identity> &user) {
     return commands.find(command, user);
   };
-  return vrrp::make_plan(configuration.config, resolve, route_names(configuration.config), read_key_file,
+  return vrrp::make_plan(configuration.config, resolve, configuration.files.route_names, configuration.files.keys,
                          vrrp::this_host());
 }
 

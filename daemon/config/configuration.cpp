@@ -88,8 +88,9 @@ std::uint32_t digest_of(const parser::Source &source) {
   return hash;
 }
 
-std::string snapshot_of(const parser::Source &source, const ResolvedCommands &commands, const ResolvedNames &names) {
-  return ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise()).take();
+std::string snapshot_of(const parser::Source &source, const ResolvedCommands &commands, const ResolvedNames &names,
+                        const HostFiles &files) {
+  return ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise(), files.serialise()).take();
 }
 
 std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostics) {
@@ -103,7 +104,7 @@ std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostic
 std::string loss_by_errors(const Configuration &running, const parser::Loaded &fresh) {
   std::string_view source;
   if (fresh.valid() || !ByteReader{running.snapshot}.read(source)) return {};
-  return parser::find_reload_loss(parser::load_snapshot(source, {}), fresh).value_or("");
+  return parser::find_reload_loss(parser::load_snapshot(source, {}, &running.files.keys), fresh).value_or("");
 }
 
 /// Returns the name of a changed setting that needs a restart, or null.
@@ -116,7 +117,8 @@ const char *fixed_setting(const parser::ProcessSettings &before, const parser::P
 LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles &files,
                                        const std::optional<ResolvedNames> &earlier, const Configuration *running) {
   const auto reading = source_options(options);
-  auto parsed = parser::load({.source = reading, .net_namespace = options.net_namespace}, files);
+  auto parsed =
+      parser::load({.source = reading, .net_namespace = options.net_namespace, .reads_key_files = true}, files);
   LoadedConfiguration loaded;
   loaded.exit_status = exit_status_of(parsed.diagnostics);
   loaded.lines.push_back(first_line(options, loaded.exit_status));
@@ -132,7 +134,8 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   auto names = resolve_local_names(parsed.config, security, earlier, survey.lines);
   for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
   if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
-  auto snapshot = snapshot_of(parsed.source, survey.resolved, names);
+  HostFiles host_files{std::move(parsed.key_files), read_route_names(parsed.config)};
+  auto snapshot = snapshot_of(parsed.source, survey.resolved, names, host_files);
   loaded.configuration = std::make_shared<Configuration>(Configuration{std::move(parsed.config),
                                                                        std::move(survey.resolved),
                                                                        std::move(names),
@@ -141,6 +144,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
                                                                        std::move(snapshot),
                                                                        error_messages_of(parsed.diagnostics)});
   loaded.configuration->unused_scripts = std::move(survey.unused);
+  loaded.configuration->files = std::move(host_files);
   loaded.configuration->digest = digest_of(parsed.source);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
   return loaded;
@@ -196,11 +200,16 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
   return sessions;
 }
 
-base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot) {
+base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
+                                                                          const HostFiles &otherwise) {
   std::string_view source;
   std::string_view commands;
   std::string_view names;
-  if (!ByteReader{snapshot}.read(source, commands, names)) return base::unexpected(std::string{"a damaged snapshot"});
+  ByteReader in{snapshot};
+  if (!in.read(source, commands, names)) return base::unexpected(std::string{"a damaged snapshot"});
+  std::string_view file_bytes;
+  auto files = in.read(file_bytes) ? HostFiles::deserialise(file_bytes) : otherwise;
+  if (!files) return base::unexpected(std::string{"a damaged list of files"});
   parser::LoadOptions options;
   options.known = true;
   auto loaded = parser::load_snapshot(source, options);
@@ -209,8 +218,10 @@ base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::s
   if (!resolved) return base::unexpected(std::move(resolved.error()));
   auto resolved_names = ResolvedNames::deserialise(names);
   if (!resolved_names) return base::unexpected(std::string{"a damaged list of names"});
-  return std::make_shared<Configuration>(Configuration{
+  auto configuration = std::make_shared<Configuration>(Configuration{
       std::move(loaded.config), std::move(*resolved), std::move(*resolved_names), {}, {}, std::move(snapshot), {}});
+  configuration->files = std::move(*files);
+  return configuration;
 }
 
 std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after) {

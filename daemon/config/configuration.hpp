@@ -11,6 +11,7 @@
 
 #include "base/expected.hpp"
 #include "base/log.hpp"
+#include "daemon/config/host_files.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/config/resolved_names.hpp"
 #include "daemon/config/session_report.hpp"
@@ -29,7 +30,7 @@ struct Configuration {
   KnownSessions sessions{};
   /// The holds and the maintenance of an earlier VRRP process (api/order_record.hpp), filled in like `sessions`.
   std::string orders{};
-  /// The preprocessed source, commands and names as bytes: the input of from_snapshot().
+  /// The preprocessed source, commands, names and files as bytes: the input of from_snapshot(). It contains secrets.
   std::string snapshot;
   /// One message per erroneous statement, independent of its position in the file. Only the parent has these.
   std::vector<std::string> errors;
@@ -40,6 +41,7 @@ struct Configuration {
   std::uint32_t random_seed = 0;
   /// The scripts that do not run, and why. Only the parent has these.
   std::vector<UnusedScript> unused_scripts{};
+  HostFiles files{};
 };
 
 struct ConfigurationLine {
@@ -66,8 +68,8 @@ struct LoadedConfiguration {
 /// Returns the parser's options for the files that the command line names.
 parser::SourceOptions source_options(const Options &options);
 
-/// Reads the configuration files and checks their scripts. For `earlier`, see resolve_local_names(). In a reload,
-/// `running` is the configuration to be replaced.
+/// Reads the configuration files and the HostFiles, and checks the scripts. For `earlier`, see resolve_local_names().
+/// In a reload, `running` is the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
                                        const Configuration *running = nullptr);
 
@@ -81,8 +83,10 @@ bool needs_checkers(const parser::Config &config, const Options &options);
 /// Returns the initial session states for the BFD trackers. Without BFD (option -B) all sessions count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);
 
-/// Builds a configuration from the snapshot of another process. It reads no file.
-base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot);
+/// Builds a configuration from the snapshot of another process. It reads no file. In a handover the snapshot may come
+/// from a release that sends no HostFiles, and then gets `otherwise`.
+base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
+                                                                          const HostFiles &otherwise = {});
 
 /// Returns the number of errors that are in `after` but not in `before`.
 std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after);

@@ -12,7 +12,6 @@
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/config_file.hpp"
 #include "daemon/ctl/doctor_report.hpp"
-#include "daemon/host/key_file.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "netlink/monitor.hpp"
 #include "parser/output/render.hpp"
@@ -27,8 +26,9 @@ base::Expected<DoctorReport, std::string> examine_host(const parser::Config &con
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
     return std::optional<base::Command>{};
   };
-  const auto plan =
-      vrrp::make_plan(config, no_script, netlink::IprouteNames{}, daemon::read_key_file, vrrp::this_host());
+  parser::DiskFiles files;
+  const auto plan = vrrp::make_plan(config, no_script, netlink::IprouteNames{}, parser::read_key_files(config, files),
+                                    vrrp::this_host());
   boost::asio::io_context io{1};
   auto monitor = netlink::Monitor::open(io);
   if (!monitor) return base::unexpected(monitor.error().message());

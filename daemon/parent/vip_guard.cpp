@@ -23,19 +23,18 @@ constexpr int stall_checks_before_kill = 30;
 /// The time for a restart after the crash of a process that had no master, but may have had a VIP yet to remove.
 constexpr std::chrono::seconds restart_allowance{1};
 
-/// Reads no file, so the plan lacks scripts, keys, and the routes and rules that use names of iproute2.
-vrrp::Plan plan_without_files(const Configuration &configuration) {
+vrrp::Plan plan_without_scripts(const Configuration &configuration) {
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
     return std::optional<base::Command>{};
   };
-  return vrrp::make_plan(configuration.config, no_script, netlink::IprouteNames{}, vrrp::no_key_files,
+  return vrrp::make_plan(configuration.config, no_script, configuration.files.route_names, configuration.files.keys,
                          vrrp::this_host());
 }
 
 std::vector<vrrp::InstancePlan> instances_of(const std::set<std::shared_ptr<Configuration>> &configurations) {
   std::vector<vrrp::InstancePlan> all;
   for (const auto &configuration : configurations) {
-    auto plan = plan_without_files(*configuration);
+    auto plan = plan_without_scripts(*configuration);
     std::ranges::move(plan.instances, std::back_inserter(all));
   }
   return all;
@@ -43,7 +42,7 @@ std::vector<vrrp::InstancePlan> instances_of(const std::set<std::shared_ptr<Conf
 
 /// Returns the virtual and the static routes and rules.
 vrrp::Resources routing_of(const Configuration &configuration) {
-  const auto plan = plan_without_files(configuration);
+  const auto plan = plan_without_scripts(configuration);
   vrrp::Resources all;
   const auto add = [&all](const auto &owner) {
     std::ranges::copy(owner.routes, std::back_inserter(all.routes));

@@ -41,7 +41,8 @@ parser::Loaded load(const Options &options, bool testing, const parser::HostFact
                        .testing = testing,
                        .host = host,
                        .net_namespace = options.net_namespace,
-                       .fast_failover = options.fast_failover && !testing},
+                       .fast_failover = options.fast_failover && !testing,
+                       .reads_key_files = host != nullptr},
                       files);
 }
 

@@ -134,36 +134,6 @@ void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
                     "the peer has a different address family from the address");
 }
 
-/// Returns the length of a key in bytes, or nothing for a key in a file, which is read later.
-std::optional<std::size_t> key_bytes(std::string_view value) {
-  constexpr std::string_view hexadecimal = "hex:";
-  if (value.starts_with("file:")) return std::nullopt;
-  return value.starts_with(hexadecimal) ? (value.size() - hexadecimal.size()) / 2 : value.size();
-}
-
-void check_keys(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
-  const auto &hmac = *instance.auth_hmac;
-  constexpr std::size_t min_key_size = 32;
-  constexpr std::size_t max_key_size = 64;
-  std::set<unsigned> ids;
-  for (const auto &key : hmac.key) {
-    if (!ids.insert(key.id).second)
-      diagnostics.add(FindingId::hmac_key, key.span, fmt::format("key {} is already defined", key.id));
-    const auto size = key_bytes(key.value);
-    if (size && (*size < min_key_size || *size > max_key_size))
-      diagnostics.add(
-          FindingId::hmac_key, key.span,
-          fmt::format("key {} has {} bytes; it must have {} to {}", key.id, *size, min_key_size, max_key_size));
-  }
-  if (hmac.active_key && !ids.contains(*hmac.active_key))
-    diagnostics.add(FindingId::hmac_key, instance.span,
-                    fmt::format("({}) active_key {} matches no key", instance.name, *hmac.active_key));
-  if (!hmac.active_key && !is_already_reported(config, instance, "active_key", diagnostics))
-    diagnostics.add(FindingId::hmac_key, instance.span,
-                    fmt::format("({}) auth_hmac has no active_key, so adverts are not authenticated", instance.name),
-                    "add `active_key` with the id of the key that signs adverts");
-}
-
 }  // namespace
 
 void check_addresses(const Config &config, Diagnostics &diagnostics) {
@@ -184,7 +154,6 @@ void check_addresses(const Config &config, Diagnostics &diagnostics) {
 
 void check_authentication(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
-    if (instance.auth_hmac) check_keys(config, instance, diagnostics);
     const auto &authentication = instance.authentication;
     if (!authentication) continue;
     const auto add = [&](FindingId id, std::string_view message) -> Finding & {

@@ -9,6 +9,7 @@
 
 #include "parser/check/script_facts.hpp"
 #include "parser/findings/diagnostics.hpp"
+#include "parser/model/hmac_keys.hpp"
 #include "parser/model/model.hpp"
 #include "parser/schema/setting_locator.hpp"
 
@@ -102,6 +103,9 @@ void check_host(const Config &config, const SettingLocator &places, const HostFa
 /// Runs all of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
 void check_config(const Config &config, const Source &source, const HostFacts *host,
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics);
+
+/// The keys of auth_hmac. With null for `files`, the keys in files are not judged.
+void check_keys(const Config &config, const KeyFiles *files, Diagnostics &diagnostics);
 
 /// Settings that keep a failover slow in spite of the option --fast-failover.
 void check_fast_failover(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);

@@ -146,6 +146,7 @@ enum class FindingId : std::uint8_t {
   own_address_as_peer,
   own_interface_tracked,
   hmac_key,
+  hmac_key_exposed,
   ipvlan_without_source,
   vmac_without_xmit_base,
   shared_vmac,

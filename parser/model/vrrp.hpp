@@ -71,6 +71,8 @@ struct HmacKey {
   std::uint8_t id = 0;
   std::string value;  // as written: text, hex:DIGITS or file:PATH
   SourceSpan span;
+  /// The path of file:PATH, as locate_key_files() completes it.
+  std::optional<std::string> file{};
 
   bool operator==(const HmacKey &) const = default;
 };

@@ -118,13 +118,16 @@ constexpr auto hmac_modes = std::to_array<Choice>({{"enforce", int(A::Mode::enfo
                                                    {"receive-only", int(A::Mode::receive_only)}});
 constexpr auto key_rows = std::to_array<Keyword>({
     positional(value("ID", integer(1, 255, "ID"), member<&HmacKey::id>, "ID of the key.")),
-    secret(positional(value("VALUE", word("TEXT|hex:DIGITS|file:PATH"), member<&HmacKey::value>,
-                            "The key: 32 to 64 bytes as text, in hexadecimal, or in a file."))),
+    secret(positional(
+        value("VALUE", word("TEXT|hex:DIGITS|file:PATH"), member<&HmacKey::value>,
+              "The key: 32 to 64 bytes as text, in hexadecimal, or in a file that holds either form. Line ends at the "
+              "end of the file are dropped. A relative path begins in the directory of the configuration file."))),
 });
 constexpr KeywordTable key_line{"vrrp_instance/auth_hmac/key (line)", key_rows, "key"};
 constexpr auto hmac_rows = std::to_array<Keyword>({
     since("2.4.0", options("key", object<&A::key>, key_line, "One of several keys.")),
-    value("active_key", integer(1, 255, "ID"), member<&A::active_key>, "ID of the key that signs outgoing adverts.", {},
+    value("active_key", integer(1, 255, "ID"), member<&A::active_key>,
+          "ID of the key that signs outgoing adverts. If that key cannot be used, the instance is in FAULT.", {},
           "2.4.0"),
     value("time_window", whole_seconds(1, 300), member<&A::time_window>, "Maximum clock difference between the nodes.",
           "(three times advert_int, within 5..300)", "2.4.0"),

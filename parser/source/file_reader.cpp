@@ -22,11 +22,15 @@ namespace {
 
 using Cause = FileFailure::Kind;
 
-std::optional<FileFailure> check_file_status(const struct stat &status) {
+/// keepalived's limit, which leaves room for `hex:`, 128 digits and line ends.
+constexpr std::size_t max_key_file_size = 138;
+
+std::optional<FileFailure> check_file_status(const struct stat &status, bool is_key) {
   if (S_ISDIR(status.st_mode)) return FileFailure{Cause::directory, EISDIR};
   if (!S_ISREG(status.st_mode)) return FileFailure{Cause::not_regular, 0};
-  if (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) return FileFailure{Cause::executable, 0};
-  if (static_cast<std::size_t>(status.st_size) > DiskFiles::limit) return FileFailure{Cause::too_large, 0};
+  if (!is_key && status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) return FileFailure{Cause::executable, 0};
+  if (static_cast<std::size_t>(status.st_size) > (is_key ? max_key_file_size : DiskFiles::limit))
+    return FileFailure{Cause::too_large, 0};
   return std::nullopt;
 }
 
@@ -64,16 +68,22 @@ bool is_utf_16(std::string_view bytes) {
   return even != odd;
 }
 
-base::Expected<std::string, FileFailure> read_from_disk(const std::string &path) {
-  struct stat status {};
+/// Leaves the status of the file in `status`.
+base::Expected<std::string, FileFailure> read_from_disk(const std::string &path, bool is_key, struct stat &status) {
   // Check before opening, because opening some devices has side effects.
   if (::stat(path.c_str(), &status) == 0)
-    if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
+    if (const auto failure = check_file_status(status, is_key)) return base::unexpected(*failure);
   const base::UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
   if (!fd) return base::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
   if (::fstat(fd.number(), &status) < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
-  if (const auto failure = check_file_status(status)) return base::unexpected(*failure);
+  if (const auto failure = check_file_status(status, is_key)) return base::unexpected(*failure);
   return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
+}
+
+KeyFile unusable_key_file(const FileFailure &failure) {
+  if (failure.kind == Cause::too_large) return {.failure = "is too large for a key"};
+  if (failure.error == 0) return {.failure = "is not a regular file"};
+  return {.failure = fmt::format("cannot be read: {}", base::errno_text(failure.error))};
 }
 
 }  // namespace
@@ -98,8 +108,22 @@ std::string FileFailure::advice(std::string_view path) const {
                      path);
 }
 
+KeyFile FileReader::read_key(const std::string &path) {
+  const auto content = read(path);
+  return content ? KeyFile{.content = *content} : unusable_key_file(content.error());
+}
+
+KeyFile DiskFiles::read_key(const std::string &path) {
+  struct stat status {};
+  const auto content = read_from_disk(path, true, status);
+  if (content) return {.content = *content, .is_shared = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0};
+  if (base::is_shortage(content.error().error)) shortage_ = {content.error().error, "read " + path};
+  return unusable_key_file(content.error());
+}
+
 base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {
-  auto text = read_from_disk(path);
+  struct stat status {};
+  auto text = read_from_disk(path, false, status);
   if (!text && base::is_shortage(text.error().error)) shortage_ = {text.error().error, "read " + path};
   return text;
 }

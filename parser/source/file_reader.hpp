@@ -40,6 +40,15 @@ Encoding encoding_of(std::string_view bytes);
 /// Removes the byte order mark and converts bare CR line endings to LF. Returns an empty text for UTF-16.
 std::string plain_text(std::string bytes, const Encoding &encoding);
 
+/// The result of reading a key file of auth_hmac.
+struct KeyFile {
+  std::string content{};
+  /// Why the file cannot be used, or empty: "is not a regular file".
+  std::string failure{};
+  /// Its group or other users have access to it.
+  bool is_shared = false;
+};
+
 class FileReader {
  public:
   FileReader() = default;
@@ -49,6 +58,8 @@ class FileReader {
 
   /// The file's bytes. Only regular files without any execute bit are read.
   virtual base::Expected<std::string, FileFailure> read(const std::string &path) = 0;
+  /// Unlike a configuration file, a key file may be executable, and must be small.
+  virtual KeyFile read_key(const std::string &path);
   /// glob(3) with braces, in its order. No match gives an empty list.
   virtual std::vector<std::string> glob(const std::string &pattern) = 0;
 };
@@ -59,6 +70,7 @@ class DiskFiles final : public FileReader {
   static constexpr std::size_t limit = 256UL << 20U;
 
   base::Expected<std::string, FileFailure> read(const std::string &path) override;
+  KeyFile read_key(const std::string &path) override;
   std::vector<std::string> glob(const std::string &pattern) override;
 
   /// Returns an error by which the host was short of resources, if there was one. Files may then be missing from

@@ -68,12 +68,6 @@ def test_a_permissive_router_accepts_adverts_without_trailer(pair):
     pair.settle(pair.high, pair.low)
 
 
-def test_a_key_file_others_may_read_is_refused(node):
-    node.namespace.write("/run/lab/key", KEYS[0], mode=0o644)
-    node.start(config.pair(V3, 1, LOW, hmac("file:/run/lab/key")))
-    node.daemon.wait_said("/run/lab/key is accessible to group or others")
-
-
 def test_a_unicast_advert_beyond_its_peers_limits_is_dropped(unicast):
     limited = config.pair(UNICAST, 2, LOW).replace("10.9.0.1\n", "10.9.0.1 min_ttl 255\n")
     unicast.low.start(limited)

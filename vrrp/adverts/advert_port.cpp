@@ -118,7 +118,7 @@ Advert AdvertPort::own_advert(base::Priority priority) const {
 void AdvertPort::send(base::Priority priority) {
   ++owner_.counters.adverts_sent;
   if (priority == base::resign_priority) ++owner_.counters.zero_priority_sent;
-  if (!endpoint_ || mute_) return;
+  if (!endpoint_ || mute_ || owner_.plan.key_problem) return;
   auto advert = own_advert(priority);
   HmacTrailer trailer;
   if (trailer_ && trailer_->seals()) {

@@ -109,7 +109,7 @@ void plan_wire(const parser::VrrpInstance &instance, const parser::GlobalDefs &g
 
 /// Returns the bytes that authentication adds to an advert.
 std::size_t authentication_size(const InstancePlan &plan) {
-  if (plan.hmac) return hmac_trailer_size;
+  if (plan.hmac || plan.key_problem) return hmac_trailer_size;
   return plan.auth == AuthType::ah ? ah_header_size : 0;
 }
 
@@ -117,10 +117,10 @@ std::size_t authentication_size(const InstancePlan &plan) {
 class Planner {
  public:
   Planner(const parser::Config &config, const CommandResolver &resolve, const netlink::IprouteNames &names,
-          const KeyReader &read_key, const HostInterfaces &host)
+          const parser::KeyFiles &key_files, const HostInterfaces &host)
       : config_{config},
         resolve_{resolve},
-        read_key_{read_key},
+        key_files_{key_files},
         host_{host},
         routes_{names},
         links_{config, host},
@@ -145,7 +145,6 @@ class Planner {
       if (tracked_.contains(script.name)) plan.scripts.push_back(scripts_.at(script.name));
     plan.links = links_.links();
     plan.left_out = routes_.left_out();
-    std::ranges::move(left_out_, std::back_inserter(plan.left_out));
     plan.startup_delay = config_.global.vrrp_startup_delay.value_or(base::Duration::zero());
     plan.delay_after_boot = config_.global.vrrp_delay_after_boot.value_or(base::Duration::zero());
     plan.logs_unknown_vrids = config_.global.log_unknown_vrids;
@@ -226,12 +225,12 @@ class Planner {
     }
   }
 
-  void plan_auth(const parser::VrrpInstance &instance, InstancePlan &plan) {
-    auto planned = planned_auth(instance, read_key_);
+  void plan_auth(const parser::VrrpInstance &instance, InstancePlan &plan) const {
+    auto planned = planned_auth(instance, key_files_);
     plan.auth = planned.type;
     plan.auth_data = planned.password;
     if (planned.hmac) plan.hmac = std::move(*planned.hmac);
-    if (planned.problem) left_out_.push_back(std::move(*planned.problem));
+    if (!planned.key_problem.empty()) plan.key_problem = std::move(planned.key_problem);
   }
 
   void plan_tracks(const parser::VrrpInstance &instance, InstancePlan &plan) {
@@ -276,7 +275,7 @@ class Planner {
 
   const parser::Config &config_;
   const CommandResolver &resolve_;
-  const KeyReader &read_key_;
+  const parser::KeyFiles &key_files_;
   const HostInterfaces &host_;
   RoutePlanner routes_;
   VirtualLinkPlanner links_;
@@ -285,7 +284,6 @@ class Planner {
   std::map<std::string, ScriptPlan> scripts_;
   std::set<std::string> tracked_;
   std::vector<std::string> remarks_;
-  std::vector<std::string> left_out_;
 };
 
 }  // namespace
@@ -335,8 +333,8 @@ void track_resources(InstancePlan &instance, std::string_view own_link) {
 }
 
 Plan make_plan(const parser::Config &config, const CommandResolver &resolve, const netlink::IprouteNames &names,
-               const KeyReader &read_key, const HostInterfaces &host) {
-  return Planner{config, resolve, names, read_key, host}.finish();
+               const parser::KeyFiles &key_files, const HostInterfaces &host) {
+  return Planner{config, resolve, names, key_files, host}.finish();
 }
 
 }  // namespace sempervivum::vrrp

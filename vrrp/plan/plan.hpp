@@ -111,6 +111,8 @@ struct InstancePlan {
   /// The password, for both PASS and AH.
   AuthData auth_data{};
   base::Rare<HmacConfig> hmac{};
+  /// Why the instance has auth_hmac and no key to sign with. It is then in fault, and sends nothing.
+  base::Rare<std::string> key_problem{};
   bool skip_check_addresses = false;
   /// dont_track_primary clears it.
   bool track_primary = true;
@@ -224,7 +226,7 @@ void track_resources(InstancePlan &instance, std::string_view own_link);
 /// Untracked scripts, and trackers whose script is disabled, are left out. `names` are the iproute2 names that routes
 /// and rules may use. VIPs that do not fit into an advert become excluded VIPs, as in keepalived.
 Plan make_plan(const parser::Config &config, const CommandResolver &resolve,
-               const netlink::IprouteNames &names = netlink::IprouteNames{}, const KeyReader &read_key = no_key_files,
+               const netlink::IprouteNames &names = netlink::IprouteNames{}, const parser::KeyFiles &key_files = {},
                const HostInterfaces &host = {});
 
 }  // namespace sempervivum::vrrp

@@ -1,7 +1,6 @@
 #include "vrrp/plan/planned_routing.hpp"
 
 #include <fmt/format.h>
-#include <netdb.h>
 
 #include <algorithm>
 #include <array>
@@ -20,8 +19,8 @@ using netlink::Metric;
 using Kind = netlink::IprouteNames::Kind;
 
 /// One row per Kind.
-constexpr std::array<std::string_view, 6> kind_words{
-    "routing table", "routing protocol", "scope", "realm", "value of the DS field", "interface group",
+constexpr std::array<std::string_view, netlink::IprouteNames::kind_count> kind_words{
+    "routing table", "routing protocol", "scope", "realm", "value of the DS field", "interface group", "IP protocol",
 };
 
 /// Converts the names in a line to numbers, and keeps the first error.
@@ -252,15 +251,6 @@ constexpr std::array rule_actions{
     netlink::RuleAction::lookup,
 };
 
-/// Accepts a number or a name from /etc/protocols.
-std::uint8_t protocol_number(const std::optional<std::string> &text, RouteNameResolver &resolver) {
-  if (!text) return 0;
-  if (const auto number = base::parse_number<std::uint8_t>(*text)) return *number;
-  const auto *entry = getprotobyname(text->c_str());
-  if (entry == nullptr) resolver.refuse("there is no IP protocol " + *text);
-  return entry == nullptr ? std::uint8_t{0} : static_cast<std::uint8_t>(entry->p_proto);
-}
-
 template <class T>
 void set_range(const std::optional<parser::NumberRange> &given, std::optional<netlink::Range<T>> &range) {
   if (given) range = netlink::Range<T>{static_cast<T>(given->first), static_cast<T>(given->last)};
@@ -277,7 +267,7 @@ void set_conditions(const parser::Rule &line, RouteNameResolver &resolver, netli
     rule.mark = netlink::Mark{line.fwmark->mark, line.fwmark->mask.value_or(std::numeric_limits<std::uint32_t>::max())};
   rule.tunnel = line.tunnel_id.value_or(0);
   set_range(line.uidrange, rule.uids);
-  rule.ip_protocol = protocol_number(line.ipproto, resolver);
+  rule.ip_protocol = resolver.octet(Kind::ip_protocol, line.ipproto);
   set_range(line.sport, rule.source_ports);
   set_range(line.dport, rule.destination_ports);
 }

@@ -9,7 +9,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// One row per FaultReason.
-constexpr std::array<std::string_view, 13> fault_words{
+constexpr std::array<std::string_view, 14> fault_words{
     "interface missing",
     "interface down",
     "no source address",
@@ -23,6 +23,7 @@ constexpr std::array<std::string_view, 13> fault_words{
     "tracked process",
     "tracked BFD session down",
     "maintenance, ordered by {}",
+    "no usable auth_hmac key",
 };
 
 std::string describe_one(const Fault &fault) {
@@ -40,7 +41,7 @@ bool needs_polling(FaultReason reason) {
 }
 
 bool blocks_adverts(FaultReason reason) {
-  return reason <= FaultReason::no_socket || reason == FaultReason::no_multicast;
+  return reason <= FaultReason::no_socket || reason == FaultReason::no_multicast || reason == FaultReason::no_key;
 }
 
 std::string describe(const FaultSet &faults) {

@@ -28,6 +28,8 @@ enum class FaultReason : std::uint8_t {
   tracked_bfd_down,
   /// The subject is the operator who started the maintenance.
   maintenance,
+  /// auth_hmac has no key to sign with; the subject says why.
+  no_key,
 };
 /// Returns the text of a reason. "{}" marks the position of the subject; without it the subject is appended.
 std::string_view to_words(FaultReason reason);

@@ -23,6 +23,7 @@ FaultSet other_faults(const InstancePlan &plan, const Binding &place, const Host
   FaultSet faults;
   if (troubles.maintenance != nullptr) faults.push_back({FaultReason::maintenance, troubles.maintenance->by});
   if (plan.fault_without_peer && !plan.unicast()) faults.push_back({FaultReason::no_unicast_peer, ""});
+  if (plan.key_problem) faults.push_back({FaultReason::no_key, *plan.key_problem});
   if (place.bound && place.link == nullptr) return faults;
   if (lacks_source(plan, host)) faults.push_back({FaultReason::source_not_here, plan.source->to_string()});
   if (!troubles.socket.empty()) faults.push_back({FaultReason::no_socket, std::string{troubles.socket}});

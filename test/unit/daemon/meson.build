@@ -4,7 +4,6 @@ unit_tests += {'daemon': {
     'config/configuration_test.cpp',
     'dbus/bus_names_test.cpp',
     'dump/dump_test.cpp',
-    'host/key_file_test.cpp',
     'host/pid_file_test.cpp',
     'host/privileges_test.cpp',
     'host/service_manager_test.cpp',

@@ -47,7 +47,7 @@ class SomeHost final : public HostFacts {
   }
 };
 
-/// The main file, a directory, and a file that includes itself.
+/// The main file, a directory, a file that includes itself, and key files that anyone may read.
 class SomeFiles final : public FileReader {
  public:
   explicit SomeFiles(std::string conf)
@@ -56,6 +56,7 @@ class SomeFiles final : public FileReader {
     if (path == "folder") return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::directory, 0});
     return files_.read(path);
   }
+  KeyFile read_key(const std::string &) override { return {.content = std::string(32, 'k'), .is_shared = true}; }
   std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
 
  private:
@@ -69,6 +70,7 @@ Loaded check(const std::string &conf, const std::string &file = "main.conf", boo
   options.source.file = file;
   options.host = &host;
   options.fast_failover = fast_failover;
+  options.reads_key_files = true;
   return load(options, files);
 }
 
@@ -210,6 +212,7 @@ const std::multimap<std::string_view, std::string> examples{
     {"own-address-as-peer", parse::instance("unicast_src_ip 192.0.2.5\nunicast_peer {\n 192.0.2.5\n}")},
     {"own-address-as-peer", parse::instance("unicast_peer {\n 192.0.2.1\n}")},
     {"own-interface-tracked", parse::instance("track_interface {\n eth0\n}")},
+    {"hmac-key-exposed", parse::instance("auth_hmac {\n key 1 file:/key\n active_key 1\n}")},
     {"hmac-key", parse::instance("auth_hmac {\n key 1 short\n active_key 1\n}")},
     {"hmac-key", parse::instance("auth_hmac {\n key 1 0123456789abcdef0123456789abcdef\n}")},
     {"ipvlan-without-source", parse::instance("use_ipvlan")},

@@ -114,7 +114,7 @@ std::string told(const std::string &text) {
 
 /// Every form in which findings leave the parser.
 std::string all_findings(const Loaded &loaded) {
-  const auto &[config, diagnostics, source] = loaded;
+  const auto &[config, diagnostics, source, key_files] = loaded;
   return render(diagnostics, source) + sempervivum::parser::render_test(diagnostics, source).text +
          render_json(diagnostics, source) + render_sarif(diagnostics, source, "0");
 }

@@ -2,6 +2,7 @@
 
 #include "catch.hpp"
 #include "daemon/config/resolved_names.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/options/version.hpp"
 
 namespace configuration_test {
@@ -28,6 +29,23 @@ TEST_CASE("only new errors count against a reload") {
   CHECK(refusal({"a"}, {}).empty());
   CHECK(refusal({"a"}, {"a", "a"}).find("has 1 error;") != std::string::npos);
   CHECK(refusal({"b"}, {"a", "b", "c"}).find("has 2 errors;") != std::string::npos);
+}
+
+TEST_CASE("a snapshot carries keys and route names, and one from an older release keeps those that run") {
+  HostFiles files;
+  files.keys["/key"] = {.content = "secret", .is_shared = true};
+  files.route_names.learn(netlink::IprouteNames::Kind::table, "77 late");
+  const auto older = ByteWriter{}
+                         .put(parser::Source{}.serialise(), ResolvedCommands{}.serialise(), ResolvedNames{}.serialise())
+                         .take();
+  const auto newer = older + to_bytes(files.serialise());
+  for (const auto &configuration : {from_snapshot(newer), from_snapshot(older, files)}) {
+    REQUIRE(configuration);
+    const auto &found = (*configuration)->files;
+    CHECK(found.keys.at("/key").content == "secret");
+    CHECK(found.keys.at("/key").is_shared);
+    CHECK(found.route_names.find(netlink::IprouteNames::Kind::table, "late") == 77U);
+  }
 }
 
 TEST_CASE("only host names are resolved, and the last answer is kept when DNS fails") {

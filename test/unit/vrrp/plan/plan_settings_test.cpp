@@ -138,8 +138,8 @@ TEST_CASE("addresses that an advert has no room for become excluded ones") {
   const auto mtu = GENERATE(std::size_t{1280}, std::size_t{1500}, std::size_t{9000});
   const auto room = mtu == 1280 ? std::size_t{76} : mtu == 1500 ? 89 : 120;
   const auto plan =
-      make_plan(loaded.config, [](const auto &, const auto &) { return std::nullopt; }, netlink::IprouteNames{},
-                no_key_files, {.mtu = [mtu](const auto &interface) { return interface == "eth0" ? mtu : 0; }});
+      make_plan(loaded.config, [](const auto &, const auto &) { return std::nullopt; }, netlink::IprouteNames{}, {},
+                {.mtu = [mtu](const auto &interface) { return interface == "eth0" ? mtu : 0; }});
   const auto &instance = plan.instances.at(0);
   CHECK(instance.addresses.size() == room);
   REQUIRE(instance.excluded.size() == 1 + 120 - room);

@@ -13,10 +13,8 @@ namespace {
 
 constexpr std::string_view text_key = "0123456789abcdef0123456789abcdef";
 
-base::Expected<std::string, std::string> files(const std::string &path) {
-  if (path == "/etc/key") return std::string{text_key} + "\n";
-  return base::unexpected(path + " is not there");
-}
+const parser::KeyFiles files{{"/etc/key", {.content = std::string{text_key} + "\n"}},
+                             {"/no", {.failure = "is not there"}}};
 
 PlannedAuth auth_of(const std::string &more) {
   const auto loaded = parse::text(
@@ -67,33 +65,27 @@ TEST_CASE("modes reach the plan, and strict mode enforces authentication") {
   CHECK(auth_of("strict_mode on\nauth_hmac {\n" + lines + "mode permissive\n}\n").hmac->mode == HmacMode::enforce);
 }
 
-TEST_CASE("an unusable key is left out with a reason, and the active key stays in use") {
-  struct Row {
-    std::string line;
-    std::string problem;
-  };
-  const std::vector<Row> rows{
-      {"key 2 short", "key 2 has 5 bytes, not 32 to 64"},
-      {"key 2 hex:303", "key 2: not pairs of hexadecimal digits"},
-      {"key 2 file:/no", "key 2: /no is not there"},
-      {"key 1 fedcba9876543210fedcba9876543210", "the second definition of key 1"},
-  };
+TEST_CASE("an unusable key is left out, and the active key stays in use") {
+  const auto *line =
+      GENERATE("key 2 short", "key 2 hex:30x", "key 2 file:/no", "key 1 fedcba9876543210fedcba9876543210");
   const std::string usable = "key 1 0123456789abcdef0123456789abcdef\nactive_key 1\n";
-  for (const auto &row : rows) {
-    const auto planned = hmac_of(usable + row.line);
-    REQUIRE(planned.hmac);
-    CHECK(planned.hmac == hmac_of(usable).hmac);
-    CHECK(planned.problem == "auth_hmac of A: " + row.problem);
-  }
+  const auto planned = hmac_of(usable + line);
+  REQUIRE(planned.hmac);
+  CHECK(planned.hmac == hmac_of(usable).hmac);
+  CHECK(planned.key_problem.empty());
 }
 
-TEST_CASE("without a usable active key the error says that adverts are not authenticated") {
-  const std::string result = "active_key names no usable key, so adverts are NOT authenticated";
-  const auto unreadable = hmac_of("key 1 file:/no\nactive_key 1");
-  CHECK_FALSE(unreadable.hmac);
-  CHECK(unreadable.problem == "auth_hmac of A: key 1: /no is not there; " + result);
-  for (const std::string active : {"", "active_key 2"})
-    CHECK(hmac_of("key 1 0123456789abcdef0123456789abcdef\n" + active).problem == "auth_hmac of A: " + result);
+TEST_CASE("without a usable active key the plan has the reason") {
+  const auto [lines, problem] = GENERATE(table<const char *, const char *>({
+      {"key 1 file:/no\nactive_key 1", "key 1 in /no is not there"},
+      {"key 1 file:/other\nactive_key 1", "key 1 in /other has not been read"},
+      {"key 1 short\nactive_key 1", "key 1 has 5 bytes; it must have 32 to 64"},
+      {"key 1 file:/etc/key\nactive_key 2", "active_key 2 matches no key"},
+      {"key 1 file:/etc/key", "auth_hmac has no active_key"},
+  }));
+  const auto planned = hmac_of(lines);
+  CHECK_FALSE(planned.hmac);
+  CHECK(planned.key_problem == problem);
 }
 
 }  // namespace planned_auth_test

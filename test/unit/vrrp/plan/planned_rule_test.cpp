@@ -25,7 +25,9 @@ std::vector<parser::Rule> lines_of(const std::string &lines) {
 
 base::Expected<PlannedRule, std::string> planned(const std::string &line) {
   RulePreferences preferences;
-  return planned_rule(lines_of(line).front(), netlink::IprouteNames{}, preferences);
+  netlink::IprouteNames names;
+  names.learn(netlink::IprouteNames::Kind::ip_protocol, "6 tcp");
+  return planned_rule(lines_of(line).front(), names, preferences);
 }
 
 netlink::Rule rule(const std::string &line) {

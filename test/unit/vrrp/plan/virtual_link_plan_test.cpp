@@ -73,7 +73,7 @@ TEST_CASE("a virtual link cannot take the name of a real interface, which keeps 
   const auto loaded =
       parse::text(instance("VI_1", 51, "use_vmac eth1\n vmac_xmit_base\n track_interface {\n eth1 weight -60\n}"));
   const auto plan = make_plan(
-      loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, no_key_files, host);
+      loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, {}, host);
   CHECK(names(plan) == Words{"vrrp.51@eth0"});
   CHECK(plan.links[0].configured_name == "eth1");
   CHECK(std::ranges::find(plan.instances[0].interfaces, TrackedInterface{"eth1", -60, false}) !=

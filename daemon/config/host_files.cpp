@@ -1,0 +1,67 @@
+#include "daemon/config/host_files.hpp"
+
+#include <fmt/format.h>
+#include <netdb.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "daemon/ipc/byte_stream.hpp"
+#include "daemon/options/runtime_paths.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+using RouteNameKind = netlink::IprouteNames::Kind;
+
+void learn_ip_protocols(const std::vector<parser::Rule> &rules, netlink::IprouteNames &names) {
+  for (const auto &rule : rules)
+    if (const auto *entry = rule.ipproto ? getprotobyname(rule.ipproto->c_str()) : nullptr)
+      names.learn(RouteNameKind::ip_protocol, fmt::format("{} {}", entry->p_proto, *rule.ipproto));
+}
+
+}  // namespace
+
+netlink::IprouteNames read_route_names(const parser::Config &config) {
+  const auto has_lines = [](const parser::VrrpInstance &instance) {
+    return !instance.virtual_routes.empty() || !instance.virtual_rules.empty();
+  };
+  if (config.static_routes.empty() && config.static_rules.empty() && std::ranges::none_of(config.instances, has_lines))
+    return {};
+  auto names = netlink::IprouteNames::read(iproute_directories(config.global.files));
+  learn_ip_protocols(config.static_rules, names);
+  for (const auto &instance : config.instances) learn_ip_protocols(instance.virtual_rules, names);
+  return names;
+}
+
+std::string HostFiles::serialise() const {
+  std::vector<std::string> names;
+  for (std::size_t kind = 0; kind < netlink::IprouteNames::kind_count; ++kind)
+    names.push_back(route_names.to_text(static_cast<RouteNameKind>(kind)));
+  ByteWriter out;
+  out.put(names);
+  for (const auto &[path, file] : keys) out.put(path, file.content, file.failure, std::uint32_t{file.is_shared});
+  return out.take();
+}
+
+std::optional<HostFiles> HostFiles::deserialise(std::string_view bytes) {
+  ByteReader in{bytes};
+  HostFiles files;
+  std::vector<std::string> names;
+  if (!in.read(names)) return std::nullopt;
+  for (std::size_t kind = 0; kind < std::min(names.size(), netlink::IprouteNames::kind_count); ++kind)
+    files.route_names.learn(static_cast<RouteNameKind>(kind), names[kind]);
+  while (!in.at_end()) {
+    std::string path;
+    parser::KeyFile file;
+    std::uint32_t is_shared = 0;
+    if (!in.read(path, file.content, file.failure, is_shared)) return std::nullopt;
+    file.is_shared = is_shared != 0;
+    files.keys.emplace(std::move(path), std::move(file));
+  }
+  return files;
+}
+
+}  // namespace sempervivum::daemon
