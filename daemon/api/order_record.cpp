@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/directory.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/options/install_paths.hpp"
@@ -55,12 +56,12 @@ std::string state_file_text(const char *key, const InstanceOverrides::List &orde
 }
 
 base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &orders) {
+  base::repair_directory_of(path);
   // On a read-only file system unlink fails even if there is no such file.
   if (orders.empty() && access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) return {};
   if (orders.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
   if (orders.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
-  std::error_code ignored;
-  std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), ignored);
+  if (auto created = base::create_directory_of(path); !created) return created;
   return base::replace_file(path, state_file_text(key, orders));
 }
 
@@ -79,13 +80,14 @@ OrderFiles order_files(const std::string &control_socket) {
 OrderFiles migrated_order_files(const std::string &control_socket) {
   const auto former_socket = sockets_beside(system_pid_path()).control;
   if (control_socket != system_sockets().control && control_socket != former_socket) return order_files(control_socket);
-  const auto adopt = [](const std::string &former, const std::filesystem::path &usual) {
+  const auto adopt = [](const std::string &former, const std::string &usual) {
     std::error_code error;
-    if (!std::filesystem::exists(former, error)) return usual.string();
-    std::filesystem::create_directories(usual.parent_path(), error);
+    base::repair_directory_of(former);
+    if (!std::filesystem::exists(former, error)) return usual;
+    if (!base::create_directory_of(usual)) return former;
     std::filesystem::rename(former, usual, error);
     // On a read-only file system the former file stays in use.
-    return error ? former : usual.string();
+    return error ? former : usual;
   };
   const auto former = order_files(former_socket);
   const auto usual = order_files(system_sockets().control);
@@ -111,6 +113,7 @@ bool read_orders(std::string_view text, InstanceOverrides &orders) {
 OrderRecord load_orders(const OrderFiles &files) {
   OrderRecord record;
   for (const auto &path : {files.held, files.maintenance}) {
+    base::repair_directory_of(path);
     std::ifstream file{path};
     if (!file) continue;
     const std::string text{std::istreambuf_iterator<char>{file}, {}};

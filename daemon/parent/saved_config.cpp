@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/directory.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
@@ -25,6 +26,7 @@ void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded
   if (mkdir(directory.c_str(), own_only) == 0) chmod(directory.c_str(), own_only);
   auto path = [&, number = 0]() mutable { return fmt::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
   auto free = path();
+  base::repair_directory_of(free);
   while (access(free.c_str(), F_OK) == 0) free = path();
   const auto done = write_dump(free, loaded.text);
   if (!done) loaded.lines.push_back({base::Severity::error, done.error().message()});
