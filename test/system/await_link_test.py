@@ -1,6 +1,8 @@
 """--await-link: a node whose switch port has a carrier but does not forward yet stays backup."""
 
 import dataclasses
+import re
+import time
 
 import pytest
 
@@ -70,6 +72,32 @@ def test_a_client_ends_the_wait_for_a_dead_gateway(lab, node):
     node.start(text(IPV4, node, 200), options=AWAIT).wait_said("10.9.0.99 does not answer")
     client.run("ping", "-c1", "-W1", IPV4.virtual_address, check=False)
     node.wait_holds(IPV4.virtual_address)
+
+
+def test_a_guest_on_a_bridge_does_not_end_the_wait(lab, node):
+    gateway = lab.node("gateway")
+    for words in ("address flush dev eth0", "link add br0 up type bridge", "link add tap0 up type veth peer name guest",
+                  "link set eth0 master br0", "link set tap0 master br0", "link set guest up",
+                  "address add 10.9.0.1/24 dev br0", "address add 10.8.0.9/24 dev guest",
+                  f"route add default via {IPV4.address(gateway.number)}"):
+        node.run("ip", *words.split())
+    lab.network.part(node)
+    node.start(text(IPV4, node, 200).replace("eth0", "br0"), options=AWAIT).wait_said("does not answer: waiting")
+    node.run("ping", "-c1", "-W2", "10.8.0.1", check=False)
+    lab.watch.drain()
+    assert not node.daemon.said("passes packets") and node.daemon.states() == ["BACKUP"]
+    lab.network.join(node)
+    node.daemon.wait_state("MASTER")
+
+
+def test_a_neighbour_is_solicited_once_a_second(lab, node):
+    def solicitations():
+        return int(re.search(r"Icmp6InNeighborSolicits\s+(\d+)", gateway.run("cat", "/proc/net/snmp6"))[1])
+    gateway = lab.node("gateway")
+    route_via(node, gateway, IPV6)
+    before, began = solicitations(), time.monotonic()
+    node.start(text(IPV6, node, 200, "down_timer_adverts 20"), options=AWAIT).wait_state("MASTER")
+    assert 3 <= solicitations() - before <= time.monotonic() - began + 1
 
 
 def test_without_the_option_a_premature_master_suggests_it(lab, node, peer):

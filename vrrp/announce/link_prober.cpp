@@ -23,13 +23,31 @@ constexpr std::array<sock_filter, 4> advertisements_only{{
     BPF_STMT(BPF_RET | BPF_K, 0),
 }};
 
+/// Returns whether virtual machines or containers of this host may send to the link without using its uplink.
+bool may_have_guests(const netlink::Picture &picture, const netlink::Link *link) {
+  // The parent of a VLAN may be in another namespace, where its index means something else; so the depth is limited.
+  constexpr int max_vlan_depth = 2;
+  for (int depth = 0; depth < max_vlan_depth && link != nullptr && link->kind == "vlan"; ++depth)
+    link = picture.link(link->lower);
+  if (link == nullptr) return false;
+  if (link->kind != "bridge")
+    return link->kind == "openvswitch" || link->kind == netlink::Macvlan::name || link->kind == netlink::Ipvlan::name;
+  int ports = 0;
+  picture.for_each_link([&](const netlink::Link &port) { ports += port.master == link->index ? 1 : 0; });
+  return ports > 1;
+}
+
 }  // namespace
 
 LinkProber::LinkProber(const Services &services, decltype(LinkWaiter::Site::report) report)
     : services_{services},
       waiter_{{.targets = [this](const InstancePlan &plan) { return targets(plan); },
                .probe = [this](const auto &interface, const auto &target) { probe(interface, target); },
-               .report = std::move(report)}},
+               .report = std::move(report),
+               .has_guests =
+                   [this](const std::string &interface) {
+                     return may_have_guests(services_.picture, services_.picture.link(interface));
+                   }}},
       tick_{services.timers, [this](base::Instant now) { tick(now); }} {}
 
 void LinkProber::begin(InstanceDriver &instance, base::Instant at) {

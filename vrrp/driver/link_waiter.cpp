@@ -15,6 +15,9 @@ constexpr auto probe_tick = std::chrono::milliseconds{1000} / ticks_per_second;
 /// After these ticks without an answer there is one probe per second.
 constexpr unsigned fast_ticks = 5 * ticks_per_second;
 constexpr std::chrono::seconds silence_timeout{1};
+/// RFC 4861 section 7.2.2 allows one solicitation of a neighbour in this time.
+constexpr std::chrono::seconds solicitation_interval{1};
+constexpr auto ipv6_silence_timeout = solicitation_interval + 2 * probe_tick;
 
 }  // namespace
 
@@ -50,7 +53,9 @@ void LinkWaiter::hear(const std::string &interface, const base::IpAddress &neigh
       link.answered_at = now;
       link.unanswered_ticks = 0;
     }
-    if ((is_answer || neighbour.family() == base::Family::ipv4) && !std::exchange(link.passes, true)) update(link, now);
+    if (link.passes) continue;
+    link.passes = is_answer || (neighbour.family() == base::Family::ipv4 && !site_.has_guests(interface));
+    if (link.passes) update(link, now);
   }
 }
 
@@ -62,13 +67,15 @@ std::optional<base::Instant> LinkWaiter::deadline() const {
 
 void LinkWaiter::expire(base::Instant now) {
   for (auto &[key, link] : links_)
-    if (link.next_tick <= now) tick(key.first, link, now);
+    if (link.next_tick <= now) tick(key, link, now);
   std::erase_if(links_, [](const auto &entry) { return entry.second.waits.empty(); });
 }
 
-void LinkWaiter::tick(const std::string &interface, Link &link, base::Instant now) {
+void LinkWaiter::tick(const Key &key, Link &link, base::Instant now) {
+  const auto &[interface, family] = key;
+  const bool is_ipv6 = family == base::Family::ipv6;
   link.next_tick = now + probe_tick;
-  if (link.answered_at && now - *link.answered_at >= silence_timeout) {
+  if (link.answered_at && now - *link.answered_at >= (is_ipv6 ? ipv6_silence_timeout : silence_timeout)) {
     link.answered_at.reset();
     link.passes = false;
   }
@@ -77,7 +84,9 @@ void LinkWaiter::tick(const std::string &interface, Link &link, base::Instant no
   // A network manager may add the routes a moment after the carrier has come.
   if (probes && link.targets.empty()) find_targets(link);
   update(link, now);
-  if (!probes || link.waits.empty()) return;
+  const bool is_due = is_ipv6 ? link.probed_at <= now - solicitation_interval : probes;
+  if (!is_due || link.waits.empty() || link.targets.empty()) return;
+  link.probed_at = now;
   for (const auto &target : link.targets) site_.probe(interface, target);
 }
 

@@ -4,8 +4,9 @@
 /// probed when an instance starts and whenever its carrier returns. The wait ends when the instance receives an advert
 /// or becomes master, and after 60 s at the latest. An instance without a neighbour to probe does not wait.
 ///
-/// A link passes packets from the first ARP packet of another host, or the first answer of a probed neighbour. It
-/// stops passing when the neighbours have answered and are then silent for a second.
+/// A link passes packets from the first answer of a probed neighbour, or from the first ARP packet of another host
+/// unless that may be a guest of this one. It stops passing when the neighbours have answered and are then silent for a
+/// second; with IPv6, which allows one probe a second, for a second and a half.
 ///
 /// Pure: the time is an argument, and a callback sends the probes.
 #pragma once
@@ -33,6 +34,8 @@ class LinkWaiter {
     std::function<void(const std::string &interface, const base::IpAddress &target)> probe;
     /// Receives a line for the log and the events.
     std::function<void(const std::string &instance, const std::string &text)> report;
+    /// Returns whether packets can arrive at the interface without having passed its uplink, as at a bridge.
+    std::function<bool(const std::string &interface)> has_guests = [](const std::string &) { return false; };
   };
 
   explicit LinkWaiter(Site site) : site_{std::move(site)} {}
@@ -64,11 +67,12 @@ class LinkWaiter {
     /// The last answer of a target. It is cleared after a second of silence.
     std::optional<base::Instant> answered_at;
     unsigned unanswered_ticks = 0;
+    base::Instant probed_at = base::Instant::min();
     base::Instant next_tick;
   };
   using Key = std::pair<std::string, base::Family>;
 
-  void tick(const std::string &interface, Link &link, base::Instant now);
+  void tick(const Key &key, Link &link, base::Instant now);
   void find_targets(Link &link) const;
   void update(Link &link, base::Instant now) const;
   bool update(Wait &wait, const Link &link, base::Instant now) const;
