@@ -267,6 +267,17 @@ void dump_routes(Batch &batch, std::uint8_t protocol) {
   batch.begin(RTM_GETROUTE, NLM_F_DUMP, header);
 }
 
+void get_route(Batch &batch, const base::IpAddress &source, const base::IpAddress &destination,
+               base::InterfaceIndex link) {
+  rtmsg header{};
+  header.rtm_family = static_cast<std::uint8_t>(base::socket_family(destination.family()));
+  header.rtm_dst_len = header.rtm_src_len = base::full_prefix(destination.family());
+  batch.begin(RTM_GETROUTE, 0, header);
+  batch.put(RTA_SRC, source.bytes());
+  batch.put(RTA_DST, destination.bytes());
+  if (link != base::InterfaceIndex{}) batch.put(RTA_OIF, link.value());
+}
+
 void Metrics::lock(std::uint16_t number, bool locked) {
   locks_ = locked ? locks_ | lock_of(number) : locks_ & ~lock_of(number);
 }

@@ -182,4 +182,9 @@ void remove_route(Batch &batch, const Route &route);
 /// NETLINK_GET_STRICT_CHK, the kernel sends the routes of all protocols.
 void dump_routes(Batch &batch, std::uint8_t protocol);
 
+/// Requests the route of a packet that this host sends, as `ip route get` does. With 0 for `link` any link may be used.
+/// The request fails if the packet cannot be sent: there is no route, or an IPv4 `source` is not local.
+void get_route(Batch &batch, const base::IpAddress &source, const base::IpAddress &destination,
+               base::InterfaceIndex link);
+
 }  // namespace sempervivum::netlink

@@ -23,6 +23,7 @@ constexpr std::chrono::milliseconds removal_wait{2};
 /// The same while a shortage holds up their removal.
 constexpr std::chrono::milliseconds stalled_removal_wait{100};
 constexpr std::chrono::seconds max_idle_wait{1};
+constexpr std::size_t max_exempt_logins = 32;
 
 std::set<base::InterfaceIndex> vmac_indexes(const std::vector<VirtualLinkPlan> &links,
                                             const netlink::Picture &picture) {
@@ -41,7 +42,7 @@ struct ConnectionResetter::Round {
     std::string instance;
     base::IpAddress successor;
     std::atomic<bool> cancelled{false};
-    std::uint64_t connections = 0;
+    EndedConnections connections;
   };
 
   /// A reload may destroy an instance, so the keys are only compared.
@@ -117,7 +118,7 @@ void ConnectionResetter::begin(const std::vector<Instance *> &due) {
       }
   }
   const auto is_back = [round = round_.get()](const auto &vip) { return round->job_of_vip.at(vip)->cancelled.load(); };
-  round_->sweep.emplace(std::move(vips), vmac_indexes(site_.links, site_.services.monitor.picture()), is_back);
+  round_->sweep.emplace(std::move(vips), vmac_indexes(site_.links, site_.services.monitor.picture()), logins_, is_back);
   find_connections();
 }
 
@@ -179,15 +180,35 @@ void ConnectionResetter::close_round() {
   if (!round->result)
     warn_once("Cannot reset connections after a failover, so idle clients wait for their own timeout: " +
               round->result.error().message());
-  for (const auto &[vip, count] : round->sweep->ended()) {
+  for (const auto &[vip, ended] : round->sweep->ended()) {
     auto &job = *round->job_of_vip.at(vip);
-    job.connections += count;
-    site_.services.log.info("({}) reset {} connection{} to {}, which is at {} now", job.instance, count,
-                            count == 1 ? "" : "s", vip.to_string(), job.successor.to_string());
+    job.connections.reset += ended.reset;
+    job.connections.not_reset += ended.not_reset;
+    log_ended(job.instance, vip, job.successor, ended);
   }
   for (const auto &instance : site_.instances)
     if (const auto job = round->jobs.find(instance.get()); job != round->jobs.end())
       instance->finish_reset(job->second.connections);
+}
+
+void ConnectionResetter::log_ended(const std::string &instance, const base::IpAddress &vip,
+                                   const base::IpAddress &successor, const EndedConnections &ended) const {
+  const auto &log = site_.services.log;
+  if (ended.reset > 0)
+    log.info("({}) reset {} connection{} to {}, which is at {} now", instance, ended.reset, ended.reset == 1 ? "" : "s",
+             vip.to_string(), successor.to_string());
+  if (ended.not_reset > 0)
+    log.warning("({}) ended {} connection{} to {} on this host only: no route leads from that address to the client{}",
+                instance, ended.not_reset, ended.not_reset == 1 ? "" : "s", vip.to_string(),
+                ended.not_reset == 1 ? "" : "s");
+}
+
+void ConnectionResetter::exempt(const std::vector<SshLogin> &logins) {
+  for (const auto &login : logins) {
+    std::erase(logins_, login);
+    if (logins_.size() == max_exempt_logins) logins_.erase(logins_.begin());
+    logins_.push_back(login);
+  }
 }
 
 CommandExecutor::Done ConnectionResetter::with_resets(CommandExecutor::Done done) {
@@ -204,7 +225,7 @@ void ConnectionResetter::send_answers(bool wait) {
   for (const auto &instance : site_.instances) trackers.emplace(instance->plan().name, &instance->reset_tracker());
   const auto tracker_of = [&trackers](const Outcome &outcome) {
     const auto found = trackers.find(outcome.instance);
-    return outcome.reset && found != trackers.end() ? found->second : nullptr;
+    return outcome.ended && found != trackers.end() ? found->second : nullptr;
   };
   const auto is_pending = [&](const Outcome &one) { return tracker_of(one) && tracker_of(one)->is_pending(); };
   for (auto &answer : std::exchange(answers_, {})) {

@@ -23,6 +23,7 @@
 #include "vrrp/driver/order_executor.hpp"
 #include "vrrp/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
+#include "vrrp/protocol/ssh_login.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -44,6 +45,8 @@ class ConnectionResetter {
   void note(const Instance &instance);
   /// Returns a callback that waits for the resets of the moved instances, and passes their numbers on to `done`.
   CommandExecutor::Done with_resets(CommandExecutor::Done done);
+  /// Exempts the logins from resets, because ending one would kill the commands that follow the operator's.
+  void exempt(const std::vector<SshLogin> &logins);
   /// Calls `then` when no reset is due or running, or at once if there is none. After a second it aborts
   /// the resets, so that a stop can clean up before the parent kills the process.
   void when_idle(std::function<void()> then);
@@ -67,6 +70,8 @@ class ConnectionResetter {
   void finish();
   void stop_waiting();
   void close_round();
+  void log_ended(const std::string &instance, const base::IpAddress &vip, const base::IpAddress &successor,
+                 const EndedConnections &ended) const;
   void send_answers(bool wait);
   void warn_once(const std::string &line);
 
@@ -76,6 +81,8 @@ class ConnectionResetter {
   std::optional<base::Instant> armed_for_;
   std::unique_ptr<Round> round_;
   std::vector<Answer> answers_;
+  /// They outlast their commands, because after a forced one the successor may appear much later.
+  std::vector<SshLogin> logins_;
   std::function<void()> on_idle_;
   std::set<std::string> warnings_;
   base::Retry retry_;

@@ -140,6 +140,7 @@ class Engine {
   /// Operator commands (orders.hpp). unknown() returns a name that does not exist; such a command must not be executed.
   std::optional<std::string> unknown(const OperatorCommand &order) const { return orders_.unknown(order); }
   void obey(OperatorCommand order, CommandRunner::Done done) {
+    resetter_.exempt(order.logins);
     orders_.obey(std::move(order), resetter_.with_resets(std::move(done)));
   }
   /// Handles an event of a BFD session. It may be called before start().

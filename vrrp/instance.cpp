@@ -149,8 +149,8 @@ void Instance::repeat_state() {
     services_.notifier.repeat({{Subject::Kind::instance, plan().name}, *event, router().priority()}, plan().notify);
 }
 
-void Instance::finish_reset(std::uint64_t connections) {
-  counters_.connections_reset += connections;
+void Instance::finish_reset(const EndedConnections &connections) {
+  counters_.connections_reset += connections.reset;
   reset_tracker().finish(connections);
 }
 

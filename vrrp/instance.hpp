@@ -140,7 +140,7 @@ class Instance final : public InstanceDriver,
   /// Writes the state to the FIFOs once more.
   void repeat_state();
   /// Ends the reset of its connections, and counts them.
-  void finish_reset(std::uint64_t connections);
+  void finish_reset(const EndedConnections &connections);
 
  private:
   struct Incidents {

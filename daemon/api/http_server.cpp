@@ -112,8 +112,12 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
     // A command may have waited in the socket while this process was stopped, and its client has given up.
     if (has_hung_up(socket_.native_handle())) return close();
     const auto &message = parser_.get();
-    const HttpRequest request{is_head() ? "GET" : std::string{message.method_string()}, std::string{message.target()},
-                              peer_.user, peer_.process, message.body()};
+    const HttpRequest request{is_head() ? "GET" : std::string{message.method_string()},
+                              std::string{message.target()},
+                              peer_.user,
+                              peer_.process,
+                              message.body(),
+                              std::string{message[ssh_logins_header]}};
     handler(request, [self = shared_from_this()](HttpAnswer answer) { self->respond(std::move(answer)); });
   }
 

@@ -27,6 +27,10 @@
 
 namespace sempervivum::daemon {
 
+/// Lists the values of SSH_CONNECTION for the client's logins, with commas between them. It is a header because older
+/// daemons refuse an unknown key in the body.
+inline constexpr const char *ssh_logins_header = "SSH-Connection";
+
 struct HttpRequest {
   /// "GET". A HEAD request arrives as GET, and the server leaves out the body of the answer.
   std::string method;
@@ -36,6 +40,8 @@ struct HttpRequest {
   uid_t user = 0;
   pid_t process = 0;
   std::string body = {};
+  /// The value of ssh_logins_header.
+  std::string ssh_logins = {};
 };
 
 struct HttpAnswer {

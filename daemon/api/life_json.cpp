@@ -190,7 +190,8 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   if (what == What::begin_switchover) fields("room", input.room);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
-  if (what == What::advert || what == What::priority || what == What::source) fields("advert", input.advert);
+  if (what == What::advert || what == What::priority || what == What::source || what == What::refuse_successor)
+    fields("advert", input.advert);
   if (what == What::fault || what == What::yield) {
     const auto *reason = std::ranges::find(reasons, input.why, &Reason::why);
     fields("whose", reason == reasons.end() ? reasons.front().name : reason->name);

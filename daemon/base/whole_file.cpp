@@ -7,7 +7,8 @@
 #include <cerrno>
 #include <cstdio>
 #include <fstream>
-#include <iterator>
+#include <sstream>
+#include <utility>
 
 namespace sempervivum::base {
 
@@ -34,7 +35,10 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text) 
 
 std::string read_file(const std::string &path) {
   std::ifstream file{path};
-  return {std::istreambuf_iterator<char>{file}, {}};
+  // Unlike an iterator, this does not throw when a read fails.
+  std::ostringstream content;
+  content << file.rdbuf();
+  return std::move(content).str();
 }
 
 SystemResult<std::string> read_start(const std::string &path, std::size_t limit) {

@@ -67,7 +67,8 @@ base::Expected<OperatorCommand, std::string> parse_vrrp_command(const ControlCom
                        .names = {},
                        .forced = get_bool(body, "force").value_or(false),
                        .by = order.by,
-                       .until = get_number(body, "until").value_or(0)};
+                       .until = get_number(body, "until").value_or(0),
+                       .logins = vrrp::parse_ssh_logins(order.ssh_logins)};
   for (const auto &name : get_array(body, "names")) read.names.emplace_back(name.get_string().c_str());
   return read;
 }
@@ -80,7 +81,9 @@ CommandReply to_reply(const std::vector<vrrp::Outcome> &outcomes) {
     json.begin_object().member("instance", outcome.instance).key("done").boolean(outcome.done);
     json.member("text", outcome.text);
     if (outcome.no_successor) json.key("no_successor").boolean(true);
-    if (outcome.reset) json.key("reset").raw(std::to_string(*outcome.reset));
+    if (outcome.ended) json.key("reset").raw(std::to_string(outcome.ended->reset));
+    if (outcome.ended && outcome.ended->not_reset > 0)
+      json.key("not_reset").raw(std::to_string(outcome.ended->not_reset));
     json.end_object();
   }
   json.end_array().end_object();

@@ -17,6 +17,7 @@
 
 #include "base/escape.hpp"
 #include "base/text.hpp"
+#include "daemon/api/http_server.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/api/record.hpp"
 
@@ -77,6 +78,7 @@ base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Insta
 
   http::request<http::string_body> request{http::string_to_verb(question.method), question.target, 11, question.body};
   request.set(http::field::host, "keepalived");
+  if (!question.ssh_logins.empty()) request.set(daemon::ssh_logins_header, question.ssh_logins);
   request.prepare_payload();
   boost::beast::flat_buffer buffer;
   http::response_parser<http::string_body> parser;

@@ -25,6 +25,8 @@ struct DaemonRequest {
   pid_t daemon = 0;
   /// The JSON body of a POST.
   std::string body = {};
+  /// The value of daemon::ssh_logins_header; empty for none.
+  std::string ssh_logins = {};
 };
 
 struct Reply {

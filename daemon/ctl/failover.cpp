@@ -10,6 +10,7 @@
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/ssh_logins.hpp"
 #include "daemon/ctl/stopped_maintenance.hpp"
 
 namespace sempervivum::ctl {
@@ -65,8 +66,12 @@ int report_outcome(const Invocation &invocation, const std::string &socket, cons
 }
 
 Reply post_command(const std::string &socket, const char *target, const json::object &body) {
-  return send_after_probe(
-      {.socket = socket, .target = target, .method = "POST", .limit = failover_timeout, .body = json::serialize(body)});
+  return send_after_probe({.socket = socket,
+                           .target = target,
+                           .method = "POST",
+                           .limit = failover_timeout,
+                           .body = json::serialize(body),
+                           .ssh_logins = own_ssh_logins()});
 }
 
 /// Returns the name of the instance that has this VIP. Any other word is returned unchanged.

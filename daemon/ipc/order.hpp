@@ -28,8 +28,10 @@ struct ControlCommand {
   std::string by;
   /// The client's pid, or 0 if it is unknown.
   pid_t client = 0;
+  /// See HttpRequest.
+  std::string ssh_logins{};
 };
-BOOST_DESCRIBE_STRUCT(ControlCommand, (), (path, body, by, client))
+BOOST_DESCRIBE_STRUCT(ControlCommand, (), (path, body, by, client, ssh_logins))
 
 struct CommandReply {
   /// An HTTP status: 200 done, 400 malformed, 404 unknown name, 409 refused.

@@ -123,7 +123,7 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
             request.process);
   if (!reloads)
     return name_client(request, [this, route, request, respond](std::string client) {
-      execute_(route->kind, {request.target, request.body, std::move(client), request.process},
+      execute_(route->kind, {request.target, request.body, std::move(client), request.process, request.ssh_logins},
                [respond](const CommandReply &answer) {
                  const bool is_json = answer.body.starts_with('{');
                  respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});

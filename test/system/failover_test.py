@@ -23,6 +23,7 @@ MAINTENANCE, HELD = "/var/lib/keepalived/maintenance", "/run/keepalived/held"
 MOMENT = 0.05
 # An interval and a second, and what a command needs.
 BACK = 2.5
+FEW_CAPABILITIES = ("setpriv", "--bounding-set=-all,+net_admin,+net_raw")
 
 
 @pytest.fixture
@@ -219,6 +220,44 @@ def test_maintenance_does_not_begin_if_no_peer_takes_over(node):
     assert node.holds(ADDRESS) and not node.namespace.path(MAINTENANCE).exists()
     assert ctl(node, "maintenance", "on", "--force")[0] == 0
     node.wait_lacks(ADDRESS)
+
+
+def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor):
+    def text(one, priority, command):
+        script = config.block("vrrp_script chk", f'script "/usr/bin/{command}"', "interval 1", "weight -60")
+        tracked = config.block("track_script", "chk")
+        return config.whole(script, config.pair_instance(FAST, one.number, priority, "down_timer_adverts 10", tracked))
+    node.start(text(node, 150, "true"))
+    node.wait_holds(ADDRESS)
+    successor.start(text(successor, 100, "false")).wait_said("priority from 100 to 40")
+    status, said = ctl(node, "maintenance", "on")
+    assert status == 1 and "the checks of 10.9.0.2 seem to fail (priority 40)" in said and "--force" in said
+    successor.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
+    lab.wait_adverts(5, node.name)
+    assert lab.capture.announcements(ADDRESS)[-1].node == node.name
+    assert node.daemon.states() == ["BACKUP", "MASTER"] and ctl(node, "health")[0] == 0
+    assert ctl(node, "maintenance", "on", "--force")[0] == 0
+    successor.wait_holds(ADDRESS)
+
+
+@pytest.mark.parametrize("exists", (False, True), ids=("created", "repaired"))
+def test_maintenance_is_stored_without_cap_dac_override(node, exists):
+    if exists:
+        node.run("install", "-d", "-m", "600", os.path.dirname(MAINTENANCE))
+    node.start(config.pair(FAST, node.number, 200), prefix=FEW_CAPABILITIES).wait_state("MASTER")
+    assert "forgotten" not in ctl(node, "maintenance", "on", "--force")[1]
+    node.daemon.stop()
+    node.run("chmod", "600", os.path.dirname(MAINTENANCE))
+    node.start(config.pair(FAST, node.number, 200), prefix=FEW_CAPABILITIES).wait_state("FAULT")
+
+
+def test_maintenance_of_a_stopped_daemon_is_stored_without_cap_dac_override(node):
+    command = ("sh", "-c", 'umask 177 && exec "$@"', "sh", *FEW_CAPABILITIES, CTL, "maintenance")
+    node.run(*command, "on")
+    assert node.namespace.path(MAINTENANCE).exists()
+    node.run("chmod", "600", os.path.dirname(MAINTENANCE))
+    node.run(*command, "off")
+    assert not node.namespace.path(MAINTENANCE).exists()
 
 
 def test_a_damaged_file_and_a_full_disk_are_reported(node):

@@ -147,6 +147,33 @@ def test_maintenance_resets_excluded_vips_but_not_an_address_that_the_host_still
     assert (ended(kept), ended(moved)) == (0, 2)
 
 
+@pytest.mark.parametrize("protocol, words", ((IPV4, "maintenance on"), (IPV6, "failover")), ids=("ipv4", "ipv6"))
+def test_the_login_that_gives_the_command_is_not_reset(site, protocol, words):
+    site.start(protocol)
+    vip = protocol.virtual_address
+    login, other = site.connect(vip, 2)
+    variable = "SSH_CONNECTION={} {} {} {}".format(*login.getsockname()[:2], vip, PORT)
+    # Like sudo, `env -i` keeps the variable from the command.
+    text = site.master.run("env", variable, "sh", "-c", f"env -i {CTL} {words} && echo next")
+    assert text.endswith("; 1 connection was reset\nnext\n")
+    site.lab.watch.look(lambda: ended([other]), 5, "the other client is reset")
+    assert f":{login.getsockname()[1]}" in site.master.run("ss", "-Htn", "state", "established")
+
+
+@pytest.mark.parametrize("protocol, vip, client", ((IPV4, "192.0.2.100", "192.0.2.3/24"), (IPV6, "fd00:7::100", "fd00:7::3/64")),
+                         ids=("ipv4", "ipv6"))
+def test_a_client_without_a_route_is_not_reported_as_reset(site, protocol, vip, client):
+    site.client.run("ip", "address", "add", client, "dev", "eth0", *(("nodad",) if protocol is IPV6 else ()))
+    site.start(protocol, config.block("virtual_ipaddress_excluded", f"{vip}/{client.split('/')[1]}"))
+    stranded, reached = site.connect(vip, 2), site.connect(protocol.virtual_address)
+    (outcome,) = json.loads(site.ctl("--json", "failover"))["outcomes"]
+    assert (outcome["reset"], outcome["not_reset"]) == (1, 2)
+    site.master.daemon.wait_said(f"ended 2 connections to {vip} on this host only")
+    site.lab.watch.look(lambda: ended(reached), 5, "the client with a route is reset")
+    assert ended(stranded) == 0
+    assert re.search(r"^keepalived_connections_reset_total.* 1$", site.ctl("metrics"), re.MULTILINE)
+
+
 def test_always_resets_connections_at_a_stop(site):
     site.start(options=ALWAYS)
     idle = site.connect()
@@ -171,7 +198,7 @@ def test_with_read_only_sysctls_only_clients_on_the_host_are_reset(site):
     site.master.run("mount", "--bind", "-o", "ro", "/proc/sys", "/proc/sys")
     site.start()
     remote, local = site.connect(), site.connect(node=site.master)
-    assert "2 connections were reset" in site.ctl("failover")
+    assert "; 1 connection was reset; 1 connection was ended on this host only" in site.ctl("failover")
     site.master.daemon.wait_said("clients on other hosts get no reset: .*arp_announce: Read-only file system")
     assert (ended(remote), ended(local)) == (0, 1) and site.is_restored()
 

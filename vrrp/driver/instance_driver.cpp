@@ -98,14 +98,24 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
 
 void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
   note_advert(now);
-  apply({.what = What::advert, .at = now, .advert = advert});
-  if (advert.priority == base::resign_priority) return;
+  if (advert.priority == base::resign_priority) return apply({.what = What::advert, .at = now, .advert = advert});
+  const bool differs = last_advert_ != advert;
+  if (differs) peers_.note(advert, weights_of(plan_));
+  const bool refuses = refuses_successor(advert, now);
+  if (refuses)
+    for (auto *member : group_members_of(*this)) member->refused_successor_ = advert;
+  apply({.what = refuses ? What::refuse_successor : What::advert, .at = now, .advert = advert});
+  last_advert_ = advert;
   last_advert_at_ = now;
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.note_master(advert.sender, now))
     on_reset_changed();
-  const bool differs = std::exchange(last_advert_, advert) != advert;
-  if (differs) peers_.note(advert, weights_of(plan_));
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
+}
+
+/// A node whose own checks fail has nothing better to offer, and gives way.
+bool InstanceDriver::refuses_successor(const HeardAdvert &advert, Instant now) {
+  return router_.may_refuse_successor(now) && advert.priority < router_.priority() && seems_to_fail(advert) &&
+         std::ranges::all_of(group_members_of(*this), [](const InstanceDriver *it) { return it->health_.sound; });
 }
 
 bool InstanceDriver::seems_to_fail(const HeardAdvert &advert) const {
@@ -159,6 +169,7 @@ void InstanceDriver::lose(const base::IpAddress &neighbour, Instant now) {
 void InstanceDriver::begin_switchover(const Switchover &room, Instant now) {
   if (router_.state() == State::master && !router_.in_switchover())
     for (auto *member : group_members_of(*this)) {
+      member->refused_successor_.reset();
       member->on_resigning();
       if (member->router_.state() == State::master) member->reset_tracker_.note_switchover();
     }

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/rare.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/peer_health.hpp"
 #include "vrrp/protocol/reset_tracker.hpp"
@@ -50,6 +51,8 @@ class InstanceDriver {
   bool seems_to_fail(const HeardAdvert &advert) const;
   /// The same for a sender that is known to have been healthy at the priority `before`.
   bool has_failed_since(base::Priority before, const HeardAdvert &advert) const;
+  /// The peer with failing checks for which the last switchover for maintenance was cancelled.
+  const base::Rare<HeardAdvert> &refused_successor() const { return refused_successor_; }
   const ResetTracker &reset_tracker() const { return reset_tracker_; }
   ResetTracker &reset_tracker() { return reset_tracker_; }
   /// When its connections are to be reset, if at all. The members of a sync group wait for the last one, because the
@@ -115,6 +118,7 @@ class InstanceDriver {
   friend GroupDriver;
 
   Health without_dip(Health health) const;
+  bool refuses_successor(const HeardAdvert &advert, base::Instant now);
   void pass_on(const Effect &effect);
 
   InstancePlan plan_;
@@ -129,6 +133,7 @@ class InstanceDriver {
   base::Instant last_advert_at_{};
   bool watches_advert_ = false;
   PeerHealth peers_;
+  base::Rare<HeardAdvert> refused_successor_;
   ResetTracker reset_tracker_;
 };
 

@@ -109,18 +109,25 @@ InstanceOverride updated(InstanceOverride hold, const InstanceDriver &instance) 
   return hold;
 }
 
-std::string describe_rejected_failover(const HeardAdvert &successor, const Router &router) {
-  return fmt::format("the checks of {} seem to fail (priority {}): this node is {}; use --force to fail over anyway",
+std::string describe_rejection(const HeardAdvert &successor, const Router &router, OperatorCommand::Kind kind) {
+  const bool is_failover = kind == OperatorCommand::Kind::failover;
+  const auto *otherwise = is_failover ? "not held" : "not in maintenance";
+  return fmt::format("the checks of {} seem to fail (priority {}): this node is {}; use --force to {} anyway",
                      successor.sender.to_string(), successor.priority.value(),
-                     router.state() == State::master ? "master again" : "not held");
+                     router.state() == State::master ? "master again" : otherwise,
+                     is_failover ? "fail over" : "begin the maintenance");
 }
 
 }  // namespace
 
-void Outcome::note_reset(std::uint64_t connections) {
-  reset = connections;
-  if (connections > 0)
-    text += fmt::format("; {} {} reset", connections, connections == 1 ? "connection was" : "connections were");
+void Outcome::note_reset(const EndedConnections &connections) {
+  const auto subject = [](std::uint64_t count) {
+    return fmt::format("{} {}", count, count == 1 ? "connection was" : "connections were");
+  };
+  ended = connections;
+  if (connections.reset > 0) text += fmt::format("; {} reset", subject(connections.reset));
+  if (connections.not_reset > 0)
+    text += fmt::format("; {} ended on this host only, because no reset could be sent", subject(connections.not_reset));
 }
 
 void CommandExecutor::recall(InstanceOverrides orders, Instant now) {
@@ -263,8 +270,9 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   const auto &router = instance.router();
   const auto after = base::in_seconds(now - *waiting.begun);
   if (kind == OperatorCommand::Kind::back) return {name, true, describe_failback(router)};
+  if (waiting.was_master && instance.refused_successor()) waiting.rejected = *instance.refused_successor();
   if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
-  if (waiting.rejected) return {name, false, describe_rejected_failover(*waiting.rejected, router)};
+  if (waiting.rejected) return {name, false, describe_rejection(*waiting.rejected, router, kind)};
   if (router.state() == State::master)
     return {
         .instance = name,
@@ -284,7 +292,7 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
           .done = true,
           .text = fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
                               successor->priority.value(), after),
-          .reset = 0};
+          .ended = EndedConnections{}};
 }
 
 /// Undoes a failover to a peer whose checks fail, for the whole sync group. A forced one accepts the peer as it is.

@@ -9,7 +9,8 @@
 ///
 /// The hold after a failover never keeps the VIPs from a healthy node when the master's checks fail. It ends when the
 /// master's priority falls, or when a new master seems to fail (protocol/peer_health.hpp). A failover to such a
-/// peer is undone at once, unless it is forced.
+/// peer is undone at once, unless it is forced. For maintenance the InstanceDriver refuses such a peer before the
+/// VIPs are released.
 ///
 /// Pure: the time is an argument, and the owner calls poll() and expire().
 #pragma once
@@ -24,6 +25,7 @@
 
 #include "base/clock.hpp"
 #include "vrrp/driver/instance_driver.hpp"
+#include "vrrp/protocol/ssh_login.hpp"
 #include "vrrp/protocol/standing_orders.hpp"
 
 namespace sempervivum::vrrp {
@@ -38,6 +40,8 @@ struct OperatorCommand {
   std::string by{};
   /// The end of the maintenance in seconds since 1970; 0 if only a command ends it.
   double until = 0;
+  /// The logins from which the command was given. Their connections are not reset.
+  std::vector<SshLogin> logins{};
 };
 
 struct Outcome {
@@ -47,11 +51,11 @@ struct Outcome {
   std::string text;
   /// The command has failed because no peer took over.
   bool no_successor = false;
-  /// The number of connections that were reset; empty unless the command has moved the VIPs to a peer.
-  std::optional<std::uint64_t> reset{};
+  /// Empty unless the command has moved the VIPs to a peer.
+  std::optional<EndedConnections> ended{};
 
-  /// Sets `reset`, and adds it to the text unless it is 0.
-  void note_reset(std::uint64_t connections);
+  /// Sets `ended`, and adds its numbers to the text unless they are 0.
+  void note_reset(const EndedConnections &connections);
 };
 
 class CommandExecutor {
@@ -102,7 +106,7 @@ class CommandExecutor {
     std::optional<base::Instant> begun{};
     bool was_master = false;
     bool told = false;
-    /// The successor to which the failover was undone.
+    /// The successor that was refused, or to which the failover was undone.
     std::optional<HeardAdvert> rejected{};
   };
   struct Pending {

@@ -11,6 +11,7 @@
 #include <iterator>
 #include <new>
 #include <span>
+#include <tuple>
 
 #include "netlink/address.hpp"
 #include "netlink/channel.hpp"
@@ -27,6 +28,9 @@ constexpr std::size_t connections_per_batch = 256;
 constexpr netlink::TcpStates connected_states = 1U << TCP_ESTABLISHED | 1U << TCP_SYN_SENT | 1U << TCP_SYN_RECV |
                                                 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 | 1U << TCP_CLOSE_WAIT |
                                                 1U << TCP_LAST_ACK | 1U << TCP_CLOSING;
+/// In the other states the kernel ends a socket without a reset.
+constexpr netlink::TcpStates states_with_reset =
+    1U << TCP_ESTABLISHED | 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 | 1U << TCP_CLOSE_WAIT;
 
 /// A netlink socket that waits for the kernel's replies.
 class BlockingNetlink {
@@ -59,6 +63,32 @@ class BlockingNetlink {
  private:
   boost::asio::io_context io_{1};
   base::SystemResult<netlink::Socket> socket_;
+};
+
+/// Finds out whether resets can be sent. The kernel does not report a reset that it has dropped for lack of a route, as
+/// when the route to the clients has gone with the VIP.
+class ResetPaths {
+ public:
+  /// Fails only transiently.
+  base::SystemResult<bool> has_path(const StaleConnection &connection) {
+    if (connection.other_end) return true;
+    const base::InterfaceIndex link{connection.socket.id.idiag_if};
+    const Path path{connection.vip, connection.peer, link};
+    if (const auto known = known_.find(path); known != known_.end()) return known->second;
+    if (!channel_) return base::unexpected(channel_.error());
+    netlink::Batch request;
+    netlink::get_route(request, connection.vip, connection.peer, link);
+    const auto found = netlink::request_and_wait(*channel_, std::move(request), [](const netlink::Message &) {});
+    if (netlink::failed_transiently(found)) return base::unexpected(found.error());
+    return known_[path] = found.has_value();
+  }
+
+ private:
+  using Path = std::tuple<base::IpAddress, base::IpAddress, base::InterfaceIndex>;
+  static constexpr int buffer_bytes = 1 << 16;
+
+  base::SystemResult<netlink::Channel> channel_ = netlink::Channel::open(NETLINK_ROUTE, buffer_bytes);
+  std::map<Path, bool> known_;
 };
 
 /// A lack of memory or of descriptors, which Asio reports by an exception, must not cost the VIPs or leave a route.
@@ -109,7 +139,7 @@ base::SystemResult<void> ConnectionSweep::list() {
     if (!listed) return base::unexpected(listed.error());
     sockets.insert(sockets.end(), listed->begin(), listed->end());
   }
-  found_ = stale_connections(sockets, vips_, vmacs_);
+  found_ = stale_connections(sockets, vips_, vmacs_, logins_);
   return {};
 }
 
@@ -156,19 +186,26 @@ base::SystemResult<void> ConnectionSweep::end_with_routes() {
 base::SystemResult<void> ConnectionSweep::destroy(const std::vector<StaleConnection> &connections,
                                                   base::Instant deadline) {
   BlockingNetlink diag{NETLINK_SOCK_DIAG};
+  ResetPaths paths;
   for (auto next = connections.begin(); next != connections.end() && base::Clock::now() < deadline;) {
     netlink::Batch batch;
-    std::map<std::size_t, base::IpAddress> vip_of_request;
-    for (; next != connections.end() && vip_of_request.size() < connections_per_batch; ++next) {
+    // The VIP of each request, and whether its peer gets a reset.
+    std::map<std::size_t, std::pair<base::IpAddress, bool>> counted;
+    for (; next != connections.end() && batch.size() < connections_per_batch; ++next) {
       if (is_back_(next->vip)) continue;
-      vip_of_request.emplace(batch.size(), next->vip);
+      const auto has_path = paths.has_path(*next);
+      if (!has_path) return base::unexpected(has_path.error());
+      if ((states_with_reset >> next->socket.state & 1U) != 0) counted.try_emplace(batch.size(), next->vip, *has_path);
       netlink::destroy_tcp_socket(batch, next->socket);
       if (next->other_end) netlink::destroy_tcp_socket(batch, *next->other_end);
     }
     const auto failed = diag.execute(std::move(batch));
     if (!failed) return base::unexpected(failed.error());
-    for (const auto &error : *failed) vip_of_request.erase(error.index);
-    for (const auto &[request, vip] : vip_of_request) ++ended_[vip];
+    for (const auto &error : *failed) counted.erase(error.index);
+    for (const auto &[request, result] : counted) {
+      auto &ended = ended_[result.first];
+      ++(result.second ? ended.reset : ended.not_reset);
+    }
     if (const auto lost = std::ranges::find_if(*failed, netlink::is_transient, &netlink::RequestError::code);
         lost != failed->end())
       return base::unexpected(base::SystemError{lost->code, "end sockets"});

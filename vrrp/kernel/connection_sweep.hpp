@@ -17,6 +17,7 @@
 #include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "vrrp/kernel/stale_connections.hpp"
+#include "vrrp/protocol/reset_tracker.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -25,9 +26,10 @@ class ConnectionSweep {
   /// Returns whether the VIP is about to be set again. It is asked before each batch, in the thread of the sweep.
   using IsBack = std::function<bool(const base::IpAddress &vip)>;
 
-  /// For `vmacs` see stale_connections().
-  ConnectionSweep(std::set<base::IpAddress> vips, std::set<base::InterfaceIndex> vmacs, IsBack is_back)
-      : vips_{std::move(vips)}, vmacs_{std::move(vmacs)}, is_back_{std::move(is_back)} {}
+  /// For `vmacs` and `logins` see stale_connections().
+  ConnectionSweep(std::set<base::IpAddress> vips, std::set<base::InterfaceIndex> vmacs, std::vector<SshLogin> logins,
+                  IsBack is_back)
+      : vips_{std::move(vips)}, vmacs_{std::move(vmacs)}, logins_{std::move(logins)}, is_back_{std::move(is_back)} {}
 
   /// Lists the connections, except those of a VIP that the host still has. Fails if the kernel cannot end sockets.
   base::SystemResult<void> find();
@@ -38,8 +40,8 @@ class ConnectionSweep {
   base::SystemResult<void> end(bool use_routes);
   /// Whether end() may have failed to remove its routes.
   bool may_have_routes() const { return may_have_routes_; }
-  /// The number of ended connections of each VIP that had any.
-  const std::map<base::IpAddress, std::uint64_t> &ended() const { return ended_; }
+  /// The ended connections of each VIP that had any. Those that were opening or closing anyway are not counted.
+  const std::map<base::IpAddress, EndedConnections> &ended() const { return ended_; }
 
  private:
   base::SystemResult<void> list();
@@ -48,10 +50,11 @@ class ConnectionSweep {
 
   std::set<base::IpAddress> vips_;
   std::set<base::InterfaceIndex> vmacs_;
+  std::vector<SshLogin> logins_;
   IsBack is_back_;
   bool may_have_routes_ = false;
   std::vector<StaleConnection> found_;
-  std::map<base::IpAddress, std::uint64_t> ended_;
+  std::map<base::IpAddress, EndedConnections> ended_;
 };
 
 }  // namespace sempervivum::vrrp

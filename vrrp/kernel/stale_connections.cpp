@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/endian/conversion.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -30,11 +31,18 @@ TcpEnd remote_end(const netlink::TcpSocket &socket) {
   return {without_ipv4_mapping(socket.remote_address()), socket.id.idiag_dport};
 }
 
+bool belongs_to(const SshLogin &login, const TcpEnd &local, const TcpEnd &remote) {
+  const TcpEnd client{without_ipv4_mapping(login.client), boost::endian::native_to_big(login.client_port)};
+  const TcpEnd server{without_ipv4_mapping(login.server), boost::endian::native_to_big(login.server_port)};
+  return (local == server && remote == client) || (local == client && remote == server);
+}
+
 }  // namespace
 
 std::vector<StaleConnection> stale_connections(std::span<const netlink::TcpSocket> sockets,
                                                const std::set<base::IpAddress> &vips,
-                                               const std::set<base::InterfaceIndex> &vmacs) {
+                                               const std::set<base::InterfaceIndex> &vmacs,
+                                               std::span<const SshLogin> logins) {
   std::map<std::pair<TcpEnd, TcpEnd>, const netlink::TcpSocket *> towards_vips;
   for (const auto &socket : sockets)
     if (const auto remote = remote_end(socket); vips.contains(remote.first))
@@ -44,15 +52,16 @@ std::vector<StaleConnection> stale_connections(std::span<const netlink::TcpSocke
     const auto local = local_end(socket);
     if (!vips.contains(local.first)) continue;
     const auto remote = remote_end(socket);
+    if (std::ranges::any_of(logins, [&](const SshLogin &login) { return belongs_to(login, local, remote); })) continue;
     const bool is_ipv4 = local.first.family() == base::Family::ipv4;
     const bool on_vmac = vmacs.contains(base::InterfaceIndex{socket.id.idiag_if});
     if (on_vmac && !is_ipv4) continue;
     const auto peer = towards_vips.find({remote, local});
     if (peer == towards_vips.end())
-      found.push_back({.vip = local.first, .socket = socket, .needs_route = is_ipv4 && !on_vmac});
+      found.push_back({.vip = local.first, .peer = remote.first, .socket = socket, .needs_route = is_ipv4 && !on_vmac});
     // If both ends have a VIP, the lower one stands for the connection.
     else if (!vips.contains(remote.first) || local <= remote)
-      found.push_back({.vip = local.first, .socket = socket, .other_end = *peer->second});
+      found.push_back({.vip = local.first, .peer = remote.first, .socket = socket, .other_end = *peer->second});
   }
   return found;
 }

@@ -9,12 +9,15 @@
 #include "base/address.hpp"
 #include "base/strong.hpp"
 #include "netlink/sock_diag.hpp"
+#include "vrrp/protocol/ssh_login.hpp"
 
 namespace sempervivum::vrrp {
 
 struct StaleConnection {
   /// An IPv4 address also if the socket has it as ::ffff:a.b.c.d.
   base::IpAddress vip;
+  /// The remote address, in the family of `vip`.
+  base::IpAddress peer;
   netlink::TcpSocket socket;
   /// The peer's socket, if the peer is on this host too.
   std::optional<netlink::TcpSocket> other_end{};
@@ -22,12 +25,13 @@ struct StaleConnection {
   bool needs_route = false;
 };
 
-/// Returns each connection once whose local address is one of `vips`.
+/// Returns each connection once whose local address is one of `vips`, except those of `logins`.
 ///
 /// A socket that is bound to one of `vmacs` must send nothing: its reset would have the virtual MAC as its source, and
 /// lead the switches back to this host. Such an IPv4 socket is ended without the route, and an IPv6 one is left out.
 std::vector<StaleConnection> stale_connections(std::span<const netlink::TcpSocket> sockets,
                                                const std::set<base::IpAddress> &vips,
-                                               const std::set<base::InterfaceIndex> &vmacs);
+                                               const std::set<base::InterfaceIndex> &vmacs,
+                                               std::span<const SshLogin> logins = {});
 
 }  // namespace sempervivum::vrrp

@@ -52,6 +52,7 @@ constexpr std::array<std::string_view, why_count> why_words{
     "BFD does not reach master {sender} any more: taking over after {wait} ms",
     "preempts {sender} at once: its priority fell from {former} to {their}, ours is {own}",
     "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}",
+    "stays master: the checks of {sender} seem to fail (priority {their})",
 };
 
 }  // namespace

@@ -112,8 +112,10 @@ enum class Why : std::uint8_t {
   lost_short_skew,      // BFD has lost its master: it waits the short skew time
   fell_short_skew,      // its master's priority has fallen below ours: it waits the short skew time
   fell_whole_skew,      // the same among more than two routers: it waits the skew time
+  // The end of a switchover for maintenance.
+  successor_fails,  // master: the checks of this sender seem to fail, so it resumes its adverts
 };
-inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::fell_whole_skew) + 1;
+inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::successor_fails) + 1;
 
 /// One decision. `sender` and `their_priority` are set where an advert caused it.
 struct Explain {

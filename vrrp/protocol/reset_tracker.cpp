@@ -7,7 +7,8 @@ namespace sempervivum::vrrp {
 ResetTracker::Phase ResetTracker::phase_after(const Explain &decision, ResetConnections mode) const {
   const bool was_master = decision.from == State::master;
   if (decision.to == State::master) {
-    const bool switchover_failed = decision.why == Why::heard_nobody || decision.why == Why::stalled_alone;
+    const bool switchover_failed =
+        decision.why == Why::heard_nobody || decision.why == Why::stalled_alone || decision.why == Why::successor_fails;
     return was_master && !switchover_failed ? phase_ : Phase::idle;
   }
   // A daemon that stops does not wait for a successor once it has released the VIPs.
@@ -19,7 +20,7 @@ ResetTracker::Phase ResetTracker::phase_after(const Explain &decision, ResetConn
 }
 
 bool ResetTracker::note_decision(const Explain &decision, ResetConnections mode) {
-  if (decision.from == State::master) connections_ = 0;
+  if (decision.from == State::master) connections_ = {};
   const auto before = std::exchange(phase_, phase_after(decision, mode));
   return phase_ != before;
 }
@@ -32,7 +33,7 @@ bool ResetTracker::note_master(const base::IpAddress &master, base::Instant now)
   return true;
 }
 
-void ResetTracker::finish(std::uint64_t connections) {
+void ResetTracker::finish(const EndedConnections &connections) {
   if (!is_running()) return;
   phase_ = Phase::idle;
   connections_ = connections;

@@ -28,6 +28,16 @@ constexpr std::optional<ResetConnections> parse_reset_connections(std::string_vi
   return std::nullopt;
 }
 
+/// Counts the connections that were ended on this host.
+struct EndedConnections {
+  /// Their peers were sent a reset.
+  std::uint64_t reset = 0;
+  /// No reset could be sent, so their peers keep waiting.
+  std::uint64_t not_reset = 0;
+
+  bool operator==(const EndedConnections &) const = default;
+};
+
 class ResetTracker {
  public:
   /// The time that the successor gets to set and announce the VIPs, so that a client that reconnects reaches it.
@@ -47,11 +57,11 @@ class ResetTracker {
   void begin() { phase_ = Phase::running; }
   /// False after begin() if the VIPs have come back: the work has to stop.
   bool is_running() const { return phase_ == Phase::running; }
-  void finish(std::uint64_t connections);
+  void finish(const EndedConnections &connections);
   /// Whether a reset is due or running.
   bool is_pending() const { return phase_ == Phase::due || is_running(); }
-  /// The number of connections that were reset after the last move.
-  std::uint64_t connections() const { return connections_; }
+  /// The connections that were ended after the last move.
+  const EndedConnections &connections() const { return connections_; }
 
  private:
   /// `released`: the VIPs are gone, and no successor has been heard yet.
@@ -62,7 +72,7 @@ class ResetTracker {
   Phase phase_ = Phase::idle;
   base::IpAddress successor_;
   base::Instant due_{};
-  std::uint64_t connections_ = 0;
+  EndedConnections connections_;
 };
 
 }  // namespace sempervivum::vrrp

@@ -32,6 +32,7 @@ constexpr std::array<std::string_view, router_input_count> input_words{
     "scripts pass",
     "recall reserve",
     "reclaim",
+    "refuse successor",
 };
 
 }  // namespace
@@ -64,6 +65,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::scripts_pass: return router.confirm_scripts(now, effects);
     case What::restore_hold: return router.restore_hold(input.yes);
     case What::reclaim: return router.reclaim(now, effects);
+    case What::refuse_successor: return router.refuse_successor(input.advert, now, effects);
     case What::reload: break;
   }
   if (input.config) router.reconfigure(*input.config, now, effects);

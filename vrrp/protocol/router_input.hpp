@@ -42,6 +42,7 @@ struct RouterInput {
     scripts_pass,
     restore_hold,
     reclaim,
+    refuse_successor,
   };
   What what = What::start;
   /// The flag of the input. `start`: the router is ready; `fault`: it has a fault; `gate`: it may become master;
@@ -56,14 +57,14 @@ struct RouterInput {
   Event event = Event::stop;
   /// 0 for `source`, `gate` and `restore_hold`, which have no time.
   base::Instant at{};
-  /// The received advert. The inputs `priority` and `source` store their value here too.
+  /// The received advert, also for `refuse_successor`. The inputs `priority` and `source` store their value here too.
   HeardAdvert advert{};
   /// For `reload`.
   std::shared_ptr<const RouterConfig> config{};
   /// For `begin_switchover`.
   Switchover room{};
 };
-inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::reclaim) + 1;
+inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::refuse_successor) + 1;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view to_words(RouterInput::What what);

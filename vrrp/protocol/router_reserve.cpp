@@ -58,6 +58,26 @@ void Router::hand_over(Step &step) {
   finish_switchover(step, Why::relieved);
 }
 
+bool Router::may_refuse_successor(Instant now) const {
+  return in_switchover() && vars_.room.for_fault && !vars_.room.forced && now > vars_.resigned_at;
+}
+
+// The successor may announce the VIPs before it receives our advert, so our announcements are repeated in a moment.
+void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &effects) {
+  if (!in_switchover()) return;
+  report({.what = RouterInput::What::refuse_successor, .at = now, .advert = advert});
+  Step step{.now = now, .effects = effects};
+  step.advert = &advert;
+  vars_.knows_peer = true;
+  vars_.reserve = false;
+  vars_.phase = MasterPhase::normal;
+  advertise(step);
+  announce(vars_.config.announce.repeat, step);
+  arm(Timer::advert, now + vars_.config.advert_interval, step);
+  arm_announcements(step, true);
+  note(step, Why::successor_fails, vars_.state);
+}
+
 void Router::on_switchover_timeout(Step &step) {
   if (vars_.room.forced)
     finish_switchover(step, Why::unrelieved);

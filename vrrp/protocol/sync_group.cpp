@@ -162,6 +162,12 @@ void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects 
   if (!in_switchover()) tell(state_, mark, effects);
 }
 
+void SyncGroup::refuse_successor(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
+  const auto mark = effects.size();
+  pass_to_all(member, effects, [&](Router &router, Effects &own, bool) { router.refuse_successor(advert, now, own); });
+  continue_switchover(mark, now, effects);
+}
+
 void SyncGroup::fail_back(Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();

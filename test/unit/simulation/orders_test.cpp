@@ -94,6 +94,49 @@ TEST_CASE("failover to a node whose check fails is undone unless it is forced") 
   CHECK(site.master_at_rest() == failing);
 }
 
+TEST_CASE("maintenance refuses a successor whose check fails unless it is forced") {
+  const auto failing = GENERATE(std::size_t{0}, std::size_t{1});
+  const auto healthy = 1 - failing;
+  Site site{{checked(150), checked(100)}};
+  REQUIRE(site.master_after(Failure::script_fails, failing) == healthy);
+  const auto refused = site.execute(healthy, {.kind = Command::maintenance});
+  CHECK_FALSE(refused.done);
+  CHECK(refused.text.find("seem to fail") != std::string::npos);
+  CHECK(site.master_at_rest() == healthy);
+  SECTION("forced") { CHECK(site.execute(healthy, {.kind = Command::maintenance, .forced = true}).done); }
+  SECTION("after the peer has recovered") {
+    site.master_after(Failure::script_recovers, failing);
+    CHECK(site.execute(healthy, {.kind = Command::maintenance}).done);
+  }
+  CHECK(site.master_at_rest() == failing);
+}
+
+TEST_CASE("maintenance begins on a backup and on a master whose own check fails, whatever the peer's check says") {
+  Site site{{checked(150), checked(100)}};
+  site.master_after(Failure::script_fails, 1);
+  REQUIRE(site.master_after(Failure::script_fails, 0) == 0U);
+  const auto node = GENERATE(std::size_t{0}, std::size_t{1});
+  CHECK(site.execute(node, {.kind = Command::maintenance}).done);
+  CHECK(site.master_at_rest() == 1 - node);
+}
+
+TEST_CASE("a sync group stays whole when one member refuses its successor") {
+  const bool weighted_first = GENERATE(false, true);
+  const auto grouped = [weighted_first](int priority) {
+    const auto other = instance("priority " + std::to_string(priority), "VI_2", 52);
+    return checked(priority) + other + "vrrp_sync_group G { sync_group_tracking_weight\n group { " +
+           (weighted_first ? "VI_1\n VI_2" : "VI_2\n VI_1") + " } }\n";
+  };
+  Site site{{grouped(150), grouped(100)}};
+  site.master_after(Failure::script_fails, 1);
+  CHECK_FALSE(site.execute(0, {.kind = Command::maintenance}).done);
+  site.cluster.run_for(500ms);
+  for (const std::size_t member : {0U, 1U}) {
+    CHECK(site.cluster.node(0).state(member) == State::master);
+    CHECK(site.cluster.node(1).state(member) == State::backup);
+  }
+}
+
 TEST_CASE("failover works where the weight is too small to matter") {
   const auto *weight = GENERATE("weight 2", "weight -20", "weight -25", "weight -50");
   Site site{{checked(150, weight), checked(100, weight)}};

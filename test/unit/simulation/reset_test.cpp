@@ -69,7 +69,7 @@ TEST_CASE("a reset is due 20 ms after the successor's advert that ends a failove
   const auto relieved = std::ranges::find(moved, Why::relieved, [](const auto &one) { return one.explanation.why; });
   REQUIRE(relieved != moved.end());
   CHECK(pair.due() == (mode == Mode::off ? std::nullopt : std::optional{relieved->at + 20ms}));
-  CHECK(pair.outcome.reset == 0U);
+  CHECK(pair.outcome.ended == vrrp::EndedConnections{});
 }
 
 TEST_CASE("a fault or a better router makes a reset due only with always, until the VIPs come back") {
@@ -87,7 +87,7 @@ TEST_CASE("a failover without a successor makes no reset due, not even at a late
   pair.suffer(Incident::dies, 1);
   pair.execute({});
   CHECK(pair.outcome.no_successor);
-  CHECK_FALSE(pair.outcome.reset);
+  CHECK_FALSE(pair.outcome.ended);
   pair.suffer(Incident::starts, 1);
   pair.suffer(Incident::script_fails, 0);
   CHECK_FALSE(pair.due());
@@ -134,8 +134,8 @@ TEST_CASE("a reset runs once, and stops when the instance becomes master") {
   REQUIRE(tracker.note_master({}, {}));
   tracker.begin();
   SECTION("finished") {
-    tracker.finish(12);
-    CHECK(tracker.connections() == 12);
+    tracker.finish({.reset = 12});
+    CHECK(tracker.connections().reset == 12);
   }
   SECTION("master again") {
     CHECK(tracker.note_decision(decision(Why::preempted, State::backup, State::master), Mode::always));
@@ -145,14 +145,15 @@ TEST_CASE("a reset runs once, and stops when the instance becomes master") {
 }
 
 TEST_CASE("the text of an outcome has the number of connections unless it is 0") {
-  const auto text_with = [](std::uint64_t connections) {
+  const auto text_with = [](std::uint64_t reset, std::uint64_t not_reset = 0) {
     vrrp::Outcome outcome{"VI_1", true, "moved"};
-    outcome.note_reset(connections);
+    outcome.note_reset({reset, not_reset});
     return outcome.text;
   };
   CHECK(text_with(0) == "moved");
   CHECK(text_with(1) == "moved; 1 connection was reset");
   CHECK(text_with(2) == "moved; 2 connections were reset");
+  CHECK(text_with(0, 2) == "moved; 2 connections were ended on this host only, because no reset could be sent");
 }
 
 }  // namespace reset_test

@@ -1,6 +1,8 @@
 // The selection of the connections that VIPs have left behind.
 #include "vrrp/kernel/stale_connections.hpp"
 
+#include <arpa/inet.h>
+
 #include <cstdint>
 #include <cstring>
 #include <vector>
@@ -69,6 +71,18 @@ TEST_CASE("a stale connection that is bound to a VMAC sends no reset") {
   REQUIRE(found.size() == 2);
   CHECK_FALSE(found[0].needs_route);
   CHECK(found[1].needs_route);
+}
+
+TEST_CASE("the connection of the operator's login is left out") {
+  const auto logins =
+      vrrp::parse_ssh_logins("nonsense,10.0.0.9 5000 10.0.0.100 22,fe80::9%eth0 5000 fd00::100 22,10.0.0.9 1");
+  REQUIRE(logins.size() == 2);
+  const std::vector sockets{tcp("::ffff:10.0.0.100", htons(22), "::ffff:10.0.0.9", htons(5000)),
+                            tcp("fd00::100", htons(22), "fe80::9", htons(5000)),
+                            tcp("10.0.0.100", htons(22), "10.0.0.9", htons(5001))};
+  const auto found = vrrp::stale_connections(sockets, {ip("10.0.0.100"), ip("fd00::100")}, {}, logins);
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].socket.id.idiag_dport == htons(5001));
 }
 
 }  // namespace stale_connections_test

@@ -58,7 +58,8 @@ constexpr std::array<std::string_view, why_count> why_names{"started",
                                                             "resigned_short_skew",
                                                             "lost_short_skew",
                                                             "fell_short_skew",
-                                                            "fell_whole_skew"};
+                                                            "fell_whole_skew",
+                                                            "successor_fails"};
 
 template <class Names, class Enum>
 std::string_view name_of(const Names &names, Enum value) {

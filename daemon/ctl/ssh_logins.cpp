@@ -1,0 +1,45 @@
+#include "daemon/ctl/ssh_logins.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <set>
+#include <string_view>
+
+#include "base/text.hpp"
+#include "base/whole_file.hpp"
+#include "vrrp/protocol/ssh_login.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+/// Returns the rest of the first record that begins with `prefix`, or an empty text.
+std::string record_after(std::string_view prefix, std::string_view records, char separator) {
+  while (!records.empty())
+    if (const auto record = base::take_field(records, separator); record.starts_with(prefix))
+      return std::string{record.substr(prefix.size())};
+  return {};
+}
+
+/// Returns 0 if the process has no parent in this pid namespace, or has ended.
+pid_t parent_process_of(pid_t process) {
+  const auto status = base::read_file(fmt::format("/proc/{}/status", process));
+  return base::parse_number<pid_t>(record_after("PPid:\t", status, '\n')).value_or(0);
+}
+
+}  // namespace
+
+std::string own_ssh_logins() {
+  std::set<std::string> logins;
+  for (auto process = getpid(); process != 0; process = parent_process_of(process)) {
+    const auto environment = base::read_file(fmt::format("/proc/{}/environ", process));
+    // The value is written anew, so that nothing else in the variable can damage the request.
+    for (const auto &login : vrrp::parse_ssh_logins(record_after("SSH_CONNECTION=", environment, '\0')))
+      logins.insert(fmt::format("{} {} {} {}", login.client.to_string(), login.client_port, login.server.to_string(),
+                                login.server_port));
+  }
+  return fmt::format("{}", fmt::join(logins, ","));
+}
+
+}  // namespace sempervivum::ctl
