@@ -31,7 +31,10 @@ sigset_t handled_signals() {
 
 void block_signals() {
   for (const auto number : {SIGPIPE, SIGIO, SIGXFSZ}) signal(number, SIG_IGN);
+  for (const auto number : {SIGQUIT, SIGALRM, SIGVTALRM, SIGPROF, SIGPWR}) signal(number, SIG_IGN);
   const auto set = handled_signals();
+  for (int number = SIGRTMIN; number <= SIGRTMAX; ++number)
+    if (sigismember(&set, number) == 0) signal(number, SIG_IGN);
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
 }
 

@@ -25,7 +25,8 @@ ODD = {
     "signals its own process group": "#!/bin/sh\ntrap '' TERM\nkill 0\n",
     "stops itself for a moment": "#!/bin/sh\n(while kill -CONT $$; do sleep 0.1; done) &\nkill -STOP $$\n",
     "sends SIGUSR1 and SIGUSR2 to its parent": "#!/bin/sh\nkill -USR1 $PPID\nkill -USR2 $PPID\n",
-    "sends SIGPIPE, SIGCHLD and SIGCONT to its parent": "#!/bin/sh\nfor s in PIPE CHLD CONT; do kill -$s $PPID; done\n",
+    "sends meaningless signals to the daemon":
+        "#!/bin/sh\nfor s in PIPE CHLD CONT QUIT ALRM 40; do kill -$s $PPID $(cat /run/keepalived.pid); done\n",
     "sends SIGHUP to its parent": f"#!/bin/sh\n{ONCE} kill -HUP $PPID\n",
     "reloads the daemon": f"#!/bin/sh\n{ONCE} kill -HUP $(cat /run/keepalived.pid)\n",
     "sends SIGHUP to all of the daemon's processes": f"#!/bin/sh\n{ONCE} pkill -HUP -x keepalived\n",
@@ -64,6 +65,7 @@ def assert_result_counts(node):
     wait_runs(node, 2)
     wait_priority(node, 100)
     assert not node.daemon.said(r"VRRP_Script\(chk\) (failed|timed_out)")
+    assert node.daemon.states() == ["BACKUP", "MASTER"]
     set_health(node, False)
     wait_priority(node, 80)
 
