@@ -134,6 +134,11 @@ bool Picture::can_send(base::InterfaceIndex link, const base::IpAddress &address
   return false;
 }
 
+const Link *Picture::link_below(const Link &upper) const {
+  const bool is_virtual = upper.kind == Macvlan::name || upper.kind == Ipvlan::name;
+  return is_virtual && upper.lower != upper.index ? link(upper.lower) : nullptr;
+}
+
 const Address *Picture::address(const AddressKey &key) const {
   const auto at = addresses_.find(key);
   return at == addresses_.end() ? nullptr : &at->second.value;

@@ -64,6 +64,8 @@ class Picture {
   /// These return nullptr if there is no match. The pointer is valid until the next apply() or end_dump().
   const Link *link(base::InterfaceIndex index) const;
   const Link *link(std::string_view name) const;
+  /// Returns the parent of a macvlan or an ipvlan.
+  const Link *link_below(const Link &upper) const;
   const Address *address(const AddressKey &key) const;
 
   /// Whether the link has `address`, with any prefix length, and can use it as a source.

@@ -69,6 +69,8 @@ class Engine {
     bool keep_addresses_at_stop = false;
     /// -a: log every address that is added or removed.
     bool log_addresses = false;
+    /// False with --no-examination.
+    bool examines_masters = true;
     /// Called with the lag of each timer that fires more than a millisecond late.
     std::function<void(base::Duration lag)> late = {};
     /// The netlink receive buffers in bytes. Values below our defaults are ignored.
@@ -250,7 +252,7 @@ class Engine {
   /// Exists with --fast-failover, from the start until the stop.
   std::optional<EarlyRunner> early_runner_;
   CommandRunner orders_;
-  Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_}};
+  Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_, pacer_}, options_.examines_masters};
   ConnectionResetter resetter_{{io_, services_, instances_, plan_.links, host_setup_.settings()}};
   /// The number of instances created since the start.
   unsigned made_ = 0;

@@ -33,11 +33,12 @@ bool prompt_would_help(const InstancePlan &plan) {
 
 void Engine::note_announcement(base::InterfaceIndex link, const base::IpAddress &address,
                                const base::HardwareAddress &sender) {
+  const bool may_be_echo = announcer_.echoes().on_received(sender, base::Clock::now());
   owners_.note_announcement(link, address);
   const auto *interface = monitor_.link(link);
   if (interface == nullptr || !own_.is_planned(address)) return;
   announced_at_ = base::Clock::now();
-  examiner_.note_announcement(address, sender);
+  examiner_.note_announcement(address, sender, may_be_echo);
   if (!stopped_ || ending_) return;
   if (announced_.empty()) end_of_holds_.arm(announced_at_ + advert_grace);
   announced_.emplace(interface->name, address);

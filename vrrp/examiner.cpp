@@ -11,8 +11,6 @@
 
 #include "event/side_thread.hpp"
 #include "netlink/transient.hpp"
-#include "vrrp/doctor/diagnosis.hpp"
-#include "vrrp/doctor/examination.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -21,7 +19,7 @@ namespace {
 constexpr std::chrono::seconds time_to_settle{1};
 constexpr std::chrono::seconds first_repeats{10};
 constexpr std::chrono::seconds later_repeats{60};
-/// The delay before an examination that has failed for a shortage is repeated.
+/// The delay before an examination that has failed for a shortage, or has lacked probes, is repeated.
 constexpr std::chrono::seconds after_shortage{2};
 constexpr unsigned quick_repeats = 10;
 constexpr std::size_t examined_per_link = 8;
@@ -34,14 +32,28 @@ bool followed_heard_master(const Instance &instance) {
   return instance.mastered_by() == Why::master_resigned || instance.mastered_by() == Why::preempted;
 }
 
+/// Adds the earlier findings that rest on probes, because an examination that lacks probes cannot refute them.
+void keep_holders(std::vector<DoctorFinding> &findings, std::span<const DoctorFinding> earlier) {
+  for (const auto &one : earlier)
+    if (one.kind == FindingKind::address_in_use &&
+        std::ranges::find(findings, one.other, &DoctorFinding::other) == findings.end())
+      findings.push_back(one);
+}
+
 }  // namespace
 
 /// One examination. Its thread alone touches the results until it has been joined.
 struct Examiner::Round {
   std::vector<ExaminedInstance> instances;
-  std::vector<base::HardwareAddress> own_hardware;
+  HostAddresses host;
+  ProbePacing pacing;
   base::UniqueFd cancel{eventfd(0, EFD_CLOEXEC)};
-  std::map<std::string, std::vector<DoctorFinding>> findings;
+  /// Open only if the probes are paced.
+  base::UniqueFd turn_granted;
+  /// Only the protocol thread touches it.
+  Pacer::Turn turn;
+  std::map<std::string, Diagnosis> diagnoses;
+  std::set<base::InterfaceIndex> reflecting;
   std::string failure;
   bool must_repeat = false;
   event::SideThread thread;
@@ -52,12 +64,14 @@ struct Examiner::Round {
   }
 
   void work() try {
-    const auto seen = examine(instances, own_hardware, cancel.borrow());
+    const auto seen = examine(instances, host, cancel.borrow(), pacing);
     must_repeat = netlink::failed_transiently(seen);
-    if (!seen)
+    if (!seen) {
       failure = seen.error().message();
-    else
-      for (const auto &instance : instances) findings[instance.plan.name] = diagnose(instance, *seen).findings;
+      return;
+    }
+    reflecting = seen->reflecting;
+    for (const auto &instance : instances) diagnoses[instance.plan.name] = diagnose(instance, *seen);
   } catch (const std::exception &error) {
     // An examination that runs out of memory must not cost the VIPs.
     failure = error.what();
@@ -65,7 +79,7 @@ struct Examiner::Round {
   }
 };
 
-Examiner::Examiner(const Site &site) : site_{site}, timer_{site.io} {}
+Examiner::Examiner(const Site &site, bool enabled) : site_{site}, timer_{site.io}, stopped_{!enabled} {}
 
 Examiner::~Examiner() = default;
 
@@ -76,14 +90,17 @@ void Examiner::stop() {
 
 void Examiner::note_state(std::string_view instance, State state) {
   if (const auto known = appointments_.find(instance); known != appointments_.end()) appointments_.erase(known);
-  if (state != State::master) return;
+  if (stopped_ || state != State::master) return;
   const auto due = base::Clock::now() + time_to_settle;
   appointments_.emplace(instance, Appointment{.due = due, .for_takeover = true});
   look_at(due);
 }
 
-void Examiner::note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender) {
-  if (announced_.size() < max_announced_vips) announced_[address] = sender;
+void Examiner::note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender,
+                                 bool may_be_echo) {
+  if (stopped_) return;
+  if (announced_.size() < max_announced_vips && announced_[address].size() < max_announcers)
+    announced_[address].insert({sender, may_be_echo});
   look_at(base::Clock::now() + time_to_settle);
 }
 
@@ -113,13 +130,21 @@ void Examiner::take_announcements(base::Instant now) {
     if (instance->router().state() != State::master) continue;
     for (const auto &vip : instance->plan().addresses) {
       const auto found = announced.find(vip.address.address);
-      if (found == announced.end() || std::ranges::find(own, found->second) != own.end()) continue;
-      auto &appointment = appointments_[instance->plan().name];
-      if (!appointment.due) appointment.due = now;
-      appointment.for_takeover = false;
-      if (appointment.announcers.size() < max_announcers) appointment.announcers.insert(found->second.to_string());
+      if (found == announced.end()) continue;
+      for (const auto &sender : found->second)
+        if (std::ranges::find(own, sender.hardware) == own.end()) add_announcer(instance->plan(), sender, now);
     }
   }
+}
+
+void Examiner::add_announcer(const InstancePlan &plan, const Sender &sender, base::Instant now) {
+  if (sender.may_be_echo && reflecting_.contains(plan.base_interface)) return;
+  auto &appointment = appointments_[plan.name];
+  auto &known = sender.may_be_echo ? appointment.possible_echoes : appointment.announcers;
+  const bool is_new = known.size() < max_announcers && known.insert(sender.hardware.to_string()).second;
+  // A warning that is checked once a minute must not delay the detection of a second master.
+  if (!appointment.due || (is_new && appointment.repeats > 0)) appointment.due = now;
+  appointment.for_takeover = false;
 }
 
 /// Chooses the instances that have waited longest, and drops the entries of instances that a reload has removed.
@@ -150,17 +175,37 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
     round_->instances.push_back(examined_instance(instance->plan(), site_.links, site_.picture, site_.own));
     appointments_[instance->plan().name].due.reset();
   }
-  round_->own_hardware = own_hardware_addresses(site_.picture);
+  round_->host = host_addresses(site_.picture, site_.own);
+  round_->pacing = make_pacing();
   auto work = [round = round_.get(), &io = site_.io, done = lifeline_.guard([this] { finish(); })]() mutable {
     round->work();
     boost::asio::post(io, std::move(done));
   };
-  const auto begun = round_->cancel ? round_->thread.begin(std::move(work))
-                                    : base::unexpected(base::SystemError{EMFILE, "make an eventfd"});
+  const bool has_descriptors = round_->cancel && (round_->turn_granted || round_->pacing.interval.count() == 0);
+  const auto begun = has_descriptors ? round_->thread.begin(std::move(work))
+                                     : base::unexpected(base::SystemError{EMFILE, "make an eventfd"});
   if (begun) return;
   round_->failure = begun.error().message();
   round_->must_repeat = netlink::failed_transiently(begun);
   boost::asio::post(site_.io, lifeline_.guard([this] { finish(); }));
+}
+
+/// The requests of a round are posted before its finish(), so they never reach a later round.
+ProbePacing Examiner::make_pacing() {
+  base::Duration interval{};
+  for (const auto &instance : round_->instances)
+    for (const auto &probe : instance.probes)
+      interval = std::max(interval, site_.pacer.interval(probe.link, probe.address.family()));
+  if (interval.count() == 0) return {};
+  round_->turn_granted = base::UniqueFd{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  const auto request = lifeline_.guard([this](const AddressProbe &probe) {
+    round_->turn = site_.pacer.request_spare_turn(probe.link, probe.address.family(),
+                                                  [this] { eventfd_write(round_->turn_granted.number(), 1); });
+  });
+  const auto post_request = [&io = site_.io, request](const AddressProbe &probe) {
+    boost::asio::post(io, std::bind_front(request, probe));
+  };
+  return {interval, post_request, round_->turn_granted.borrow()};
 }
 
 void Examiner::finish() {
@@ -169,6 +214,7 @@ void Examiner::finish() {
   if (stopped_) return;
   if (!round->failure.empty() && !std::exchange(has_complained_, true))
     site_.log.warning("Cannot check for a split brain caused by filtered adverts: {}", round->failure);
+  if (round->failure.empty()) update_reflecting(*round);
   for (const auto &instance : site_.instances) {
     const auto &name = instance->plan().name;
     const auto known = appointments_.find(name);
@@ -179,22 +225,42 @@ void Examiner::finish() {
     }
     // An instance that a reload has changed meanwhile is examined again.
     const auto is_current = [&](const ExaminedInstance &one) { return one.plan == instance->plan(); };
-    if (std::ranges::any_of(round->instances, is_current)) conclude(*instance, std::move(round->findings[name]));
+    if (std::ranges::any_of(round->instances, is_current)) conclude(*instance, std::move(round->diagnoses[name]));
   }
   look();
 }
 
-void Examiner::conclude(Instance &instance, std::vector<DoctorFinding> findings) {
+void Examiner::update_reflecting(const Round &round) {
+  for (const auto &instance : round.instances)
+    if (!round.diagnoses.at(instance.plan.name).lacks_probes) reflecting_.erase(instance.plan.base_interface);
+  for (const auto &instance : round.instances)
+    for (const auto &probe : instance.probes)
+      if (round.reflecting.contains(probe.link)) reflecting_.insert(instance.plan.base_interface);
+}
+
+void Examiner::conclude(Instance &instance, Diagnosis diagnosis) {
   auto &appointment = appointments_[instance.plan().name];
+  auto &findings = diagnosis.findings;
   // The daemon learns the other kinds from the adverts that it receives, and from its own errors.
   std::erase_if(findings, [](const DoctorFinding &one) {
     return one.split_brain.empty() && one.kind != FindingKind::address_in_use;
   });
+  if (diagnosis.lacks_probes) keep_holders(findings, instance.findings());
+  if (reflecting_.contains(instance.plan().base_interface)) appointment.possible_echoes.clear();
   for (auto &finding : findings)
-    // Some virtual networks answer ARP on behalf of a host, but they send no GARP.
-    if (finding.kind == FindingKind::address_in_use) finding.is_error = appointment.announcers.contains(finding.other);
-  appointment.due = base::Clock::now() + (++appointment.repeats < quick_repeats ? first_repeats : later_repeats);
-  if (findings.empty()) appointments_.erase(instance.plan().name);
+    // Some virtual networks answer ARP on behalf of a host, but they announce nothing.
+    if (finding.kind == FindingKind::address_in_use)
+      finding.is_error =
+          appointment.announcers.contains(finding.other) || appointment.possible_echoes.contains(finding.other);
+  const auto now = base::Clock::now();
+  if (diagnosis.lacks_probes) {
+    appointment.due = now + (++appointment.incomplete < quick_repeats ? after_shortage : first_repeats);
+  } else if (findings.empty()) {
+    appointments_.erase(instance.plan().name);
+  } else {
+    appointment.incomplete = 0;
+    appointment.due = now + (++appointment.repeats < quick_repeats ? first_repeats : later_repeats);
+  }
   instance.note_findings(std::move(findings));
 }
 

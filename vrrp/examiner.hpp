@@ -2,7 +2,8 @@
 ///
 /// A master is examined a second after it has taken over without hearing its predecessor, a second after another host
 /// has announced one of its VIPs, and again while it has a finding. Findings are only reported: no state, priority or
-/// timer depends on them. An examination that fails for a shortage is repeated, and the earlier findings stay.
+/// timer depends on them. An examination that fails for a shortage is repeated, and the earlier findings stay. So is
+/// one whose probes have found no turn in the pacer, where announcements go first.
 ///
 /// Thread: the protocol thread. Each examination and its diagnosis run in a thread that ends with them.
 #pragma once
@@ -21,7 +22,9 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/announce/pacer.hpp"
+#include "vrrp/doctor/diagnosis.hpp"
+#include "vrrp/doctor/examination.hpp"
 #include "vrrp/instance.hpp"
 
 namespace sempervivum::vrrp {
@@ -36,13 +39,16 @@ class Examiner {
     const std::vector<VirtualLinkPlan> &links;
     const netlink::Picture &picture;
     const OwnAddresses &own;
+    Pacer &pacer;
   };
 
-  explicit Examiner(const Site &site);
+  /// An Examiner that is not enabled does nothing.
+  Examiner(const Site &site, bool enabled);
   ~Examiner();
 
   void note_state(std::string_view instance, State state);
-  void note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender);
+  /// `may_be_echo` is the result of announce/echo_counter.hpp.
+  void note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo);
   /// Cancels the running examination, and starts no further one.
   void stop();
 
@@ -54,28 +60,43 @@ class Examiner {
     bool for_takeover = false;
     /// Examinations in a row that had a finding.
     unsigned repeats = 0;
+    /// Examinations in a row that lacked probes.
+    unsigned incomplete = 0;
     /// The hardware addresses that have announced its VIPs.
     std::set<std::string> announcers{};
+    /// The virtual MACs whose announcements were this host's own if the port reflects, and otherwise a peer's.
+    std::set<std::string> possible_echoes{};
+  };
+  struct Sender {
+    base::HardwareAddress hardware;
+    bool may_be_echo = false;
+
+    auto operator<=>(const Sender &) const = default;
   };
   struct Round;
 
   void look_at(base::Instant time);
   void look();
   void take_announcements(base::Instant now);
+  void add_announcer(const InstancePlan &plan, const Sender &sender, base::Instant now);
   std::vector<const Instance *> choose(base::Instant now);
   void begin(std::span<const Instance *const> chosen);
+  ProbePacing make_pacing();
   void finish();
-  void conclude(Instance &instance, std::vector<DoctorFinding> findings);
+  void update_reflecting(const Round &round);
+  void conclude(Instance &instance, Diagnosis diagnosis);
 
   Site site_;
   boost::asio::steady_timer timer_;
   std::optional<base::Instant> armed_for_;
   std::map<std::string, Appointment, std::less<>> appointments_;
   /// The VIPs that other hosts have announced. The next look() matches them with the instances in one pass.
-  std::map<base::IpAddress, base::HardwareAddress> announced_;
+  std::map<base::IpAddress, std::set<Sender>> announced_;
+  /// The interfaces whose port has reflected this host's frames in their last examination.
+  std::set<base::InterfaceName> reflecting_;
   std::unique_ptr<Round> round_;
   bool has_complained_ = false;
-  bool stopped_ = false;
+  bool stopped_;
   base::Lifeline lifeline_;
 };
 

@@ -78,7 +78,7 @@ class HardwareAddress {
   std::span<const std::byte> bytes() const { return {octets_.data(), size_}; }
   /// "00:00:5e:00:01:33"
   std::string to_string() const;
-  constexpr bool operator==(const HardwareAddress &) const = default;
+  constexpr auto operator<=>(const HardwareAddress &) const = default;
 
  private:
   std::array<std::byte, 20> octets_{};

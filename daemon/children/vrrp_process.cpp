@@ -82,6 +82,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
       io_, log_, runner_,
       {.keep_addresses_at_stop = !options_.release_vrrp,
        .log_addresses = options_.log_addresses,
+       .examines_masters = options_.examine_masters,
        .late = [this](base::Duration lag) { auto_priority_->note(lag); },
        .command_buffer = buffers.cmd.value_or(0),
        .monitor_buffer = buffers.monitor.value_or(0),

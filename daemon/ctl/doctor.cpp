@@ -42,7 +42,7 @@ base::Expected<DoctorReport, std::string> examine_host(const parser::Config &con
   std::vector<vrrp::ExaminedInstance> instances;
   for (const auto &one : plan.instances)
     instances.push_back(vrrp::examined_instance(one, plan.links, monitor->picture(), own));
-  auto seen = vrrp::examine(instances, vrrp::own_hardware_addresses(monitor->picture()));
+  auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->picture(), own));
   if (!seen)
     return base::unexpected(seen.error().message() +
                             (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));

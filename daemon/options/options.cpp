@@ -225,6 +225,9 @@ constexpr std::array table{
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
               "instances with nopreempt or preempt_delay, or all",
               apply_await_link},
+    OptionRow{0, "no-examination", none, "",
+              "do not examine a master for a split brain by ARP probes, neighbour solicitations and packet capture",
+              set<&Options::examine_masters, false>},
     OptionRow{0, "no-new-privileges", none, "", "prevent scripts from gaining privileges (sudo, set-user-ID files)",
               set<&Options::no_new_privileges, true>},
     OptionRow{0, "status", required, "all|root|GROUP|off", "who may query the daemon's status with keepalivedctl (all)",

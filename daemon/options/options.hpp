@@ -72,6 +72,8 @@ struct Options {
   std::optional<base::Duration> fast_failover;
   vrrp::ResetConnections reset_connections = vrrp::ResetConnections::automatic;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
+  /// False with --no-examination: a master neither probes nor captures packets to look for a second master.
+  bool examine_masters = true;
   /// False with -I: at stop the services and servers stay in IPVS.
   bool release_ipvs = true;
   /// -a: added and removed addresses are logged.

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstring>
 #include <deque>
+#include <span>
 #include <utility>
 
 #include "base/descriptor.hpp"
@@ -53,6 +54,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
   void add(const std::shared_ptr<Job> &job);
 
   Counters counters;
+  EchoCounter echoes;
 
  private:
   static constexpr std::size_t slots_at_once = 64;
@@ -165,6 +167,9 @@ bool Announcer::Impl::transmit() {
     if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return false;
     if (sent < 0) counters.last_error = errno;
     if (sent < 0 && base::is_shortage(counters.last_error)) keep_unsent(slots_[first_]);
+    const auto now = base::Clock::now();
+    for (const auto &slot : std::span{slots_}.subspan(first_, static_cast<std::size_t>(std::max(sent, 0))))
+      echoes.on_sent(slot.announcement.hardware, now);
     // An error applies only to the first frame of the batch.
     (sent < 0 ? counters.failed : counters.sent) += static_cast<std::uint64_t>(std::max(sent, 1));
     const auto gone = static_cast<std::size_t>(std::max(sent, 1));
@@ -263,5 +268,7 @@ Announcer::Burst Announcer::announce(Addresses addresses, unsigned rounds) {
 }
 
 const Announcer::Counters &Announcer::counters() const { return impl_->counters; }
+
+EchoCounter &Announcer::echoes() { return impl_->echoes; }
 
 }  // namespace sempervivum::vrrp

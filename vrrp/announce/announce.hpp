@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "vrrp/announce/echo_counter.hpp"
 #include "vrrp/protocol/announcement_frame.hpp"
 
 namespace sempervivum::vrrp {
@@ -70,6 +71,7 @@ class Announcer {
   [[nodiscard]] Burst announce(Addresses addresses, unsigned rounds);
 
   const Counters &counters() const;
+  EchoCounter &echoes();
 
  private:
   class Impl;

@@ -1,7 +1,8 @@
 /// Receives the GARPs and the unsolicited neighbour advertisements of other hosts.
 ///
 /// They show that another host has taken an address even where its adverts do not arrive. Socket filters drop all
-/// other ARP and ICMPv6 packets in the kernel.
+/// other ARP and ICMPv6 packets in the kernel. An answer is not an announcement, not even the answer to our own GARP,
+/// because some networks answer on behalf of a host.
 ///
 /// Thread: the protocol thread only.
 #pragma once

@@ -30,17 +30,30 @@ class Pacer::Lane {
     serve(now);
   }
 
- private:
-  /// Sends one announcement if it is due, and arms the timer for the next.
-  void serve(base::Instant now) {
-    if (now >= free_at_) free_at_ = now + send_one();
-    if (!queue_.empty()) turn_.arm(free_at_);
+  void add(const Turn &request, base::Instant now) {
+    request_ = request;
+    serve(now);
   }
 
-  /// Returns the pause before the next announcement.
-  base::Duration send_one() {
+ private:
+  /// Sends one announcement or grants the request if that is due, and arms the timer for the next.
+  void serve(base::Instant now) {
     while (!queue_.empty() && queue_.front().expired()) queue_.pop_front();
-    if (queue_.empty()) return {};
+    if (!queue_.empty() && now >= free_at_) {
+      free_at_ = now + send_one();
+      spare_at_ = std::max(spare_at_ + spacing_, free_at_);
+    }
+    if (!queue_.empty()) return turn_.arm(free_at_);
+    const auto granted = request_.lock();
+    if (!granted) return;
+    if (now < spare_at_) return turn_.arm(spare_at_);
+    request_.reset();
+    spare_at_ = now + spacing_;
+    (*granted)();
+  }
+
+  /// Sends an announcement of the first job, and returns the pause before the next one.
+  base::Duration send_one() {
     const auto job = queue_.front().lock();
     one_->front() = (*job->addresses)[job->indices[job->next]];
     job->sent = announcer_.announce(one_, 1);
@@ -65,7 +78,10 @@ class Pacer::Lane {
 
   Announcer &announcer_;
   base::Duration spacing_;
+  /// When the next announcement may be sent, and when the next probe may.
   base::Instant free_at_{};
+  base::Instant spare_at_{};
+  Turn::weak_type request_;
   std::deque<std::weak_ptr<Job>> queue_;
   /// Reused for every announcement, to avoid allocating a list.
   std::shared_ptr<std::vector<Announcement>> one_ = std::make_shared<std::vector<Announcement>>(1);
@@ -94,15 +110,27 @@ const GarpIntervals *Pacer::pace_of(const std::string &interface) const {
   return found == paces_.end() ? nullptr : &*found;
 }
 
-Pacer::Lane *Pacer::lane_of(const Announcement &announcement) {
-  const auto *link = picture_.link(announcement.link);
-  const auto *pace = link == nullptr ? nullptr : pace_of(link->name);
-  if (pace == nullptr) return nullptr;
-  const auto family = announcement.address.family();
-  const auto spacing = family == base::Family::ipv4 ? pace->ipv4 : pace->ipv6;
-  if (spacing.count() == 0) return nullptr;
-  const auto index = static_cast<std::size_t>(pace - paces_.data());
-  auto &lane = lanes_[{index, pace->interfaces.empty() ? link->name : std::string{}, family}];
+std::optional<Pacer::Key> Pacer::key_of(base::InterfaceIndex index, base::Family family) const {
+  const auto *link = picture_.link(index);
+  if (link == nullptr) return std::nullopt;
+  if (const auto *lower = picture_.link_below(*link)) link = lower;
+  const auto *pace = pace_of(link->name);
+  if (pace == nullptr) return std::nullopt;
+  return Key{static_cast<std::size_t>(pace - paces_.data()), pace->interfaces.empty() ? link->name : std::string{},
+             family};
+}
+
+base::Duration Pacer::interval(base::InterfaceIndex link, base::Family family) const {
+  const auto key = key_of(link, family);
+  if (!key) return {};
+  return family == base::Family::ipv4 ? paces_[key->pace].ipv4 : paces_[key->pace].ipv6;
+}
+
+Pacer::Lane *Pacer::lane_of(base::InterfaceIndex link, base::Family family) {
+  const auto key = key_of(link, family);
+  const auto spacing = interval(link, family);
+  if (!key || spacing.count() == 0) return nullptr;
+  auto &lane = lanes_[*key];
   if (!lane) lane = std::make_unique<Lane>(timers_, announcer_, spacing);
   return lane.get();
 }
@@ -110,7 +138,8 @@ Pacer::Lane *Pacer::lane_of(const Announcement &announcement) {
 Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rounds) {
   if (paces_.empty() || !addresses || rounds == 0) return {.now = announcer_.announce(addresses, rounds), .later = {}};
   std::map<Lane *, std::vector<std::size_t>> by_lane;
-  for (std::size_t at = 0; at < addresses->size(); ++at) by_lane[lane_of((*addresses)[at])].push_back(at);
+  for (std::size_t at = 0; at < addresses->size(); ++at)
+    by_lane[lane_of((*addresses)[at].link, (*addresses)[at].address.family())].push_back(at);
   auto unpaced = std::make_shared<std::vector<Announcement>>();
   for (const auto at : by_lane[nullptr]) unpaced->push_back((*addresses)[at]);
   Burst burst{.now = announcer_.announce(std::move(unpaced), rounds), .later = {}};
@@ -122,6 +151,15 @@ Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rou
     lane->add(job, now);
   }
   return burst;
+}
+
+Pacer::Turn Pacer::request_spare_turn(base::InterfaceIndex link, base::Family family, std::function<void()> granted) {
+  auto request = std::make_shared<const std::function<void()>>(std::move(granted));
+  if (auto *lane = lane_of(link, family))
+    lane->add(request, base::Clock::now());
+  else
+    (*request)();
+  return request;
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,16 +1,21 @@
 /// Spaces announcements according to garp_interval and gna_interval. The global keywords apply to each interface
-/// separately, and those of a garp_group to its interfaces together.
+/// separately, and those of a garp_group to its interfaces together. A VMAC or ipvlan counts as the interface below it.
 ///
 /// A lane is a queue of announcements that share one interval; IPv4 and IPv6 have separate lanes. Within a lane every
 /// queued address is announced once before any is repeated. Announcements without a lane are sent at once
 /// (announce.hpp). One that fails for a shortage gets another turn in its lane.
 ///
+/// The probes of an examination use only the turns that no announcement needs, so an announcement never waits for a
+/// probe. One that follows a probe too closely makes the next probe wait longer, which keeps the average rate.
+///
 /// Thread: the protocol thread only.
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,14 +37,22 @@ class Pacer {
     std::vector<std::shared_ptr<Job>> later;
   };
 
+  /// A request for a turn. Destroying it cancels the request.
+  using Turn = std::shared_ptr<const std::function<void()>>;
+
   Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture);
   Pacer(const Pacer &) = delete;
   Pacer &operator=(const Pacer &) = delete;
   ~Pacer();
 
-  /// Sets the intervals. If they differ from the current ones, queued announcements are discarded.
+  /// Sets the intervals. If they differ from the current ones, queued announcements and requests are discarded.
   void set(std::vector<GarpIntervals> paces);
   [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds);
+  /// Returns the interval that applies on the link, or 0.
+  base::Duration interval(base::InterfaceIndex link, base::Family family) const;
+  /// Calls `granted` when one probe may be sent on the link, which may be within this call. A lane keeps only its
+  /// latest request.
+  [[nodiscard]] Turn request_spare_turn(base::InterfaceIndex link, base::Family family, std::function<void()> granted);
 
  private:
   class Lane;
@@ -53,7 +66,8 @@ class Pacer {
   };
 
   const GarpIntervals *pace_of(const std::string &interface) const;
-  Lane *lane_of(const Announcement &announcement);
+  std::optional<Key> key_of(base::InterfaceIndex index, base::Family family) const;
+  Lane *lane_of(base::InterfaceIndex link, base::Family family);
 
   event::Timers &timers_;
   Announcer &announcer_;

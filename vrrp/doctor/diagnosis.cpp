@@ -241,6 +241,11 @@ class Diagnostician {
   }
 
   void check_holders() {
+    result_.lacks_probes = std::ranges::any_of(instance_.probes, [this](const AddressProbe &probe) {
+      return seen_.unprobed.contains({probe.link, probe.address});
+    });
+    if (result_.lacks_probes)
+      result_.notes.emplace_back("a probe could not be sent, so another host may have its VIPs");
     for (const auto &probe : instance_.probes)
       for (const auto &[address, link, hardware] : seen_.holders) {
         if (address != probe.address || link != probe.link) continue;

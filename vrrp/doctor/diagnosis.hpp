@@ -15,6 +15,8 @@ struct Diagnosis {
   std::vector<DoctorFinding> findings{};
   /// What could not be checked, and why.
   std::vector<std::string> notes{};
+  /// A probe that the diagnosis needs was not sent, so a finding address-in-use may be missing.
+  bool lacks_probes = false;
 };
 
 Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen);

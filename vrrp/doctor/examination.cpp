@@ -4,6 +4,7 @@
 #include <net/ethernet.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -20,6 +21,7 @@
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/doctor/frames.hpp"
 #include "vrrp/doctor/host_facts.hpp"
+#include "vrrp/doctor/probe_schedule.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 
@@ -31,9 +33,6 @@ using std::chrono::milliseconds;
 
 /// This exceeds the time for which a stopping master keeps its VIPs without sending adverts.
 constexpr milliseconds min_examination_time{1200};
-constexpr milliseconds probe_spacing{5};
-constexpr milliseconds answer_timeout{500};
-constexpr int probe_rounds = 3;
 // Limits per interface. 255 instances at ten adverts a second, read before and after the filter, stay below them.
 constexpr std::size_t max_adverts_per_link = 25000;
 constexpr std::size_t max_answers_per_link = 1000;
@@ -41,6 +40,8 @@ constexpr std::size_t max_unrelated_routers = 64;
 // Limits per VIP and per instance, respectively.
 constexpr std::size_t max_holders_per_vip = 8;
 constexpr std::size_t max_related_routers = 8;
+/// This host's own answer, its echo, and the answer of another host.
+constexpr std::size_t max_frames_per_probe = 3;
 constexpr std::size_t tapped_per_turn = 64;
 constexpr std::size_t largest_frame = 60 + ah_header_size + max_advert_size;
 
@@ -59,18 +60,16 @@ struct PostFilterSocket {
 
 class Examination {
  public:
-  Examination(std::span<const ExaminedInstance> instances, const std::vector<base::HardwareAddress> &own_hardware)
-      : own_hardware_{own_hardware} {
+  Examination(std::span<const ExaminedInstance> instances, const HostAddresses &host, const ProbePacing &pacing)
+      : host_{host}, pacing_{pacing} {
     seen_.daemon_runs = is_vrrp_daemon_running();
     seen_.duration = min_examination_time;
     for (const auto &instance : instances)
       if (instance.link_is_up) admit(instance);
-    const auto round = probe_spacing * static_cast<int>(probes_.size());
-    seen_.duration = std::max<base::Duration>(seen_.duration, round + answer_timeout);
-    round_ = std::max<base::Duration>(round, std::chrono::seconds{1});
+    seen_.unprobed = probed_;
     related_left_ = max_unrelated_routers + max_related_routers * instances.size();
     adverts_left_ = max_adverts_per_link * links_.size();
-    answers_left_ = max_answers_per_link * probed_links_.size() + probe_rounds * probes_.size();
+    answers_left_ = max_answers_per_link * probed_links_.size() + max_frames_per_probe * probe_rounds * probes_.size();
     unrelated_left_ = max_unrelated_routers * links_.size();
   }
 
@@ -81,28 +80,33 @@ class Examination {
     if (!answers) return base::unexpected(answers.error());
     const auto drops_before = reverse_path_drops();
     std::vector<pollfd> waits{
-        {cancel.number(), POLLIN, 0}, {adverts->number(), POLLIN, 0}, {answers->number(), POLLIN, 0}};
+        {cancel.number(), POLLIN, 0}, {adverts->number(), POLLIN, 0}, {answers->number(), POLLIN, 0}, {-1, POLLIN, 0}};
     for (const auto &raw : post_filter_sockets_) waits.push_back({raw.fd.number(), POLLIN, 0});
-    begin_ = base::Clock::now();
-    const auto end = begin_ + seen_.duration;
-    for (auto now = begin_; now < end && !seen_.advert_flood; now = base::Clock::now()) {
-      const auto next = send_probes(answers->borrow(), now).value_or(end);
+    const auto begin = base::Clock::now();
+    ProbeSchedule schedule{probes_, pacing_.interval, begin, seen_.duration};
+    for (auto now = begin; now < schedule.end() && !seen_.advert_flood; now = base::Clock::now()) {
+      const auto next = send_due_probe(schedule, answers->borrow(), waits[3].revents != 0).value_or(schedule.end());
+      waits[3] = {awaits_turn_ ? pacing_.turn_granted.number() : -1, POLLIN, 0};
       poll(waits.data(), waits.size(), static_cast<int>(std::chrono::ceil<milliseconds>(next - now).count()));
       if (waits[0].revents != 0) return base::unexpected(base::SystemError{ECANCELED, "examine"});
       if (waits[1].revents != 0) read_tap(adverts->borrow(), &Examination::take_advert);
       if (waits[2].revents != 0) read_tap(answers->borrow(), &Examination::take_answer);
       if (seen_.answer_flood) waits[2].fd = -1;
       for (std::size_t at = 0; at < post_filter_sockets_.size(); ++at)
-        if (waits[3 + at].revents != 0) read_post_filter(post_filter_sockets_[at]);
+        if (waits[4 + at].revents != 0) read_post_filter(post_filter_sockets_[at]);
     }
     // An advert that the packet socket has just captured must not count as dropped.
     for (const auto &raw : post_filter_sockets_) read_post_filter(raw);
-    conclude(end, reverse_path_drops() - drops_before);
+    // If this thread was held up, the answers to the last probe are still unread.
+    read_tap(answers->borrow(), &Examination::take_answer);
+    seen_.duration = schedule.end() - begin;
+    conclude(schedule.end(), reverse_path_drops() - drops_before);
     return std::move(seen_);
   }
 
  private:
   using RouterKey = std::tuple<InterfaceIndex, base::Vrid, base::IpAddress, base::IpAddress>;
+  using SentAnswer = std::pair<InterfaceIndex, std::vector<std::byte>>;
   using Take = void (Examination::*)(const sockaddr_ll &, std::span<const std::byte>);
 
   void admit(const ExaminedInstance &instance) {
@@ -143,18 +147,24 @@ class Examination {
     return true;
   }
 
-  /// Sends the next probe if it is due. Returns when to call again, or nothing if all probes have been sent.
-  std::optional<base::Instant> send_probes(base::Fd socket, base::Instant now) {
-    if (probes_sent_ == probe_rounds * probes_.size()) return std::nullopt;
-    const auto due = begin_ + round_ * static_cast<int>(probes_sent_ / probes_.size()) +
-                     probe_spacing * static_cast<int>(probes_sent_ % probes_.size());
-    if (std::max(due, now) + answer_timeout > begin_ + seen_.duration && probes_sent_ >= probes_.size())
+  /// Sends the next probe if it is due and has its turn. Returns when to call again, or nothing if no timer is needed.
+  std::optional<base::Instant> send_due_probe(ProbeSchedule &schedule, base::Fd socket, bool is_granted) {
+    eventfd_t turns = 0;
+    const bool has_turn = is_granted && eventfd_read(pacing_.turn_granted.number(), &turns) == 0;
+    if (has_turn) awaits_turn_ = false;
+    const auto now = base::Clock::now();
+    const auto due = schedule.due(now);
+    if (!due || *due > now) return due;
+    if (pacing_.interval.count() > 0 && !has_turn) {
+      if (!std::exchange(awaits_turn_, true)) pacing_.request_turn(schedule.next());
       return std::nullopt;
-    if (due > now) return due;
-    const auto &probe = probes_[probes_sent_++ % probes_.size()];
-    // A host that has released the address since the last probe must not be reported.
-    std::erase_if(seen_.holders,
-                  [&](const AddressHolder &one) { return one.address == probe.address && one.link == probe.link; });
+    }
+    send_probe(socket, schedule.next());
+    schedule.advance(base::Clock::now());
+    return now;
+  }
+
+  void send_probe(base::Fd socket, const AddressProbe &probe) {
     const auto frame = build_probe(probe);
     sockaddr_ll target{};
     target.sll_family = AF_PACKET;
@@ -162,9 +172,13 @@ class Examination {
     target.sll_ifindex = static_cast<int>(probe.link.value());
     target.sll_halen = ETH_ALEN;
     std::memcpy(target.sll_addr, frame.destination.bytes().data(), ETH_ALEN);
-    sendto(socket.number(), frame.packet.data(), frame.packet.size(), 0, reinterpret_cast<const sockaddr *>(&target),
-           sizeof target);
-    return now;
+    if (sendto(socket.number(), frame.packet.data(), frame.packet.size(), 0,
+               reinterpret_cast<const sockaddr *>(&target), sizeof target) < 0)
+      return;
+    seen_.unprobed.erase({probe.link, probe.address});
+    // A host that has released the address since the last probe must not be reported.
+    std::erase_if(seen_.holders,
+                  [&](const AddressHolder &one) { return one.address == probe.address && one.link == probe.link; });
   }
 
   void read_tap(base::Fd socket, Take take) {
@@ -188,7 +202,7 @@ class Examination {
   }
   bool is_from_elsewhere(const sockaddr_ll &from) const {
     return from.sll_pkttype != PACKET_OUTGOING && from.sll_pkttype != PACKET_OTHERHOST &&
-           std::ranges::find(own_hardware_, sender_of(from)) == own_hardware_.end();
+           std::ranges::find(host_.hardware, sender_of(from)) == host_.hardware.end();
   }
   /// Takes one from the budget `left`. Returns false, and sets `flood`, if the budget is used up.
   static bool spend(std::size_t &left, bool &flood) {
@@ -201,9 +215,11 @@ class Examination {
     auto router = spend(adverts_left_, seen_.advert_flood) ? read_advert_frame(packet) : std::nullopt;
     if (!router) return;
     const auto link = link_of(from);
-    if (from.sll_pkttype == PACKET_OUTGOING)
+    // A list of unicast peers may include this host.
+    if (from.sll_pkttype == PACKET_OUTGOING && !host_.contains(router->arrival.destination, link))
       for (const auto where : {link, InterfaceIndex{}})
         ++seen_.sent[{where, router->arrival.source.family(), router->vrid}];
+    if (host_.contains(router->arrival.source, link)) return;
     if (!is_from_elsewhere(from) || !(links_.contains(link) || links_.contains({}))) return;
     const RouterKey key{link, router->vrid, router->arrival.source, router->arrival.destination};
     const auto known = routers_.find(key);
@@ -224,9 +240,10 @@ class Examination {
   }
 
   void take_answer(const sockaddr_ll &from, std::span<const std::byte> packet) {
-    if (!spend(answers_left_, seen_.answer_flood) || !is_from_elsewhere(from)) return;
+    if (!spend(answers_left_, seen_.answer_flood)) return;
     const auto address = answered_address(ntohs(from.sll_protocol), packet);
     if (!address || !probed_.contains({link_of(from), *address})) return;
+    if (is_own_answer(from, packet) || !is_from_elsewhere(from)) return;
     const AddressHolder holder{*address, link_of(from), sender_of(from)};
     auto &holders = seen_.holders;
     if (std::ranges::find(holders, holder) == holders.end() &&
@@ -234,10 +251,25 @@ class Examination {
       holders.push_back(holder);
   }
 
+  /// Returns whether this host is sending the answer, or has sent it before. A port in hairpin mode reflects our probe
+  /// and then our answer to it. The answer of a peer's VMAC has the same bytes, so each sent one explains one arrival.
+  bool is_own_answer(const sockaddr_ll &from, std::span<const std::byte> packet) {
+    const auto bytes = without_padding(ntohs(from.sll_protocol), packet);
+    SentAnswer answer{link_of(from), {bytes.begin(), bytes.end()}};
+    if (from.sll_pkttype == PACKET_OUTGOING) {
+      sent_answers_.insert(std::move(answer));
+      return true;
+    }
+    if (sent_answers_.extract(answer).empty()) return false;
+    seen_.reflecting.insert(answer.first);
+    return true;
+  }
+
   void read_post_filter(const PostFilterSocket &raw) {
     IncomingBatch<1, largest_frame> batch;
     while (batch.take(raw.fd.borrow()) == 1 && spend(adverts_left_, seen_.advert_flood))
-      if (const auto delivery = batch.read(0, raw.plan))
+      if (const auto delivery = batch.read(0, raw.plan);
+          delivery && !host_.contains(delivery->arrival.source, raw.link))
         seen_.delivered.emplace(raw.link, delivery->arrival.source,
                                 claimed_vrid(advert_in(delivery->message, raw.plan.protocol)));
   }
@@ -254,7 +286,8 @@ class Examination {
     }
   }
 
-  const std::vector<base::HardwareAddress> &own_hardware_;
+  const HostAddresses &host_;
+  const ProbePacing &pacing_;
   std::set<InterfaceIndex> links_;
   std::set<base::Vrid> vrids_;
   std::set<base::IpAddress> vips_;
@@ -262,10 +295,8 @@ class Examination {
   std::vector<AddressProbe> probes_;
   std::set<InterfaceIndex> probed_links_;
   std::set<std::pair<InterfaceIndex, base::IpAddress>> probed_;
-  std::size_t probes_sent_ = 0;
-  /// From one probe for an address to the next.
-  base::Duration round_{};
-  base::Instant begin_{};
+  bool awaits_turn_ = false;
+  std::multiset<SentAnswer> sent_answers_;
   std::size_t adverts_left_ = 0;
   std::size_t answers_left_ = 0;
   std::size_t related_left_ = 0;
@@ -277,9 +308,9 @@ class Examination {
 
 }  // namespace
 
-base::SystemResult<Observation> examine(std::span<const ExaminedInstance> instances,
-                                        const std::vector<base::HardwareAddress> &own_hardware, base::Fd cancel) {
-  return Examination{instances, own_hardware}.run(cancel);
+base::SystemResult<Observation> examine(std::span<const ExaminedInstance> instances, const HostAddresses &host,
+                                        base::Fd cancel, const ProbePacing &pacing) {
+  return Examination{instances, host, pacing}.run(cancel);
 }
 
 }  // namespace sempervivum::vrrp

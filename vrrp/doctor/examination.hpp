@@ -5,8 +5,8 @@
 /// Thread: any but the protocol thread, because it blocks for the whole examination.
 #pragma once
 
+#include <functional>
 #include <span>
-#include <vector>
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
@@ -14,10 +14,20 @@
 
 namespace sempervivum::vrrp {
 
-/// The examination lasts three times the longest advert interval plus 0.3 s, and at least 1.2 s. Frames from
-/// `own_hardware` count as this host's. It ends early with ECANCELED when `cancel` becomes readable, and fails without
+/// Makes each probe wait for a turn of the daemon's pacer.
+struct ProbePacing {
+  /// The longest interval that applies to the probes. With 0 they do not wait.
+  base::Duration interval{};
+  /// Asks for one turn. It is called in the examination's thread, and not again before the turn is granted.
+  std::function<void(const AddressProbe &probe)> request_turn{};
+  /// An eventfd that becomes readable when the turn is granted.
+  base::Fd turn_granted{};
+};
+
+/// The examination lasts three times the longest advert interval plus 0.3 s, at least 1.2 s, and as long as its probes
+/// need (probe_schedule.hpp). It ends early with ECANCELED when `cancel` becomes readable, and fails without
 /// CAP_NET_RAW.
-base::SystemResult<Observation> examine(std::span<const ExaminedInstance> instances,
-                                        const std::vector<base::HardwareAddress> &own_hardware, base::Fd cancel = {});
+base::SystemResult<Observation> examine(std::span<const ExaminedInstance> instances, const HostAddresses &host,
+                                        base::Fd cancel = {}, const ProbePacing &pacing = {});
 
 }  // namespace sempervivum::vrrp

@@ -23,6 +23,7 @@ constexpr std::uint32_t ipv6_header_bytes = 40;
 constexpr std::uint32_t ipv6_next_header = 6;
 constexpr std::uint32_t ipv4_protocol_field = 9;
 constexpr std::size_t advert_header_bytes = 8;
+constexpr std::size_t arp_packet_bytes = 28;
 /// The sender's protocol address in ARP over Ethernet, and the target in a neighbour advertisement.
 constexpr std::size_t arp_sender_field = sizeof(arphdr) + ETH_ALEN;
 constexpr std::size_t nd_target_field = ipv6_header_bytes + 8;
@@ -78,7 +79,7 @@ std::optional<Ipv4Packet> parse_either_family(FrameBytes packet) {
 ProbeFrame build_arp_probe(const AddressProbe &probe) {
   std::array<std::byte, ETH_ALEN> broadcast{};
   broadcast.fill(std::byte{0xff});
-  ProbeFrame frame{ETHERTYPE_ARP, base::HardwareAddress{broadcast}, std::vector<std::byte>(28)};
+  ProbeFrame frame{ETHERTYPE_ARP, base::HardwareAddress{broadcast}, std::vector<std::byte>(arp_packet_bytes)};
   ByteWriter writer{frame.packet};
   writer.put16(ARPHRD_ETHER);
   writer.put16(ETHERTYPE_IP);
@@ -172,6 +173,10 @@ std::optional<IpAddress> answered_address(std::uint16_t ether_type, FrameBytes p
   const auto field = family == Family::ipv4 ? arp_sender_field : nd_target_field;
   if (packet.size() < field + base::address_size(family)) return std::nullopt;
   return IpAddress{family, packet.subspan(field)};
+}
+
+std::span<const std::byte> without_padding(std::uint16_t ether_type, FrameBytes packet) {
+  return ether_type == ETHERTYPE_ARP ? packet.first(std::min(packet.size(), arp_packet_bytes)) : packet;
 }
 
 ProbeFrame build_probe(const AddressProbe &probe) {

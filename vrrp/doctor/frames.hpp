@@ -28,6 +28,9 @@ std::optional<SeenRouter> read_advert_frame(std::span<const std::byte> packet);
 /// Returns the IP address that an ARP reply or a neighbour advertisement resolves.
 std::optional<base::IpAddress> answered_address(std::uint16_t ether_type, std::span<const std::byte> packet);
 
+/// Returns an ARP packet without the bytes that Ethernet appends to a short frame, and any other packet unchanged.
+std::span<const std::byte> without_padding(std::uint16_t ether_type, std::span<const std::byte> packet);
+
 struct ProbeFrame {
   std::uint16_t ether_type = 0;
   base::HardwareAddress destination;

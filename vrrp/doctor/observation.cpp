@@ -12,8 +12,6 @@ using netlink::Link;
 using netlink::LinkFlag;
 using netlink::Picture;
 
-constexpr std::size_t max_probed_addresses = 4;
-
 /// Returns the interface below a virtual link, which need not exist yet, or else the named interface; null if missing.
 /// Nothing may be sent from a VMAC, because switches would learn its MAC at a backup's port.
 const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const Picture &picture) {
@@ -90,6 +88,22 @@ std::vector<base::HardwareAddress> own_hardware_addresses(const Picture &picture
     if (link.hardware_type == ARPHRD_ETHER && !is_virtual_mac(link.address)) addresses.push_back(link.address);
   });
   return addresses;
+}
+
+HostAddresses host_addresses(const Picture &picture, const OwnAddresses &own) {
+  HostAddresses host{.hardware = own_hardware_addresses(picture)};
+  picture.for_each_link([&](const Link &link) {
+    const auto *lower = picture.link_below(link);
+    picture.for_each_address(link.index, [&](const netlink::Address &one) {
+      const auto &address = one.address;
+      // A peer may send from a VIP, as an address owner does. The source that we give a VMAC is marked but not planned.
+      if (own.is_planned(address) && !own.matters(one) && own.source(link.index, address.family()) != address) return;
+      const bool is_scoped = address.family() == base::Family::ipv6 && address.is_link_local();
+      host.ip.emplace(address, is_scoped ? link.index : base::InterfaceIndex{});
+      if (is_scoped && lower != nullptr) host.ip.emplace(address, lower->index);
+    });
+  });
+  return host;
 }
 
 }  // namespace sempervivum::vrrp

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/address.hpp"
@@ -28,6 +29,9 @@ struct AddressProbe {
 
   bool operator==(const AddressProbe &) const = default;
 };
+
+/// Only so many VIPs of an instance are probed for.
+inline constexpr std::size_t max_probed_addresses = 4;
 
 struct ExaminedInstance {
   InstancePlan plan;
@@ -54,6 +58,21 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
 
 /// Returns the hardware addresses that are unique to this host, which excludes virtual MACs.
 std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::Picture &picture);
+
+/// The addresses by which an examination recognises this host's own packets.
+struct HostAddresses {
+  std::vector<base::HardwareAddress> hardware{};
+  /// The addresses from which the host may send adverts. A link-local one is listed with its interface and with the
+  /// one below that, and all others with 0.
+  std::set<std::pair<base::IpAddress, base::InterfaceIndex>> ip{};
+
+  /// Returns whether the address, as seen on `link`, is one of `ip`.
+  bool contains(const base::IpAddress &address, base::InterfaceIndex link) const {
+    return ip.contains({address, {}}) || ip.contains({address, link});
+  }
+};
+
+HostAddresses host_addresses(const netlink::Picture &picture, const OwnAddresses &own);
 
 /// Another router, described by its last advert that reached an interface. The values are not validated.
 struct SeenRouter {
@@ -108,9 +127,13 @@ struct Observation {
   std::set<std::tuple<base::InterfaceIndex, base::IpAddress, base::Vrid>> delivered{};
   /// The instances for which `delivered` is incomplete, because a raw socket could not be opened.
   std::set<std::string> not_listened_for{};
-  /// The number of adverts that this host sent. Link 0 has the total of all interfaces.
+  /// The number of adverts that this host sent to others. Link 0 has the total of all interfaces.
   std::map<std::tuple<base::InterfaceIndex, base::Family, base::Vrid>, unsigned> sent{};
   std::vector<AddressHolder> holders{};
+  /// The VIPs for which no probe could be sent, so that `holders` says nothing about them.
+  std::set<std::pair<base::InterfaceIndex, base::IpAddress>> unprobed{};
+  /// The interfaces at which this host's own answers came back.
+  std::set<base::InterfaceIndex> reflecting{};
   /// The increase of the kernel's counter IPReversePathFilter.
   std::uint64_t reverse_path_drops = 0;
   /// More packets arrived than one examination reads.

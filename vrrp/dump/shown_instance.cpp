@@ -41,8 +41,7 @@ std::string shown_interface(const DumpView &view, const Instance &instance) {
 
 const netlink::Link *lower_link(const DumpView &view, std::string_view interface) {
   const auto *link = view.picture.link(interface);
-  if (link == nullptr || (link->kind != netlink::Macvlan::name && link->kind != netlink::Ipvlan::name)) return nullptr;
-  return link->lower == link->index ? nullptr : view.picture.link(link->lower);
+  return link == nullptr ? nullptr : view.picture.link_below(*link);
 }
 
 // keepalived shows no_accept for an address owner too, although it drops no packets for one.

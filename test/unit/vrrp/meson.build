@@ -38,6 +38,7 @@ unit_tests += {'vrrp_doctor': {
   'sources': files(
     'doctor/diagnosis_test.cpp',
     'doctor/frames_test.cpp',
+    'doctor/probe_schedule_test.cpp',
   ),
   'dependencies': [vrrp_dep, boost],
 }}

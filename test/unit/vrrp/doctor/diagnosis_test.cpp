@@ -178,6 +178,16 @@ const Case cases[] = {
     {"a VIP that came or went", [](Scene &s) { s.filtered().us.changed = true; }, "note"},
     {"an interface that is down", [](Scene &s) { s.master(0).us.link_is_up = false; }, "note"},
     {"an interface without ARP", [](Scene &s) { s.us.probes.clear(); }, "note"},
+    {"a probe that was not sent",
+     [](Scene &s) {
+       s.alone().master().seen.unprobed = {{eth0, s.host(100)}};
+     },
+     "note"},
+    {"a probe that was not needed",
+     [](Scene &s) {
+       s.seen.unprobed = {{eth0, s.host(100)}};
+     },
+     ""},
     {"a flood of adverts", [](Scene &s) { s.master(0).seen.advert_flood = true; }, "note"},
     {"a flood of ARP", [](Scene &s) { s.filtered().seen.answer_flood = true; }, "filtered-here note"},
 };
