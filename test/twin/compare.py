@@ -79,6 +79,8 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
             say(THEIRS, "runs")
         if comparable and there.runs and here.refusal and not there.refusal and not is_known(OURS, here.refusal):
             say(OURS, here.refusal)
+        # keepalived's parent goes on while its child crashes again and again, and then there is nothing to compare with.
+        comparable = comparable and not (there.crash and is_known(THEIRS, there.crash))
         comparable = comparable and here.runs == there.runs and here.configuration == there.configuration
         comparable = comparable and not any("in settings" not in text for text in broken(there, host))
         # An explained difference stays explained for as long as it lasts.

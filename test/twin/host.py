@@ -34,6 +34,10 @@ PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{PLACE}/{name}.pid" for name in ("paren
 OPTIONS = ("-n", "-l", "-D", "-G", "-f", FILE, "-p", PARENT_PID, "-r", CHILD_PID, "-c", CHECKERS_PID)
 INTERFACES = {"eth0": 9, "eth1": 8}
 CUT_OFF, CUT_OFF_OF_TWO_MASTERS = 12.0, 3.0
+# For so many intervals after an advert its sender counts as sending.
+CURRENT = 2.5
+# A step of the loop waits for 0.1 s at most, so one that takes this long was delayed.
+HELD_UP = 0.2
 # A failure is known after a delay_loop, two attempts and the time between them.
 CHECKED = 1.6
 # Notifications that are about other routers or that report no change of state.
@@ -56,7 +60,7 @@ class Checkpoint:
     routers, both by (VRID, family); `lonely` are the routers with packet loss in either direction. `states` are the
     instances' states as the daemon reports them. `called` are the scripts since the event, unordered, because
     keepalived runs them concurrently. `again` describes how a replay differed from the run. `refusal` is the log line
-    of a refused reload, and `dumps` are by path."""
+    of a refused reload, `crash` is keepalived's report of its first crash, and `dumps` are by path."""
 
     event: str
     lines: dict[str, list[str]]
@@ -68,6 +72,7 @@ class Checkpoint:
     states: dict[str, str]
     called: list[str]
     refusal: str = ""
+    crash: str = ""
     again: str = ""
     dumps: dict[str, str] = dataclasses.field(default_factory=dict)
 
@@ -91,7 +96,8 @@ class Host:
         self.told: dict[str, list[str]] = {FIFO: [], CALLS: []}
         self._seen_calls = 0
         self._exit_codes: dict[int, int] = {}
-        self._touched = time.monotonic()
+        self._touched = self._rested_at = time.monotonic()
+        self._picture: dict[str, list[str]] = {}
         self._ports: dict[str, socket.socket] = {}
         self._netlink, self._monitor = rtnetlink.open_socket(), rtnetlink.open_monitor()
         self._poll = select.epoll()
@@ -281,18 +287,42 @@ class Host:
         return subprocess.CompletedProcess(command, self._exit_codes.pop(pid), read(paths[1]), read(paths[2]))
 
     def rest(self, quiet: float) -> None:
-        """Until nothing has happened for `quiet` seconds."""
+        """Waits until nothing has happened for `quiet` seconds, and takes the picture of the kernel for a checkpoint.
+
+        On a busy machine the daemon may still be waiting for the CPU, and this process may have kept the other routers
+        from sending. The wait begins anew after such a delay."""
         never = any(not (one.hears and one.is_heard) for one in self.rivals)
-        end = time.monotonic() + (max(CUT_OFF_OF_TWO_MASTERS, 2 * quiet) if never else CUT_OFF) * self.patience
-        self._touched = time.monotonic()
-        while time.monotonic() < min(end, self._touched + quiet * self.patience):
-            self._step(min(end, self._touched + quiet * self.patience))
+        limit = (max(CUT_OFF_OF_TWO_MASTERS, 2 * quiet) if never else CUT_OFF) * self.patience
+        begin = delayed = now = self._touched = time.monotonic()
+        rests_at = lambda: min(delayed + limit, max(self._touched, delayed) + quiet * self.patience)
+        while True:
+            before, now = now, time.monotonic()
+            silent_since = self._master_silent_since(now)
+            self._touched = max(self._touched, silent_since)
+            if now < begin + CUT_OFF and (now - before > HELD_UP or ((silent_since or now >= rests_at()) and has_work())):
+                delayed = now
+            if now >= rests_at():
+                self._rested_at, self._picture = now, rtnetlink.picture(self._netlink)
+                self._read(0)
+                if now >= rests_at():
+                    return
+            self._step(rests_at())
+
+    def _told_state(self, key: tuple[int, int]) -> str | None:
+        """Returns the state that the daemon has reported for the instance with that VRID and family."""
+        told = states(last_words(self.told[FIFO]))
+        return next((told.get(one.name) for one in self.instances if (one.vrid, one.family) == key), None)
+
+    def _master_silent_since(self, now: float) -> float:
+        """Returns when a master last stopped counting as sending, or 0. After a stall ours listens before it sends again."""
+        ends = {key: stamp + CURRENT * advert.interval * self.patience for key, (stamp, advert, _) in self.last.items()}
+        return max((end for key, end in ends.items() if end <= now and self._told_state(key) == "MASTER"), default=0.0)
 
     def horizon(self) -> float:
-        """Slightly longer than the longest master down interval."""
+        """Slightly longer than the longest master down interval, and than an advert counts as current."""
         held_back = 1.0 if "vrrp_startup_delay" in self.configuration else 0.0
-        silence = max((one.down_interval for one in self.instances), default=0.1) + held_back + 0.15
-        return max(silence, CHECKED if self.servers else 0, SESSION if self.neighbour else 0)
+        longest = max((max(one.down_interval, CURRENT * one.interval) for one in self.instances), default=0.1)
+        return max(longest + held_back + 0.15, CHECKED if self.servers else 0, SESSION if self.neighbour else 0)
 
     def _step(self, end: float) -> None:
         """Reads first: after a command that blocked, no peer may time out on packets that are still queued."""
@@ -375,6 +405,9 @@ class Host:
         self.last[key] = advert.stamp, advert, sender
         if before is None or dataclasses.replace(before[1], stamp=advert.stamp) != advert or before[2] != sender:
             self._touched = advert.stamp
+        # The loser of a split brain sends one more advert if the winner announces nothing, and a Rival never does.
+        if self._told_state(key) not in ("MASTER", None):
+            self._touched = advert.stamp
         for rival in self.rivals:
             if rival.instance.family == key[1]:
                 rival.hear(advert, advert.stamp)
@@ -382,15 +415,15 @@ class Host:
     # The checkpoint.
 
     def speaking(self) -> dict[tuple[int, int], tuple[Advert, str]]:
-        """Returns the current senders of adverts."""
-        now = time.monotonic()
+        """Returns the senders of adverts at the end of the last rest()."""
         return {key: (advert, sender) for key, (stamp, advert, sender) in self.last.items()
-                if advert.priority and now - stamp < 2.5 * advert.interval * self.patience}
+                if advert.priority and self._rested_at - stamp < CURRENT * advert.interval * self.patience}
 
     def checkpoint(self, event: str) -> Checkpoint:
+        """Must follow a rest()."""
         refusal = self._note_refusal()
         speaking = self.speaking()
-        lines = rtnetlink.picture(self._netlink)
+        lines = dict(self._picture)
         lines["table"] = self.table.lines() if self.table else []
         lines["adverts"] = sorted(advert_line(advert, sender) for advert, sender in speaking.values())
         lines["told"] = last_words(self.told[FIFO])
@@ -403,7 +436,7 @@ class Host:
         return Checkpoint(event, lines, {key: advert.source for key, (advert, _) in speaking.items()},
                           who(one for one in self.rivals if one.master),
                           who(one for one in self.rivals if not (one.hears and one.is_heard)), self.configuration,
-                          self.pid is not None, states(lines["told"]), called, refusal)
+                          self.pid is not None, states(lines["told"]), called, refusal, first_crash(read(LOG)))
 
     def add_rival(self, number: int, priority: int, hears: bool, is_heard: bool) -> None:
         """Another router for the instance of that number; one at a time for each."""
@@ -429,6 +462,22 @@ def read(path: str) -> str:
             return text.read()
     except (FileNotFoundError, ProcessLookupError):
         return ""
+
+
+def has_work() -> bool:
+    """Whether a thread of another process of this host runs, waits for the CPU or the kernel, or is stopped."""
+    for process in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a script that has just ended
+            threads = os.listdir(f"/proc/{process}/task") if process != "1" else []
+            if any(read(f"/proc/{process}/task/{one}/stat").rpartition(") ")[2].startswith(("R", "D", "T")) for one in threads):
+                return True
+    return False
+
+
+def first_crash(log: str) -> str:
+    """Describes the first segmentation fault in keepalived's log with the line before it, or returns ""."""
+    before, found, _ = log.partition(" exited due to segmentation fault")
+    return f"crashes after '{before.splitlines()[-2].partition(': ')[2]}'" if found else ""
 
 
 def balances(text: str) -> bool:
