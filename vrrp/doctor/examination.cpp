@@ -261,7 +261,8 @@ class Examination {
       return true;
     }
     if (sent_answers_.extract(answer).empty()) return false;
-    seen_.reflecting.insert(answer.first);
+    // An unsolicited neighbour advertisement that equals ours may as well be a peer's.
+    if (from.sll_pkttype == PACKET_HOST) seen_.reflecting.insert(answer.first);
     return true;
   }
 

@@ -132,7 +132,7 @@ struct Observation {
   std::vector<AddressHolder> holders{};
   /// The VIPs for which no probe could be sent, so that `holders` says nothing about them.
   std::set<std::pair<base::InterfaceIndex, base::IpAddress>> unprobed{};
-  /// The interfaces at which this host's own answers came back.
+  /// The interfaces at which this host's answer to its own probe came back.
   std::set<base::InterfaceIndex> reflecting{};
   /// The increase of the kernel's counter IPReversePathFilter.
   std::uint64_t reverse_path_drops = 0;
