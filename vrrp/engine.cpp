@@ -46,6 +46,15 @@ base::Duration startup_wait(const Plan &plan) {
   return std::max({plan.startup_delay, plan.delay_after_boot - since_boot(), base::Duration::zero()});
 }
 
+/// Such an instance may be waiting for a static address, which must therefore be restored.
+bool lacks_only_source(const Instance &instance) {
+  const auto &faults = instance.health().faults;
+  const auto is_of_source = [](const Fault &fault) {
+    return fault.reason == FaultReason::no_source_address || fault.reason == FaultReason::source_not_here;
+  };
+  return !faults.empty() && std::ranges::all_of(faults, is_of_source);
+}
+
 }  // namespace
 
 base::SystemResult<std::unique_ptr<Engine>> Engine::open(boost::asio::io_context &io, base::Log log,
@@ -98,6 +107,8 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 .netlink = socket_,
                 .reconciler = reconciler_,
                 .pacer = pacer_,
+                .announcement_log = announcement_log_,
+                .source_announcer = source_announcer_,
                 .notifier = notifier_,
                 .observer = options_.observer,
                 .inputs = inputs_,
@@ -118,6 +129,11 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       again_{timers_, [this](base::Instant) { poll_faults(); }},
       stop_limit_{io},
       subscription_{monitor_.observe([this](const netlink::Change &change) { note_change(change); })} {
+  connect_parts();
+}
+
+void Engine::connect_parts() {
+  announcer_.on_sent([this](const Announcement &sent) { announcement_log_.on_sent(sent); });
   timers_.after_wakeup([this] {
     sockets_.flush();
     deferred_effects_.run();
@@ -153,6 +169,7 @@ void Engine::start_instances(Plan plan) {
   watch(plan.trackers, true);
   if (plan.fast_failover) early_runner_.emplace(*plan.fast_failover, early_services());
   startup_delay_ends_ = now + startup_wait(plan);
+  source_announcer_.set_startup_delay(startup_delay_ends_);
   distribute_plan(plan);
   own_.update();
   log_own_addresses(log_, plan, monitor_.picture(), own_);
@@ -371,7 +388,7 @@ void Engine::refresh(Instance &instance, base::Instant now) {
 void Engine::check_host_setup() {
   host_setup_.look([this](const std::string &name) {
     const auto *instance = find(name);
-    return instance == nullptr || instance->router().state() == State::fault;
+    return instance == nullptr || (instance->router().state() == State::fault && !lacks_only_source(*instance));
   });
 }
 

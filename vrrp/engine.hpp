@@ -157,6 +157,7 @@ class Engine {
   };
   Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, const Options &options, Parts parts);
 
+  void connect_parts();
   std::unique_ptr<Instance> make_instance(InstancePlan plan);
   void adopt_settings(Plan &plan);
   void distribute_plan(const Plan &plan);
@@ -223,8 +224,10 @@ class Engine {
   Reconciler reconciler_;
   HostSetup host_setup_;
   NonlocalBind nonlocal_bind_;
+  AnnouncementLog announcement_log_{io_, log_, monitor_.picture()};
   Announcer announcer_;
   Pacer pacer_;
+  SourceAnnouncer source_announcer_{timers_, pacer_, monitor_.picture(), log_};
   LinkProber prober_;
   event::NotifyScripts notify_scripts_;
   Notifier notifier_;

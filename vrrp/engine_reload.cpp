@@ -8,6 +8,7 @@
 namespace sempervivum::vrrp {
 
 void Engine::prepare(Plan plan) {
+  own_.add_static(plan);
   host_setup_.prepare(prepared_.emplace(std::move(plan)), [this] { apply_prepared(); });
 }
 

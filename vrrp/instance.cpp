@@ -11,6 +11,15 @@
 #include "vrrp/notify/instance_log.hpp"
 
 namespace sempervivum::vrrp {
+namespace {
+
+/// Returns whether the router starts or leaves FAULT. After a handover it only continues.
+bool joins_election(const Explain &decision) {
+  const auto takes_part = [](State state) { return state == State::backup || state == State::master; };
+  return !takes_part(decision.from) && takes_part(decision.to) && decision.why != Why::inherited;
+}
+
+}  // namespace
 
 Instance::Instance(InstancePlan configured, const Services &services)
     : InstanceDriver{std::move(configured), services.effects},
@@ -74,7 +83,6 @@ HandoverState::Instance Instance::handover_record() const {
 
 void Instance::on_new_health(const Health &before) {
   if (health().faults != before.faults) note_faults(health().faults);
-  if (!before.faults.empty() && health().faults.empty()) announce_source();
   log_priority(services_.log, plan().name, before.priority, health().priority);
 }
 
@@ -201,17 +209,11 @@ void Instance::perform(const RunScripts &, base::Priority) { services_.run_scrip
 void Instance::announce(unsigned rounds) {
   if (router().in_switchover()) return;
   claim_.when_carried_out([this, rounds] {
-    burst_ =
-        services_.pacer.announce(announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_), rounds);
+    const auto addresses = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
+    if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
+    burst_ = services_.pacer.announce(addresses, rounds);
     if (has_guessed_router_flag_) repeat_later();
   });
-}
-
-/// Sends a GARP or neighbour advertisement for the source address of a unicast backup. If the master no longer knows
-/// our MAC address, its adverts would otherwise not arrive before our master down timer expires.
-void Instance::announce_source() {
-  if (!plan().unicast() || router().state() == State::master) return;
-  burst_ = services_.pacer.announce(source_announcement(plan(), port_.source(), services_.monitor.picture()), 1);
 }
 
 /// Restarts the periodic extra announcements, if they are configured.
@@ -220,7 +222,9 @@ void Instance::announce_extra() {
   if (plan().extra.interfaces.empty() || router().in_switchover()) return;
   const auto fresh = [this] {
     const auto &picture = services_.monitor.picture();
-    return first_on_each(*announcements(plan(), picture), plan().extra.interfaces, picture);
+    auto addresses = first_on_each(*announcements(plan(), picture), plan().extra.interfaces, picture);
+    services_.announcement_log.on_burst(plan().name, *addresses);
+    return addresses;
   };
   extra_ = std::make_unique<ExtraAnnouncements>(services_.timers, services_.pacer, plan().extra.interval, fresh);
 }
@@ -297,6 +301,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
   remember(decision);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
   if (decision.why == Why::started || decision.why == Why::recovered) joined_at_ = base::Clock::now();
+  if (joins_election(decision)) services_.source_announcer.announce(plan(), port_.source());
   if (decision.why == Why::following) joined_at_ = base::Instant::min();
   if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
   note_rival(decision);

@@ -23,8 +23,10 @@
 #include "vrrp/adverts/advert_port.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/announce/announce.hpp"
+#include "vrrp/announce/announcement_log.hpp"
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/announce/pacer.hpp"
+#include "vrrp/announce/source_announcer.hpp"
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/doctor/finding.hpp"
 #include "vrrp/driver/group_driver.hpp"
@@ -55,6 +57,8 @@ struct Services {
   netlink::Socket &netlink;
   Reconciler &reconciler;
   Pacer &pacer;
+  AnnouncementLog &announcement_log;
+  SourceAnnouncer &source_announcer;
   Notifier &notifier;
   Observer &observer;
   InputRecord &inputs;
@@ -174,7 +178,6 @@ class Instance final : public InstanceDriver,
   void hold();
   void remove_leftover_vips();
   void announce_extra();
-  void announce_source();
   void set_accept_local(bool answers);
   void write_accept_local();
   void repeat_later();

@@ -57,7 +57,8 @@ constexpr auto root_rows = std::to_array<Keyword>({
     missing_not_fatal(unique(block("track_group", object<&Config::track_groups>, track_group_table,
                                    "A group of instances that track static addresses, routes and rules."))),
     items("static_ipaddress", object<&Config::static_addresses>, static_address_table,
-          "Addresses that are configured regardless of the VRRP state."),
+          "Addresses that are configured regardless of the VRRP state. On an interface without another address, one of "
+          "them is the source of adverts."),
     items("static_routes", object<&Config::static_routes>, static_route_line,
           "Routes that are configured regardless of the VRRP state."),
     items("static_rules", object<&Config::static_rules>, static_rule_line,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab import config
+from lab import config, oracle
 
 ADDRESS = config.V3.virtual_address
 
@@ -132,3 +132,38 @@ def test_many_routers_on_one_interface_do_not_disturb_each_other(subject):
     subject.lab.wait_adverts(200, within=5)
     heard = {advert.vrid: advert.addresses for advert in subject.lab.capture.adverts()}
     assert heard == {vrid: (f"10.9.4.{vrid}",) for vrid in range(1, 51)}
+
+
+@pytest.mark.parametrize("protocol, burst, frame", (
+    (config.V3, "gratuitous ARPs", "gratuitous ARP"),
+    (config.PROTOCOLS[2], "Unsolicited Neighbour Adverts", "unsolicited Neighbour Advert")), ids=("IPv4", "IPv6"))
+@pytest.mark.parametrize("lines, interface", (((), "eth0"), (("use_vmac vm",), "vm")), ids=("plain", "VMAC"))
+def test_the_detailed_log_names_each_burst_and_each_announcement(subject, protocol, burst, frame, lines, interface):
+    start(subject, "garp_master_delay 0", "garp_master_repeat 3", *lines, protocol=protocol)
+    log, place = subject.daemon.log, f"on {interface} for {protocol.virtual_address}"
+    subject.lab.watch.until(lambda: log.count(f"Sending {frame} {place}") == 3, 10, "a line for each announcement")
+    assert log.count(f"(VI_1) Sending/queueing {burst} {place}") == 1
+
+
+def test_announcements_are_logged_only_with_log_detail(node):
+    node.start(config.pair(config.V3, 1, 100), options=("--dont-fork", "--log-console"))
+    node.lab.wait_adverts(3)
+    node.daemon.stop()
+    assert node.lab.capture.announcements(ADDRESS) and not node.daemon.said("gratuitous")
+
+
+@pytest.mark.alone
+def test_logging_the_announcements_of_many_vips_delays_no_advert(node, slack):
+    vips = [f"10.8.{number // 250}.{number % 250 + 1}/32" for number in range(1000)]
+    node.start(config.pair(config.V3, 1, 100, "garp_master_delay 1", config.block("virtual_ipaddress_excluded", *vips)))
+    log = node.daemon.log
+    node.lab.watch.look(lambda: sum(line.startswith("Sending gratuitous ARP") for line in log) == 10 * 1001, 20, "both bursts")
+    node.lab.wait_adverts(2)
+    # The second burst, unlike the first, does not coincide with the setting of the VIPs.
+    assert oracle.worst_lateness(node.lab.capture.adverts()[7:], config.V3.interval) < 0.01 * slack
+
+
+def test_an_owner_repeats_its_first_announcements_twice(node):
+    node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0"))
+    node.lab.wait_adverts(2)
+    assert len(node.lab.capture.announcements(ADDRESS)) == 15

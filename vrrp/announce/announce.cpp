@@ -55,6 +55,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
 
   Counters counters;
   EchoCounter echoes;
+  std::function<void(const Announcement &)> on_sent;
 
  private:
   static constexpr std::size_t slots_at_once = 64;
@@ -173,6 +174,8 @@ bool Announcer::Impl::transmit() {
     // An error applies only to the first frame of the batch.
     (sent < 0 ? counters.failed : counters.sent) += static_cast<std::uint64_t>(std::max(sent, 1));
     const auto gone = static_cast<std::size_t>(std::max(sent, 1));
+    if (sent > 0 && on_sent)
+      for (const auto &slot : std::span{slots_}.subspan(first_, gone)) on_sent(slot.announcement);
     first_ += gone;
     used_ += gone;
   }
@@ -266,6 +269,8 @@ Announcer::Burst Announcer::announce(Addresses addresses, unsigned rounds) {
   impl_->add(job);
   return Burst{std::move(job)};
 }
+
+void Announcer::on_sent(std::function<void(const Announcement &)> observer) { impl_->on_sent = std::move(observer); }
 
 const Announcer::Counters &Announcer::counters() const { return impl_->counters; }
 

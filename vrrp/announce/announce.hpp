@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -69,6 +70,9 @@ class Announcer {
   /// Announces all `addresses`, `rounds` times. The first round is sent within this call, unless the turn's limit is
   /// reached. A frame that cannot be sent (interface deleted or down) is counted and skipped.
   [[nodiscard]] Burst announce(Addresses addresses, unsigned rounds);
+
+  /// `observer` is called for each frame that the kernel has accepted. It must not announce anything.
+  void on_sent(std::function<void(const Announcement &)> observer);
 
   const Counters &counters() const;
   EchoCounter &echoes();

@@ -75,12 +75,14 @@ Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Pict
   return std::make_shared<const std::vector<Announcement>>(builder.take());
 }
 
-Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
+Announcer::Addresses source_announcement(std::string_view interface, const base::IpAddress &source,
                                          const netlink::Picture &picture) {
   Builder builder{picture, 1};
-  const auto *link = picture.link(plan.base_interface.view());
-  if (link != nullptr && picture.can_send(link->index, source))
-    builder.add({plan.base_interface, netlink::plain_address({}, source, base::full_prefix(source.family())), false});
+  const auto address = netlink::plain_address({}, source, base::full_prefix(source.family()));
+  picture.for_each_link([&](const netlink::Link &link) {
+    if ((interface.empty() || link.name == interface) && picture.can_send(link.index, source))
+      builder.add({link.name, address, false});
+  });
   return std::make_shared<const std::vector<Announcement>>(builder.take());
 }
 

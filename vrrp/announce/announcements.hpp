@@ -4,6 +4,7 @@
 #include <functional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -25,8 +26,8 @@ bool has_hardware_address(const netlink::Link &link);
 /// one without it makes hosts drop their default route. `guessed` is then set, unless it is null.
 Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture, bool *guessed = nullptr);
 
-/// Returns the source address of the adverts, if it is configured on the instance's base interface.
-Announcer::Addresses source_announcement(const InstancePlan &plan, const base::IpAddress &source,
+/// Returns the source address of the adverts, if `interface` has it. An empty name stands for every interface.
+Announcer::Addresses source_announcement(std::string_view interface, const base::IpAddress &source,
                                          const netlink::Picture &picture);
 
 /// Returns the first announcement of `all` on each of `interfaces`.

@@ -15,6 +15,8 @@ const std::string owner = "static";
 
 /// The parent kills a process whose stop takes too long.
 constexpr base::Duration max_release_delay = std::chrono::milliseconds{100};
+/// A static address that the kernel refuses delays a start or a reload for this long.
+constexpr base::Duration static_address_timeout = std::chrono::milliseconds{200};
 
 }  // namespace
 
@@ -30,10 +32,13 @@ HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netli
       links_{io, socket, monitor, reconciler, timers, log},
       firewall_{io, monitor, log},
       start_again_{io, [this] { start(); }},
-      release_again_{io, [this] { continue_release(); }, max_release_delay} {}
+      release_again_{io, [this] { continue_release(); }, max_release_delay},
+      static_timeout_{timers, [this](base::Instant) { finish_preparing(); }},
+      check_static_later_{io, [this] { check_static_addresses(); }} {}
 
 void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   for (const auto &what : plan.left_out) log_.error("{}; left out", what);
+  awaits_static_addresses_ = false;
   pending_plan_ = &plan;
   ready_ = std::move(ready);
   if (begun_) return apply_pending_plan();
@@ -75,16 +80,30 @@ void HostSetup::apply_pending_plan() {
   keep_own_addresses(plan);
   static_resources_.want(plan.static_resources);
   firewall_.want(plan.firewall);
-  // The filter must be ready before a VMAC joins a group, or its report would attract the master's traffic.
-  const auto end = [this] {
-    firewall_.flush();
-    reconciler_.end_change();
-    pending_plan_ = nullptr;
-    is_alone_at_start_ = false;
-    std::exchange(ready_, nullptr)();
-  };
   reconciler_.begin_change();
-  links_.want(plan.links, end);
+  links_.want(plan.links, [this] { await_static_addresses(); });
+}
+
+/// A static address may be the source of adverts, and an instance that started without it would pass through FAULT.
+void HostSetup::await_static_addresses() {
+  awaits_static_addresses_ = true;
+  static_timeout_.arm(base::Clock::now() + static_address_timeout);
+  check_static_addresses();
+}
+
+void HostSetup::check_static_addresses() {
+  if (awaits_static_addresses_ && static_resources_.has_addresses(monitor_.picture())) finish_preparing();
+}
+
+void HostSetup::finish_preparing() {
+  if (!std::exchange(awaits_static_addresses_, false)) return;
+  static_timeout_.cancel();
+  // The filter must be ready before a VMAC joins a group, or its report would attract the master's traffic.
+  firewall_.flush();
+  reconciler_.end_change();
+  pending_plan_ = nullptr;
+  is_alone_at_start_ = false;
+  std::exchange(ready_, nullptr)();
 }
 
 void HostSetup::settle() {
@@ -130,6 +149,7 @@ void HostSetup::note(const netlink::Change &change) {
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) settings_.renew(added->link.name);
   firewall_.note(change);
   links_.note(change);
+  if (awaits_static_addresses_) check_static_later_.ask();
 }
 
 void HostSetup::release(bool keep, std::function<void()> done) {
@@ -149,6 +169,7 @@ void HostSetup::abandon_start() {
     for (const auto &instance : plan.instances)
       OwnedResources{reconciler_, [](base::Instant) {}}.release(instance.resources(), instance.name);
   ready_ = [] {};
+  awaits_static_addresses_ = false;
   if (keeps_at_release_) start_again_.reset();
   // With an empty plan all leftovers are removed.
   if (start_again_.is_failing()) pending_plan_ = &no_plan_;
@@ -207,6 +228,19 @@ void StaticResources::look(const std::function<bool(const std::string &instance)
   for (const auto &static_resource : static_resources_)
     if (!static_resource->plan.members.empty())
       static_resource->claim.set_restoring(!std::ranges::all_of(static_resource->plan.members, is_faulted));
+}
+
+bool StaticResources::has_addresses(const netlink::Picture &picture) const {
+  const auto is_missing = [&](const PlannedAddress &planned) {
+    const auto *link = picture.link(planned.interface.view());
+    if (link == nullptr || !link->is_up()) return false;
+    auto address = planned.address;
+    address.link = link->index;
+    return picture.address(address.key()) == nullptr;
+  };
+  return std::ranges::none_of(static_resources_, [&](const auto &static_resource) {
+    return std::ranges::any_of(static_resource->plan.resources.addresses, is_missing);
+  });
 }
 
 void StaticResources::release() {

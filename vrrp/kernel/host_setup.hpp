@@ -13,6 +13,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
+#include "event/once_per_turn.hpp"
 #include "event/timers.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/socket.hpp"
@@ -41,6 +42,8 @@ class StaticResources {
   void want(std::vector<StaticPlan> plans);
   /// Re-evaluates the track groups. Call it when an instance's state may have changed.
   void look(const std::function<bool(const std::string &instance)> &is_faulted);
+  /// Returns whether `picture` has every static address whose interface is up.
+  bool has_addresses(const netlink::Picture &picture) const;
   void release();
 
  private:
@@ -88,6 +91,9 @@ class HostSetup {
   void start();
   base::SystemResult<void> remove_leftovers(Plan &plan);
   void apply_pending_plan();
+  void await_static_addresses();
+  void check_static_addresses();
+  void finish_preparing();
   void abandon_start();
   void await_replies();
   void continue_release();
@@ -103,6 +109,7 @@ class HostSetup {
   bool is_alone_at_start_ = false;
   bool keeps_at_release_ = false;
   bool is_released_ = false;
+  bool awaits_static_addresses_ = false;
   /// The plan that `ready_` waits for.
   Plan *pending_plan_ = nullptr;
   Plan no_plan_;
@@ -117,6 +124,8 @@ class HostSetup {
   Firewall firewall_;
   base::Retry start_again_;
   base::Retry release_again_;
+  event::Alarm static_timeout_;
+  event::OncePerTurn check_static_later_;
   base::Lifeline lifeline_;
 };
 

@@ -37,13 +37,19 @@ void OwnAddresses::adopt(const Plan &plan) {
     put_into(target, instance.excluded);
     if (instance.source) configured_.insert(*instance.source);
   }
-  for (const auto &static_resource : plan.static_resources) put_into(virtual_, static_resource.resources.addresses);
+  static_.clear();
+  add_static(plan);
   std::ranges::sort(virtual_);
   std::ranges::sort(owned_);
   picture_.for_each_link([this](const netlink::Link &link) {
     for (const auto family : {base::Family::ipv4, base::Family::ipv6}) outdated_.insert({link.index, family});
     picture_.for_each_address(link.index, [this](const Address &address) { marks_ |= address.protocol != 0; });
   });
+}
+
+void OwnAddresses::add_static(const Plan &plan) {
+  for (const auto &group : plan.static_resources)
+    for (const auto &planned : group.resources.addresses) static_.insert(planned.address.address);
 }
 
 void OwnAddresses::note(const netlink::Change &change) {
@@ -66,10 +72,19 @@ bool OwnAddresses::update() {
 }
 
 bool OwnAddresses::is_virtual(const Address &address) const {
+  if (is_static(address)) return false;
   return address.protocol == netlink::keepalived_protocol || (!marks_ && binary_search(virtual_, address.address));
 }
 
+bool OwnAddresses::is_static(const Address &address) const {
+  return static_.contains(address.address) && !is_vip(address.address);
+}
+
 bool OwnAddresses::is_planned(const base::IpAddress &address) const {
+  return is_vip(address) || static_.contains(address);
+}
+
+bool OwnAddresses::is_vip(const base::IpAddress &address) const {
   return binary_search(virtual_, address) || binary_search(owned_, address);
 }
 
@@ -94,10 +109,12 @@ const Address *OwnAddresses::primary(const LinkAndFamily &place) const {
       return is_of_kind(address, family) && !is_virtual(address) && is_wanted(address);
     });
   };
-  const auto is_first_choice = [&](const Address &address) { return !is_shared(address) && !is_secondary(address); };
+  const auto is_plain = [&](const Address &address) { return !is_shared(address) && !is_static(address); };
+  const auto is_first_choice = [&](const Address &address) { return is_plain(address) && !is_secondary(address); };
   if (const auto *found = first(is_first_choice)) return found;
-  if (const auto *found = first([&](const Address &address) { return !is_shared(address); })) return found;
-  return first(is_shared);
+  if (const auto *found = first(is_plain)) return found;
+  if (const auto *found = first(is_shared)) return found;
+  return first([this](const Address &address) { return is_static(address); });
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,11 +1,14 @@
-/// Tells the host's own addresses from virtual ones, which are the VIPs and the static addresses.
+/// Tells the host's own addresses from virtual ones, which are the VIPs.
 ///
 /// Adverts must come from an own address (RFC 9568 sections 5.1.1.1 and 5.1.2.1). That address is looked up once per
 /// interface and not per instance, because one interface may have a thousand instances and as many VIPs.
 ///
-/// An address owner (priority 255) advertises the host's own address. Addresses that we have set carry our mark
+/// An address owner (priority 255) advertises the host's own address. VIPs that we have set carry our mark
 /// (IFA_PROTO, Linux 5.18) and are never own addresses. On such a kernel an unmarked address is an own address even if
 /// it equals a VIP, but other addresses are preferred as the source. Older kernels cannot make that distinction.
+///
+/// An address of static_ipaddress is an own address although it carries the mark. It is the source only of an interface
+/// that has no other.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -31,6 +34,9 @@ class OwnAddresses {
 
   /// Takes the virtual addresses from a new plan.
   void adopt(const Plan &plan);
+  /// Counts the static addresses of a plan that is being prepared as own addresses, because they are set before it is
+  /// adopted.
+  void add_static(const Plan &plan);
   /// Must be called for every change.
   void note(const netlink::Change &change);
   /// Recomputes the sources of changed interfaces; call it before source(). Returns whether any source has changed.
@@ -47,6 +53,8 @@ class OwnAddresses {
  private:
   using LinkAndFamily = std::pair<base::InterfaceIndex, base::Family>;
 
+  bool is_vip(const base::IpAddress &address) const;
+  bool is_static(const netlink::Address &address) const;
   const netlink::Address *primary(const LinkAndFamily &place) const;
 
   const netlink::Picture &picture_;
@@ -56,6 +64,7 @@ class OwnAddresses {
   std::vector<base::IpAddress> virtual_;
   /// The VIPs of instances with priority 255.
   std::vector<base::IpAddress> owned_;
+  std::set<base::IpAddress> static_;
   std::set<base::IpAddress> configured_;
   std::map<LinkAndFamily, base::IpAddress> sources_;
   std::set<LinkAndFamily> outdated_;

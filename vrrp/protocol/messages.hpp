@@ -31,6 +31,13 @@ inline constexpr Text lower_priority_discarded =
 inline constexpr Text backup_resigned = "({}) Backup received priority 0 advertisement";  // [k]
 inline constexpr Text master_resigned = "({}) Master received priority 0 message";        // [k]
 
+// Announcements.
+inline constexpr Text garp_burst = "({}) Sending/queueing gratuitous ARPs on {} for {}";              // [k] -D
+inline constexpr Text na_burst = "({}) Sending/queueing Unsolicited Neighbour Adverts on {} for {}";  // [k] -D
+inline constexpr Text garp_sent = "Sending gratuitous ARP on {} for {}";                              // [k] -D
+inline constexpr Text na_sent = "Sending unsolicited Neighbour Advert on {} for {}";                  // [k] -D
+inline constexpr Text source_announced = "{}: sending gratuitous {} for {}";                          // [k] -D
+
 // Routes, rules and other resources of a master.
 inline constexpr Text setting_routes = "({}) setting Virtual Routes";    // [k] -D
 inline constexpr Text removing_routes = "({}) removing Virtual Routes";  // [k] -D

@@ -40,7 +40,7 @@ TEST_CASE("the source address is the first that is neither secondary nor virtual
   CHECK(source(painter, {with_address("192.0.2.100")}) == "198.51.100.7");
 }
 
-TEST_CASE("no instance's virtual address is a source, nor an excluded or a static one") {
+TEST_CASE("no instance's virtual address is a source, and a static one only if there is no other") {
   Painter painter;
   painter.link(2, "eth0").address(2, "192.0.2.101", 32).address(2, "192.0.2.102", 32).address(2, "192.0.2.103", 32);
   auto other = with_address("192.0.2.101");
@@ -51,7 +51,7 @@ TEST_CASE("no instance's virtual address is a source, nor an excluded or a stati
   OwnAddresses own{painter.picture()};
   own.adopt(plan);
   own.update();
-  CHECK_FALSE(own.source(eth0, ipv4));
+  CHECK(own.source(eth0, ipv4) == test::ip_address("192.0.2.103"));
   painter.address(2, "192.0.2.1", 24);
   own.note(painter.changes().back());
   own.update();

@@ -1,0 +1,165 @@
+"""The source address of adverts: its announcement by a unicast node, and a static address as the source."""
+
+import dataclasses
+import signal
+
+import pytest
+
+from lab import config
+from lab.daemon import OPTIONS
+
+UNICAST = dataclasses.replace(config.V3, unicast=True)
+FAMILIES = pytest.mark.parametrize("protocol", (UNICAST, dataclasses.replace(UNICAST, family=6)), ids=("IPv4", "IPv6"))
+HANDOVER = (*OPTIONS, "--handover=3")
+VIP = config.V3.virtual_address
+
+
+def announced(node, protocol=UNICAST):
+    return node.lab.capture.announcements(protocol.address(node.number), node=node.name)
+
+
+def hand_over(node, text):
+    old = node.daemon
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    node.start(text, options=HANDOVER).wait_said("Startup complete")
+    old.wait_exit()
+
+
+@FAMILIES
+@pytest.mark.parametrize("tracks", (False, True), ids=("plain", "with a script"))
+def test_a_unicast_node_with_a_new_mac_address_stays_backup(lab, binaries, protocol, tracks):
+    protocol = dataclasses.replace(protocol, interval=0.3)
+    new, master = lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"])
+    master.run("ip", "neighbour", "add", protocol.address(1), "lladdr", "02:00:00:00:09:77", "dev", "eth0", "nud", "reachable")
+    master.start(config.pair(protocol, 2, 100))
+    master.wait_holds(protocol.virtual_address)
+    script = config.block("vrrp_script chk", 'script "/usr/bin/true"', "interval 1") * tracks
+    lines = ("nopreempt", config.block("track_script", "chk") * tracks)
+    new.start(config.whole(script, config.pair_instance(protocol, 1, 150, *lines))).wait_state("BACKUP")
+    lab.wait_adverts(6, "b")
+    assert new.daemon.states() == ["BACKUP"]
+    assert len(announced(new, protocol)) == 1
+
+
+@FAMILIES
+def test_neither_a_reload_nor_a_handover_announces_the_source(lab, node, peer, protocol):
+    peer.start(config.pair(protocol, 2, 200))
+    peer.wait_holds(protocol.virtual_address)
+    node.start(config.pair(protocol, 1, 100), options=HANDOVER).wait_said("Startup complete")
+    lab.watch.until(lambda: announced(node, protocol), 10, "the announcement of the start")
+    node.reload(config.pair(protocol, 1, 90))
+    node.daemon.wait_said("Reload complete")
+    hand_over(node, config.pair(protocol, 1, 90))
+    lab.wait_adverts(5, "b")
+    assert len(announced(node, protocol)) == 1
+
+
+def test_a_multicast_node_does_not_announce_its_source(node):
+    node.start(config.pair(config.V3, 1, 100))
+    node.wait_holds(VIP)
+    assert not announced(node)
+
+
+def test_an_instance_without_an_interface_announces_its_source(node):
+    node.start(config.pair(UNICAST, 1, 100).replace("interface eth0", "").replace("/24", "/24 dev eth0"))
+    node.lab.watch.until(lambda: announced(node), 10, "the announcement")
+
+
+def test_the_source_is_announced_at_the_end_of_the_startup_delay(node):
+    node.start(config.whole(config.pair_instance(UNICAST, 1, 100), globals_=("vrrp_startup_delay 2",)))
+    node.lab.watch.until(lambda: node.lab.capture.announcements(VIP), 10, "the takeover")
+    (announcement,) = announced(node)
+    assert 0 < node.lab.capture.announcements(VIP)[0].stamp - announcement.stamp < 1.5
+
+
+def test_instances_with_one_source_leave_the_pacer_to_the_vips(node):
+    """An announcement for each instance would keep the VIPs waiting for 20 seconds."""
+    instances = (config.instance("advert_int 0.1", config.block("unicast_peer", "10.9.0.2"),
+                                 config.block("virtual_ipaddress", f"10.9.4.{vrid}/24"), name=f"VI_{vrid}", vrid=vrid)
+                 for vrid in range(1, 41))
+    node.start(config.whole(*instances, globals_=("vrrp_garp_interval 0.5",)))
+    capture = node.lab.capture
+    node.lab.watch.until(lambda: any(one.address.startswith("10.9.4.") for one in capture.announcements()), 10, "a VIP")
+    assert 1 <= len(announced(node)) <= 2
+
+
+# A static address as the source.
+
+@pytest.fixture
+def bare(lab, binaries):
+    """A node whose interface has no IPv4 address."""
+    return lab.node("a", binaries["ours"], addresses=())
+
+
+def with_static(address="10.9.0.1", *lines, option=""):
+    return config.whole(config.block("track_group TG", config.block("group", "VI_1")),
+                        config.block("static_ipaddress", f"{address}/24 dev eth0 {option}"),
+                        config.pair_instance(config.V3, 1, 100, *lines))
+
+
+def wait_source(node, address):
+    known = len(node.lab.capture.adverts())
+    node.lab.watch.until(lambda: any(one.source == address for one in node.lab.capture.adverts()[known:]), 10,
+                         f"an advert from {address}")
+
+
+@pytest.mark.parametrize("lines", ((), ("use_vmac",), (config.block("unicast_peer", "10.9.0.2"),),
+                                   ("unicast_src_ip 10.9.0.1", config.block("unicast_peer", "10.9.0.2"))),
+                         ids=("multicast", "VMAC", "unicast", "unicast_src_ip"))
+def test_a_static_address_is_the_source_of_an_interface_without_another(bare, lines):
+    bare.run("ip", "neighbour", "add", "10.9.0.2", "lladdr", "02:00:00:00:00:02", "dev", "eth0", "nud", "permanent")
+    daemon = bare.start(with_static("10.9.0.1", *lines))
+    wait_source(bare, "10.9.0.1")
+    daemon.wait_states(["BACKUP", "MASTER"])
+    daemon.stop()
+    assert "10.9.0." not in bare.run("ip", "address")
+
+
+def test_a_static_link_local_address_is_the_source_of_ipv6_adverts(bare):
+    bare.run("sh", "-ec", "sysctl -qw net.ipv6.conf.eth0.addr_gen_mode=1; ip -6 address flush dev eth0")
+    bare.start(config.whole(config.block("static_ipaddress", "fe80::1/64 dev eth0"),
+                            config.pair_instance(config.PROTOCOLS[2], 1, 100)))
+    wait_source(bare, "fe80::1")
+
+
+def test_a_static_source_follows_reloads(bare):
+    daemon = bare.start(config.pair(config.V3, 1, 100))
+    daemon.wait_state("FAULT")
+    for count, address in enumerate(("10.9.0.1", "10.9.0.1", "10.9.0.7"), 1):
+        bare.reload(with_static(address))
+        bare.lab.watch.until(lambda: sum("Reload complete" in line for line in daemon.log) == count, 10, "the reload")
+        wait_source(bare, address)
+    daemon.wait_states(["FAULT", "BACKUP", "MASTER"])
+    bare.reload(config.pair(config.V3, 1, 100))
+    daemon.wait_state("FAULT")
+
+
+@pytest.mark.parametrize("how", ("stop", "kill", "handover"))
+def test_a_static_source_works_after_a_restart(bare, how):
+    bare.start(with_static(), options=HANDOVER if how == "handover" else OPTIONS).wait_state("MASTER")
+    if how == "handover":
+        hand_over(bare, with_static())
+    else:
+        getattr(bare.daemon, how)()
+        bare.start(with_static()).wait_state("MASTER")
+    wait_source(bare, "10.9.0.1")
+    bare.wait_holds(VIP)
+    assert "FAULT" not in bare.daemon.states()
+
+
+@pytest.mark.parametrize("option", ("", "track_group TG"))
+def test_a_static_source_that_is_removed_comes_back(bare, option):
+    bare.start(with_static(option=option)).wait_state("MASTER")
+    bare.run("ip", "address", "flush", "dev", "eth0")
+    bare.lab.watch.drain()
+    bare.wait_holds("10.9.0.1")
+    wait_source(bare, "10.9.0.1")
+    bare.wait_holds(VIP)
+
+
+def test_the_hosts_own_address_is_preferred_to_a_static_one(bare):
+    bare.start(with_static("10.9.1.1"))
+    wait_source(bare, "10.9.1.1")
+    bare.run("ip", "address", "add", "10.9.0.1/24", "dev", "eth0")
+    wait_source(bare, "10.9.0.1")

@@ -1,0 +1,58 @@
+#include "vrrp/announce/announcement_log.hpp"
+
+#include <utility>
+
+#include "base/clock.hpp"
+#include "vrrp/protocol/messages.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+constexpr auto logging_time_per_turn = std::chrono::milliseconds{1};
+/// The adverts of a second master can cause announcements faster than they are logged.
+constexpr std::size_t max_announcement_lines = 100000;
+
+}  // namespace
+
+AnnouncementLog::AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::Picture &picture)
+    : log_{log}, picture_{picture}, write_later_{io, [this] { write_some(); }} {}
+
+void AnnouncementLog::on_burst(const std::string &instance, std::span<const Announcement> addresses) {
+  if (!log_.detailed()) return;
+  for (const auto &announcement : addresses) add({instance, announcement.address, announcement.link});
+}
+
+void AnnouncementLog::on_sent(const Announcement &announcement) {
+  if (log_.detailed() && !announcement.probed) add({{}, announcement.address, announcement.link});
+}
+
+void AnnouncementLog::add(Line line) {
+  if (lines_.size() < max_announcement_lines)
+    lines_.push_back(std::move(line));
+  else
+    ++lost_;
+  write_later_.ask();
+}
+
+void AnnouncementLog::write_some() {
+  const auto end = base::Clock::now() + logging_time_per_turn;
+  do {
+    write(lines_.front());
+    lines_.pop_front();
+  } while (!lines_.empty() && base::Clock::now() < end);
+  if (!lines_.empty()) return write_later_.ask();
+  if (lost_ > 0) log_.info("{} lines about announcements were not logged", std::exchange(lost_, 0));
+}
+
+void AnnouncementLog::write(const Line &line) const {
+  const auto *link = picture_.link(line.link);
+  const auto interface = link != nullptr ? link->name : std::to_string(line.link.value());
+  const auto address = line.address.to_string();
+  const bool ipv4 = line.address.family() == base::Family::ipv4;
+  if (line.instance.empty())
+    log_.info(fmt::runtime(ipv4 ? messages::garp_sent : messages::na_sent), interface, address);
+  else
+    log_.info(fmt::runtime(ipv4 ? messages::garp_burst : messages::na_burst), line.instance, interface, address);
+}
+
+}  // namespace sempervivum::vrrp
