@@ -124,6 +124,9 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (handover_server_ && snapshot == configuration_->snapshot) return done({});
   auto configuration = from_snapshot(std::move(snapshot), configuration_->files);
   if (!configuration) return done(configuration.error());
+  // The snapshot of a successor comes without results.
+  if (const auto &known = configuration_->names; known.is_host_resolved)
+    (*configuration)->names.merge({.mail_server = std::nullopt, .host = known.host});
   (*configuration)->names.merge(names);
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);

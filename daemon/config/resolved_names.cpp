@@ -60,16 +60,15 @@ std::string address_or_empty(const std::optional<base::IpAddress> &address) {
   return address ? address->to_string() : "";
 }
 
-bool needs_own_name(const parser::GlobalDefs &global) {
-  return global.smtp_server && (!global.router_id || !global.smtp_helo_name || !global.notification_email_from);
-}
-
 }  // namespace
+
+bool needs_own_name(const parser::GlobalDefs &global) {
+  return !global.router_id || (global.smtp_server && (!global.smtp_helo_name || !global.notification_email_from));
+}
 
 DnsLookups needed_dns_lookups(const parser::GlobalDefs &global) {
   DnsLookups question;
-  if (!global.smtp_server) return question;
-  if (!base::IpAddress::parse(*global.smtp_server)) question.mail_server = *global.smtp_server;
+  if (global.smtp_server && !base::IpAddress::parse(*global.smtp_server)) question.mail_server = *global.smtp_server;
   question.own_name = needs_own_name(global);
   return question;
 }
@@ -93,7 +92,9 @@ std::optional<DnsResults> DnsResults::deserialise(std::string_view bytes) {
 
 void ResolvedNames::merge(const DnsResults &found) {
   if (found.mail_server) mail_server = found.mail_server;
-  if (!found.host.empty()) host = found.host;
+  if (found.host.empty()) return;
+  host = found.host;
+  is_host_resolved = true;
 }
 
 ResolvedNames resolve_local_names(const parser::Config &config, ScriptSecurity &security,

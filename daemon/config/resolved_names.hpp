@@ -21,11 +21,13 @@ namespace sempervivum::daemon {
 struct DnsLookups {
   /// The host name in smtp_server. It is empty if smtp_server is not set or is an address.
   std::string mail_server;
-  /// Whether email needs this host's fully qualified name.
+  /// Whether this host's fully qualified name is needed.
   bool own_name = false;
 
   bool empty() const { return mail_server.empty() && !own_name; }
 };
+/// Whether router_id, the HELO name or the sender of mails defaults to this host's name.
+bool needs_own_name(const parser::GlobalDefs &global);
 DnsLookups needed_dns_lookups(const parser::GlobalDefs &global);
 
 /// The results of the DNS lookups. A member is empty if its lookup failed or was not needed.
@@ -46,8 +48,10 @@ struct ResolvedNames {
   std::map<std::string, UserFacts> fifo_owners;
   /// Empty until the name has been resolved.
   std::optional<base::IpAddress> mail_server;
-  /// This host's name. If email needs the fully qualified name, that replaces it once it is resolved.
+  /// This host's name. If the fully qualified name is needed, that replaces it once it is resolved.
   std::string host;
+  /// Whether `host` has been merged from `DnsResults`. A snapshot does not keep this.
+  bool is_host_resolved = false;
   /// The user name in the default sender address, user@host.
   std::string user;
   /// The user of scripts that do not name their own.

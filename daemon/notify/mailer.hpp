@@ -2,7 +2,7 @@
 ///
 /// The queue holds `max_queued` mails and drops the oldest on overflow. Each mail uses its own connection, which is
 /// closed if a step exceeds smtp_connect_timeout. An undeliverable mail is logged and dropped, as in keepalived. Mails
-/// stay queued until the server's name is resolved, and while the host is short of resources.
+/// stay queued until the server's name and this host's name are resolved, and while the host is short of resources.
 ///
 /// Thread: one. A server that hangs costs a descriptor and a timer.
 #pragma once
@@ -37,6 +37,8 @@ struct MailSettings {
   std::string from;
   /// At least one recipient.
   std::vector<std::string> to;
+  /// Set while `router`, `host` or `from` has a short host name that is still being resolved.
+  bool awaits_host_name = false;
 };
 
 class Mailer {
@@ -52,6 +54,11 @@ class Mailer {
 
  private:
   class Delivery;
+  struct QueuedMail {
+    base::Mail mail;
+    /// The time of the event, as in the Date header.
+    std::string date;
+  };
 
   void deliver_next();
   void delivered();
@@ -60,8 +67,8 @@ class Mailer {
   boost::asio::io_context &io_;
   base::Log log_;
   MailSettings settings_;
-  /// The composed messages.
-  std::deque<std::string> queue_;
+  /// A message is composed at its delivery, when the names are known.
+  std::deque<QueuedMail> queue_;
   std::uint64_t lost_ = 0;
   /// The delivery of the first mail in the queue.
   std::unique_ptr<Delivery> delivery_;

@@ -33,6 +33,7 @@ std::optional<MailSettings> mail_settings(const Configuration &configuration) {
       .host = global.smtp_helo_name.value_or(names.host),
       .from = global.notification_email_from.value_or(fmt::format("{}@{}", names.user, names.host)),
       .to = global.notification_email,
+      .awaits_host_name = needs_own_name(global) && !names.is_host_resolved,
   };
 }
 

@@ -3,11 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/host_name.hpp"
+
 namespace sempervivum::daemon {
 namespace {
 
 /// This is longer than a resolver takes to try all its servers.
 constexpr std::chrono::minutes dns_lookup_timeout{3};
+/// The resolver asks its second name server after five seconds.
+constexpr std::chrono::seconds own_name_timeout{7};
 constexpr std::chrono::seconds first_retry_delay{30};
 constexpr std::chrono::hours max_retry_delay{1};
 
@@ -38,6 +42,8 @@ void HostNameResolver::look_up_all() {
 
 void HostNameResolver::look_up(DnsLookups question) {
   asked_ = std::move(question);
+  if (asked_.own_name && !std::exchange(has_asked_own_name_, true))
+    lifeline_.call_after(short_name_timer_, own_name_timeout, [this] { use_short_name(); });
   auto begun = SideProcess::begin(
       io_, [this] { return resolve_host_names(asked_).serialise(); }, dns_lookup_timeout,
       [this](const std::optional<std::string> &answer) {
@@ -72,8 +78,13 @@ void HostNameResolver::on_server_result(const DnsResults &found) {
 
 void HostNameResolver::on_own_name_result(const DnsResults &found) {
   missing_ = missing_ || found.host.empty();
-  if (found.host.empty() || found.host == host_) return;
-  host_ = found.host;
+  if (found.host.empty()) return use_short_name();
+  if (std::exchange(host_, found.host) != found.host) on_change_();
+}
+
+void HostNameResolver::use_short_name() {
+  if (!host_.empty()) return;
+  host_ = base::host_name();
   on_change_();
 }
 

@@ -112,6 +112,15 @@ def test_a_server_that_hangs_delays_no_advert(node, server, slack):
     node.daemon.wait_said(r"Cannot send mail through \[127.0.0.1\]:2525: timeout \(smtp_connect_timeout\)")
 
 
+def test_a_stop_opens_no_connection(node, server):
+    post = server(node)
+    node.start(writing("smtp_alert"))
+    post.wait_mails(2)
+    node.daemon.stop()
+    node.lab.watch.drain()
+    assert post.connections == 2
+
+
 def test_an_unreachable_server_is_reported(node):
     wire_up(node)
     node.start(writing("smtp_alert"))

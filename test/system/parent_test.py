@@ -232,6 +232,48 @@ def test_a_mail_server_keeps_its_last_address_when_name_servers_stop_answering(o
         post.close()
 
 
+def first_mail(node, within=10):
+    """Returns the lines of the first mail that have the host's name, for a file that sets none of them."""
+    post = MailServer(node.namespace, node.lab.watch)
+    try:
+        settings = ("smtp_server 127.0.0.1 2525", "smtp_alert", config.block("notification_email", "one@example.org"))
+        node.start(with_address(101, globals_=settings).replace("router_id lab", ""))
+        post.wait_mails(1, within)
+        return [*post.mails[0].envelope[:2], post.subjects()[0].split()[0]]
+    finally:
+        post.close()
+
+
+def give_full_name(node):
+    name = node.run("uname", "-n").strip()
+    node.namespace.write("/etc/hosts", f"127.0.0.1 localhost\n10.9.0.1 lb1.example.net {name}\n")
+
+
+def test_the_first_mail_has_the_full_host_name(office):
+    give_full_name(office)
+    assert first_mail(office) == ["HELO lb1.example.net", "MAIL FROM:<root@lb1.example.net>", "[lb1.example.net]"]
+
+
+@pytest.mark.parametrize("sources, within", (("files", 5), ("files dns", 15)), ids=("unknown", "no answer"))
+def test_mails_have_the_short_host_name_if_the_full_one_is_not_found(office, sources, within):
+    office.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
+    office.namespace.write("/etc/nsswitch.conf", f"passwd: files\ngroup: files\nhosts: {sources}\n")
+    office.namespace.write("/etc/resolv.conf", "nameserver 10.9.0.53\noptions timeout:30\n")
+    name = office.run("uname", "-n").strip()
+    assert first_mail(office, within) == [f"HELO {name}", f"MAIL FROM:<root@{name}>", f"[{name}]"]
+
+
+def test_router_id_defaults_to_the_full_host_name(office):
+    give_full_name(office)
+    daemon = office.start(CONFIG.replace("router_id lab", ""))
+    daemon.wait_said("Startup complete")
+
+    def dumps_full_name():
+        daemon.signal(signal.SIGUSR1)
+        return " Router ID = lb1.example.net\n" in office.run("cat", "/tmp/keepalived.data", check=False)
+    office.lab.watch.look(dumps_full_name, 10, "the full name in the dump")
+
+
 def test_clients_that_cache_properties_are_notified_of_changes(node):
     address = "unix:path=/run/lab/bus"
     node.namespace.write("/run/lab/bus.conf", f"""<busconfig><type>session</type><listen>{address}</listen>

@@ -50,9 +50,11 @@ TEST_CASE("a snapshot carries keys and route names, and one from an older releas
 
 TEST_CASE("only host names are resolved, and the last answer is kept when DNS fails") {
   parser::GlobalDefs global;
+  CHECK(needed_dns_lookups(global).own_name);
+  global.router_id = "one";
   CHECK(needed_dns_lookups(global).empty());
   global.smtp_server = "192.0.2.25";
-  global.router_id = "one";
+  CHECK(needed_dns_lookups(global).own_name);
   global.smtp_helo_name = "one.example.net";
   global.notification_email_from = "one@example.net";
   CHECK(needed_dns_lookups(global).empty());
