@@ -344,6 +344,8 @@ void Engine::stop(std::function<void()> done) {
     else
       table_.update_and_prune({});
   }
+  // Also if the table is kept, because the next start would take the configured timeouts for the original ones.
+  table_.set_timeouts({});
   table_.when_complete(lifeline_.guard(std::move(done)));
 }
 

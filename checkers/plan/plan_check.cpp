@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "checkers/plan/messages.hpp"
+#include "parser/model/defaults.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -42,6 +43,17 @@ std::optional<T> first_of(const std::optional<T> &a, const std::optional<T> &b, 
 std::string lower_case(std::string text) {
   std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   return text;
+}
+
+/// Completes a `host` block with the settings of its SMTP_CHECK that do not concern the connection.
+parser::Connection with_schedule_of(const parser::Connection &check, parser::Connection host) {
+  using Timing = parser::CheckTiming;
+  for (const auto member : {&Timing::delay_before_retry, &Timing::warmup, &Timing::delay_loop})
+    if (!(host.timing.*member)) host.timing.*member = check.timing.*member;
+  if (!host.timing.retry) host.timing.retry = check.timing.retry;
+  if (!host.alpha) host.alpha = check.alpha;
+  if (!host.log_all_failures) host.log_all_failures = check.log_all_failures;
+  return host;
 }
 
 class Planner {
@@ -125,8 +137,9 @@ class Planner {
 
   void smtp(const parser::SmtpCheck &check) {
     const auto name = check.helo_name.value_or(std::string{default_helo});
-    if (check.hosts.empty()) return add(check, SmtpProbe{target(check.connection), name});
-    for (const auto &host : check.hosts) add(host, check.span, SmtpProbe{target(host), name});
+    if (parser::has_own_target(check)) add(check, SmtpProbe{target(check.connection), name});
+    for (const auto &host : check.hosts)
+      add(with_schedule_of(check.connection, host), check.span, SmtpProbe{target(host), name});
   }
 
   void udp(const parser::UdpCheck &check) {

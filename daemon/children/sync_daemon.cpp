@@ -8,6 +8,7 @@
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "daemon/log/messages.hpp"
+#include "parser/model/defaults.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -23,22 +24,10 @@ const parser::VrrpInstance *find(const parser::Config &config, std::string_view 
   return found == config.instances.end() ? nullptr : &*found;
 }
 
-/// Reads the legacy keyword lvs_sync_daemon_interface of an instance, which sets only the interface.
-std::optional<parser::LvsSyncDaemon> legacy_sync_setting(const parser::Config &config) {
-  for (const auto &instance : config.instances) {
-    if (!instance.lvs_sync_daemon_interface) continue;
-    parser::LvsSyncDaemon setting;
-    setting.interface = *instance.lvs_sync_daemon_interface;
-    setting.instance = instance.name;
-    return setting;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 std::optional<SyncPlan> sync_plan(const parser::Config &config) {
-  const auto setting = config.global.lvs_sync_daemon ? config.global.lvs_sync_daemon : legacy_sync_setting(config);
+  const auto setting = parser::sync_daemon_setting(config);
   if (!setting) return std::nullopt;
   SyncPlan plan{setting->instance, {}};
   plan.daemon.interface = setting->interface;

@@ -16,6 +16,7 @@
 #include "daemon/host/smtp_defaults.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "parser/model/defaults.hpp"
 #include "vrrp/dump/dump_page.hpp"
 #include "vrrp/dump/dump_words.hpp"
 #include "vrrp/dump/shown_instance.hpp"
@@ -139,6 +140,13 @@ class GlobalPage {
                  script->group, comma, timeout ? truncated_seconds(timeout) : 10);
   }
 
+  /// keepalived shows default_interface only if a static address uses it.
+  std::string default_interface() const {
+    const bool is_used =
+        std::ranges::any_of(config_.static_addresses, [](const auto &address) { return !address.dev; });
+    return is_used && global_.default_interface ? *global_.default_interface : "eth0";
+  }
+
   void write_general() {
     const auto dynamic = global_.dynamic_interfaces;
     page_.line(" Dynamic interfaces = {}", true_false(dynamic != parser::DynamicInterfaces::no));
@@ -150,7 +158,7 @@ class GlobalPage {
     for (const auto &[name, value] :
          {std::pair{"TCP", timeouts.tcp}, {"TCP FIN", timeouts.tcpfin}, {"TCP", timeouts.udp}})
       if (value.value_or(0) != 0) page_.line(" LVS {} timeout = {}", name, *value);
-    if (in_vrrp_) page_.line(" Default interface = {}", global_.default_interface.value_or("eth0"));
+    if (in_vrrp_) page_.line(" Default interface = {}", default_interface());
     page_.line(" Disable local IGMP = {}", vrrp::yes_no(global_.disable_local_igmp));
   }
 
@@ -168,7 +176,8 @@ class GlobalPage {
   }
 
   void write_balancing() {
-    if (global_.lvs_sync_daemon) write_sync_daemon(*global_.lvs_sync_daemon);
+    if (const auto sync = in_vrrp_ ? parser::sync_daemon_setting(config_) : global_.lvs_sync_daemon)
+      write_sync_daemon(*sync);
     page_.line(" LVS flush = {}", true_false(global_.lvs_flush));
     page_.line(" LVS flush on stop = {}", flush_on_stop_names[static_cast<std::size_t>(global_.lvs_flush_on_stop)]);
   }

@@ -96,9 +96,19 @@ class HostCheck {
     return is(given, config_.global.startup_script) || is(given, config_.global.shutdown_script);
   }
 
-  /// The script of a FIFO runs only if there are instances or virtual servers that write to the FIFO.
+  bool is_of_sync_group(const Command &given) const {
+    return std::ranges::any_of(config_.sync_groups, [&](const SyncGroup &group) {
+      const auto &scripts = group.notify;
+      return is(given, scripts.notify_master) || is(given, scripts.notify_backup) || is(given, scripts.notify_fault) ||
+             is(given, scripts.notify_stop) || is(given, scripts.notify);
+    });
+  }
+
+  /// The script of a FIFO runs only if there are instances or virtual servers that write to the FIFO, and those
+  /// of sync groups only if there are instances.
   bool would_run(const Command &given) const {
     const auto &global = config_.global;
+    if (config_.instances.empty() && is_of_sync_group(given)) return false;
     if (is(given, global.vrrp_notify_fifo.script)) return !config_.instances.empty();
     if (is(given, global.lvs_notify_fifo.script)) return !config_.virtual_servers.empty();
     return !is(given, global.notify_fifo.script) || !config_.instances.empty() || !config_.virtual_servers.empty();

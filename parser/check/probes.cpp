@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "parser/check/checks.hpp"
+#include "parser/model/defaults.hpp"
 #include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {
@@ -28,7 +29,7 @@ class ProbeCheck {
     connections(real.dns_check, real);
     connections(real.ping_check, real);
     for (const auto &check : real.smtp_check) {
-      if (check.hosts.empty()) connection(check.connection, real, check.span);
+      if (has_own_target(check)) connection(check.connection, real, check.span);
       for (const auto &host : check.hosts) connection(host, real, check.span);
     }
     for (const auto &check : real.misc_check)

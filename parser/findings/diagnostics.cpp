@@ -134,7 +134,7 @@ bool Diagnostics::fatal() const {
 }
 
 KeepalivedClass Diagnostics::worst_class() const {
-  auto worst = KeepalivedClass::none;
+  auto worst = raised_class_;
   for (const auto &kind : all_finding_kinds())
     if (seen(kind.id)) worst = std::max(worst, kind.keepalived_class);
   return worst;

@@ -8,6 +8,7 @@
 ///   note     worth knowing
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bitset>
 #include <cstddef>
@@ -311,6 +312,8 @@ class Diagnostics {
   bool fatal() const;
   /// The largest class seen.
   KeepalivedClass worst_class() const;
+  /// Records a class for a finding that keepalived rates higher than others of its kind.
+  void raise_class(KeepalivedClass least) { raised_class_ = std::max(raised_class_, least); }
 
   /// Sorts the findings by line and removes duplicates.
   void sort();
@@ -329,6 +332,7 @@ class Diagnostics {
   PerSeverity kept_{};
   PerSeverity dropped_{};
   std::bitset<finding_kinds> seen_;
+  KeepalivedClass raised_class_ = KeepalivedClass::none;
   Finding overflow_{};
   bool keeps_one_ = false;
 };

@@ -323,6 +323,25 @@ bool is_strict(const Config &config, const VrrpInstance &instance) {
   return instance.strict_mode.value_or(config.global.vrrp_strict);
 }
 
+std::optional<LvsSyncDaemon> sync_daemon_setting(const Config &config) {
+  if (config.global.lvs_sync_daemon) return config.global.lvs_sync_daemon;
+  for (const auto &instance : config.instances) {
+    if (!instance.lvs_sync_daemon_interface) continue;
+    LvsSyncDaemon setting;
+    setting.interface = *instance.lvs_sync_daemon_interface;
+    setting.instance = instance.name;
+    setting.id = 0;
+    return setting;
+  }
+  return std::nullopt;
+}
+
+bool has_own_target(const SmtpCheck &check) {
+  const auto &own = check.connection;
+  return check.hosts.empty() || own.connect_ip || own.connect_port || own.bindto || own.bind_port || own.bind_if ||
+         own.fwmark.value_or(0) != 0 || own.timing.connect_timeout;
+}
+
 void resolve_defaults(Config &config) {
   resolve(config.global);
   resolve(config.scripts);

@@ -39,6 +39,14 @@ base::IpAddress global_group(const GlobalDefs &global, base::Family family);
 /// priority. Weights do not change an owner's priority.
 bool is_owner(const VrrpInstance &instance);
 
+/// Returns lvs_sync_daemon, or else what the first lvs_sync_daemon_interface of an instance stands for. The sync ID of
+/// that legacy keyword is 0, and not the VRID.
+std::optional<LvsSyncDaemon> sync_daemon_setting(const Config &config);
+
+/// Whether an SMTP_CHECK checks an address of its own besides those of its `host` blocks. It does if it has no such
+/// block, or a setting of the connection outside them.
+bool has_own_target(const SmtpCheck &check);
+
 /// Removes unusable settings (scripts without a command, references to undefined trackers, addresses of the wrong
 /// family), which the checks have already reported. Fills in every member marked "set by load()".
 void resolve_defaults(Config &config);

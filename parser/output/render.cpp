@@ -163,8 +163,8 @@ constexpr int exit_fatal_class = 4;
 constexpr int exit_config_error = 5;
 constexpr int exit_security = 6;
 
-/// An unreadable main file counts only with -e. If the network namespace is missing, keepalived exits early with status
-/// 0.
+/// A main file that is missing, or is no plain file, counts only with -e. If the network namespace is missing,
+/// keepalived exits early with status 0.
 int exit_code(const Diagnostics &diagnostics, bool all_config) {
   if (diagnostics.seen(FindingId::include_unreadable)) return exit_security;
   if (diagnostics.seen(FindingId::unknown_namespace)) return exit_ok;

@@ -209,7 +209,7 @@ constexpr auto global_rows = std::to_array<Keyword>({
     flag("disable_local_igmp", member<&G::disable_local_igmp>,
          "Sends no IGMP reports for link-local multicast groups such as VRRP's."),
     options("lvs_timeouts", object<&G::lvs_timeouts>, timeouts_line,
-            "Timeouts of IPVS connections in seconds; 0 leaves a timeout unchanged."),
+            "Timeouts of IPVS connections in seconds; 0 leaves a timeout unchanged. A stop restores the earlier ones."),
     flag("lvs_flush", member<&G::lvs_flush>, "Removes all IPVS services at start."),
     flush_row,
     discouraged_alias("lvs_flush_onstop", flush_row),

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 #include "parser/schema/atoms.hpp"
 #include "parser/schema/suggest.hpp"
@@ -26,14 +27,25 @@ bool is_mistyped_address(const std::string &host) {
          inet_aton(host.c_str(), &unused) == 0;
 }
 
-/// Rejects host names that can never be resolved, such as host:25.
+/// Whether a resolver could know the name. /etc/hosts also allows underscores and letters beyond ASCII.
+bool may_be_host_name(std::string_view name) {
+  constexpr std::size_t max_name_size = 253;
+  const auto is_allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c >= 0x80;
+  };
+  if (name.ends_with('.')) name.remove_suffix(1);
+  const bool has_empty_label = name.empty() || name.starts_with('.') || name.find("..") != std::string_view::npos;
+  return !has_empty_label && name.size() <= max_name_size && std::ranges::all_of(name, is_allowed);
+}
+
+/// Rejects host names that can never be resolved, such as host:25 or a placeholder.
 ValueError validate_smtp_host(const std::string &host, std::string_view) {
-  if (host.empty() || host.find('/') != std::string::npos || is_mistyped_address(host))
-    return {fmt::format("`{}` is neither an IP address nor a host name", host)};
+  const bool is_address = base::IpAddress::parse(host.substr(0, host.find('%'))).has_value();
+  if (is_address || (may_be_host_name(host) && !is_mistyped_address(host))) return {};
   const auto colon = host.rfind(':');
-  const bool port = colon != std::string::npos && colon + 1 < host.size() && !base::IpAddress::parse(host) &&
+  const bool port = colon != std::string::npos && colon + 1 < host.size() && host.find('/') == std::string::npos &&
                     host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
-  if (!port) return {};
+  if (!port) return {fmt::format("`{}` is neither an IP address nor a host name", host)};
   return {fmt::format("there is no mail server called {}", host),
           fmt::format("separate the port with a space: `smtp_server {} {}`", host.substr(0, colon),
                       host.substr(colon + 1))};

@@ -50,7 +50,12 @@ constexpr Binding version{&read_version, member<&I::version>.write};
 bool read_state(void *object, Arguments &arguments, ReadContext &reading) {
   auto &state = static_cast<I *>(object)->state;
   const auto before = state;
-  if (!read_value(arguments, reading, state)) return false;
+  const bool has_value = !arguments.empty();
+  if (!read_value(arguments, reading, state)) {
+    // As in keepalived, an unknown word means BACKUP, also with priority 255.
+    if (has_value) state = InitialState::backup;
+    return false;
+  }
   if (before != InitialState::master || state == before) return true;
   reading.report_finding(FindingId::state_conflict, arguments.last_span(),
                          "`state MASTER` is set above; this line is ignored", "remove one of the two");

@@ -88,6 +88,10 @@ KeyFile unusable_key_file(const FileFailure &failure) {
 
 }  // namespace
 
+bool FileFailure::is_read_error() const {
+  return kind == Cause::too_large || (kind == Cause::unreadable && error != ENOTDIR);
+}
+
 std::string FileFailure::message(std::string_view path) const {
   switch (kind) {
     case Cause::missing: return fmt::format("Config files missing '{}'.", path);

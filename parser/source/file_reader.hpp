@@ -17,6 +17,8 @@ struct FileFailure {
   Kind kind = Kind::missing;
   int error = 0;  // errno
 
+  /// Whether the path may name a configuration file whose text could not be read.
+  bool is_read_error() const;
   /// The error in keepalived's wording: "Config files missing '/etc/x'."
   std::string message(std::string_view path) const;
   /// The remedy; empty if there is none.

@@ -209,6 +209,16 @@ def test_timeouts_that_a_reload_removes_return_to_what_they_were(balancer, serve
     has_timeouts(900, 120, 300)
 
 
+@pytest.mark.parametrize("options", ((), ("--dont-release-ipvs",)), ids=("plain", "table kept"))
+def test_a_stop_restores_the_timeouts(balancer, servers, options):
+    before = dict(balancer.kernel.timeouts)
+    text = "global_defs {\n lvs_timeouts tcp 60 udp 10\n}\n" + service("192.0.2.1 80", tcp(), ONE)
+    daemon = balancer.start(text, (*CHECKERS, *options))
+    balancer.watch.until(lambda: balancer.kernel.timeouts != before, 10, "the configured timeouts")
+    daemon.stop()
+    assert balancer.kernel.timeouts == before
+
+
 TELLING = 'global_defs {\n script_user root\n}\n'
 QUORUM = ' quorum_up "/usr/bin/touch /run/lab/up"\n quorum_down "/usr/bin/touch /run/lab/down"'
 

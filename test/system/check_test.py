@@ -80,6 +80,38 @@ def test_config_test_exits_as_keepalived_does(lab, binaries, change):
     assert codes["ours"] == codes["keepalived"]
 
 
+NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
+
+
+def config_test_status(node, path, *prefix):
+    return int(node.run("sh", "-c", '"$@" 2>/dev/null; echo $?', "sh", *prefix, BINARY, "-t", "-f", path))
+
+
+def test_config_test_fails_on_a_file_that_it_may_not_read(subject):
+    subject.run("install", "-m", "600", "/dev/null", "/tmp/private.conf")
+    assert config_test_status(subject, "/tmp/private.conf", *NOBODY) == 4
+    assert config_test_status(subject, "/tmp/missing.conf", *NOBODY) == 0
+
+
+def test_config_test_fails_on_a_directory_that_it_may_not_enter(node):
+    node.run("sh", "-ec", "mkdir -m 700 /tmp/private; touch /tmp/private/keepalived.conf")
+    assert config_test_status(node, "/tmp/private/keepalived.conf", *NOBODY) == 4
+
+
+def test_config_test_does_not_count_the_scripts_of_a_group_in_a_file_without_instances(subject):
+    subject.namespace.write(CONFIG, "vrrp_sync_group G {\n group {\n A\n B\n }\n notify_master /usr/bin/true\n}\n")
+    assert config_test_status(subject, CONFIG) == 5
+
+
+@pytest.mark.parametrize("server, status", (
+    ("<relay>", 5), ("root@mail.example.net", 5), ("mail..example.net", 5), ("[192.0.2.25]", 5), ("%SMTP%", 5),
+    ("mail.invalid", 0), ("mail_1.example.net.", 0), ("2001:db8::25", 0), ("fe80::25%eth0", 0)))
+def test_config_test_refuses_only_a_mail_server_that_can_never_be_resolved(node, server, status):
+    node.namespace.write(CONFIG, f"global_defs {{\n smtp_server {server}\n}}\n")
+    assert config_test_status(node, CONFIG) == status
+    assert ("[bad-value]" in node.run(BINARY, "--check", "-f", CONFIG, check=False)) == (status != 0)
+
+
 def test_signal_numbers_are_those_of_keepalived(binaries):
     for word in ("STOP", "RELOAD", "DATA", "STATS", "STATS_CLEAR", "JSON"):
         shown = {subprocess.run([binary, f"--signum={word}"], capture_output=True, text=True, timeout=20,

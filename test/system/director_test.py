@@ -133,3 +133,19 @@ def test_a_reload_moves_the_sync_daemons_between_the_two_forms(balancer):
         wait_daemons(balancer, daemons)
     balancer.node.daemon.stop()
     assert not balancer.kernel.daemons
+
+
+def test_the_sync_daemons_of_the_legacy_keyword_have_id_0(balancer):
+    balancer.start(director().replace("priority 200", "priority 200\n lvs_sync_daemon_interface eth0"), WHOLE)
+    wait_daemons(balancer, {"master": 0})
+    balancer.node.daemon.stop()
+
+
+def test_timeouts_stay_over_a_handover_and_are_restored_at_the_stop(balancer):
+    before = dict(balancer.kernel.timeouts)
+    balancer.start(director("lvs_timeouts udp 45"), HANDOVER)
+    balancer.wait(BOTH)
+    new = restart(balancer, None, WHOLE)
+    assert 45 in balancer.kernel.timeouts.values()
+    new.stop()
+    assert balancer.kernel.timeouts == before

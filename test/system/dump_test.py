@@ -72,6 +72,31 @@ def test_the_dumps_are_keepalived_s_byte_for_byte(binaries, case):
     assert not differences, "\n".join(differences)
 
 
+@pytest.mark.parametrize("static, shown", (("10.30.0.1/24", "lo"), ("10.30.0.1/24 dev lo", "eth0")))
+def test_the_dump_names_the_default_interface_only_if_an_address_uses_it(subject, static, shown):
+    subject.start(config.whole(config.block("static_ipaddress", static), config.pair_instance(config.V3, 1, 100),
+                               globals_=("default_interface lo",))).wait_state("MASTER")
+    assert f" Default interface = {shown}\n" in dumped(subject, (dumps.DATA,))[0]
+
+
+def dump_with_script(node, command):
+    node.run("sh", "-ec", "mkdir /run/lab/real; cp /usr/bin/true /run/lab/real/check; ln -s real /run/lab/link;"
+             "ln -s real/check /run/lab/alias")
+    script = config.block("vrrp_script chk", f'script "{command} word"')
+    instance = config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"))
+    node.start(config.whole(script, instance, globals_=("script_user root",))).wait_state("MASTER")
+    return dumped(node, (dumps.DATA,))[0]
+
+
+@pytest.mark.parametrize("command, shown", (("true", "/usr/bin/true"), ("/run/lab/link/check", "/run/lab/real/check")))
+def test_the_dump_has_the_resolved_path_of_a_script(node, command, shown):
+    assert f"   Command = '{shown}' 'word'\n" in dump_with_script(node, command)
+
+
+def test_the_dump_has_the_configured_name_of_a_script_that_is_a_link(node):
+    assert "   Command = '/run/lab/alias' 'word'\n" in dump_with_script(node, "/run/lab/alias")
+
+
 def logged_dump(binary, case):
     """keepalived logs before its instances run, so the lines about states are omitted."""
     with Laboratory() as lab:

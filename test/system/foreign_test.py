@@ -142,6 +142,15 @@ def test_the_own_address_survives_a_left_over_one_before_it(node):
     assert node.run("sysctl", "-n", "net.ipv4.conf.eth0.promote_secondaries") == "0\n"
 
 
+def test_a_vip_in_a_shared_network_sets_promote_secondaries_until_the_stop(node):
+    setting = "net.ipv4.conf.eth0.promote_secondaries"
+    node.run("sysctl", "-q", "-w", "net.ipv4.conf.all.promote_secondaries=0", f"{setting}=0")
+    node.start(config.whole(instance())).wait_state("MASTER")
+    assert node.run("sysctl", "-n", setting) == "1\n"
+    node.daemon.stop()
+    assert node.run("sysctl", "-n", setting) == "0\n"
+
+
 def test_the_own_address_is_first_again_after_it_was_renewed(node):
     node.run("sysctl", "-q", "-w", "net.ipv4.conf.all.promote_secondaries=0", "net.ipv4.conf.eth0.promote_secondaries=0")
     node.start(config.whole(instance("dont_track_primary")))

@@ -58,6 +58,24 @@ def test_a_configuration_with_errors_is_refused_with_2(node):
     assert daemon.said("virtual_router_idd")
 
 
+def test_a_refused_start_runs_no_notify_script(node):
+    instance = config.pair_instance(config.V3, 1, 100, 'notify "/usr/bin/mkdir /run/lab/notified"')
+    without_vrid = config.block("vrrp_instance VI_2", "interface eth0")
+    assert node.start(config.whole(instance, without_vrid, globals_=("script_user root",))).wait_exit() == 2
+    assert not node.namespace.path("/run/lab/notified").exists()
+
+
+def test_an_owner_whose_fault_ends_is_master_at_once(node):
+    node.namespace.write("/run/lab/healthy", "")
+    script = config.block("vrrp_script chk", 'script "/usr/bin/test -e /run/lab/healthy"', "interval 0.2")
+    owner = config.pair_instance(config.V3, 1, config.OWNER, config.block("track_script", "chk"))
+    node.start(config.whole(script, owner, globals_=("script_user root",))).wait_state("MASTER")
+    node.run("rm", "/run/lab/healthy")
+    node.daemon.wait_state("FAULT")
+    node.namespace.write("/run/lab/healthy", "")
+    node.daemon.wait_states(["MASTER", "FAULT", "MASTER"])
+
+
 def test_a_missing_configuration_is_reported(node):
     daemon = node.start(CONFIG, options=("-f", "/run/lab/none.conf", "-n", "-l"))
     assert daemon.wait_exit() == 6

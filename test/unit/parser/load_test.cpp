@@ -221,6 +221,15 @@ TEST_CASE("a name is used once; the first one stays") {
   CHECK(loaded.config.instances.front().priority == base::Priority{50});
 }
 
+TEST_CASE("an unknown state means BACKUP, also with priority 255") {
+  const auto loaded =
+      parse::files({{"main.conf",
+                     "vrrp_instance VI {\n state master\n interface eth0\n virtual_router_id 1\n priority 255\n"
+                     " virtual_ipaddress {\n 192.0.2.1\n }\n}\n"}});
+  REQUIRE(loaded.config.instances.size() == 1);
+  CHECK(loaded.config.instances.front().state == sempervivum::parser::InitialState::backup);
+}
+
 TEST_CASE("a file that is not there is one fatal finding") {
   const auto loaded = parse::files({});
   CHECK(parse::findings(loaded) == Lines{"file-unreadable"});

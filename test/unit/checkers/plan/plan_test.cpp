@@ -202,6 +202,21 @@ TEST_CASE("SNI is the virtual host with enable_sni, or the name given for it") {
   CHECK(sni("enable_sni\n sni_name check.example", "sni_name page.example") == "page.example");
 }
 
+TEST_CASE("SMTP_CHECK checks the real server beside its host blocks if it has connection settings") {
+  const auto checked = [](const std::string &setting) {
+    const auto plan =
+        plan_of("virtual_server 192.0.2.1 25 {\n protocol TCP\n real_server 192.0.2.10 25 {\n SMTP_CHECK {\n" +
+                setting + "\n host {\n connect_ip 192.0.2.11\n }\n }\n }\n}\n");
+    Lines lines;
+    for (const auto &check : plan.services.front().servers.front().checks)
+      lines.push_back(std::get<SmtpProbe>(check.probe).target.address.to_string() + " retry " +
+                      std::to_string(check.verdict.retry));
+    return lines;
+  };
+  CHECK(checked("retry 4") == Lines{"192.0.2.11 retry 4"});
+  CHECK(checked("connect_timeout 3") == Lines{"192.0.2.10 retry 1", "192.0.2.11 retry 1"});
+}
+
 TEST_CASE("the same text makes the same plan") { CHECK(plan_of(everything) == plan_of(everything)); }
 
 TEST_CASE("quorum is at most the total weight, and hysteresis is less than quorum") {

@@ -53,12 +53,12 @@ TEST_CASE("without an instance the checkers' process runs the daemons, with id 0
   CHECK_FALSE(sync_owner(alone, options));
 }
 
-TEST_CASE("the legacy location of the sync daemon setting still works") {
+TEST_CASE("the legacy location of the sync daemon setting still works, with ID 0") {
   const auto plan = sync_plan(config_of("", " lvs_sync_daemon_interface eth2"));
   REQUIRE(plan);
   CHECK(plan->instance == "VI");
   CHECK(plan->daemon.interface == "eth2");
-  CHECK(plan->daemon.id == 9);
+  CHECK(plan->daemon.id == 0);
 }
 
 }  // namespace sync_daemon_test
