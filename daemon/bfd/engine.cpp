@@ -109,12 +109,17 @@ void Engine::reload(std::vector<SessionPlan> plans) {
   start_added();
 }
 
-void Engine::stop() {
+void Engine::switch_off() {
   for (const auto &one : sessions_) shut_down(*one);
-  abandon();
+  stop();
 }
 
-void Engine::abandon() {
+void Engine::release_ports() {
+  ports_.clear();
+  for (const auto &one : sessions_) drive(*one, [&](base::Instant, Effects &) { one->session.cancel_expiry(); });
+}
+
+void Engine::stop() {
   by_discriminator_.clear();
   sessions_.clear();
   retry_timer_.cancel();

@@ -49,9 +49,12 @@ class Engine {
   /// keeps its reported state meanwhile.
   void reload(std::vector<SessionPlan> plans);
   /// Sends AdminDown to all neighbours, and forgets the sessions.
-  void stop();
+  void switch_off();
   /// Forgets the sessions without AdminDown, so that the neighbours detect a failure.
-  void abandon();
+  void stop();
+  /// Closes the listening ports, so that another daemon can open them. The sessions go on sending in their present
+  /// state until switch_off() or stop().
+  void release_ports();
 
   /// A session's socket (-1 without one), and whether its last packet could not be sent.
   struct Sending {

@@ -80,6 +80,8 @@ class Session {
   /// Returns when to call pass() next, or Instant::max() if the session neither sends nor expects packets.
   base::Instant next() const { return std::min(send_at_, expires_at_); }
   bool expires_by(base::Instant now) const { return expires_at_ <= now; }
+  /// Keeps the present state although no more packets will be passed to on_packet().
+  void cancel_expiry() { expires_at_ = never; }
   /// Ends the session and sends AdminDown to the neighbour (section 6.8.16).
   void shut_down(Effects &effects);
   /// Applies new intervals after a reload. The session keeps its state, and a poll sequence confirms them.

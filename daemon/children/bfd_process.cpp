@@ -7,8 +7,10 @@
 
 #include "daemon/dump/bfd_dump.hpp"
 #include "daemon/dump/global_dump.hpp"
+#include "daemon/ipc/handover.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "daemon/options/runtime_paths.hpp"
 
 namespace sempervivum::daemon {
 
@@ -29,13 +31,23 @@ void BfdProcess::publish(const bfd::SessionPlan &session, base::BfdEvent event) 
 int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   parent_ = std::move(parent);
   configuration_ = &configuration;
+  auto predecessor = HandoverClient::find(child_pid_path(ChildKind::bfd, options_, configuration.config.process));
+  if (!predecessor) {
+    log_.error(messages::cannot_run, predecessor.error().message());
+    return exit_shortage;
+  }
+  if (auto &client = *predecessor) {
+    // There is no state to inherit. The claim makes the predecessor send AdminDown, which must precede our packets.
+    std::ignore = client->claim();
+    client->wait_for_exit();
+  }
   auto plans = bfd::make_plan(configuration.config.bfd_instances);
   // The engine reports only changes of these states, and the trackers may have missed the last reports of its
   // predecessor.
   for (const auto &plan : plans)
     if (const auto known = configuration.sessions.find(plan.name); known != configuration.sessions.end())
       publish(plan, known->second);
-  engine_.start(std::move(plans), configuration.sessions, options_.handover.has_value());
+  engine_.start(std::move(plans), configuration.sessions, options_.handover || predecessor->has_value());
   if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));
   return exit_ok;
 }
@@ -44,6 +56,11 @@ base::Expected<void, std::string> BfdProcess::reload(const Configuration &config
   configuration_ = &configuration;
   engine_.reload(bfd::make_plan(configuration.config.bfd_instances));
   if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));
+  return {};
+}
+
+std::string BfdProcess::hand_over() {
+  engine_.switch_off();
   return {};
 }
 

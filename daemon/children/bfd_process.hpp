@@ -1,8 +1,12 @@
 /// The BFD child process: adapts bfd::Engine to daemon::Engine.
+///
+/// A stop is a failure for the neighbours, because the host may be going off. They get AdminDown only if the daemon
+/// goes on running: when a reload removes the sessions, or when a successor has come for a handover.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 #include <functional>
+#include <string>
 
 #include "base/log.hpp"
 #include "bfd/engine.hpp"
@@ -19,8 +23,10 @@ class BfdProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  /// The death of the daemon is a failure, so the neighbours get no AdminDown.
-  void lose_parent() override { engine_.abandon(); }
+  void retire() override { engine_.switch_off(); }
+  /// keepalived, which may be the next daemon to start, exits if the BFD port is in use.
+  void await_successor() override { engine_.release_ports(); }
+  std::string hand_over() override;
   void stop(std::function<void()> done) override;
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;

@@ -93,12 +93,12 @@ void ChildProcess::on_signal(const signalfd_siginfo &info) {
 }
 
 void ChildProcess::on_parent_gone() {
-  engine_.lose_parent();
   if (!handover_server_) stop();
 }
 
 void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
+  if (message.kind == ControlMessage::Kind::retire) return retire();
   if (message.kind == ControlMessage::Kind::names) return update_names(message.text);
   if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
   if (message.kind == ControlMessage::Kind::order) return obey(message);
@@ -180,6 +180,11 @@ void ChildProcess::obey(const ControlMessage &message) {
   engine_.obey(numbered->order, answer);
 }
 
+void ChildProcess::retire() {
+  if (!stopping_) engine_.retire();
+  stop();
+}
+
 /// Keeps running for a successor while the parent exits. The pid file is released so that the successor can write it.
 void ChildProcess::hand_over(ControlMessage message) {
   if (stopping_ || handover_server_) return;
@@ -209,6 +214,7 @@ void ChildProcess::hand_over(ControlMessage message) {
     return stop();
   }
   handover_server_ = std::move(*opened);
+  engine_.await_successor();
   prctl(PR_SET_PDEATHSIG, 0);
   pid_file_ = PidFile{};
   log_.info("Waiting up to {} s for a new process to take over", limit.count());

@@ -90,8 +90,10 @@ class Engine {
   virtual void obey(const ControlCommand &order, const ReplyCallback &answer) {
     answer({404, "this process cannot do " + order.path + "\n"});
   }
-  /// Is called when the parent process has gone, before the stop that follows.
-  virtual void lose_parent() {}
+  /// Is called when a reload has left this process nothing to do, before the stop that follows.
+  virtual void retire() {}
+  /// Is called when the process begins to wait for a handover.
+  virtual void await_successor() {}
   /// Handles a dump signal. An engine ignores the kinds that it does not support.
   virtual void dump(DumpKind) {}
 };
@@ -116,6 +118,7 @@ class ChildProcess {
   void report(const std::string &what);
   void wait_for_reports();
   void obey(const ControlMessage &message);
+  void retire();
   void hand_over(ControlMessage message);
   void on_unclaimed(const std::string &pid_path, base::Duration delay);
   void release_table(const std::string &pid_path);

@@ -5,6 +5,7 @@
 /// - `reload`: the body is the snapshot of the new configuration, and the text holds `DnsResults`.
 /// - `names`: `DnsResults` alone.
 /// - `ask`: a heartbeat request. The child replies with `alive`.
+/// - `retire`: stop, because a reload has left nothing to do. At a stop of the daemon the child gets SIGTERM.
 /// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
 ///   `handed_over`.
 /// - `order`: a command from the control socket. The child replies with `command_reply` (ipc/order.hpp).
@@ -69,7 +70,8 @@ struct ControlMessage {
     /// A piece of the body of the next message of another kind.
     body_part,
     reload_postponed,
-    problems
+    problems,
+    retire
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

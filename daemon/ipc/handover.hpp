@@ -1,5 +1,5 @@
-/// Hands a running VRRP or checker process over to its successor (option --handover). Each process defines its own
-/// HandoverState and Engine::hand_over().
+/// Hands a running child process over to its successor (option --handover). Each process defines its own state and
+/// Engine::hand_over(). The BFD process has no state, and its successor sends only the claim.
 ///
 /// A stopping parent leaves these children running, so adverts and checks continue. Each listens on a socket that is
 /// named after its pid file, which separates daemons with different pid files or network namespaces. The successor

@@ -127,7 +127,7 @@ void Children::retire(Child &child) {
   child.died = false;
   child.timer.cancel();
   if (!child.running() || std::exchange(child.retired, true)) return;
-  kill(child.pid, SIGTERM);
+  child.channel->send({ControlMessage::Kind::retire});
   lifeline_.call_after(child.timer, stop_timeout(), [this, &child] { kill_if_running(child); });
 }
 
@@ -153,8 +153,10 @@ void Children::stop(bool may_stay, base::Fd service_socket) {
   auto &vrrp = (*this)[ChildKind::vrrp];
   auto &checkers = (*this)[ChildKind::checkers];
   if (may_stay) hand_over(vrrp, {}, service_socket);
-  if (may_stay && (vrrp.stays || !vrrp.running()))
+  if (may_stay && (vrrp.stays || !vrrp.running())) {
     hand_over(checkers, vrrp.stays ? stops_after_vrrp : "", service_socket);
+    hand_over((*this)[ChildKind::bfd], {}, service_socket);
+  }
   if (!vrrp.running() || vrrp.stays) return stop_others();
   kill(vrrp.pid, SIGTERM);
   lifeline_.call_after(checkers.timer, vrrp::time_to_release(configurations_.running().config),

@@ -138,21 +138,64 @@ def times_up(node):
     return sum("(b1) Entering Up state" in line for line in node.daemon.log)
 
 
-@pytest.mark.parametrize("how", ("stop", "reload"))
-def test_a_session_that_ends_on_purpose_is_no_failure(lab, binaries, how):
+@pytest.mark.parametrize("remaining", (session("10.9.0.77"), ""), ids=("changed", "the last one removed"))
+def test_a_session_that_a_reload_ends_is_no_failure(lab, binaries, remaining):
     a, b, states = tracking_pair(lab, binaries)
-    if how == "stop":
-        b.daemon.stop()
-    else:
-        b.reload(config.whole(session("10.9.0.77")))
+    b.reload(config.whole(remaining))
     a.daemon.wait_said(r"\(b1\) Entering Down state .*Administratively Down")
     lab.wait_adverts(40)
-    if how == "stop":
-        b.start(config.whole(session("10.9.0.1")))
-    else:
-        b.reload(config.whole(session("10.9.0.1")))
+    b.reload(config.whole(session("10.9.0.1")))
     lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
     assert a.daemon.states() == states
+
+
+@pytest.mark.parametrize("tracker", ("ours", "keepalived"))
+@pytest.mark.parametrize("options", ((), ("--handover=1",)), ids=("plain", "no successor"))
+def test_a_daemon_that_stops_is_a_failure_for_its_neighbour(lab, binaries, tracker, options):
+    a, b = lab.node("a", binaries[tracker]), lab.node("b", binaries["ours"])
+    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    b.start(config.whole(session("10.9.0.1")), options=(*OPTIONS, *options))
+    a.wait_holds("10.9.0.100")
+    b.daemon.stop()
+    a.wait_lacks("10.9.0.100")
+    assert not a.daemon.said("Administratively Down")
+
+
+def leave_for_a_successor(node):
+    node.daemon.signal(signal.SIGTERM)
+    node.daemon.wait_parent_exit()
+    return node.daemon
+
+
+@pytest.mark.parametrize("routers", ("", follower("b1", priority=50)), ids=("BFD alone", "with VRRP"))
+def test_a_handover_is_no_failure_for_either_end(lab, binaries, routers):
+    a, b = pair(lab, binaries, "ours")
+    text = config.whole(session("10.9.0.1", interval=200), routers)
+    a.start(config.whole(session("10.9.0.2", interval=200), follower("b1")))
+    b.start(text, options=(*OPTIONS, "--handover=20"))
+    a.daemon.wait_state("MASTER")
+    up(b)
+    states = a.daemon.states()
+    old = leave_for_a_successor(b)
+    lab.wait_adverts(15, "a")
+    b.start(text)
+    old.wait_exit()
+    lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
+    lab.wait_adverts(40, "a")
+    assert a.daemon.said("Administratively Down") and a.daemon.states() == states
+    assert "FAULT" not in b.daemon.states()
+
+
+def test_keepalived_can_start_while_the_bfd_process_waits_for_a_successor(lab, binaries):
+    a, b = pair(lab, binaries, "ours")
+    a.start(config.whole(session("10.9.0.2")))
+    b.start(config.whole(session("10.9.0.1")), options=(*OPTIONS, "--handover=20"))
+    up(b)
+    old = leave_for_a_successor(b)
+    b.start(config.whole(session("10.9.0.1")), binary=binaries["keepalived"])
+    old.wait_exit()
+    up(b)
+    assert b.daemon.exit_code is None
 
 
 def test_a_session_keeps_its_state_when_a_reload_changes_its_source(lab, binaries):

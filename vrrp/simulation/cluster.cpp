@@ -39,8 +39,6 @@ void Cluster::fault_duplicate_sources(const VirtualRouter &router) {
 }
 
 void Cluster::inject(const NodeEvent &node_event) {
-  if (node_event.kind == Kind::stops) stopped_.insert(node_event.node);
-  if (node_event.kind == Kind::starts) stopped_.erase(node_event.node);
   if (node_event.kind == Kind::session_ends) ended_sessions_.emplace(node_event.node, node_event.object);
   if (node_event.kind == Kind::session_returns) ended_sessions_.erase({node_event.node, node_event.object});
   strike(node_event);
@@ -152,6 +150,7 @@ void Cluster::post(std::size_t node) {
       under_way_.push_back({now_ + advert_latency, node, receiver, advert});
   }
   note(node);
+  if (nodes_[node].is_stopping()) look_at_sessions();
 }
 
 void Cluster::deliver() {
@@ -183,6 +182,8 @@ void Cluster::note(std::size_t node) {
 bool Cluster::is_reachable(std::size_t node) const {
   const auto &machine = nodes_[node];
   const auto has_link = [&](const vrrp::InstancePlan &plan) { return machine.is_link_up(plan.base_interface.view()); };
+  // A daemon that stops keeps its sessions up until it has released its VIPs.
+  if (machine.is_stopping() && std::ranges::none_of(states_[node], &StateSample::answers)) return false;
   return machine.is_running() && !machine.is_frozen() && std::ranges::any_of(machine.plan().instances, has_link);
 }
 
@@ -191,8 +192,6 @@ void Cluster::look_at_sessions() {
     const auto &sessions = plan_->nodes[node].sessions;
     for (std::size_t at = 0; at < sessions.size(); ++at) {
       const auto &other = sessions[at].node;
-      // A stopped neighbour has sent AdminDown, so the session's last result is kept.
-      if (other && stopped_.contains(*other) && is_reachable(node)) continue;
       if (ended_sessions_.contains({node, sessions[at].name})) continue;
       const bool up = is_reachable(node) && (!other || (is_reachable(*other) && connected(node, *other)));
       if (sessions_[node][at] == up) continue;

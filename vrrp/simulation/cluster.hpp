@@ -137,8 +137,6 @@ class Cluster {
   std::vector<SessionChange> session_changes_;
   /// The sessions to hosts outside the cluster that are down, by node and name.
   std::set<std::pair<std::size_t, std::string>> ended_sessions_;
-  /// The nodes whose daemon was stopped on purpose.
-  std::set<std::size_t> stopped_;
   std::vector<std::vector<StateSample>> states_;
   std::vector<StateSample> course_;
   /// The time of the last advert, by node and instance.

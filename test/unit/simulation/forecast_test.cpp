@@ -189,4 +189,17 @@ TEST_CASE("BFD speeds up the takeover") {
   CHECK(is_about(*dies.after, 162ms, 212ms));
 }
 
+TEST_CASE("a node that is stopped is a failure for the BFD session of its peer") {
+  const auto node = [](const std::string &own, const std::string &other, const std::string &priority) {
+    return "bfd_instance link { neighbor_ip " + other + "\n source_ip " + own + " }\n" +
+           instance("priority " + priority + "\n unicast_src_ip " + own + "\n unicast_peer { " + other +
+                    " }\n track_bfd { link }");
+  };
+  const Files files{{node("10.0.0.1", "10.0.0.2", "150"), node("10.0.0.2", "10.0.0.1", "100")}};
+  const auto stopped = forecast_scenario(files.plans()[0], "lb1 is stopped");
+  CHECK(stopped.before == Holders{0});
+  REQUIRE(stopped.masters.size() == 1);
+  CHECK(stopped.masters.front().back().empty());
+}
+
 }  // namespace forecast_test
