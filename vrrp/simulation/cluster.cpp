@@ -150,7 +150,8 @@ void Cluster::post(std::size_t node) {
       under_way_.push_back({now_ + advert_latency, node, receiver, advert});
   }
   note(node);
-  if (nodes_[node].is_stopping()) look_at_sessions();
+  // A master that is stopped exits only when its successor has taken over.
+  if (!nodes_[node].is_running()) look_at_sessions();
 }
 
 void Cluster::deliver() {
@@ -182,8 +183,6 @@ void Cluster::note(std::size_t node) {
 bool Cluster::is_reachable(std::size_t node) const {
   const auto &machine = nodes_[node];
   const auto has_link = [&](const vrrp::InstancePlan &plan) { return machine.is_link_up(plan.base_interface.view()); };
-  // A daemon that stops keeps its sessions up until it has released its VIPs.
-  if (machine.is_stopping() && std::ranges::none_of(states_[node], &StateSample::answers)) return false;
   return machine.is_running() && !machine.is_frozen() && std::ranges::any_of(machine.plan().instances, has_link);
 }
 

@@ -117,8 +117,6 @@ class Node {
   const vrrp::Plan &plan() const { return *plan_; }
   const base::IpAddress &source(std::size_t instance) const { return sources_[instance]; }
   bool is_running() const { return running_; }
-  /// Returns whether the daemon was told to stop. A master may keep its VIPs for a moment after that.
-  bool is_stopping() const { return stopping_; }
   bool is_frozen() const { return frozen_; }
   /// Returns init while the daemon is not running.
   vrrp::State state(std::size_t instance) const;
