@@ -169,13 +169,13 @@ bool Announcer::Impl::transmit() {
     if (sent < 0) counters.last_error = errno;
     if (sent < 0 && base::is_shortage(counters.last_error)) keep_unsent(slots_[first_]);
     const auto now = base::Clock::now();
-    for (const auto &slot : std::span{slots_}.subspan(first_, static_cast<std::size_t>(std::max(sent, 0))))
+    for (const auto &slot : std::span{slots_}.subspan(first_, static_cast<std::size_t>(std::max(sent, 0)))) {
       echoes.on_sent(slot.announcement.hardware, now);
+      if (on_sent) on_sent(slot.announcement);
+    }
     // An error applies only to the first frame of the batch.
     (sent < 0 ? counters.failed : counters.sent) += static_cast<std::uint64_t>(std::max(sent, 1));
     const auto gone = static_cast<std::size_t>(std::max(sent, 1));
-    if (sent > 0 && on_sent)
-      for (const auto &slot : std::span{slots_}.subspan(first_, gone)) on_sent(slot.announcement);
     first_ += gone;
     used_ += gone;
   }
