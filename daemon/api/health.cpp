@@ -89,7 +89,7 @@ void HealthCheck::reload(const ReloadReport &reload) {
          fmt::format("a reload skipped {} wrong line{} of the configuration", errors, errors > 1 ? "s" : ""));
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
   // The instances report their own track scripts.
-  for (const auto &script : reload.unused_scripts.value_or(std::vector<UnusedScript>{}))
+  for (const auto &script : reload.unused_scripts)
     if (script.tracker.empty())
       warn(Kind::script_unusable, fmt::format("script {} is not used: {}", script.path, script.why));
   if (reload.file_is_newer) warn(Kind::file_changed, "the configuration file is newer than what runs");
@@ -185,7 +185,7 @@ Health HealthCheck::result() {
 std::string_view to_words(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
 
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {
-  for (const auto &script : page.reload.unused_scripts.value_or(std::vector<UnusedScript>{}))
+  for (const auto &script : page.reload.unused_scripts)
     if (script.tracker == name)
       return fmt::format("{} is configured but not tracked: {}: {}", name, script.path, script.why);
   return name + " is configured but not tracked; the log says why";

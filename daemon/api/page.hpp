@@ -103,7 +103,7 @@ struct ReloadReport {
   /// The shortage that has delayed the reload that is in progress.
   std::optional<std::string> delayed_by{};
   /// The scripts of the running configuration that the daemon does not run.
-  Omittable<std::vector<UnusedScript>> unused_scripts{};
+  std::vector<UnusedScript> unused_scripts{};
 };
 BOOST_DESCRIBE_STRUCT(ReloadReport, (),
                       (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by, unused_scripts))

@@ -136,9 +136,8 @@ void OperatorApi::send_own_status() {
                                  .succeeded_at = base::rounded(reloads_.succeeded_at),
                                  .file_is_newer = files_.differs(),
                                  .skipped_errors = reloads_.skipped_errors,
-                                 .delayed_by = reload_delayed_by_}};
-  if (const auto &unused = configurations_.running().unused_scripts; !unused.empty())
-    report.reload.unused_scripts = unused;
+                                 .delayed_by = reload_delayed_by_,
+                                 .unused_scripts = configurations_.running().unused_scripts}};
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
