@@ -42,6 +42,7 @@ def with_address(last, *lines, globals_=()):
 
 def vrrp_child(node):
     """Returns the child's pid outside the namespace. A resolver process may run beside it."""
+    node.daemon.wait_said("Starting VRRP child")
     (inside,) = [line.rpartition("=")[2] for line in node.daemon.log if line.startswith("Starting VRRP child")][-1:]
     return next(pid for pid in children(node.daemon.pid) if f"\t{inside}\n" in pathlib.Path(f"/proc/{pid}/status").read_text())
 
