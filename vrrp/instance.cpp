@@ -189,6 +189,7 @@ void Instance::perform(const CancelTimer &effect, base::Priority) {
 }
 
 void Instance::perform(const AddAddresses &, base::Priority) {
+  takeover_ends_ = base::Clock::now() + plan().router.announce.delay + std::chrono::seconds{1};
   claim_.hold(plan().resources(), plan().name);
   log_setting(services_.log, plan());
   announce_extra();
@@ -211,7 +212,7 @@ void Instance::announce(unsigned rounds) {
   claim_.when_carried_out([this, rounds] {
     const auto addresses = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
     if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
-    burst_ = services_.pacer.announce(addresses, rounds);
+    burst_ = services_.pacer.announce(addresses, rounds, base::Clock::now() < takeover_ends_);
     if (has_guessed_router_flag_) repeat_later();
   });
 }

@@ -198,6 +198,8 @@ class Instance final : public InstanceDriver,
   const Services &services_;
   OwnedResources claim_;
   Pacer::Burst burst_;
+  /// A burst that begins before this time may be the first to reach the network after a takeover.
+  base::Instant takeover_ends_ = base::Instant::min();
   InputRecord::Place recorded_;
   /// Each alarm is created when it is first armed.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;

@@ -229,13 +229,23 @@ def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):  #
 
 @pytest.mark.long
 def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):  # noqa: F811
+    """The first GARPs of the new instance take 25 s."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1")).wait_said("answers for 10.9.0.100 as well")
-    busy = config.instance("advert_int 0.1", "garp_master_repeat 250", config.block("virtual_ipaddress", "10.9.0.101"),
-                           name="VI_2", vrid=52)
+    addresses = config.block("virtual_ipaddress", *(f"10.9.1.{host}" for host in range(250)))
+    busy = config.instance("advert_int 0.1", "garp_master_delay 0", addresses, name="VI_2", vrid=52)
     node.reload(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1") + busy)
     lab.watch.observe(10 + EXAMINED)
     assert findings(node) == [("address-in-use", "warning")]
+
+
+def test_probes_are_sent_although_refreshes_take_every_turn(lab, node):  # noqa: F811
+    addresses = [f"10.9.0.{100 + at}" for at in range(8)]
+    lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
+    port = Port(lab, "a", addresses)
+    node.start(paced(addresses, 0.25, "garp_master_refresh 1")).wait_said("answers for 10.9.0.100 as well", 30)
+    stamps = [one.stamp for one in port.requests]
+    assert all(later - earlier > 0.95 for earlier, later in zip(stamps, stamps[5:])), stamps
 
 
 def test_a_packet_filter_is_found_while_garps_take_every_turn(lab, binaries):

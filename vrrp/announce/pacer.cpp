@@ -15,6 +15,8 @@ struct Pacer::Job {
   std::vector<std::size_t> indices;
   unsigned rounds = 0;
   std::size_t next = 0;
+  /// Is cleared after the first round.
+  bool is_urgent = true;
   /// The indices that have failed for a shortage. They get another round.
   std::set<std::size_t> unsent{};
   Announcer::Burst sent{};
@@ -26,6 +28,7 @@ class Pacer::Lane {
       : announcer_{announcer}, spacing_{spacing}, turn_{timers, [this](base::Instant now) { serve(now); }} {}
 
   void add(const std::shared_ptr<Job> &job, base::Instant now) {
+    if (queue_.empty() && now > free_at_ + spacing_) busy_since_ = now;
     queue_.push_back(job);
     serve(now);
   }
@@ -39,6 +42,11 @@ class Pacer::Lane {
   /// Sends one announcement or grants the request if that is due, and arms the timer for the next.
   void serve(base::Instant now) {
     while (!queue_.empty() && queue_.front().expired()) queue_.pop_front();
+    if (const auto granted = request_.lock(); granted && !queue_.empty() && now >= free_at_ && gives_way(now)) {
+      request_.reset();
+      free_at_ = spare_at_ = now + spacing_;
+      (*granted)();
+    }
     if (!queue_.empty() && now >= free_at_) {
       free_at_ = now + send_one();
       spare_at_ = std::max(spare_at_ + spacing_, free_at_);
@@ -50,6 +58,15 @@ class Pacer::Lane {
     request_.reset();
     spare_at_ = now + spacing_;
     (*granted)();
+  }
+
+  /// Returns whether the queued announcements let a probe go first.
+  bool gives_way(base::Instant now) const {
+    const auto is_urgent = [](const std::weak_ptr<Job> &queued) {
+      const auto job = queued.lock();
+      return job && job->is_urgent;
+    };
+    return now - busy_since_ >= max_probe_delay && std::ranges::none_of(queue_, is_urgent);
   }
 
   /// Sends an announcement of the first job, and returns the pause before the next one.
@@ -67,6 +84,7 @@ class Pacer::Lane {
     if (++job->next < job->indices.size()) return pause;
     queue_.pop_front();
     job->next = 0;
+    job->is_urgent = false;
     if (--job->rounds == 0 && !job->unsent.empty()) {
       job->indices.assign(job->unsent.begin(), job->unsent.end());
       job->unsent.clear();
@@ -76,8 +94,12 @@ class Pacer::Lane {
     return pause;
   }
 
+  static constexpr std::chrono::seconds max_probe_delay{10};
+
   Announcer &announcer_;
   base::Duration spacing_;
+  /// Since when announcements have left no turn free.
+  base::Instant busy_since_{};
   /// When the next announcement may be sent, and when the next probe may.
   base::Instant free_at_{};
   base::Instant spare_at_{};
@@ -135,7 +157,7 @@ Pacer::Lane *Pacer::lane_of(base::InterfaceIndex link, base::Family family) {
   return lane.get();
 }
 
-Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rounds) {
+Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent) {
   if (paces_.empty() || !addresses || rounds == 0) return {.now = announcer_.announce(addresses, rounds), .later = {}};
   std::map<Lane *, std::vector<std::size_t>> by_lane;
   for (std::size_t at = 0; at < addresses->size(); ++at)
@@ -146,7 +168,7 @@ Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rou
   by_lane.erase(nullptr);
   const auto now = base::Clock::now();
   for (auto &[lane, indices] : by_lane) {
-    const auto job = std::make_shared<Job>(Job{addresses, std::move(indices), rounds, 0});
+    const auto job = std::make_shared<Job>(Job{addresses, std::move(indices), rounds, 0, is_urgent});
     burst.later.push_back(job);
     lane->add(job, now);
   }

@@ -5,8 +5,10 @@
 /// queued address is announced once before any is repeated. Announcements without a lane are sent at once
 /// (announce.hpp). One that fails for a shortage gets another turn in its lane.
 ///
-/// The probes of an examination use only the turns that no announcement needs, so an announcement never waits for a
+/// The probes of an examination use the turns that no announcement needs, so an announcement does not wait for a
 /// probe. One that follows a probe too closely makes the next probe wait longer, which keeps the average rate.
+/// Refreshes may fill every turn for ever, so once a lane has been busy for ten seconds a probe goes first, unless an
+/// urgent announcement is queued.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -47,7 +49,8 @@ class Pacer {
 
   /// Sets the intervals. If they differ from the current ones, queued announcements and requests are discarded.
   void set(std::vector<GarpIntervals> paces);
-  [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds);
+  /// With `is_urgent`, the first round waits for no probe.
+  [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent = true);
   /// Returns the interval that applies on the link, or 0.
   base::Duration interval(base::InterfaceIndex link, base::Family family) const;
   /// Calls `granted` when one probe may be sent on the link, which may be within this call. A lane keeps only its
