@@ -17,8 +17,9 @@ void Instance::note_refused(RejectReason reason, const Arrival &arrival) {
 void Instance::note_rival(const Explain &decision) {
   if (!decision.sender) return;
   const auto now = base::Clock::now();
-  if (decision.why == Why::preempted || decision.why == Why::successor_fails)
-    incidents_.made().rivals.note_preempted(*decision.sender, now);
+  if (decision.why == Why::preempted) incidents_.made().rivals.note_preempted(*decision.sender, now);
+  // In a sync group the sender is that of another member's advert, and may be on another network.
+  if (decision.why == Why::successor_fails) incidents_.made().rivals.note_preempted(std::nullopt, now);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
   if (stays_master && !incidents_.made().rivals.has_crossed(*decision.sender, now))
     note_second_master(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);

@@ -240,6 +240,24 @@ def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor)
     successor.wait_holds(ADDRESS)
 
 
+def test_a_refused_maintenance_of_a_dual_stack_group_is_no_split_brain(lab, node, successor):
+    def text(priority, command):
+        script = config.block("vrrp_script chk", f'script "/usr/bin/{command}"', "interval 1", "weight -60")
+        members = (config.instance(f"priority {priority}", "advert_int 0.1", "down_timer_adverts 10",
+                                   config.block("virtual_ipaddress", address), name=f"VI_{vrid}", vrid=vrid)
+                   for vrid, address in ((51, "10.9.0.100/24"), (52, "fd00:9::100/64")))
+        group = config.block("vrrp_sync_group G", config.block("group", "VI_51", "VI_52"), "sync_group_tracking_weight",
+                             config.block("track_script", "chk"))
+        return config.whole(script, *members, group)
+    node.start(text(150, "true"))
+    node.wait_holds("10.9.0.100")
+    successor.start(text(100, "false")).wait_said("priority from 100 to 40")
+    for _ in range(3):
+        assert ctl(node, "maintenance", "on")[0] == 1
+        lab.wait_adverts(10, node.name)
+    assert not node.daemon.said("split brain")
+
+
 @pytest.mark.parametrize("exists", (False, True), ids=("created", "repaired"))
 def test_maintenance_is_stored_without_cap_dac_override(node, exists):
     if exists:

@@ -52,13 +52,14 @@ class SecondMaster {
   /// The time that a preempted master may take to receive our first advert.
   static constexpr std::chrono::seconds time_to_yield{1};
 
-  void note_preempted(const base::IpAddress &master, base::Instant now) {
+  /// `master` is empty if its address is unknown.
+  void note_preempted(const std::optional<base::IpAddress> &master, base::Instant now) {
     preempted_ = master;
     yields_by_ = now + time_to_yield;
   }
   /// Returns whether an advert of the master just preempted has crossed ours, which is not a split brain.
   bool has_crossed(const base::IpAddress &sender, base::Instant now) const {
-    return sender == preempted_ && now < yields_by_;
+    return sender == preempted_.value_or(sender) && now < yields_by_;
   }
   /// Records an advert of another master, and returns whether it starts an incident. `pause` is the master down
   /// interval.
@@ -70,7 +71,7 @@ class SecondMaster {
 
  private:
   std::optional<base::Instant> last_heard_;
-  base::IpAddress preempted_;
+  std::optional<base::IpAddress> preempted_;
   base::Instant yields_by_{};
 };
 
