@@ -21,6 +21,9 @@ Loaded check_and_complete(Loaded loaded, const LoadOptions &options, std::option
   const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
   if (!options.known) {
     check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);
+    // The daemon has to read a key file itself, but a check of the host may be run by any user.
+    if (key_files && options.host != nullptr)
+      std::erase_if(*key_files, [](const auto &one) { return one.second.needs_root; });
     check_keys(loaded.config, key_files ? &*key_files : nullptr, loaded.diagnostics);
   }
   if (key_files) loaded.key_files = std::move(*key_files);

@@ -104,7 +104,8 @@ void check_host(const Config &config, const SettingLocator &places, const HostFa
 void check_config(const Config &config, const Source &source, const HostFacts *host,
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics);
 
-/// The keys of auth_hmac. With null for `files`, the keys in files are not judged.
+/// The keys of auth_hmac. With null for `files`, the keys in files are not judged, and nor are those whose file it
+/// lacks.
 void check_keys(const Config &config, const KeyFiles *files, Diagnostics &diagnostics);
 
 /// Settings that keep a failover slow in spite of the option --fast-failover.

@@ -11,6 +11,10 @@
 namespace sempervivum::parser {
 namespace {
 
+bool is_unread(const HmacKey &key, const KeyFiles *files) {
+  return key.file && (files == nullptr || !files->contains(*key.file));
+}
+
 void check_key(const HmacKey &key, const KeyFiles &files, Diagnostics &diagnostics) {
   if (const auto bytes = decode_key(key, files); !bytes) diagnostics.add(FindingId::hmac_key, key.span, bytes.error());
   if (const auto file = key.file ? files.find(*key.file) : files.end(); file != files.end() && file->second.is_shared)
@@ -32,8 +36,8 @@ void check_active_key(const Config &config, const VrrpInstance &instance, const 
       add("auth_hmac has no active_key", "add `active_key` with the id of the key that signs adverts");
     return;
   }
-  const auto is_unread = [&](const HmacKey &key) { return key.id == *hmac.active_key && key.file && files == nullptr; };
-  if (std::ranges::any_of(hmac.key, is_unread)) return;
+  const auto is_unknown = [&](const HmacKey &key) { return key.id == *hmac.active_key && is_unread(key, files); };
+  if (std::ranges::any_of(hmac.key, is_unknown)) return;
   const KeyFiles none;
   if (!usable_keys(hmac, files != nullptr ? *files : none).contains(*hmac.active_key))
     add(fmt::format("active_key {} matches no usable key", *hmac.active_key), {});
@@ -59,7 +63,13 @@ void check_keys(const Config &config, const KeyFiles *files, Diagnostics &diagno
     for (const auto &key : instance.auth_hmac->key) {
       if (!ids.insert(key.id).second)
         diagnostics.add(FindingId::hmac_key, key.span, fmt::format("key {} is already defined", key.id));
-      if (!key.file || files != nullptr) check_key(key, files != nullptr ? *files : none, diagnostics);
+      if (!is_unread(key, files))
+        check_key(key, files != nullptr ? *files : none, diagnostics);
+      else if (files != nullptr)
+        diagnostics.add(
+            FindingId::hmac_key_unread, key.span,
+            fmt::format("key {} in {} is not checked, because this user may not read it", key.id, *key.file),
+            "run the check as root");
     }
     check_active_key(config, instance, files, diagnostics);
     check_overridden_by_hmac(config, instance, diagnostics);

@@ -148,6 +148,7 @@ enum class FindingId : std::uint8_t {
   own_interface_tracked,
   hmac_key,
   hmac_key_exposed,
+  hmac_key_unread,
   ipvlan_without_source,
   vmac_without_xmit_base,
   shared_vmac,

@@ -163,6 +163,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "A key of auth_hmac that cannot be used. Without its active key an instance stays in FAULT."},
     {hmac_key_exposed, "hmac-key-exposed", warning, C::security, false,
      "A key file of auth_hmac to which its group or other users have access. The key is used."},
+    {hmac_key_unread, "hmac-key-unread", warning, C::general, false,
+     "A key file of auth_hmac is not checked, for lack of permission to read it."},
     {ipvlan_without_source, "ipvlan-without-source", warning, C::general, false,
      "An IPv4 ipvlan without an address of its own."},
     {vmac_without_xmit_base, "vmac-without-xmit-base", warning, C::general, false,

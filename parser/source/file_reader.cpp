@@ -122,7 +122,9 @@ KeyFile DiskFiles::read_key(const std::string &path) {
   const auto content = read_from_disk(path, true, status);
   if (content) return {.content = *content, .is_shared = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0};
   if (base::is_shortage(content.error().error)) shortage_ = {content.error().error, "read " + path};
-  return unusable_key_file(content.error());
+  auto file = unusable_key_file(content.error());
+  file.needs_root = content.error().error == EACCES && geteuid() != 0;
+  return file;
 }
 
 base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {

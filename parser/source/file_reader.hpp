@@ -49,6 +49,8 @@ struct KeyFile {
   std::string failure{};
   /// Its group or other users have access to it.
   bool is_shared = false;
+  /// A user other than root may not read it.
+  bool needs_root = false;
 };
 
 class FileReader {

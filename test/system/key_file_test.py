@@ -74,6 +74,13 @@ def test_the_checks_read_the_key_file(node, content, mode, of_test, of_check):
     assert (KEY_FILE in checked[1]) == (of_test != 0) and "sesame" not in tested[1] + checked[1]
 
 
+def test_a_check_without_root_does_not_fail_on_a_key_that_only_root_may_read(node):
+    node.namespace.write(KEY_FILE, KEY, 0o600)
+    node.namespace.write(CONFIG, text(1, 200))
+    status, said = outcome(node, "setpriv", "--reuid=nobody", BINARY, "--check", "-f", CONFIG)
+    assert status == 0 and "hmac-key-unread" in said
+
+
 def test_an_instance_without_its_key_is_in_fault_until_a_reload_finds_it(lab, node):
     node.start(text(1, 255)).wait_state("FAULT")
     status, said = outcome(node, CTL, "health")

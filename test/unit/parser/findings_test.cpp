@@ -56,7 +56,9 @@ class SomeFiles final : public FileReader {
     if (path == "folder") return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::directory, 0});
     return files_.read(path);
   }
-  KeyFile read_key(const std::string &) override { return {.content = std::string(32, 'k'), .is_shared = true}; }
+  KeyFile read_key(const std::string &path) override {
+    return {.content = std::string(32, 'k'), .is_shared = true, .needs_root = path == "/root-only"};
+  }
   std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
 
  private:
@@ -212,6 +214,7 @@ const std::multimap<std::string_view, std::string> examples{
     {"own-address-as-peer", parse::instance("unicast_src_ip 192.0.2.5\nunicast_peer {\n 192.0.2.5\n}")},
     {"own-address-as-peer", parse::instance("unicast_peer {\n 192.0.2.1\n}")},
     {"own-interface-tracked", parse::instance("track_interface {\n eth0\n}")},
+    {"hmac-key-unread", parse::instance("auth_hmac {\n key 1 file:/root-only\n active_key 1\n}")},
     {"hmac-key-exposed", parse::instance("auth_hmac {\n key 1 file:/key\n active_key 1\n}")},
     {"hmac-key", parse::instance("auth_hmac {\n key 1 short\n active_key 1\n}")},
     {"hmac-key", parse::instance("auth_hmac {\n key 1 0123456789abcdef0123456789abcdef\n}")},
