@@ -292,7 +292,7 @@ DumpView Engine::view(const IndexedConfig &config) const {
 
 Engine::Failures Engine::failures() const {
   Failures found{reconciler_.unremoved_vips(), host_setup_.retries(), scripts_.shortages(),
-                 host_setup_.lacks_filter_tables()};
+                 host_setup_.lacks_filter_tables(), notify_scripts_.delays(base::Clock::now())};
   for (const auto &texts :
        {notify_scripts_.shortages(), trackers_.files().retries(), trackers_.processes().shortages()})
     found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());

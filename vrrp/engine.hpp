@@ -107,6 +107,8 @@ class Engine {
     std::vector<std::string> trackers_and_scripts;
     /// Another program has removed our nftables tables. Only a reload restores them.
     bool lacks_filter_tables = false;
+    /// The notify scripts that have long been waiting for an earlier one.
+    std::vector<std::string> delayed_scripts{};
   };
 
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.

@@ -25,7 +25,8 @@ BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
 BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refused, lines_skipped, file_changed,
                         maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
                         split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
-                        address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable)
+                        address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable,
+                        script_delayed)
 
 struct Problem {
   HealthLevel level = HealthLevel::warning;

@@ -70,9 +70,9 @@ class ScriptRunner {
   virtual ~ScriptRunner() = default;
 
   /// Starts `command` in its own process group, with its standard streams on /dev/null. After `timeout` (zero: never)
-  /// the group gets SIGTERM, and `kill_delay` later SIGKILL. The result is `timed_out` unless the script still exits by
-  /// itself. `done` is called exactly once, from the event loop, unless the runner is destroyed first. A script that is
-  /// still running then may finish, within its own time limit.
+  /// the group gets SIGTERM, and `kill_delay` later SIGKILL. The result is `timed_out` unless the script carries on and
+  /// exits by itself. `done` is called exactly once, from the event loop, unless the runner is destroyed first. A
+  /// script that is still running then may finish, within its own time limit.
   virtual void run(const Command &command, Duration timeout, Done done) = 0;
   /// Starts `command` without a timeout. When this process ends, the script gets SIGTERM, and its children do not.
   virtual void run_tied(const Command &command, Done done) { run(command, Duration::zero(), std::move(done)); }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+
 namespace sempervivum::base {
 namespace {
 
@@ -12,6 +14,13 @@ std::string_view without_header_blanks(std::string_view text) {
   return text.substr(0, text.find_last_not_of(header_blanks) + 1);
 }
 
+bool has_command_with_crlf(std::string_view text) {
+  while (!text.empty())
+    if (const auto line = take_field(text, '\n'); line.ends_with('\r') && line.find('#') == std::string_view::npos)
+      return true;
+  return false;
+}
+
 }  // namespace
 
 ScriptHeader parse_script_header(std::string_view start) {
@@ -19,14 +28,12 @@ ScriptHeader parse_script_header(std::string_view start) {
   if (start.starts_with("\xff\xfe") || start.starts_with("\xfe\xff")) return {.format = Format::utf16};
   const auto line = start.substr(0, start.find('\n'));
   if (line.find('\0') != std::string_view::npos) return {.format = Format::binary};
-  const bool has_crlf = line.ends_with('\r');
   const auto command = line.starts_with("#!") ? without_header_blanks(line.substr(2)) : std::string_view{};
-  if (command.empty()) return {.format = Format::plain, .has_crlf = has_crlf};
+  if (command.empty()) return {.format = Format::plain, .has_crlf = has_command_with_crlf(start)};
   const auto interpreter = command.substr(0, command.find_first_of(header_blanks));
   return {.format = Format::interpreted,
           .interpreter = std::string{interpreter},
-          .argument = std::string{without_header_blanks(command.substr(interpreter.size()))},
-          .has_crlf = has_crlf};
+          .argument = std::string{without_header_blanks(command.substr(interpreter.size()))}};
 }
 
 }  // namespace sempervivum::base

@@ -9,8 +9,8 @@
 namespace sempervivum::base {
 
 struct ScriptHeader {
-  /// The number of bytes that the kernel reads.
-  static constexpr std::size_t size = 256;
+  /// The number of bytes to read. The kernel reads 256, but a script may begin with long comments.
+  static constexpr std::size_t size = 4096;
 
   enum class Format : std::uint8_t {
     /// The first line is `#!` and an interpreter.
@@ -25,7 +25,7 @@ struct ScriptHeader {
   /// The program after `#!`, and the rest of that line. A carriage return stays a part of them.
   std::string interpreter{};
   std::string argument{};
-  /// The first line ends with CR LF.
+  /// For `plain`: a line without a comment ends with CR LF, so the shell takes the CR for a part of a command.
   bool has_crlf = false;
 };
 

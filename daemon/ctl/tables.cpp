@@ -110,6 +110,8 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
     lines.push_back("maintenance ends in " + duration_text(*instance.maintenance->until - now));
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) lines.push_back(failing(tracker, now));
+  for (const auto &tracker : instance.tracked)
+    if (tracker.cannot_run) lines.push_back(fmt::format("{} cannot be run: {}", tracker.name, *tracker.cannot_run));
   for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(page, name));
   lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
   for (const auto &router : instance.heard)
@@ -135,7 +137,8 @@ Row row_of(const daemon::StatusPage &page, const InstanceStatus &instance, doubl
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
   if (raw || style.only.empty()) return row;
   for (const auto &tracker : instance.tracked)
-    if (tracker.ok != false) row.notes.push_back(tracker.name + (tracker.ok ? " is OK" : " has no result yet"));
+    if (tracker.ok != false && !tracker.cannot_run)
+      row.notes.push_back(tracker.name + (tracker.ok ? " is OK" : " has no result yet"));
   return row;
 }
 

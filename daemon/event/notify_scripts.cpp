@@ -9,6 +9,14 @@
 #include "base/expected.hpp"
 
 namespace sempervivum::event {
+namespace {
+
+/// An event that has to wait for a script that has run for this long is logged.
+constexpr std::chrono::seconds slow_notify_script{1};
+/// An event that has waited for this long is a problem.
+constexpr std::chrono::seconds long_notify_wait{10};
+
+}  // namespace
 
 struct NotifyScripts::Script {
   base::Command command;
@@ -40,6 +48,8 @@ class NotifyScripts::Queue {
   std::vector<Script> current;
   std::deque<std::vector<Script>> waiting;
   std::size_t skipped = 0;
+  /// Since when there have been waiting events.
+  base::Instant waiting_since{};
   /// When a script of the current event was last started.
   base::Instant started_at{};
   Alarm wait_timer;
@@ -60,9 +70,19 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit
     auto on_timeout = [this, &queue](base::Instant) { stop_waiting(*queue); };
     queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
+  if (queue->waiting.empty()) queue->waiting_since = base::Clock::now();
   queue->add(std::move(commands), at_exit, limits_.max_waiting);
   if (queue->current.empty()) return advance(*queue);
+  if (queue->waiting.size() == 1) log_wait(*queue);
   arm_wait_timer(*queue);
+}
+
+void NotifyScripts::log_wait(const Queue &queue) const {
+  const auto run_time = base::Clock::now() - queue.started_at;
+  if (run_time < slow_notify_script || run_time >= limits_.max_wait) return;
+  log_.info("({}) notify script {} waits for {}, for {:.0f} s at most", queue.subject,
+            queue.waiting.front().front().command.path, queue.current.front().command.path,
+            base::in_seconds(limits_.max_wait - run_time));
 }
 
 void NotifyScripts::hurry(base::Duration wait) {
@@ -104,6 +124,16 @@ std::vector<std::string> NotifyScripts::shortages() const {
   return texts;
 }
 
+std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
+  std::vector<std::string> texts;
+  for (const auto &[subject, queue] : queues_)
+    if (!queue->waiting.empty() && !queue->has_postponed() && now - queue->waiting_since >= long_notify_wait)
+      texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s",
+                                  queue->waiting.front().front().command.path, subject,
+                                  queue->current.front().command.path, base::in_seconds(now - queue->started_at)));
+  return texts;
+}
+
 /// Starts the next event's scripts, or removes the queue if there is none.
 void NotifyScripts::advance(Queue &queue) {
   if (queue.waiting.empty()) {
@@ -131,7 +161,9 @@ void NotifyScripts::start(Queue &queue, Script &script) {
         finished(subject, run, command, result);
         if (idle() && on_idle_) on_idle_();
       });
-  if (script.at_exit == AtExit::signalled) return runner_.run_tied(script.command, std::move(done));
+  const bool is_late = waits_end_ != base::Instant::max();
+  if (script.at_exit == AtExit::signalled || (script.at_exit == AtExit::signalled_unless_late && !is_late))
+    return runner_.run_tied(script.command, std::move(done));
   runner_.run(script.command, base::Duration::zero(), std::move(done));
 }
 

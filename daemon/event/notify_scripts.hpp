@@ -40,7 +40,12 @@ class NotifyScripts {
   /// The scripts of one event, in the order in which they start.
   using Commands = std::vector<base::Command>;
   /// What happens to a script that still runs when the process ends.
-  enum class AtExit : std::uint8_t { signalled, continues };
+  enum class AtExit : std::uint8_t {
+    signalled,
+    /// It continues if it has been waiting until hurry(), because it has then had no time for its work.
+    signalled_unless_late,
+    continues,
+  };
 
   NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &runner, Timers &timers, base::Log log,
                 NotifyLimits limits = {});
@@ -66,6 +71,9 @@ class NotifyScripts {
   /// Returns a text for each script that waits for resources: "notify script /bin/x of VI_1 cannot be started: Too
   /// many open files".
   std::vector<std::string> shortages() const;
+  /// Returns a text for each subject whose next event has waited for ten seconds: "notify script /bin/x of VI_1 waits
+  /// for /bin/y, which has run for 12 s".
+  std::vector<std::string> delays(base::Instant now) const;
   /// Sets a callback for each time the last script has ended.
   void when_idle(std::function<void()> callback) { on_idle_ = std::move(callback); }
 
@@ -74,6 +82,7 @@ class NotifyScripts {
   class Queue;
 
   void advance(Queue &queue);
+  void log_wait(const Queue &queue) const;
   void start(Queue &queue, Script &script);
   void finished(const std::string &subject, std::size_t run, const base::Command &command,
                 const base::RunResult &result);

@@ -32,9 +32,12 @@ std::chrono::seconds max_script_lifetime(base::Duration timeout) {
   return std::chrono::ceil<std::chrono::seconds>(timeout) + ScriptRunner::grace;
 }
 
+/// A script that exits sooner after the SIGTERM of its timeout has been ended by it, whatever its trap returns.
+constexpr std::chrono::milliseconds reaction_time{100};
+
 /// By convention, a program that a signal has ended exits with 128 plus its number.
-bool has_own_status(const base::RunResult &result) {
-  return result.kind == base::RunResult::Kind::exited && result.code != 128 + SIGTERM;
+bool has_survived_timeout(const base::RunResult &result, base::Duration since_sigterm) {
+  return result.kind == base::RunResult::Kind::exited && result.code != 128 + SIGTERM && since_sigterm > reaction_time;
 }
 
 bool is_failure_to_load(const base::RunResult &result) {
@@ -59,7 +62,8 @@ struct ScriptRunner::Run {
   ScriptStarter::Id start = 0;
   /// 0 until the exec has completed.
   pid_t pid = 0;
-  bool timed_out = false;
+  /// When the first signal of its timeout was sent.
+  std::optional<base::Instant> timed_out;
   bool by_shell = false;
   bool is_tied = false;
   std::unique_ptr<CrashSignal> crash_signal;
@@ -148,7 +152,7 @@ void ScriptRunner::arm_crash_signal(Position run) {
 void ScriptRunner::arm(Position run, base::Duration delay, int signal) {
   run->lifeline.call_after(run->timer, delay, [this, run, signal] {
     if (run->pid == 0) return interrupt_start(run, signal);
-    run->timed_out = true;
+    run->timed_out = run->timed_out.value_or(base::Clock::now());
     kill(-run->pid, signal);
     arm(run, kill_delay, SIGKILL);
   });
@@ -156,7 +160,7 @@ void ScriptRunner::arm(Position run, base::Duration delay, int signal) {
 
 void ScriptRunner::interrupt_start(Position run, int signal) {
   if (!starter_.interrupt(run->start, signal)) return arm(run, overdue_start_interval, signal);
-  run->timed_out = true;
+  run->timed_out = run->timed_out.value_or(base::Clock::now());
   arm(run, kill_delay, SIGKILL);
   // Some file systems hold a process in spite of signals. The run stays in the list, to be reaped.
   if (signal == SIGKILL && run->done) std::exchange(run->done, nullptr)({base::RunResult::Kind::timed_out, SIGKILL});
@@ -179,7 +183,8 @@ bool ScriptRunner::collect(Position run) {
 }
 
 void ScriptRunner::finish(Position run, base::RunResult result) {
-  if (run->timed_out && !has_own_status(result)) result.kind = base::RunResult::Kind::timed_out;
+  if (run->timed_out && !has_survived_timeout(result, base::Clock::now() - *run->timed_out))
+    result.kind = base::RunResult::Kind::timed_out;
   unrunnable_.note(run->script, result);
   const auto done = std::move(run->done);
   runs_.erase(run);

@@ -31,14 +31,14 @@ ODD = {
     "reloads the daemon": f"#!/bin/sh\n{ONCE} kill -HUP $(cat /run/keepalived.pid)\n",
     "sends SIGHUP to all of the daemon's processes": f"#!/bin/sh\n{ONCE} pkill -HUP -x keepalived\n",
     "replaces itself": '#!/bin/sh\ncp -p "$0" "$0.new" && mv "$0.new" "$0" || exit\n',
-    "ignores the SIGTERM of its timeout": "#!/bin/sh\ntrap '' TERM\nsleep 1.3\n",
+    "ignores the SIGTERM of its timeout": "#!/bin/sh\ntrap '' TERM\nsleep 1.6\n",
     "has a blank and an option in its first line": "#! /bin/sh -e\n",
     "finds its interpreter through env": "#!/usr/bin/env bash\n",
     "has a script as its interpreter": "#!/run/lab/interpreter\n",
     "has a relative interpreter": "#!bin/sh\n",
 }
 WITHOUT_SHEBANG = {"none": "", "mistyped": "#/bin/bash\n", "behind a comment": "# checks nginx\n#!/bin/sh\n",
-                   "behind a byte order mark": "\ufeff#!/bin/sh\n", "empty": "#!\n"}
+                   "behind a byte order mark": "\ufeff#!/bin/sh\n", "empty": "#!\n", "a comment with CR LF": "# checks nginx\r\n"}
 WITHOUT_INTERPRETER = {
     "CR LF": ("#!/bin/sh\r\nexit 1\r\n", "it has CR LF line ends, so its interpreter /bin/sh is not found"),
     "CR LF behind env": ("#!/usr/bin/env bash\r\n", "it has CR LF line ends, so its interpreter bash is not found"),
@@ -165,13 +165,14 @@ def test_a_script_that_breaks_while_the_daemon_runs_causes_no_fault(subject, nam
 
 
 @pytest.mark.parametrize("name", BREAKAGES)
-def test_health_warns_of_a_broken_script_until_it_runs_again(node, health, name):
+def test_health_warns_of_a_broken_script_until_it_runs_again(node, health, binaries, tmp_path, name):
     breakage, cause = BREAKAGES[name]
     start(node, "#!/bin/sh\n")
     node.wait_holds(ADDRESS)
     kept_open = breakage(node.namespace.path(CHECK))
     node.daemon.wait_said(f"Script {CHECK} cannot be run: .*{cause}")
     node.lab.watch.look(lambda: cause in health(), 10, "the warning")
+    assert "chk cannot be run" in Operator(binaries["ours"], tmp_path).ask(node, "show", "VI_1")[1]
     del kept_open
     node.namespace.write(CHECK, "#!/bin/sh\n", mode=0o755)
     node.lab.watch.look(lambda: "cannot be run" not in health(), 10, "the end of the warning")

@@ -94,8 +94,10 @@ struct TrackerStatus {
   bool running = false;
   /// For a script: the runs that --fast-failover has started ahead of the schedule.
   std::uint64_t early_runs = 0;
+  /// Why the last run of a script could not be executed.
+  std::optional<std::string> cannot_run{};
 };
-BOOST_DESCRIBE_STRUCT(TrackerStatus, (), (kind, name, ok, weight, since, why, running, early_runs))
+BOOST_DESCRIBE_STRUCT(TrackerStatus, (), (kind, name, ok, weight, since, why, running, early_runs, cannot_run))
 
 /// The last advert received from another router.
 struct HeardStatus {

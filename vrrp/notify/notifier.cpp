@@ -12,13 +12,17 @@ std::string queue_name(const Subject &subject) {
   return subject.kind == Subject::Kind::group ? fmt::format("group {}", subject.name) : std::string{subject.name};
 }
 
+/// What the script of a master has started must not outlive the daemon, and what the others stop must not stay.
+event::NotifyScripts::AtExit at_exit(Event notified) {
+  using enum event::NotifyScripts::AtExit;
+  if (notified == Event::stop || notified == Event::deleted) return continues;
+  return notified == Event::backup || notified == Event::fault ? signalled_unless_late : signalled;
+}
+
 }  // namespace
 
 void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
-  using AtExit = event::NotifyScripts::AtExit;
-  const bool is_last = notice.event == Event::stop || notice.event == Event::deleted;
-  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan),
-                  is_last ? AtExit::continues : AtExit::signalled);
+  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event));
   messenger_.write_line(fifo_line(notice, plan));
   observer_.note({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));

@@ -58,6 +58,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   const std::optional<VerdictChange> &turn() const { return turn_; }
   ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_, plan_.fall}; }
   std::uint64_t early_runs() const { return early_runs_; }
+  std::optional<base::RunResult> unrunnable() const {
+    return last_run_ && last_run_->is_unrunnable() ? last_run_ : std::nullopt;
+  }
   int shortage() const { return shortage_; }
 
   void recall(Verdict verdict) { tracker_.recall(verdict); }
@@ -120,7 +123,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     timeout_.cancel();
     if (result.lacked_resources()) return postpone(result.code);
     // The file may be in the middle of its replacement, so the first run that finds it unusable has no result.
-    if (std::exchange(was_executed_, !result.is_unrunnable()) && result.is_unrunnable()) return;
+    const auto before = std::exchange(last_run_, result);
+    if (result.is_unrunnable() && before && !before->is_unrunnable()) return;
     report(result.is_unrunnable() ? base::RunResult{} : result);
   }
 
@@ -163,7 +167,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::uint64_t early_runs_ = 0;
   bool running_ = false;
   bool reported_ = false;
-  bool was_executed_ = false;
+  /// Runs that lacked resources do not count.
+  std::optional<base::RunResult> last_run_;
   int last_status_ = 0;
   std::optional<VerdictChange> turn_;
 };
@@ -239,6 +244,11 @@ std::vector<std::string> ScriptMonitor::shortages() const {
       texts.push_back(
           fmt::format("track script {} cannot be started: {}", name, base::errno_text(watched->shortage())));
   return texts;
+}
+
+std::optional<base::RunResult> ScriptMonitor::unrunnable(const std::string &script) const {
+  const auto at = watched_.find(script);
+  return at == watched_.end() ? std::nullopt : at->second->unrunnable();
 }
 
 std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {

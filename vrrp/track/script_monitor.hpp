@@ -77,6 +77,8 @@ class ScriptMonitor {
   std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
   std::optional<VerdictChange> turn(const std::string &script) const;
+  /// Returns the last run if it could not be executed.
+  std::optional<base::RunResult> unrunnable(const std::string &script) const;
   /// Returns a text for each script whose last run lacked resources: "track script chk cannot be started: Too many
   /// open files".
   std::vector<std::string> shortages() const;

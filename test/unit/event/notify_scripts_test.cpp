@@ -124,6 +124,16 @@ TEST_CASE("a script that has run for the whole timeout delays nothing") {
   CHECK(site.book.lines.empty());
 }
 
+TEST_CASE("an event that has waited for ten seconds is reported") {
+  Site site;
+  site.submit("VI_1", "/stays");
+  CHECK(site.notify_scripts.delays(base::Clock::now() + 20s).empty());
+  site.submit("VI_1", "/later");
+  CHECK(site.notify_scripts.delays(base::Clock::now()).empty());
+  CHECK_THAT(site.notify_scripts.delays(base::Clock::now() + 20s).at(0),
+             Catch::StartsWith("notify script /later of VI_1 waits for /stays"));
+}
+
 TEST_CASE("in a hurry all waiting events start, in their order") {
   Site site;
   for (const auto *path : {"/master", "/backup", "/stop"}) site.submit("VI_1", path);

@@ -101,10 +101,11 @@ TEST_CASE("a script that ignores SIGTERM is killed after two seconds") {
   CHECK(base::Clock::now() - before >= 2s);
 }
 
-TEST_CASE("a script that survives the SIGTERM of its timeout has its own result, unless that reports the signal") {
+TEST_CASE("a script has its own result after its timeout only if it has carried on") {
   Loop loop;
-  CHECK(loop.run(shell("trap 'exit 0' TERM; sleep 3 & wait"), 500ms) == RunResult{Kind::exited, 0});
-  CHECK(loop.run(shell("trap 'exit 143' TERM; sleep 3 & wait"), 500ms).kind == Kind::timed_out);
+  CHECK(loop.run(shell("trap '' TERM; sleep 1"), 500ms) == RunResult{Kind::exited, 0});
+  CHECK(loop.run(shell("trap 'exit 0' TERM; sleep 3 & wait"), 500ms).kind == Kind::timed_out);
+  CHECK(loop.run(shell("trap 'sleep 0.2; exit 143' TERM; sleep 3 & wait"), 500ms).kind == Kind::timed_out);
 }
 
 TEST_CASE("a hundred scripts run at once") {
