@@ -4,11 +4,18 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 
 #include "base/line_limit.hpp"
 #include "parser/model/early_runs.hpp"
 
 namespace sempervivum::vrrp {
+namespace {
+
+/// For this long after its port has closed a process may still exist.
+constexpr std::chrono::milliseconds closed_port_series{400};
+
+}  // namespace
 
 void EarlyChecks::note_state(base::Instant now) {
   settling_.note_change(now);
@@ -95,7 +102,7 @@ void EarlyChecks::begin_series(const std::vector<ListeningPort> &closed, base::I
     if (const auto last = series_.find(script);
         last != series_.end() && now < last->second.runs.began() + state.interval)
       continue;
-    series_.insert_or_assign(script, Series{closed, RunSeries{now}});
+    series_.insert_or_assign(script, Series{closed, RunSeries{now, closed_port_series}});
     recoveries_.push_back({RestartRecovery{site_, script, closed, now}, settling_.is_recent(now)});
     by_instance[instance].push_back(script);
   }

@@ -1,9 +1,9 @@
 /// What the decisions of --fast-failover need from the daemon or from the simulation.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string>
@@ -40,28 +40,34 @@ struct EarlySite {
 };
 
 /// The times of a script's runs after a port has closed or opened. A process outlives its socket, and opens it before
-/// it is ready, so one run is not enough.
+/// it is ready, so one run is not enough. The runs are 0, 50, 150 and 400 ms after the beginning, and each later one
+/// twice as long after it as the one before.
 class RunSeries {
  public:
-  explicit RunSeries(base::Instant began) : began_{began} {}
+  /// No run is later than `length` after `began`.
+  RunSeries(base::Instant began, base::Duration length) : began_{began}, length_{length} {}
 
   base::Instant began() const { return began_; }
   /// Returns the time of the next run, or `never`.
-  base::Instant deadline() const { return next_ < offsets.size() ? began_ + offsets[next_] : never; }
+  base::Instant deadline() const { return next_ <= length_ ? began_ + next_ : never; }
   /// Returns whether a run is due, and moves on to the next one.
   bool take(base::Instant now) {
     const bool is_due = deadline() <= now;
-    while (deadline() <= now) ++next_;
+    while (deadline() <= now) {
+      const auto later = std::ranges::upper_bound(first_offsets, next_);
+      next_ = later != first_offsets.end() ? *later : 2 * next_;
+    }
     return is_due;
   }
-  void end() { next_ = offsets.size(); }
+  void end() { next_ = base::Duration::max(); }
 
  private:
-  static constexpr std::array offsets{std::chrono::milliseconds{0}, std::chrono::milliseconds{50},
-                                      std::chrono::milliseconds{150}, std::chrono::milliseconds{400}};
+  static constexpr std::array<base::Duration, 3> first_offsets{
+      std::chrono::milliseconds{50}, std::chrono::milliseconds{150}, std::chrono::milliseconds{400}};
 
   base::Instant began_;
-  std::size_t next_ = 0;
+  base::Duration length_;
+  base::Duration next_{0};
 };
 
 }  // namespace sempervivum::vrrp

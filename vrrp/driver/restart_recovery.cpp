@@ -27,7 +27,7 @@ void RestartRecovery::update(const PortWatch &watch, base::Instant now) {
     end_ = base::Instant::min();
     return;
   }
-  if (!runs_) runs_.emplace(now);
+  if (!runs_) runs_.emplace(now, end_ - now);
   // The verdict is unknown while the script succeeds and has not reached its `rise`.
   if (runs_->take(now) || verdict == Verdict::unknown) site_->run(script_, now);
 }

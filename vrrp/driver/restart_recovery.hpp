@@ -3,7 +3,8 @@
 ///
 /// Without the option such a restart may fall between two runs, and costs the clients no more than its own time. With
 /// it, the node would wait for the script's next run, for its `rise` and for a master down interval. So when the port
-/// opens again the script runs at once, until it counts as good, and the instances are masters again without a wait.
+/// opens again the script runs at once, and with growing pauses until it counts as good, and the instances are masters
+/// again without a wait.
 ///
 /// A recovery ends after `fall` intervals, because the schedule alone would have found a longer failure too.
 ///

@@ -215,6 +215,16 @@ TEST_CASE("a restart without a standby costs no more than its own time") {
   for (const auto &decision : cluster.node(1).decisions()) CHECK(decision.explanation.to != State::fault);
 }
 
+TEST_CASE("a script that still fails when its port is back runs with growing pauses, until its interval is over") {
+  Bench bench{State::master};
+  bench.check.interval = 5s;
+  bench.ports->pop_back();
+  CHECK(bench.run(275ms).size() == 1);
+  bench.check.verdict = Verdict::bad;
+  bench.ports->push_back({8080});
+  CHECK(bench.run(10s) == Times{0ms, 50ms, 150ms, 400ms, 800ms, 1600ms, 3200ms});
+}
+
 TEST_CASE("a restart does not take the VIP back from a node that has taken over") {
   const auto plan = pair_of("");
   simulation::Cluster cluster{plan};
