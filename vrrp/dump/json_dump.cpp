@@ -71,7 +71,7 @@ void write_protocol(JsonWriter &json, const DumpView &view, const Instance &inst
 
 std::string command_words(const base::Command &command, Commands commands) {
   if (commands == Commands::whole || command.argv.empty()) return dump_words(command);
-  return fmt::format("'{}'", command.argv.front());
+  return dump_words(base::Command{.path = command.path, .argv = {command.argv.front()}});
 }
 
 void write_notification(JsonWriter &json, const NotifyPlan &notify, Commands commands) {
