@@ -13,6 +13,8 @@ namespace {
 
 /// An event that has to wait for a script that has run for this long is logged.
 constexpr std::chrono::seconds slow_notify_script{1};
+/// Ends a lasting script that has started too late to be signalled at the exit.
+constexpr base::Duration late_script_timeout = std::chrono::minutes{1};
 /// An event that has waited for this long is a problem.
 constexpr std::chrono::seconds long_notify_wait{10};
 
@@ -161,10 +163,9 @@ void NotifyScripts::start(Queue &queue, Script &script) {
         finished(subject, run, command, result);
         if (idle() && on_idle_) on_idle_();
       });
-  const bool is_late = waits_end_ != base::Instant::max();
-  if (script.at_exit == AtExit::signalled || (script.at_exit == AtExit::signalled_unless_late && !is_late))
-    return runner_.run_tied(script.command, std::move(done));
-  runner_.run(script.command, base::Duration::zero(), std::move(done));
+  const bool is_late = script.at_exit == AtExit::signalled_unless_late && waits_end_ != base::Instant::max();
+  if (!is_late && script.at_exit != AtExit::continues) return runner_.run_tied(script.command, std::move(done));
+  runner_.run(script.command, is_late ? late_script_timeout : base::Duration::zero(), std::move(done));
 }
 
 void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::Command &command,

@@ -42,7 +42,8 @@ class NotifyScripts {
   /// What happens to a script that still runs when the process ends.
   enum class AtExit : std::uint8_t {
     signalled,
-    /// It continues if it has been waiting until hurry(), because it has then had no time for its work.
+    /// It continues, with a time limit, if it has been waiting until hurry(), because it has then had no time for its
+    /// work.
     signalled_unless_late,
     continues,
   };

@@ -81,7 +81,9 @@ def with_own_option(source: random.Random, case: Case) -> Case:
 
 
 def with_odd_scripts(source: random.Random, case: Case) -> Case:
-    forms = {"check": source.choice(list(CHECKS)), "tell": source.choice(list(TELLS))}
+    """keepalived's stand-in for an unusable check is not tracked, so its `-t` misses a weight in a sync group."""
+    checks = [name for name, script in CHECKS.items() if script.usable or "vrrp_sync_group" not in case.configuration]
+    forms = {"check": source.choice(checks), "tell": source.choice(list(TELLS))}
 
     def change(line: Line) -> None:
         for name, form in forms.items():
@@ -95,12 +97,12 @@ def with_odd_scripts(source: random.Random, case: Case) -> Case:
 def with_lasting_script(source: random.Random, case: Case) -> Case:
     """Only an instance without other notify scripts gets one, because ours would wait for it. A handover leaves it
     running on purpose."""
-    script = source.choice(("lasting", "starter"))
+    script, states = source.choice((("lasting", ("master",)), ("starter", ("master", "backup", "fault"))))
 
     def change(root: Line) -> None:
         for one in root.all("vrrp_instance"):
             if not any(line.keyword.startswith("notify") for line in one.inside or []):
-                append(one, *(Line(f'notify_{state} "{PLACE}/{script}"') for state in ("master", "backup", "fault")))
+                append(one, *(Line(f'notify_{state} "{PLACE}/{script}"') for state in states))
 
     return case if "--handover=1" in case.options else in_every_file(case, change)
 
