@@ -11,6 +11,8 @@ namespace {
 constexpr auto stop_grace = std::chrono::seconds{1};
 /// How long the scripts of earlier states may hold back the stop scripts.
 constexpr auto stop_script_delay = std::chrono::milliseconds{500};
+/// The same for the script of a BACKUP or FAULT that has been waiting until the stop. The parent waits five seconds.
+constexpr auto late_script_time = std::chrono::seconds{3};
 
 }  // namespace
 
@@ -20,7 +22,7 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   hold = effective_hold(hold, plan_);
   early_runner_.reset();
   scripts_.stop();
-  notify_scripts_.hurry(stop_script_delay);
+  notify_scripts_.hurry(stop_script_delay, late_script_time);
   examiner_.stop();
   const auto now = base::Clock::now();
   const bool quietly = options_.keep_addresses_at_stop;
@@ -71,6 +73,7 @@ void Engine::limit_stop() {
   stop_limit_.async_wait([this](const boost::system::error_code &error) {
     if (error || !stopped_) return;
     if (!host_setup_.is_released() || !notify_scripts_.shortages().empty()) return limit_stop();
+    if (notify_scripts_.has_waiting() || notify_scripts_.awaits_late_script(base::Clock::now())) return limit_stop();
     std::exchange(stopped_, nullptr)();
   });
 }

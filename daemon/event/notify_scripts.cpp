@@ -13,8 +13,6 @@ namespace {
 
 /// An event that has to wait for a script that has run for this long is logged.
 constexpr std::chrono::seconds slow_notify_script{1};
-/// Ends a lasting script that has started too late to be signalled at the exit.
-constexpr base::Duration late_script_timeout = std::chrono::minutes{1};
 /// An event that has waited for this long is a problem.
 constexpr std::chrono::seconds long_notify_wait{10};
 
@@ -54,6 +52,8 @@ class NotifyScripts::Queue {
   base::Instant waiting_since{};
   /// When a script of the current event was last started.
   base::Instant started_at{};
+  /// The current event is `awaited_if_late`, and has started after hurry().
+  bool is_late = false;
   Alarm wait_timer;
 };
 
@@ -75,7 +75,7 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit
   if (queue->waiting.empty()) queue->waiting_since = base::Clock::now();
   queue->add(std::move(commands), at_exit, limits_.max_waiting);
   if (queue->current.empty()) return advance(*queue);
-  if (queue->waiting.size() == 1) log_wait(*queue);
+  if (queue->waiting.size() == 1 && !is_stopping()) log_wait(*queue);
   arm_wait_timer(*queue);
 }
 
@@ -87,10 +87,16 @@ void NotifyScripts::log_wait(const Queue &queue) const {
             base::in_seconds(limits_.max_wait - run_time));
 }
 
-void NotifyScripts::hurry(base::Duration wait) {
+void NotifyScripts::hurry(base::Duration wait, base::Duration late_wait) {
   limits_.max_wait = std::min(limits_.max_wait, wait);
-  waits_end_ = base::Clock::now() + wait;
+  const auto now = base::Clock::now();
+  waits_end_ = now + wait;
+  late_waits_end_ = now + late_wait;
   for (const auto &[subject, queue] : queues_) arm_wait_timer(*queue);
+}
+
+bool NotifyScripts::awaits_late_script(base::Instant now) const {
+  return now < late_waits_end_ && std::ranges::any_of(queues_, [](const auto &entry) { return entry.second->is_late; });
 }
 
 void NotifyScripts::release() {
@@ -148,6 +154,7 @@ void NotifyScripts::advance(Queue &queue) {
                  std::exchange(queue.skipped, 0));
   queue.current = std::move(queue.waiting.front());
   queue.waiting.pop_front();
+  queue.is_late = is_stopping() && queue.current.front().at_exit == AtExit::awaited_if_late;
   for (auto &script : queue.current) start(queue, script);
 }
 
@@ -163,9 +170,8 @@ void NotifyScripts::start(Queue &queue, Script &script) {
         finished(subject, run, command, result);
         if (idle() && on_idle_) on_idle_();
       });
-  const bool is_late = script.at_exit == AtExit::signalled_unless_late && waits_end_ != base::Instant::max();
-  if (!is_late && script.at_exit != AtExit::continues) return runner_.run_tied(script.command, std::move(done));
-  runner_.run(script.command, is_late ? late_script_timeout : base::Duration::zero(), std::move(done));
+  if (script.at_exit != AtExit::continues) return runner_.run_tied(script.command, std::move(done));
+  runner_.run(script.command, base::Duration::zero(), std::move(done));
 }
 
 void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::Command &command,
@@ -204,15 +210,14 @@ void NotifyScripts::run_postponed() {
 }
 
 void NotifyScripts::arm_wait_timer(Queue &queue) const {
-  queue.wait_timer.arm(std::min(queue.started_at + limits_.max_wait, waits_end_));
+  queue.wait_timer.arm(queue.is_late ? late_waits_end_ : std::min(queue.started_at + limits_.max_wait, waits_end_));
 }
 
 /// The running scripts are not ended, because they may be meant to keep running.
 void NotifyScripts::stop_waiting(Queue &queue) {
-  const bool is_stopping = waits_end_ != base::Instant::max();
   // At shutdown the last scripts stay in the queue, so that a start that lacks resources is tried again.
-  if (queue.has_postponed() || (is_stopping && queue.waiting.empty())) return;
-  if (!queue.waiting.empty() && !is_stopping)
+  if (queue.has_postponed() || (is_stopping() && queue.waiting.empty())) return;
+  if (!queue.waiting.empty() && !is_stopping())
     log_.warning("({}) notify script {} has run for {:g} s: the scripts of the next event start beside it",
                  queue.subject, queue.current.front().command.path, base::in_seconds(limits_.max_wait));
   advance(queue);

@@ -42,9 +42,8 @@ class NotifyScripts {
   /// What happens to a script that still runs when the process ends.
   enum class AtExit : std::uint8_t {
     signalled,
-    /// It continues, with a time limit, if it has been waiting until hurry(), because it has then had no time for its
-    /// work.
-    signalled_unless_late,
+    /// It is signalled too. If it starts only after hurry(), it first gets more time for its work.
+    awaited_if_late,
     continues,
   };
 
@@ -56,8 +55,10 @@ class NotifyScripts {
 
   /// Runs `commands` after everything already submitted for `subject`.
   void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled);
-  /// At shutdown, shortens `max_wait` to `wait`. After that time no script waits for another any more.
-  void hurry(base::Duration wait);
+  /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`.
+  void hurry(base::Duration wait, base::Duration late_wait);
+  /// Returns whether such a script is running, and its time is not over.
+  bool awaits_late_script(base::Instant now) const;
   /// Starts all waiting scripts at once. They continue after the process has ended.
   void release();
   /// Calls release(), and makes submit() start its scripts in the same way from now on.
@@ -83,6 +84,7 @@ class NotifyScripts {
   class Queue;
 
   void advance(Queue &queue);
+  bool is_stopping() const { return waits_end_ != base::Instant::max(); }
   void log_wait(const Queue &queue) const;
   void start(Queue &queue, Script &script);
   void finished(const std::string &subject, std::size_t run, const base::Command &command,
@@ -105,6 +107,7 @@ class NotifyScripts {
   base::Instant busy_until_ = base::Instant::min();
   /// Set by hurry().
   base::Instant waits_end_ = base::Instant::max();
+  base::Instant late_waits_end_ = base::Instant::max();
   /// The subjects that wait for `retry_`, in the order of their failures.
   std::vector<std::string> postponed_;
   base::Retry retry_;

@@ -117,15 +117,14 @@ def test_the_stop_script_runs_before_a_lasting_script_is_signalled(subject):
     assert notified(subject) == ["started", "stop", "terminated"]
 
 
-def test_a_script_that_had_to_wait_until_the_stop_may_finish(node):
-    node.namespace.write("/run/lab/demote", f"#!/bin/sh\nread line < /run/lab/go\necho $line >> {LOG}\n", mode=0o755)
-    node.run("mkfifo", "/run/lab/go")
-    start_lasting(node, "notify_fault /run/lab/demote")
+def test_a_script_that_had_to_wait_until_the_stop_finishes_before_the_stop_script(node):
+    node.namespace.write("/run/lab/demote", f"#!/bin/sh\nsleep 1.2\necho demoted >> {LOG}\n", mode=0o755)
+    start_lasting(node, "notify_fault /run/lab/demote", f'notify_stop "{SCRIPT} stop"')
     node.cut()
     node.daemon.wait_state("FAULT")
     node.daemon.stop()
-    node.run("timeout", "5", "sh", "-c", "echo finished > /run/lab/go")
-    wait_for(node, "finished")
+    wait_for(node, "terminated")
+    assert notified(node) == ["started", "demoted", "stop", "terminated"]
 
 
 def test_a_stop_script_may_outlive_the_daemon(node):

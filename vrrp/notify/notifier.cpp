@@ -12,11 +12,11 @@ std::string queue_name(const Subject &subject) {
   return subject.kind == Subject::Kind::group ? fmt::format("group {}", subject.name) : std::string{subject.name};
 }
 
-/// What the script of a master has started must not outlive the daemon, and what the others stop must not stay.
+/// The scripts of BACKUP and FAULT usually stop a service, which must not stay because they had to wait.
 event::NotifyScripts::AtExit at_exit(Event notified) {
   using enum event::NotifyScripts::AtExit;
   if (notified == Event::stop || notified == Event::deleted) return continues;
-  return notified == Event::backup || notified == Event::fault ? signalled_unless_late : signalled;
+  return notified == Event::backup || notified == Event::fault ? awaited_if_late : signalled;
 }
 
 }  // namespace

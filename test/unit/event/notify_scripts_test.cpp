@@ -137,9 +137,25 @@ TEST_CASE("an event that has waited for ten seconds is reported") {
 TEST_CASE("in a hurry all waiting events start, in their order") {
   Site site;
   for (const auto *path : {"/master", "/backup", "/stop"}) site.submit("VI_1", path);
-  site.notify_scripts.hurry(1ms);
+  site.notify_scripts.hurry(1ms, 1h);
   while (site.runner.running() < 3) REQUIRE(site.io.run_one_for(10s) == 1);
   CHECK(site.runner.started == Started{"/master", "/backup", "/stop"});
+}
+
+TEST_CASE("in a hurry the stop script waits for a script that had been waiting itself") {
+  Site site;
+  site.submit("VI_1", "/master");
+  site.notify_scripts.submit("VI_1", {command("/backup")}, event::NotifyScripts::AtExit::awaited_if_late);
+  site.submit("VI_1", "/stop");
+  site.notify_scripts.hurry(1ms, 1h);
+  while (site.runner.running() < 2) REQUIRE(site.io.run_one_for(10s) == 1);
+  site.io.poll();
+  CHECK(site.runner.started == Started{"/master", "/backup"});
+  CHECK(site.notify_scripts.awaits_late_script(base::Clock::now()));
+  CHECK_FALSE(site.notify_scripts.awaits_late_script(base::Clock::now() + 2h));
+  site.runner.end();
+  site.runner.end();
+  CHECK(site.runner.started.back() == "/stop");
 }
 
 TEST_CASE("at shutdown each queued script is started once") {
