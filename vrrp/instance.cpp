@@ -189,7 +189,6 @@ void Instance::perform(const CancelTimer &effect, base::Priority) {
 }
 
 void Instance::perform(const AddAddresses &, base::Priority) {
-  takeover_ends_ = base::Clock::now() + plan().router.announce.delay + std::chrono::seconds{1};
   claim_.hold(plan().resources(), plan().name);
   log_setting(services_.log, plan());
   announce_extra();
@@ -202,17 +201,17 @@ void Instance::perform(const RemoveAddresses &, base::Priority) {
   claim_.release(plan().resources(), plan().name);
 }
 
-void Instance::perform(const Announce &effect, base::Priority) { announce(effect.rounds); }
+void Instance::perform(const Announce &effect, base::Priority) { announce(effect.rounds, effect.is_refresh); }
 
 void Instance::perform(const RunScripts &, base::Priority) { services_.run_scripts(*this); }
 
 /// The announcements wait until the kernel has set the VIPs.
-void Instance::announce(unsigned rounds) {
+void Instance::announce(unsigned rounds, bool is_refresh) {
   if (router().in_switchover()) return;
-  claim_.when_carried_out([this, rounds] {
+  claim_.when_carried_out([this, rounds, is_refresh] {
     const auto addresses = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
     if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
-    burst_ = services_.pacer.announce(addresses, rounds, base::Clock::now() < takeover_ends_);
+    burst_ = services_.pacer.announce(addresses, rounds, !is_refresh);
     if (has_guessed_router_flag_) repeat_later();
   });
 }

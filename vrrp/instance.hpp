@@ -192,14 +192,12 @@ class Instance final : public InstanceDriver,
   void perform(const RunScripts &effect, base::Priority priority);
   void perform(const Notify &effect, base::Priority priority);
   void perform(const Explain &effect, base::Priority priority);
-  void announce(unsigned rounds);
+  void announce(unsigned rounds, bool is_refresh = false);
   void remember(const Explain &decision);
 
   const Services &services_;
   OwnedResources claim_;
   Pacer::Burst burst_;
-  /// A burst that begins before this time may be the first to reach the network after a takeover.
-  base::Instant takeover_ends_ = base::Instant::min();
   InputRecord::Place recorded_;
   /// Each alarm is created when it is first armed.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;

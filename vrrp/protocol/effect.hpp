@@ -52,6 +52,8 @@ struct RemoveAddresses {};
 /// Send GARP or unsolicited neighbour advertisements for all VIPs, `rounds` times.
 struct Announce {
   unsigned rounds;
+  /// It is the periodic one of garp_master_refresh, and not the reaction to an event.
+  bool is_refresh = false;
 };
 
 /// Run the instance's track scripts once, and call Router::confirm_scripts() if all pass.

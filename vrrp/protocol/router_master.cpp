@@ -95,7 +95,8 @@ void Router::announce_again(Step &step) {
 }
 
 void Router::announce_refresh(Step &step) {
-  announce(vars_.config.announce.refresh_repeat, step);
+  if (const auto rounds = vars_.config.announce.refresh_repeat; rounds > 0)
+    step.effects.push_back(Announce{.rounds = rounds, .is_refresh = true});
   arm(Timer::announce_refresh, next_slot(step.due, vars_.config.announce.refresh, step.now), step);
 }
 
