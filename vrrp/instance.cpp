@@ -211,7 +211,7 @@ void Instance::announce(unsigned rounds, bool is_refresh) {
   claim_.when_carried_out([this, rounds, is_refresh] {
     const auto addresses = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
     if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
-    burst_ = services_.pacer.announce(addresses, rounds, !is_refresh);
+    burst_ = services_.pacer.announce(addresses, rounds, !is_refresh, burst_);
     if (has_guessed_router_flag_) repeat_later();
   });
 }

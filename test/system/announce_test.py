@@ -65,6 +65,21 @@ def test_announcements_are_spaced(node):
     assert order == ["10.9.0.100", "10.9.0.101"] * 5
 
 
+@pytest.mark.parametrize("instances", (1, 12), ids=("one instance", "an instance for each VIP"))
+def test_a_later_burst_does_not_postpone_the_vips_that_still_wait(node, instances):
+    """A round takes 2.4 s, so the second burst and the refreshes are due before it has ended."""
+    vips = [f"10.9.0.{100 + number}" for number in range(12)]
+    blocks = [config.instance("priority 100", "advert_int 0.1", "garp_master_delay 1", "garp_master_refresh 1",
+                              config.block("virtual_ipaddress", *vips[number::instances]),
+                              name=f"VI_{number}", vrid=number + 1) for number in range(instances)]
+    node.start(config.whole(*blocks, globals_=("vrrp_garp_interval 0.2",)))
+    node.lab.watch.until(lambda: len(node.lab.capture.announcements()) >= 33, 20, "two rounds")
+    order = [one.address for one in node.lab.capture.announcements()]
+    # The first instance queues its repetition before the others have become master. A refresh may take a second
+    # to come, and then waits for a round.
+    assert set(order[:13]) == set(order[13:33]) == set(vips), order
+
+
 def test_a_group_of_interfaces_shares_its_spacing(node):
     node.run("ip", "link", "add", "d0", "type", "veth", "peer", "name", "d1")
     for link in ("d0", "d1"):

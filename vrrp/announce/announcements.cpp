@@ -120,7 +120,7 @@ ExtraAnnouncements::ExtraAnnouncements(event::Timers &timers, Pacer &pacer, base
 }
 
 void ExtraAnnouncements::announce(base::Instant now) {
-  burst_ = pacer_.announce(source_(), 1, false);
+  burst_ = pacer_.announce(source_(), 1, false, burst_);
   next_.arm(now + interval_);
 }
 

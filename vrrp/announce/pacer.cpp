@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <set>
+#include <utility>
 
 #include "base/retry.hpp"
 
@@ -20,6 +21,15 @@ struct Pacer::Job {
   /// The indices that have failed for a shortage. They get another round.
   std::set<std::size_t> unsent{};
   Announcer::Burst sent{};
+
+  const Announcement &due() const { return (*addresses)[indices[next]]; }
+
+  /// Begins each round with the address that `earlier` would have announced next.
+  void continue_from(const Job &earlier) {
+    const auto is_due = [&](std::size_t index) { return (*addresses)[index].address == earlier.due().address; };
+    std::ranges::rotate(indices, std::ranges::find_if(indices, is_due));
+    is_urgent = is_urgent || earlier.is_urgent;
+  }
 };
 
 class Pacer::Lane {
@@ -27,9 +37,18 @@ class Pacer::Lane {
   Lane(event::Timers &timers, Announcer &announcer, base::Duration spacing)
       : announcer_{announcer}, spacing_{spacing}, turn_{timers, [this](base::Instant now) { serve(now); }} {}
 
-  void add(const std::shared_ptr<Job> &job, base::Instant now) {
+  /// If a job of `replaced` is still queued, the new job takes its place and continues where it has stopped.
+  void add(const std::shared_ptr<Job> &job, const Burst &replaced, base::Instant now) {
     if (queue_.empty() && now > free_at_ + spacing_) busy_since_ = now;
-    queue_.push_back(job);
+    const auto place = std::ranges::find_if(queue_, [&](const std::weak_ptr<Job> &queued) {
+      return !replaced.later.empty() && std::ranges::find(replaced.later, queued.lock()) != replaced.later.end();
+    });
+    if (place == queue_.end()) {
+      queue_.push_back(job);
+    } else {
+      job->continue_from(*place->lock());
+      *place = job;
+    }
     serve(now);
   }
 
@@ -42,20 +61,23 @@ class Pacer::Lane {
   /// Sends one announcement or grants the request if that is due, and arms the timer for the next.
   void serve(base::Instant now) {
     while (!queue_.empty() && queue_.front().expired()) queue_.pop_front();
-    if (const auto granted = request_.lock(); granted && !queue_.empty() && now >= free_at_ && gives_way(now)) {
-      request_.reset();
-      free_at_ = spare_at_ = now + spacing_;
-      (*granted)();
-    }
-    if (!queue_.empty() && now >= free_at_) {
-      free_at_ = now + send_one();
-      spare_at_ = std::max(spare_at_ + spacing_, free_at_);
+    if (now >= free_at_ && !queue_.empty()) {
+      if (!request_.expired() && gives_way(now)) {
+        free_at_ = now + spacing_;
+        grant(now);
+      } else {
+        free_at_ = now + send_one();
+        spare_at_ = std::max(spare_at_ + spacing_, free_at_);
+      }
     }
     if (!queue_.empty()) return turn_.arm(free_at_);
-    const auto granted = request_.lock();
-    if (!granted) return;
+    if (request_.expired()) return;
     if (now < spare_at_) return turn_.arm(spare_at_);
-    request_.reset();
+    grant(now);
+  }
+
+  void grant(base::Instant now) {
+    const auto granted = std::exchange(request_, {}).lock();
     spare_at_ = now + spacing_;
     (*granted)();
   }
@@ -72,7 +94,7 @@ class Pacer::Lane {
   /// Sends an announcement of the first job, and returns the pause before the next one.
   base::Duration send_one() {
     const auto job = queue_.front().lock();
-    one_->front() = (*job->addresses)[job->indices[job->next]];
+    one_->front() = job->due();
     job->sent = announcer_.announce(one_, 1);
     auto pause = spacing_;
     if (job->sent.has_failed()) {
@@ -157,7 +179,8 @@ Pacer::Lane *Pacer::lane_of(base::InterfaceIndex link, base::Family family) {
   return lane.get();
 }
 
-Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent) {
+Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent,
+                             const Burst &replaced) {
   if (paces_.empty() || !addresses || rounds == 0) return {.now = announcer_.announce(addresses, rounds), .later = {}};
   std::map<Lane *, std::vector<std::size_t>> by_lane;
   for (std::size_t at = 0; at < addresses->size(); ++at)
@@ -170,7 +193,7 @@ Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rou
   for (auto &[lane, indices] : by_lane) {
     const auto job = std::make_shared<Job>(Job{addresses, std::move(indices), rounds, 0, is_urgent});
     burst.later.push_back(job);
-    lane->add(job, now);
+    lane->add(job, replaced, now);
   }
   return burst;
 }

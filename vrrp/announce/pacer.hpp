@@ -49,8 +49,10 @@ class Pacer {
 
   /// Sets the intervals. If they differ from the current ones, queued announcements and requests are discarded.
   void set(std::vector<GarpIntervals> paces);
-  /// With `is_urgent`, the first round waits for no probe.
-  [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent = true);
+  /// With `is_urgent`, the first round waits for no probe. `replaced` is the burst that the caller is about to destroy.
+  /// The new one keeps its place in the queue, so that frequent bursts cannot starve the last addresses.
+  [[nodiscard]] Burst announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent = true,
+                               const Burst &replaced = {});
   /// Returns the interval that applies on the link, or 0.
   base::Duration interval(base::InterfaceIndex link, base::Family family) const;
   /// Calls `granted` when one probe may be sent on the link, which may be within this call. A lane keeps only its
