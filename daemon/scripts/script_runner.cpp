@@ -73,9 +73,12 @@ struct ScriptRunner::Run {
 };
 
 ScriptRunner::ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detection, base::Log log)
-    : io_{io}, exit_detection_{exit_detection}, unrunnable_{log}, starter_{io}, sigchld_retry_{io, [this] {
-                                                                                                 watch_sigchld();
-                                                                                               }} {}
+    : io_{io},
+      exit_detection_{exit_detection},
+      log_{log},
+      unrunnable_{log},
+      starter_{io},
+      sigchld_retry_{io, [this] { watch_sigchld(); }} {}
 
 ScriptRunner::~ScriptRunner() {
   for (const auto &run : runs_)
@@ -145,6 +148,9 @@ void ScriptRunner::arm_crash_signal(Position run) {
       run->crash_signal = std::move(*armed);
     else if (base::is_shortage(armed.error().code))
       arm_crash_signal(run);
+    else
+      log_.warning("The script with pid {} will keep running if the daemon crashes: {}", run->pid,
+                   armed.error().message());
   });
 }
 

@@ -80,6 +80,7 @@ class ScriptRunner final : public base::ScriptRunner {
 
   boost::asio::io_context &io_;
   ExitDetection exit_detection_;
+  base::Log log_;
   UnrunnableScripts unrunnable_;
   ScriptStarter starter_;
   std::list<Run> runs_;
