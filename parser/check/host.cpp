@@ -55,7 +55,7 @@ class HostCheck {
     });
     if (runnable_scripts_ > 0 && !config_.global.enable_script_security)
       diagnostics_.add(FindingId::script_security_off, first_script_,
-                       "scripts are run, but enable_script_security is not set in global_defs",
+                       "scripts are configured, but enable_script_security is not set in global_defs",
                        "add `enable_script_security` and `script_user USER` to global_defs");
   }
 
