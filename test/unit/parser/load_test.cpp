@@ -119,6 +119,15 @@ TEST_CASE("an address of the other family is not used as source or destination")
   CHECK(!instance.unicast_src_ip);
 }
 
+TEST_CASE("a source of the other family above the VIPs does not cost the VIPs") {
+  const auto loaded = parse::text(
+      "vrrp_instance A {\n interface eth0\n virtual_router_id 1\n mcast_src_ip 192.0.2.7\n"
+      " virtual_ipaddress {\n 2001:db8::1/64\n }\n}\n");
+  const auto &instance = loaded.config.instances.front();
+  CHECK(instance.virtual_ipaddress.size() == 1);
+  CHECK(!instance.mcast_src_ip);
+}
+
 TEST_CASE("advert intervals take the steps their version has") {
   struct Case {
     std::string more;
