@@ -61,7 +61,7 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
     if (is_known && restore(*services_[index], inherited->services[index])) continue;
     begin(services_[index]->virtual_server, effects);
   }
-  table_.update(desired_table());
+  table_.update_and_prune(desired_table());
   carry_out(effects);
   arm_drain_timer();
   // The checks start afterwards, because thousands of them would slow down filling the table.

@@ -75,6 +75,8 @@ class Engine {
   Engine &operator=(const Engine &) = delete;
   ~Engine();
 
+  /// Makes start() remove those of the services that its plan lacks.
+  void adopt_services(std::set<netlink::IpvsServiceKey> keys) { table_.adopt(std::move(keys)); }
   /// `inherited` is the state of a predecessor with the same plan. With it, nothing is flushed and no script runs.
   void start(Plan plan, const std::optional<HandoverState> &inherited);
   void reload(Plan plan);

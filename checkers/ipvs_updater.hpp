@@ -32,6 +32,9 @@ class IpvsUpdater {
   /// Adds or updates the services in `desired`, and removes our other services.
   void update_and_prune(netlink::IpvsTableState desired);
 
+  /// Counts the services as ours, although this object has not added them.
+  void adopt(std::set<netlink::IpvsServiceKey> keys) { ours_.merge(keys); }
+
   /// Reads the table again, because other programs may have changed it.
   void reread_table();
   /// The cached table.

@@ -28,6 +28,16 @@ constexpr std::chrono::seconds first_check_round{5};
 /// The predecessor first brings the kernel's table up to date, which may have thousands of entries.
 constexpr std::chrono::seconds table_claim_timeout{5};
 
+std::set<netlink::IpvsServiceKey> services_of(const ConfigurationSet &configurations) {
+  std::set<netlink::IpvsServiceKey> keys;
+  for (const auto &configuration : configurations) {
+    const auto plan = checkers_plan(*configuration);
+    for (const auto &service : plan.services)
+      for (const auto &entry : service.entries) keys.insert(entry.key);
+  }
+  return keys;
+}
+
 }  // namespace
 
 checkers::Plan checkers_plan(const Configuration &configuration) {
@@ -38,12 +48,13 @@ checkers::Plan checkers_plan(const Configuration &configuration) {
 }
 
 CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner,
-                                 Messenger &messenger, const Options &options)
+                                 Messenger &messenger, const Options &options, const ConfigurationSet &crashed_with)
     : io_{io},
       log_{log},
       runner_{runner},
       messenger_{messenger},
       options_{options},
+      former_services_{services_of(crashed_with)},
       trim_timer_{io},
       observer_{io, log, options,
                 CheckersObserver::Handlers{[this] { return engine_->status(); },
@@ -70,6 +81,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   apply_configuration(configuration);
   orders_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
   engine_->recall(orders_file_.read());
+  engine_->adopt_services(std::exchange(former_services_, {}));
   engine_->start(checkers_plan(configuration), inherited);
   log_configuration();
   save_overrides();

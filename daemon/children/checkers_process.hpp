@@ -29,9 +29,9 @@ checkers::Plan checkers_plan(const Configuration &configuration);
 
 class CheckersProcess final : public Engine {
  public:
-  /// This class configures `messenger`.
+  /// This class configures `messenger`. The start removes the services that only `crashed_with` has.
   CheckersProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
-                  const Options &options);
+                  const Options &options, const ConfigurationSet &crashed_with);
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
@@ -62,6 +62,7 @@ class CheckersProcess final : public Engine {
   base::ScriptRunner &runner_;
   Messenger &messenger_;
   const Options &options_;
+  std::set<netlink::IpvsServiceKey> former_services_;
   boost::asio::steady_timer trim_timer_;
   EventSender events_{io_};
   CheckersObserver observer_;

@@ -38,10 +38,12 @@ constexpr std::chrono::milliseconds log_drain_timeout{200};
 /// The time that a predecessor whose parent was killed gets to remove its VIPs.
 constexpr std::chrono::seconds predecessor_timeout{5};
 
-std::unique_ptr<Engine> make_engine(ChildKind kind, boost::asio::io_context &io, base::Log log, ScriptRunner &runner,
+std::unique_ptr<Engine> make_engine(ChildRole &role, boost::asio::io_context &io, base::Log log, ScriptRunner &runner,
                                     Messenger &messenger, const Options &options, VrrpDescriptors descriptors) {
-  if (kind == ChildKind::checkers) return std::make_unique<CheckersProcess>(io, log, runner, messenger, options);
-  if (kind == ChildKind::bfd) return std::make_unique<BfdProcess>(io, log, options);
+  const auto crashed_with = std::exchange(role.crashed_with, {});
+  if (role.kind == ChildKind::checkers)
+    return std::make_unique<CheckersProcess>(io, log, runner, messenger, options, crashed_with);
+  if (role.kind == ChildKind::bfd) return std::make_unique<BfdProcess>(io, log, options);
   return std::make_unique<VrrpProcess>(io, log, runner, messenger, options, descriptors);
 }
 
@@ -90,8 +92,7 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   allow_many_files();
   const auto process_events = std::move(role.process_events);
   const auto lease = std::move(role.lease);
-  const auto engine =
-      make_engine(role.kind, io, log, runner, messenger, options, {process_events.borrow(), lease.borrow()});
+  const auto engine = make_engine(role, io, log, runner, messenger, options, {process_events.borrow(), lease.borrow()});
   ChildProcess process{io, log, std::move(role), *engine, runner, pid_file, options};
   return process.run();
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string_view>
 
 #include "base/fd.hpp"
@@ -12,6 +13,8 @@ namespace sempervivum::daemon {
 
 /// The text of a hand_over message to a child that has to wait for vrrp::time_to_release() if no successor comes.
 inline constexpr std::string_view stops_after_vrrp = "after vrrp";
+
+using ConfigurationSet = std::set<std::shared_ptr<Configuration>>;
 
 struct ChildRole {
   ChildKind kind = ChildKind::vrrp;
@@ -24,6 +27,8 @@ struct ChildRole {
   base::UniqueFd checkers_feed = {};
   /// Only the VRRP process has the timer of the lease on its VIPs (vrrp/guard/lease.hpp).
   base::UniqueFd lease = {};
+  /// The configurations that crashed predecessors may have applied, wholly or in part.
+  ConfigurationSet crashed_with = {};
 };
 
 }  // namespace sempervivum::daemon

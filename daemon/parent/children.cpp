@@ -90,6 +90,7 @@ void Children::enter_child(const Child &child, base::UniqueFd control, pid_t par
   prctl(PR_SET_PDEATHSIG, event::parent_death_signal());
   if (getppid() != parent) raise(event::parent_death_signal());
   role_ = ChildRole{child.kind, std::move(control), configurations_.upcoming()};
+  role_->crashed_with = child.crashed_with;
   const bool publishes = child.kind == ChildKind::bfd;
   const auto end_of = [publishes](Feed &feed) { return std::move(publishes ? feed.publisher : feed.subscriber); };
   if (child.kind != ChildKind::checkers) role_->vrrp_feed = end_of(vrrp_feed_);

@@ -54,12 +54,14 @@ struct Child {
   bool started = false;
   /// It has died, and no successor has completed its startup yet.
   bool died = false;
-  /// The configuration no longer needs it, and it has been sent SIGTERM.
+  /// The configuration no longer needs it, and it has been asked to exit.
   bool retired = false;
   /// It has been asked to wait for a successor.
   bool stays = false;
   /// The configuration that it was started with or has reloaded since.
   std::shared_ptr<Configuration> configuration;
+  /// See ChildRole. It is emptied when a successor has completed its startup.
+  ConfigurationSet crashed_with;
   std::unique_ptr<ControlChannel> channel;
   base::Instant spawned_at{};
   RespawnDelay delay;

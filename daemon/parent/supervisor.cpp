@@ -224,6 +224,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   operators_.on_death(child);
   const auto death = classify_exit(pid, wait_status);
   if (child.kind == ChildKind::vrrp && !death.text.empty()) guard_.on_crash();
+  if (!death.text.empty()) child.crashed_with.insert({child.configuration, configurations_.upcoming()});
   if (children_.is_stopping()) {
     if (child.kind == ChildKind::vrrp) children_.stop_others();
     return exit_if_alone();
@@ -250,6 +251,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::started:
       child.started = true;
       child.died = false;
+      child.crashed_with.clear();
       child.start_retry.reset();
       if (child.kind == ChildKind::vrrp) guard_.on_started();
       child.configuration->has_run = true;

@@ -60,6 +60,23 @@ def test_healthy_servers_outlive_the_checkers_process(balancer, servers):
     servers[0].detach()
 
 
+def test_a_reload_removes_a_service_although_the_checkers_process_dies(balancer, servers):
+    kept, removed = (service(f"192.0.2.{number} 80", tcp(), ONE, TWO) for number in (1, 2))
+    daemon = balancer.start(kept + removed)
+    balancer.wait(BOTH, "tcp 192.0.2.2:80")
+    daemon.wait_said("Activating healthchecker")
+    stopped = children(daemon.pid)
+    for child in stopped:
+        os.kill(child, signal.SIGSTOP)
+    balancer.node.reload(kept)
+    balancer.watch.until(lambda: sum(line.startswith("Configuration file") for line in daemon.log) == 2, 10,
+                         "the parent has read the file")
+    for child in stopped:
+        os.kill(child, signal.SIGKILL)
+    balancer.wait(None, "tcp 192.0.2.2:80")
+    assert balancer.kernel.servers("tcp 192.0.2.1:80") == BOTH
+
+
 def test_healthy_servers_outlive_a_restart_that_keeps_the_table(balancer, servers):
     text = service("192.0.2.1 80", tcp(), ONE, TWO, more=" alpha")
     daemon = balancer.start(text, (*CHECKERS, "--dont-release-ipvs"))
