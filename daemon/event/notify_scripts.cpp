@@ -28,6 +28,17 @@ struct NotifyScripts::Script {
   bool is_postponed = false;
 };
 
+struct NotifyScripts::Event {
+  std::vector<Script> scripts;
+  Role role = Role::unknown;
+  base::Instant submitted_at{};
+
+  const std::string &first_path() const { return scripts.front().command.path; }
+  bool repeats(const Event &other) const {
+    return std::ranges::equal(scripts, other.scripts, {}, &Script::command, &Script::command);
+  }
+};
+
 /// The scripts of one subject's current event that have not ended, and its waiting events.
 class NotifyScripts::Queue {
  public:
@@ -35,8 +46,8 @@ class NotifyScripts::Queue {
       : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
 
   void add(Commands commands, AtExit at_exit, std::size_t max_waiting) {
-    auto &scripts = waiting.emplace_back();
-    for (auto &command : commands) scripts.push_back({std::move(command), at_exit});
+    auto &event = waiting.emplace_back(Event{{}, role, base::Clock::now()});
+    for (auto &command : commands) event.scripts.push_back({std::move(command), at_exit});
     if (waiting.size() <= max_waiting) return;
     waiting.pop_front();
     ++skipped;
@@ -45,8 +56,9 @@ class NotifyScripts::Queue {
   bool has_postponed() const { return std::ranges::any_of(current, &Script::is_postponed); }
 
   std::string subject;
+  Role role = Role::unknown;
   std::vector<Script> current;
-  std::deque<std::vector<Script>> waiting;
+  std::deque<Event> waiting;
   std::size_t skipped = 0;
   /// Since when there have been waiting events.
   base::Instant waiting_since{};
@@ -63,15 +75,17 @@ NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &ru
 
 NotifyScripts::~NotifyScripts() = default;
 
-void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit) {
+void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit, Role role) {
   if (closed_)
     for (const auto &command : commands) runner_.run_detached(command);
-  if (closed_ || commands.empty()) return;
+  if (closed_ || (commands.empty() && !queues_.contains(subject))) return;
   auto &queue = queues_[subject];
   if (!queue) {
     auto on_timeout = [this, &queue](base::Instant) { stop_waiting(*queue); };
     queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
+  queue->role = role;
+  if (commands.empty()) return;
   if (queue->waiting.empty()) queue->waiting_since = base::Clock::now();
   queue->add(std::move(commands), at_exit, limits_.max_waiting);
   if (queue->current.empty()) return advance(*queue);
@@ -83,7 +97,7 @@ void NotifyScripts::log_wait(const Queue &queue) const {
   const auto run_time = base::Clock::now() - queue.started_at;
   if (run_time < slow_notify_script || run_time >= limits_.max_wait) return;
   log_.info("({}) notify script {} waits for {}, for {:.0f} s at most", queue.subject,
-            queue.waiting.front().front().command.path, queue.current.front().command.path,
+            queue.waiting.front().first_path(), queue.current.front().command.path,
             base::in_seconds(limits_.max_wait - run_time));
 }
 
@@ -105,8 +119,9 @@ void NotifyScripts::release() {
   for (const auto &[subject, queue] : std::exchange(queues_, {})) {
     for (const auto &script : queue->current)
       if (script.is_postponed) runner_.run_detached(script.command);
-    for (const auto &scripts : queue->waiting)
-      for (const auto &script : scripts) runner_.run_detached(script.command);
+    skip_outdated(*queue);
+    for (const auto &event : queue->waiting)
+      for (const auto &script : event.scripts) runner_.run_detached(script.command);
   }
 }
 
@@ -137,13 +152,14 @@ std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
   for (const auto &[subject, queue] : queues_)
     if (!queue->waiting.empty() && !queue->has_postponed() && now - queue->waiting_since >= long_notify_wait)
       texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s",
-                                  queue->waiting.front().front().command.path, subject,
-                                  queue->current.front().command.path, base::in_seconds(now - queue->started_at)));
+                                  queue->waiting.front().first_path(), subject, queue->current.front().command.path,
+                                  base::in_seconds(now - queue->started_at)));
   return texts;
 }
 
 /// Starts the next event's scripts, or removes the queue if there is none.
 void NotifyScripts::advance(Queue &queue) {
+  skip_outdated(queue);
   if (queue.waiting.empty()) {
     busy_until_ = base::Clock::now();
     queues_.erase(queues_.find(queue.subject));
@@ -152,10 +168,27 @@ void NotifyScripts::advance(Queue &queue) {
   if (queue.skipped > 0)
     log_.warning("({}) notify scripts are slower than events: {} older ones were skipped", queue.subject,
                  std::exchange(queue.skipped, 0));
-  queue.current = std::move(queue.waiting.front());
+  queue.current = std::move(queue.waiting.front().scripts);
   queue.waiting.pop_front();
   queue.is_late = is_stopping() && queue.current.front().at_exit == AtExit::awaited_if_late;
   for (auto &script : queue.current) start(queue, script);
+}
+
+void NotifyScripts::skip_outdated(Queue &queue) const {
+  const auto now = base::Clock::now();
+  for (auto event = queue.waiting.begin(); event != queue.waiting.end();) {
+    const auto repeats_it = [&](const Event &later) { return later.repeats(*event); };
+    const bool is_outdated = event->role != queue.role || std::any_of(event + 1, queue.waiting.end(), repeats_it);
+    const bool has_waited = now - event->submitted_at >= limits_.outdated_after;
+    // A process that is stopping does not wait for a script that starts the service.
+    if ((is_outdated && has_waited) || (is_stopping() && event->role == Role::active)) {
+      log_.info("({}) notify script {} is skipped: its state has ended while it waited", queue.subject,
+                event->first_path());
+      event = queue.waiting.erase(event);
+    } else {
+      ++event;
+    }
+  }
 }
 
 void NotifyScripts::start(Queue &queue, Script &script) {

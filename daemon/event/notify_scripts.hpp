@@ -8,6 +8,10 @@
 /// never is. A script that has run for `max_wait` is not waited for, because it may be meant to last as long as its
 /// state. It gets SIGTERM when the process ends.
 ///
+/// An event that has waited for `outdated_after` is skipped if it is outdated: the subject no longer has the role of
+/// that event, or a later event has the same commands. Its scripts would undo those of the present state, or of the
+/// peer.
+///
 /// A script that cannot be started for lack of resources is tried again, and the later events of its subject wait.
 ///
 /// Runs on the thread of the timers, and never blocks it.
@@ -33,6 +37,8 @@ struct NotifyLimits {
   std::size_t max_waiting = 64;
   /// How long a script holds back later events, counted from its start.
   base::Duration max_wait = std::chrono::seconds{60};
+  /// An event that has waited for less is never outdated, so quick scripts see every event.
+  base::Duration outdated_after = std::chrono::seconds{1};
 };
 
 class NotifyScripts {
@@ -46,6 +52,8 @@ class NotifyScripts {
     awaited_if_late,
     continues,
   };
+  /// Whether the subject serves after an event. A master is active.
+  enum class Role : std::uint8_t { unknown, active, inactive };
 
   NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &runner, Timers &timers, base::Log log,
                 NotifyLimits limits = {});
@@ -53,13 +61,15 @@ class NotifyScripts {
   NotifyScripts &operator=(const NotifyScripts &) = delete;
   ~NotifyScripts();
 
-  /// Runs `commands` after everything already submitted for `subject`.
-  void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled);
+  /// Runs `commands` after everything already submitted for `subject`. An event without commands has to be submitted
+  /// too if it has a role.
+  void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled,
+              Role role = Role::unknown);
   /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`.
   void hurry(base::Duration wait, base::Duration late_wait);
   /// Returns whether such a script is running, and its time is not over.
   bool awaits_late_script(base::Instant now) const;
-  /// Starts all waiting scripts at once. They continue after the process has ended.
+  /// Starts all waiting scripts at once, except the outdated ones. They continue after the process has ended.
   void release();
   /// Calls release(), and makes submit() start its scripts in the same way from now on.
   void close();
@@ -81,9 +91,11 @@ class NotifyScripts {
 
  private:
   struct Script;
+  struct Event;
   class Queue;
 
   void advance(Queue &queue);
+  void skip_outdated(Queue &queue) const;
   bool is_stopping() const { return waits_end_ != base::Instant::max(); }
   void log_wait(const Queue &queue) const;
   void start(Queue &queue, Script &script);

@@ -19,10 +19,18 @@ event::NotifyScripts::AtExit at_exit(Event notified) {
   return notified == Event::backup || notified == Event::fault ? awaited_if_late : signalled;
 }
 
+event::NotifyScripts::Role role_after(Event notified) {
+  using enum event::NotifyScripts::Role;
+  const bool is_master =
+      notified == Event::master || notified == Event::master_rx_lower_priority || notified == Event::second_master;
+  return is_master ? active : inactive;
+}
+
 }  // namespace
 
 void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
-  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event));
+  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event),
+                  role_after(notice.event));
   messenger_.write_line(fifo_line(notice, plan));
   observer_.note({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));

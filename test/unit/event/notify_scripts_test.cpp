@@ -103,6 +103,37 @@ TEST_CASE("when many events are queued the oldest are skipped, but never the las
   CHECK(site.book.lines.size() == 1);
 }
 
+TEST_CASE("a waiting event is skipped if its role has ended or a later one repeats it") {
+  using enum event::NotifyScripts::Role;
+  const bool has_waited = GENERATE(false, true);
+  Site site{{.outdated_after = has_waited ? 0h : 1h}};
+  const auto submit = [&site](event::NotifyScripts::Commands commands, event::NotifyScripts::Role role) {
+    site.notify_scripts.submit("VI_1", std::move(commands), {}, role);
+  };
+  submit({command("/slow")}, inactive);
+  for (int flap = 0; flap < 2; ++flap) {
+    submit({command("/master")}, active);
+    submit({command("/backup")}, inactive);
+  }
+  submit({command("/master")}, active);
+  submit({}, inactive);
+  while (site.runner.running() > 0) site.runner.end();
+  CHECK(site.runner.started == (has_waited ? Started{"/slow", "/backup"}
+                                           : Started{"/slow", "/master", "/backup", "/master", "/backup", "/master"}));
+  CHECK(site.book.lines.size() == (has_waited ? 4 : 0));
+  CHECK(site.notify_scripts.idle());
+}
+
+TEST_CASE("a stop does not start the waiting script of a master") {
+  using enum event::NotifyScripts::Role;
+  Site site;
+  site.notify_scripts.submit("VI_1", {command("/backup")}, {}, inactive);
+  site.notify_scripts.submit("VI_1", {command("/master")}, {}, active);
+  site.notify_scripts.hurry(1h, 1h);
+  site.runner.end();
+  CHECK(site.runner.started == Started{"/backup"});
+}
+
 TEST_CASE("a later event waits for a long-running script only until the timeout") {
   Site site{{.max_wait = 1ms}};
   site.submit("VI_1", "/stays");
