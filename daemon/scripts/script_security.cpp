@@ -65,6 +65,14 @@ std::string find_unsafe_component(const SystemView &system, const std::string &p
   return {};
 }
 
+/// A script may have several names in one directory, and act on the one in $0. So a link beside the resolved file is
+/// used if it has the configured name, unless that would make the path unsafe.
+std::string with_configured_name(const SystemView &system, const std::string &configured, const std::string &resolved) {
+  const auto named = resolved.substr(0, resolved.rfind('/') + 1) + configured.substr(configured.rfind('/') + 1);
+  if (named == resolved || system.real_path(named).value_or("") != resolved) return resolved;
+  return unsafe_component(system, named).empty() == unsafe_component(system, resolved).empty() ? named : resolved;
+}
+
 bool runs_as_root(const FileFacts &file, const UserFacts &user) {
   if (user.user == 0 || user.group == 0) return true;
   return (file.owner == 0 && (file.mode & S_ISUID) != 0) || (file.group == 0 && (file.mode & S_ISGID) != 0);
@@ -225,7 +233,7 @@ base::Expected<std::string, int> ScriptSecurity::reachable(const std::string &pa
   });
   if (!open) return base::unexpected(int{EACCES});
   if (global_.use_symlink_paths && path.starts_with('/')) return path;
-  return resolved;
+  return with_configured_name(system_, path, *resolved);
 }
 
 std::optional<FileFacts> ScriptSecurity::resolved_facts(const std::string &path) const {

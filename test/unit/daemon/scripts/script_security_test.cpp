@@ -102,6 +102,17 @@ TEST_CASE("a name without a slash is looked for in the path") {
   CHECK(test.check("nope").lines == Lines{"Cannot find script nope in path - disabling"});
 }
 
+TEST_CASE("a link is run under its own name only if it is beside its file") {
+  Case test;
+  for (const auto *link : {"/opt/master", "/usr/master", "/usr/backup"}) {
+    test.system.links[link] = test.system.targets[link] = "/opt/check";
+    test.system.files[link] = {0, 0, S_IFLNK | 0777};
+  }
+  CHECK(test.check("/opt/master").command.value().path == "/opt/master");
+  CHECK(test.check("/usr/master").command.value().path == "/opt/master");
+  CHECK(test.check("/usr/backup").command.value().path == "/opt/check");
+}
+
 TEST_CASE("with use_symlink_paths a link is run as it is, if every link on the way is safe") {
   Case test;
   constexpr mode_t link_mode = S_IFLNK | 0777;
