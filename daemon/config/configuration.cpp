@@ -88,9 +88,15 @@ std::uint32_t digest_of(const parser::Source &source) {
   return hash;
 }
 
-std::string snapshot_of(const parser::Source &source, const ResolvedCommands &commands, const ResolvedNames &names,
+std::string snapshot_of(std::string_view source, const ResolvedCommands &commands, const ResolvedNames &names,
                         const HostFiles &files) {
-  return ByteWriter{}.put(source.serialise(), commands.serialise(), names.serialise(), files.serialise()).take();
+  return ByteWriter{}.put(source, commands.serialise(), names.serialise(), files.serialise()).take();
+}
+
+/// Returns nothing if the snapshot is damaged.
+std::string_view source_in(const std::string &snapshot) {
+  std::string_view source;
+  return ByteReader{snapshot}.read(source) ? source : std::string_view{};
 }
 
 std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostics) {
@@ -102,9 +108,21 @@ std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostic
 
 /// The running configuration is parsed again from its snapshot, which is needed only for a file with errors.
 std::string loss_by_errors(const Configuration &running, const parser::Loaded &fresh) {
-  std::string_view source;
-  if (fresh.valid() || !ByteReader{running.snapshot}.read(source)) return {};
+  const auto source = source_in(running.snapshot);
+  if (fresh.valid() || source.empty()) return {};
   return parser::find_reload_loss(parser::load_snapshot(source, {}, &running.files.keys), fresh).value_or("");
+}
+
+std::vector<std::string> script_changes(const std::vector<UnusedScript> &before,
+                                        const std::vector<UnusedScript> &after) {
+  std::vector<std::string> lines;
+  for (const auto &script : before)
+    if (std::ranges::find(after, script.path, &UnusedScript::path) == after.end())
+      lines.push_back(fmt::format("Script {} can be used now", script.path));
+  for (const auto &script : after)
+    if (std::ranges::find(before, script) == before.end())
+      lines.push_back(fmt::format("Script {} is not used: {}", script.path, script.why));
+  return lines;
 }
 
 /// Returns the name of a changed setting that needs a restart, or null.
@@ -135,7 +153,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
   if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
   HostFiles host_files{std::move(parsed.key_files), read_route_names(parsed.config)};
-  auto snapshot = snapshot_of(parsed.source, survey.resolved, names, host_files);
+  auto snapshot = snapshot_of(parsed.source.serialise(), survey.resolved, names, host_files);
   loaded.configuration = std::make_shared<Configuration>(Configuration{std::move(parsed.config),
                                                                        std::move(survey.resolved),
                                                                        std::move(names),
@@ -177,6 +195,25 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   LoadedConfiguration postponed;
   postponed.shortage = (probe ? *files.shortage() : probe.error()).message();
   return postponed;
+}
+
+base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration &configuration) {
+  if (const auto probe = base::probe_for_shortage(); !probe) return base::unexpected(probe.error());
+  const auto &config = configuration.config;
+  const ThisSystem system;
+  ScriptSecurity security{system, config.global};
+  auto survey = resolve_commands(config, security);
+  parser::DiskFiles files;
+  HostFiles host_files{parser::read_key_files(config, files), read_route_names(config)};
+  if (files.shortage()) return base::unexpected(*files.shortage());
+  if (const auto probe = base::probe_for_shortage(); !probe) return base::unexpected(probe.error());
+  auto lines = script_changes(configuration.unused_scripts, survey.unused);
+  configuration.snapshot =
+      snapshot_of(source_in(configuration.snapshot), survey.resolved, configuration.names, host_files);
+  configuration.commands = std::move(survey.resolved);
+  configuration.unused_scripts = std::move(survey.unused);
+  configuration.files = std::move(host_files);
+  return lines;
 }
 
 std::optional<bool> files_differ(const Options &options, const Configuration &running) {

@@ -83,6 +83,10 @@ bool needs_checkers(const parser::Config &config, const Options &options);
 /// Returns the initial session states for the BFD trackers. Without BFD (option -B) all sessions count as up.
 KnownSessions known_sessions(const Configuration &configuration, const Options &options);
 
+/// Checks the scripts and reads the HostFiles again, and returns lines for the log. It fails only for a shortage, and
+/// then changes nothing.
+base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration &configuration);
+
 /// Builds a configuration from the snapshot of another process. It reads no file. In a handover the snapshot may come
 /// from a release that sends no HostFiles, and then gets `otherwise`.
 base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,

@@ -228,7 +228,8 @@ class Parent {
     if (!start_delay_.repeat_while_short(run_startup_script)) return exit_ok;
     const auto links = link_former_sockets(options_, configuration->config.process);
     std::optional<Supervisor> supervisor;
-    if (!start_delay_.repeat_while_short([&] { return create(supervisor, configuration); })) {
+    if (!start_delay_.repeat_while_short([&] { return follow_startup_script(*configuration); }) ||
+        !start_delay_.repeat_while_short([&] { return create(supervisor, configuration); })) {
       run_shutdown_script(*configuration);
       return exit_ok;
     }
@@ -239,6 +240,15 @@ class Parent {
     auto outcome = supervisor->run();
     if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor->running());
     return outcome;
+  }
+
+  /// The startup script may have installed other scripts, or keys.
+  Shortage follow_startup_script(Configuration &configuration) {
+    if (!configuration.config.global.startup_script) return std::nullopt;
+    const auto lines = read_host_files_again(configuration);
+    if (!lines) return shortage_of(lines);
+    for (const auto &line : *lines) log_.info("{}", line);
+    return std::nullopt;
   }
 
   Shortage create(std::optional<Supervisor> &supervisor, const std::shared_ptr<Configuration> &configuration) try {

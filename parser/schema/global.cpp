@@ -125,9 +125,12 @@ constexpr auto global_rows = std::to_array<Keyword>({
     flag("enable_script_security", member<&G::enable_script_security>,
          "Refuses to run a script as root if a non-root user could modify it."),
     value("use_symlink_paths", boolean(), member<&G::use_symlink_paths>,
-          "Runs scripts by their configured path, without resolving symbolic links.", "false", "2.3.0"),
+          "Runs scripts by their configured path. Otherwise symbolic links are resolved, except one that is in the "
+          "directory of its file.",
+          "false", "2.3.0"),
     missing_not_fatal(lifecycle_script_row("startup_script", member<&G::startup_script>,
-                                           "Script to run at startup. The child processes start after it has exited.")),
+                                           "Script to run at startup. The child processes start after it has exited, "
+                                           "and use the scripts and keys that it has installed.")),
     missing_not_fatal(value("startup_script_timeout", whole_seconds(1, 1000), member<&G::startup_script_timeout>,
                             "Timeout of the script.", "10")),
     missing_not_fatal(lifecycle_script_row("shutdown_script", member<&G::shutdown_script>,

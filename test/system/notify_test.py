@@ -80,6 +80,43 @@ def test_pain_order_a_later_script_waits_for_an_earlier_one(node):
         {f"{edge} {call}" for call in event for edge in ("begin", "end")} for event in calls]
 
 
+def test_the_script_of_a_state_that_has_ended_while_it_waited_is_skipped(node):
+    """notify_master often takes something over, such as a cloud's address, which the peer has by then."""
+    node.run("mkfifo", "/run/lab/gate")
+    node.namespace.write(SCRIPT, RECORD, mode=0o755)
+    node.namespace.write("/run/lab/slow", "#!/bin/sh\nread line < /run/lab/gate\n", mode=0o755)
+    node.start(notifying("notify_backup /run/lab/slow", f'notify_master "{SCRIPT} master"', f'notify_fault "{SCRIPT} fault"'))
+    node.wait_holds(ADDRESS)
+    node.lab.wait_adverts(15, node.name)
+    node.cut()
+    node.daemon.wait_state("FAULT")
+    node.namespace.path("/run/lab/gate").write_text("\n")
+    wait_for(node, "fault")
+    assert notified(node) == ["fault"] and node.daemon.said("is skipped: its state has ended")
+
+
+def test_a_script_with_several_names_sees_the_configured_one(node):
+    node.namespace.write(SCRIPT, f'#!/bin/sh\nbasename "$0" >> {LOG}\n', mode=0o755)
+    node.run("ln", "-s", "notify.sh", "/run/lab/master.sh")
+    node.start(notifying("notify_master /run/lab/master.sh"))
+    wait_for(node, "master.sh")
+
+
+def test_a_script_that_the_startup_script_installs_is_used(subject):
+    subject.namespace.write(f"{SCRIPT}.new", RECORD, mode=0o755)
+    subject.namespace.write("/run/lab/install", f"#!/bin/sh\nmv {SCRIPT}.new {SCRIPT}\n", mode=0o755)
+    instance = config.pair_instance(config.V3, 1, 100, f'notify_master "{SCRIPT} master"')
+    subject.start(config.whole(instance, globals_=("script_user root", "startup_script /run/lab/install")))
+    wait_for(subject, "master")
+
+
+def test_a_script_user_may_be_a_number(node):
+    node.run("install", "-m", "666", "/dev/null", LOG)
+    node.namespace.write(SCRIPT, f"#!/bin/sh\nid -u >> {LOG}\n", mode=0o755)
+    node.start(notifying(f"notify_master {SCRIPT} 65534"))
+    wait_for(node, "65534")
+
+
 def start_lasting(node, *lines, options=OPTIONS):
     """notify_master starts a service in the background, and stays in the foreground itself."""
     node.namespace.write(SCRIPT, RECORD, mode=0o755)
