@@ -209,6 +209,8 @@ std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded 
   const Outline after{fresh};
   const auto addresses = address_lines(fresh.config);
   for (const auto &error : fresh.diagnostics.findings()) {
+    // A key that does not sign may be deleted before its line is.
+    if (error.id == FindingId::hmac_key) continue;
     const auto *line = is_shown_error(error) ? after.wrong_line(error.span.line) : nullptr;
     const auto *old_block = line == nullptr ? nullptr : before.block(line->path);
     if (old_block == nullptr || old_block->wrong.contains(line->statement)) continue;

@@ -4,7 +4,7 @@
 /// running one has in the same block, and the dropped statement looks like its replacement: it has the same keyword, a
 /// misspelling of it, or the same values. An error in something new, in a route or in a rule is never a loss.
 ///
-/// It is also a loss if an instance that runs would lack the active key of its auth_hmac.
+/// It is also a loss if an instance that runs would lack the active key of its auth_hmac. Other keys may go.
 #pragma once
 
 #include <optional>

@@ -101,6 +101,24 @@ def test_a_reload_that_would_lose_the_active_key_is_refused(node, peer):
     assert_peer_still_follows(node, peer)
 
 
+def test_a_reload_accepts_the_loss_of_the_key_that_was_active_before(node):
+    def rotating(active):
+        hmac = config.block("auth_hmac", f"key 1 file:{KEY_FILE}", f"key 2 {KEY.upper()}", f"active_key {active}")
+        return config.pair(config.V3, 1, 200, hmac)
+    node.namespace.write(KEY_FILE, KEY, 0o600)
+    node.start(rotating(1)).wait_state("MASTER")
+    node.namespace.path(KEY_FILE).unlink()
+    node.reload(rotating(2))
+    node.daemon.wait_said("Reload complete")
+
+
+def test_a_key_that_the_startup_script_fetches_is_used(node):
+    node.namespace.write(f"{KEY_FILE}.new", KEY, 0o600)
+    node.namespace.write("/run/lab/fetch", f"#!/bin/sh\nmv {KEY_FILE}.new {KEY_FILE}\n", mode=0o755)
+    node.start(config.block("global_defs", "script_user root", "startup_script /run/lab/fetch") + text(1, 200))
+    node.wait_holds(ADDRESS)
+
+
 def test_a_reload_applies_a_changed_key_file(node, peer):
     begin(node, peer)
     node.namespace.write(KEY_FILE, KEY.upper(), 0o600)
