@@ -229,7 +229,7 @@ class Engine {
   AnnouncementLog announcement_log_{io_, log_, monitor_.picture()};
   Announcer announcer_;
   Pacer pacer_;
-  SourceAnnouncer source_announcer_{timers_, pacer_, monitor_.picture(), log_};
+  SourceAnnouncer source_announcer_{timers_, announcer_, monitor_.picture(), log_};
   LinkProber prober_;
   event::NotifyScripts notify_scripts_;
   Notifier notifier_;

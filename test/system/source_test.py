@@ -84,6 +84,14 @@ def test_instances_with_one_source_leave_the_pacer_to_the_vips(node):
     assert 1 <= len(announced(node)) <= 2
 
 
+def test_the_source_does_not_take_the_turn_of_the_first_vip(node):
+    instance = config.instance("advert_int 0.1", config.block("unicast_peer", "10.9.0.2"),
+                               config.block("virtual_ipaddress", f"{VIP}/24"))
+    node.start(config.whole(instance, globals_=("vrrp_garp_interval 60",)))
+    node.lab.watch.until(lambda: node.lab.capture.announcements(VIP), 20, "the VIP is announced")
+    assert len(announced(node)) == 1
+
+
 # A static address as the source.
 
 @pytest.fixture

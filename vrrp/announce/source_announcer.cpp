@@ -7,8 +7,9 @@
 
 namespace sempervivum::vrrp {
 
-SourceAnnouncer::SourceAnnouncer(event::Timers &timers, Pacer &pacer, const netlink::Picture &picture, base::Log log)
-    : pacer_{pacer}, picture_{picture}, log_{log}, alarm_{timers, [this](base::Instant) { send_due(); }} {}
+SourceAnnouncer::SourceAnnouncer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture,
+                                 base::Log log)
+    : announcer_{announcer}, picture_{picture}, log_{log}, alarm_{timers, [this](base::Instant) { send_due(); }} {}
 
 void SourceAnnouncer::announce(const InstancePlan &plan, const base::IpAddress &source) {
   if (!plan.unicast()) return;
@@ -23,7 +24,7 @@ void SourceAnnouncer::send_due() {
     if (addresses->empty()) continue;
     const auto *kind = address.family() == base::Family::ipv4 ? "ARP" : "NA";
     log_.detail(messages::source_announced, instance, kind, address.to_string());
-    bursts_.insert_or_assign(source, pacer_.announce(addresses, 1));
+    bursts_.insert_or_assign(source, announcer_.announce(addresses, 1));
   }
 }
 

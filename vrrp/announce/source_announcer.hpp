@@ -2,8 +2,8 @@
 ///
 /// The master's neighbour entry for this node may have failed, or may have the MAC address of a node that this one
 /// replaces. Its adverts would then not arrive before our master down timer expires. One GARP or neighbour
-/// advertisement renews the entry. Instances that share a source address share the announcement, so that they do not
-/// fill a lane of the pacer.
+/// advertisement renews the entry. Instances that share a source address share the announcement. It ignores
+/// garp_interval, because it would otherwise take the turn of the first VIP.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -15,7 +15,7 @@
 #include "base/log.hpp"
 #include "event/timers.hpp"
 #include "netlink/picture.hpp"
-#include "vrrp/announce/pacer.hpp"
+#include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -23,7 +23,7 @@ namespace sempervivum::vrrp {
 class SourceAnnouncer {
  public:
   /// The arguments must outlive this object.
-  SourceAnnouncer(event::Timers &timers, Pacer &pacer, const netlink::Picture &picture, base::Log log);
+  SourceAnnouncer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture, base::Log log);
 
   /// Holds announcements back until the end of vrrp_startup_delay, before which the network may not work.
   void set_startup_delay(base::Instant end) { startup_delay_ends_ = end; }
@@ -36,13 +36,13 @@ class SourceAnnouncer {
 
   void send_due();
 
-  Pacer &pacer_;
+  Announcer &announcer_;
   const netlink::Picture &picture_;
   base::Log log_;
   base::Instant startup_delay_ends_{};
   /// The sources to announce, each with the name of the first instance that asked for it.
   std::map<Source, std::string> due_;
-  std::map<Source, Pacer::Burst> bursts_;
+  std::map<Source, Announcer::Burst> bursts_;
   event::Alarm alarm_;
 };
 
