@@ -30,7 +30,7 @@ void EarlyChecks::note_reload(base::Instant now) {
 }
 
 void EarlyChecks::request(InstanceDriver &instance, base::Instant now) {
-  backups_.push_back(&instance);
+  backups_.push_back({&instance});
   input_at_ = now;
 }
 
@@ -60,8 +60,10 @@ void EarlyChecks::update(base::Instant now) {
   for (auto &[script, series] : series_) continue_series(script, series, now);
   continue_recoveries(now);
   restart_end_ = ports_ ? ports_->restart_end(now) : std::nullopt;
-  for (auto *backup : std::exchange(backups_, {}))
-    if (!serve(*backup, now)) backups_.push_back(backup);
+  for (auto backup : std::exchange(backups_, {})) {
+    backup.has_restarted = backup.has_restarted || restart_end_;
+    if (!serve(backup, now)) backups_.push_back(backup);
+  }
 }
 
 /// Returns whether an instance that tracks a script has become master.
@@ -138,7 +140,8 @@ void EarlyChecks::continue_recoveries(base::Instant now) {
 
 /// Runs the scripts that have no fresh result, and returns whether the request has ended. A script that already fails
 /// is not run, because extra runs would cut its `rise` or `fall` short.
-bool EarlyChecks::serve(InstanceDriver &backup, base::Instant now) const {
+bool EarlyChecks::serve(const Request &request, base::Instant now) const {
+  auto &backup = *request.instance;
   const auto since = backup.router().scripts_wanted_at();
   if (!since) return true;
   const bool may_run = !restart_end_ && site_.notified_until(now) != now;
@@ -153,7 +156,8 @@ bool EarlyChecks::serve(InstanceDriver &backup, base::Instant now) const {
       if (may_run) site_.run(tracked.name, now);
     }
   }
-  if (all_fresh && all_pass) backup.apply({.what = RouterInput::What::scripts_pass, .at = now});
+  if (all_fresh && all_pass && !request.has_restarted)
+    backup.apply({.what = RouterInput::What::scripts_pass, .at = now});
   return all_fresh;
 }
 

@@ -7,7 +7,8 @@
 ///
 /// On a backup: when its router asks for it (RunScripts), its scripts run once. If all pass, the router is told. They
 /// do not run while a port of the backup has only just closed or one of its notify scripts runs. The service is
-/// probably being restarted then, and many scripts act on a failure.
+/// probably being restarted then, and many scripts act on a failure. After a closed port the backup keeps its ordinary
+/// timer, because the master's service will probably be back as soon as its own.
 ///
 /// Pure: the daemon and the simulation supply the ports, the scripts and the time.
 #pragma once
@@ -59,6 +60,11 @@ class EarlyChecks {
     std::vector<ListeningPort> ports;
     RunSeries runs;
   };
+  struct Request {
+    InstanceDriver *instance;
+    /// One of its own ports has been closed since it asked.
+    bool has_restarted = false;
+  };
   struct Recovery {
     RestartRecovery restart;
     /// Its ports closed soon after a change of state.
@@ -71,7 +77,7 @@ class EarlyChecks {
   bool may_report(std::uint16_t port, base::Instant now);
   void continue_series(const std::string &script, Series &series, base::Instant now) const;
   void continue_recoveries(base::Instant now);
-  bool serve(InstanceDriver &backup, base::Instant now) const;
+  bool serve(const Request &request, base::Instant now) const;
 
   base::Duration grace_;
   EarlySite site_;
@@ -89,7 +95,7 @@ class EarlyChecks {
   std::vector<Recovery> recoveries_;
   std::map<std::uint16_t, base::Instant> reported_;
   /// The backups that wait for their scripts.
-  std::vector<InstanceDriver *> backups_;
+  std::vector<Request> backups_;
   /// Until then their scripts do not run.
   std::optional<base::Instant> restart_end_;
 };

@@ -17,18 +17,18 @@ RestartRecovery::RestartRecovery(const EarlySite &site, std::string script, std:
 }
 
 void RestartRecovery::update(const PortWatch &watch, base::Instant now) {
-  reopened_ = reopened_ || std::ranges::any_of(ports_, [&watch](const auto &port) { return watch.is_open(port); });
-  if (!reopened_) return;
+  const bool is_open = std::ranges::any_of(ports_, [&watch](const auto &port) { return watch.is_open(port); });
+  // A script that restarts the service when it fails must not be run again and again.
+  if (reopened_ && !is_open && runs_) return end();
+  reopened_ = reopened_ || is_open;
+  if (!is_open) return;
   const auto verdict = site_->script(script_).verdict;
   if (!runs_ && verdict != Verdict::bad) return;
   const auto instances = unclaimed();
   if (verdict == Verdict::good) reclaim(instances, now);
-  if (verdict == Verdict::good || instances.empty()) {
-    end_ = base::Instant::min();
-    return;
-  }
-  if (!runs_) runs_.emplace(now, end_ - now);
   // The verdict is unknown while the script succeeds and has not reached its `rise`.
+  if (verdict == Verdict::good || (verdict == Verdict::unknown && instances.empty())) return end();
+  if (!runs_) runs_.emplace(now, end_ - now);
   if (runs_->take(now) || verdict == Verdict::unknown) site_->run(script_, now);
 }
 

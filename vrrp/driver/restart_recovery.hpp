@@ -1,12 +1,14 @@
-/// Undoes the failure that an early run has found, if the service was only being restarted and no other node has taken
-/// over (--fast-failover).
+/// Undoes the failure that an early run has found, if the service was only being restarted (--fast-failover).
 ///
 /// Without the option such a restart may fall between two runs, and costs the clients no more than its own time. With
 /// it, the node would wait for the script's next run, for its `rise` and for a master down interval. So when the port
 /// opens again the script runs at once, and with growing pauses until it counts as good, and the instances are masters
 /// again without a wait.
 ///
-/// A recovery ends after `fall` intervals, because the schedule alone would have found a longer failure too.
+/// If another node has taken over, the runs end with the first success, so that this node is a standby again soon.
+///
+/// A recovery ends when the port closes again, and after `fall` intervals, because the schedule alone would have found
+/// a longer failure too.
 ///
 /// Pure: see EarlySite.
 #pragma once
@@ -33,6 +35,7 @@ class RestartRecovery {
   base::Instant deadline() const { return runs_ ? runs_->deadline() : never; }
 
  private:
+  void end() { end_ = base::Instant::min(); }
   /// Returns the instances that were master, and have heard no other router since.
   std::vector<InstanceDriver *> unclaimed() const;
   void reclaim(const std::vector<InstanceDriver *> &instances, base::Instant now) const;

@@ -225,6 +225,38 @@ TEST_CASE("a script that still fails when its port is back runs with growing pau
   CHECK(bench.run(10s) == Times{0ms, 50ms, 150ms, 400ms, 800ms, 1600ms, 3200ms});
 }
 
+TEST_CASE("a script that closes the port again is not run a third time") {
+  Bench bench{State::master};
+  bench.check.interval = 5s;
+  bench.ports->pop_back();
+  CHECK(bench.run(275ms).size() == 1);
+  bench.check.verdict = Verdict::bad;
+  bench.ports->push_back({8080});
+  CHECK(bench.run(25ms).size() == 1);
+  bench.ports->pop_back();
+  CHECK(bench.run(100ms).empty());
+  bench.ports->push_back({8080});
+  CHECK(bench.run(10s).empty());
+}
+
+TEST_CASE("a restart on both nodes does not make the backup master, if the script has a weight") {
+  const auto plan = pair_of("weight -60");
+  simulation::Cluster cluster{plan};
+  simulation::prepare(cluster, {});
+  const auto set_restarting = [&cluster](std::size_t node, bool restarting) {
+    cluster.act(node, [&](simulation::Node &one, base::Instant now) { one.set_restarting(restarting, now); });
+  };
+  cluster.run_for(10s);
+  set_restarting(0, true);
+  set_restarting(1, true);
+  cluster.run_for(400ms);
+  set_restarting(1, false);
+  cluster.run_for(200ms);
+  set_restarting(0, false);
+  cluster.run_for(10s);
+  for (const auto &decision : cluster.node(1).decisions()) CHECK(decision.explanation.to != State::master);
+}
+
 TEST_CASE("a restart does not take the VIP back from a node that has taken over") {
   const auto plan = pair_of("");
   simulation::Cluster cluster{plan};
@@ -234,7 +266,7 @@ TEST_CASE("a restart does not take the VIP back from a node that has taken over"
     cluster.run_for(1s);
   }
   CHECK(simulation::master_of(cluster) == 1U);
-  CHECK(cluster.node(0).state(0) == State::fault);
+  CHECK(cluster.node(0).state(0) == State::backup);
 }
 
 TEST_CASE("a master keeps its priority while a new weighted script has no result") {
