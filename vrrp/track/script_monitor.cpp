@@ -78,6 +78,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (interval != plan_.interval) next_run_.arm(due_ += plan_.interval - interval);
     const bool ok = verdict() == Verdict::good;
     monitor_.log_.info(fmt::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
+    // An operator who has repaired a check reloads, and should not wait for a long interval.
+    if (verdict() == Verdict::bad) run_again();
   }
 
   void run_now(base::Instant now) {

@@ -118,6 +118,15 @@ TEST_CASE("a reload keeps the verdict of an unchanged command and starts a chang
   CHECK(bench.runner.started.size() == 3);
 }
 
+TEST_CASE("a reload runs a script at once only if it fails") {
+  Bench bench;
+  const int status = GENERATE(0, 1);
+  bench.watch({script("chk", 1h)});
+  bench.runner.end({base::RunResult::Kind::exited, status});
+  bench.watch({script("chk", 1h)});
+  CHECK(bench.runner.started.size() == (status == 0 ? 1 : 2));
+}
+
 TEST_CASE("a script dropped by a reload reports nothing more") {
   Bench bench;
   bench.watch({script("gone", 1h)});
