@@ -126,6 +126,11 @@ const Link *Picture::link(std::string_view name) const {
   return at == links_.end() ? nullptr : &at->second.value;
 }
 
+base::InterfaceIndex Picture::vrf_of(const Link &member) const {
+  const auto *master = link(member.master);
+  return master != nullptr && master->kind == "vrf" ? master->index : base::InterfaceIndex{};
+}
+
 bool Picture::can_send(base::InterfaceIndex link, const base::IpAddress &address) const {
   for (auto at = addresses_.lower_bound({link, address, 0, {}}); at != addresses_.end(); ++at) {
     if (at->first.link != link || at->first.address != address) break;

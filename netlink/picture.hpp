@@ -66,6 +66,8 @@ class Picture {
   const Link *link(std::string_view name) const;
   /// Returns the parent of a macvlan or an ipvlan.
   const Link *link_below(const Link &upper) const;
+  /// Returns the VRF that the link is enslaved to, or 0.
+  base::InterfaceIndex vrf_of(const Link &member) const;
   const Address *address(const AddressKey &key) const;
 
   /// Whether the link has `address`, with any prefix length, and can use it as a source.

@@ -105,6 +105,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 .monitor = monitor_,
                 .sockets = sockets_,
                 .netlink = socket_,
+                .local_routes = local_routes_,
                 .reconciler = reconciler_,
                 .pacer = pacer_,
                 .announcement_log = announcement_log_,
@@ -119,6 +120,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                 .decided = decided_,
                 .run_scripts = run_scripts_,
                 .reset_changed = reset_changed_,
+                .refresh = refresh_,
                 .effects = effects_},
       scripts_{io, runner, timers_, log,
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
@@ -253,9 +255,9 @@ void Engine::apply_binding(Instance &instance) {
 }
 
 /// Must be called after apply_binding().
-Health Engine::health(const Instance &instance) {
+Health Engine::health(Instance &instance) {
   const auto sends_from_anywhere = [this](base::Family family) { return nonlocal_bind_.is_allowed(family); };
-  const Host host{.picture = monitor_.picture(), .own = own_, .sends_from_anywhere = sends_from_anywhere};
+  const Host host{monitor_.picture(), own_, sends_from_anywhere, instance.check_source()};
   auto health = judge(instance.plan(), host, trackers_.results(scripts_),
                       {instance.socket_trouble(), orders_.standing().maintenance_of(instance.plan().name)});
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);

@@ -31,6 +31,7 @@
 #include "event/notify_scripts.hpp"
 #include "event/once_per_turn.hpp"
 #include "event/timers.hpp"
+#include "netlink/local_routes.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/socket.hpp"
 #include "vrrp/adverts/owner_watch.hpp"
@@ -187,7 +188,7 @@ class Engine {
   void refresh_trackers(TrackKind kind, const std::string &name);
   void apply_binding(Instance &instance);
   void note_unknown(base::Vrid vrid, const Arrival &arrival) const;
-  Health health(const Instance &instance);
+  Health health(Instance &instance);
   void start_instances(Plan plan);
   void keep(Plan plan);
   void recall(const HandoverState &handover_state);
@@ -226,6 +227,7 @@ class Engine {
   Reconciler reconciler_;
   HostSetup host_setup_;
   NonlocalBind nonlocal_bind_;
+  netlink::LocalRoutes local_routes_;
   AnnouncementLog announcement_log_{io_, log_, monitor_.picture()};
   Announcer announcer_;
   Pacer pacer_;
@@ -242,6 +244,7 @@ class Engine {
     if (early_runner_) early_runner_->request(instance);
   };
   const std::function<void(const Instance &)> reset_changed_ = [this](const Instance &one) { resetter_.note(one); };
+  const std::function<void(Instance &, base::Instant)> refresh_ = std::bind_front(&Engine::refresh, this);
   LeaseHolder lease_{
       io_, timers_, Lease{options_.lease}, {[this] { return drivers(); }, [this] { reconciler_.compare(); }}};
   Services services_;

@@ -168,6 +168,17 @@ void Instance::apply_binding(const Binding &place) {
   if (fell_silent && plan().unicast()) forget_neighbours(services_.netlink, place.link->index, plan().peers);
 }
 
+bool Instance::check_source() {
+  if (!plan().needs_source()) {
+    source_watch_.reset();
+    return false;
+  }
+  if (!source_watch_)
+    source_watch_ = std::make_unique<SourceWatch>(services_.timers, services_.monitor.picture(), services_.local_routes,
+                                                  [this](base::Instant now) { services_.refresh(*this, now); });
+  return source_watch_->check(plan(), router().snapshot(), base::Clock::now());
+}
+
 // Effects.
 
 void Instance::perform(const SendAdvert &effect, base::Priority) {

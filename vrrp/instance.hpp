@@ -41,6 +41,7 @@
 #include "vrrp/protocol/heard_routers.hpp"
 #include "vrrp/protocol/input_record.hpp"
 #include "vrrp/state_counter.hpp"
+#include "vrrp/track/source_watch.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -55,6 +56,7 @@ struct Services {
   netlink::Monitor &monitor;
   SocketPool &sockets;
   netlink::Socket &netlink;
+  netlink::LocalRoutes &local_routes;
   Reconciler &reconciler;
   Pacer &pacer;
   AnnouncementLog &announcement_log;
@@ -73,6 +75,8 @@ struct Services {
   const std::function<void(InstanceDriver &instance)> &run_scripts;
   /// Called when an instance's ResetTracker has changed.
   const std::function<void(const Instance &instance)> &reset_changed;
+  /// Evaluates the health of an instance again.
+  const std::function<void(Instance &instance, base::Instant now)> &refresh;
   /// The shared buffer for the effects of one input.
   Effects &effects;
 };
@@ -132,6 +136,8 @@ class Instance final : public InstanceDriver,
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
   void apply_binding(const Binding &place);
+  /// Returns whether the instance needs a configured source address, and that counts as present; see SourceWatch.
+  bool check_source();
   /// Returns why the instance has no socket; empty if it has one, or has no interface.
   std::string socket_trouble() const { return port_.socket_error(); }
   /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
@@ -204,6 +210,8 @@ class Instance final : public InstanceDriver,
   Counters counters_;
   base::Rare<Incidents> incidents_;
   std::unique_ptr<ExtraAnnouncements> extra_;
+  /// Exists while the plan needs its source address.
+  std::unique_ptr<SourceWatch> source_watch_;
   double last_transition_ = 0;
   /// When it started or left FAULT, unless it has heard a master since.
   base::Instant joined_at_ = base::Instant::min();

@@ -95,7 +95,7 @@ const parser::HostFacts *ThisHost::within(const std::string &net_namespace) cons
   if (!visit) return nullptr;
   within_ = std::make_unique<ThisHost>();
   within_->addresses_ = own_addresses();
-  return within_.get();
+  return within_->local_routes_.open() ? within_.get() : nullptr;
 }
 
 std::string ThisHost::name_in_kernel(const std::string &name) const {
@@ -165,6 +165,10 @@ bool ThisHost::allows_nonlocal_bind(base::Family family) const {
 bool ThisHost::has_address(const base::IpAddress &address) const {
   if (!addresses_) addresses_ = own_addresses();
   return addresses_->contains(address);
+}
+
+bool ThisHost::is_local(const base::IpAddress &address) const {
+  return has_address(address) || local_routes_.is_local(address).value_or(true);
 }
 
 parser::ScriptFacts ThisHost::script(const parser::Command &command, const parser::Identity *run_as,

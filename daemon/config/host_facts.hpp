@@ -8,6 +8,7 @@
 #include "base/fd.hpp"
 #include "daemon/host/system_view.hpp"
 #include "netlink/iproute_names.hpp"
+#include "netlink/local_routes.hpp"
 #include "parser/check/checks.hpp"
 
 namespace sempervivum::daemon {
@@ -31,6 +32,7 @@ class ThisHost final : public parser::HostFacts {
   unsigned cpu_count() const override;
   bool allows_nonlocal_bind(base::Family family) const override;
   bool has_address(const base::IpAddress &address) const override;
+  bool is_local(const base::IpAddress &address) const override;
   parser::ScriptFacts script(const parser::Command &command, const parser::Identity *run_as,
                              const parser::GlobalDefs &global) const override;
 
@@ -47,6 +49,7 @@ class ThisHost final : public parser::HostFacts {
   base::UniqueFd socket_;
   /// Read on first use.
   mutable std::optional<std::set<base::IpAddress>> addresses_;
+  mutable netlink::LocalRoutes local_routes_;
   mutable std::unique_ptr<ThisHost> within_;
 };
 

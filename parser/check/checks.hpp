@@ -58,6 +58,9 @@ class HostFacts {
   virtual bool allows_nonlocal_bind(base::Family) const { return false; }
   /// Whether the address is configured on an interface of this host.
   virtual bool has_address(const base::IpAddress &) const { return false; }
+  /// Whether the kernel treats the address as local, which a route of type local is enough for. True if that is
+  /// unknown.
+  virtual bool is_local(const base::IpAddress &address) const { return has_address(address); }
   /// `run_as` is null when neither the keyword nor script_user names one.
   virtual ScriptFacts script(const Command &command, const Identity *run_as, const GlobalDefs &global) const = 0;
 };

@@ -177,6 +177,13 @@ class InstanceCheck {
     finding.implied = finding.implied || reported;
   }
 
+  /// The daemon adds a static address itself.
+  bool is_foreign(const base::IpAddress &source) const {
+    const auto is_source = [&](const StaticAddress &address) { return address.prefix.address == source; };
+    return host_ != nullptr && std::ranges::none_of(config_.static_addresses, is_source) && !host_->is_local(source) &&
+           !host_->allows_nonlocal_bind(source.family());
+  }
+
   void unicast() {
     const bool settings = instance_.unicast_src_ip || instance_.unicast_ttl || instance_.check_unicast_src ||
                           instance_.old_unicast_checksum != OldUnicastChecksum::automatic;
@@ -184,8 +191,7 @@ class InstanceCheck {
     if (settings && instance_.unicast_peer.empty() && !may_lack_peers)
       missing(FindingId::unicast_without_peers, "unicast_peer",
               "unicast settings without unicast peers: multicast is used", "add a `unicast_peer` block");
-    if (instance_.unicast_src_ip && host_ != nullptr && !host_->has_address(*instance_.unicast_src_ip) &&
-        !host_->allows_nonlocal_bind(instance_.unicast_src_ip->family()))
+    if (!instance_.unicast_peer.empty() && instance_.unicast_src_ip && is_foreign(*instance_.unicast_src_ip))
       add(FindingId::foreign_source, "unicast_src_ip",
           fmt::format("{} is not an address of this host; the instance stays in FAULT state until it is",
                       instance_.unicast_src_ip->to_string()),

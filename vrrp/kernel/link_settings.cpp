@@ -3,15 +3,6 @@
 #include <variant>
 
 namespace sempervivum::vrrp {
-namespace {
-
-/// Returns 0 for a link that is in no VRF.
-base::InterfaceIndex vrf_of(const netlink::Link &link, const netlink::Picture &picture) {
-  const auto *master = picture.link(link.master);
-  return master != nullptr && master->kind == "vrf" ? master->index : base::InterfaceIndex{};
-}
-
-}  // namespace
 
 netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
   using enum netlink::Ipv4Setting;
@@ -29,8 +20,8 @@ std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &p
   if (base == nullptr) return std::nullopt;
   netlink::LinkSettings settings;
   if (const auto group = plan.group.value_or(base->group); group != link.group) settings.group = group;
-  const bool is_port = link.master != vrf_of(link, picture);
-  if (const auto vrf = vrf_of(*base, picture); vrf != link.master && !is_port) settings.master = vrf;
+  const bool is_port = link.master != picture.vrf_of(link);
+  if (const auto vrf = picture.vrf_of(*base); vrf != link.master && !is_port) settings.master = vrf;
   return settings.group || settings.master ? std::optional{settings} : std::nullopt;
 }
 

@@ -10,10 +10,8 @@ namespace {
 
 bool is_up(const netlink::Link *link, const TrackerResults &results) { return link != nullptr && results.is_up(*link); }
 
-/// mcast_src_ip need not exist on the host, unless track_src_ip is set.
 bool lacks_source(const InstancePlan &plan, const Host &host) {
-  if (!plan.source || (!plan.track_source && !plan.unicast())) return false;
-  if (has_configured_source(plan, host.picture)) return false;
+  if (!plan.needs_source() || host.source_counts_as_present || has_configured_source(plan, host.picture)) return false;
   return plan.track_source || !host.sends_from_anywhere(plan.family);
 }
 

@@ -32,6 +32,8 @@ struct Host {
   const OwnAddresses &own;
   /// Returns whether ip_nonlocal_bind is set, which allows a source address that the host does not have.
   std::function<bool(base::Family family)> sends_from_anywhere = [](base::Family) { return false; };
+  /// The instance's configured source address counts as present even if no interface has it (source_presence.hpp).
+  bool source_counts_as_present = false;
 };
 
 /// Returns the instance's trackers with their current results. They hold views into the plan.

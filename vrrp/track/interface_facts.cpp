@@ -53,6 +53,12 @@ bool has_configured_source(const InstancePlan &plan, const Picture &picture) {
   return !must_be_there && link_with_address(*plan.source, picture) != nullptr;
 }
 
+base::InterfaceIndex vrf_of(const InstancePlan &plan, const Picture &picture) {
+  const auto *link = picture.link(plan.interface.empty() ? plan.vrf : plan.interface);
+  if (link == nullptr) return {};
+  return link->kind == "vrf" ? link->index : picture.vrf_of(*link);
+}
+
 // If the notification of the MTU was lost, the removal of the link-local address still shows the loss of IPv6.
 std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &change) {
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);

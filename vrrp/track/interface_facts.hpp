@@ -38,6 +38,9 @@ Binding find_binding(const InstancePlan &plan, const netlink::Picture &picture, 
 /// instance's. Returns true if no source is configured.
 bool has_configured_source(const InstancePlan &plan, const netlink::Picture &picture);
 
+/// Returns the VRF that the instance or its interface is in, or 0.
+base::InterfaceIndex vrf_of(const InstancePlan &plan, const netlink::Picture &picture);
+
 /// Returns the interface if the change may have removed IPv6 from it, because the kernel then drops its memberships of
 /// multicast groups.
 std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &change);

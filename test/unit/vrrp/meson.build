@@ -73,6 +73,7 @@ unit_tests += {'vrrp': {
     'track/process_match_test.cpp',
     'track/process_monitor_test.cpp',
     'track/script_monitor_test.cpp',
+    'track/source_presence_test.cpp',
   ),
   'dependencies': [vrrp_dep, boost],
 }}

@@ -1,0 +1,141 @@
+"""A unicast_src_ip that is on no interface: one that is local by a route, and one that is lost for a while."""
+
+import dataclasses
+
+import pytest
+
+from lab import config
+from lab.daemon import BINARY, CONFIG
+
+VIP = config.V3.virtual_address
+INTERVAL = 0.5
+MASTER_DOWN = dataclasses.replace(config.V3, interval=INTERVAL).master_down(1)
+
+
+@dataclasses.dataclass(frozen=True)
+class Way:
+    """A way to give a node its source address. "{}" stands for the number of the node."""
+
+    source: str
+    kind: str
+    arguments: str
+
+    def change(self, node, verb):
+        node.run("ip", self.kind, verb, *self.arguments.format(node.number).split())
+
+
+ADDRESS = Way("10.8.{}.2", "address", "10.8.{}.2/32 dev eth0")
+ROUTE = Way("10.8.{}.2", "route", "local 10.8.{}.2 dev eth0")
+LOOPBACK = Way("10.8.{}.2", "address", "10.8.{}.1/24 dev lo")
+ROUTE6 = Way("fd00:8::{}", "route", "local fd00:8::{} dev lo")
+ROUTED = pytest.mark.parametrize("way", (ROUTE, LOOPBACK, ROUTE6), ids=("local route", "network on lo", "IPv6"))
+
+
+@pytest.fixture
+def peer(lab, node, binaries):
+    """The second node runs our daemon too."""
+    return lab.node("b", binaries["ours"])
+
+
+def protocol_of(way):
+    return dataclasses.replace(config.V3, family=6 if ":" in way.source else 4, interval=INTERVAL)
+
+
+def text(node, way, *lines, static=False):
+    own, other = way.source.format(node.number), way.source.format(3 - node.number)
+    unicast = (f"unicast_src_ip {own}", config.block("unicast_peer", other))
+    return config.whole(config.block("static_ipaddress", f"{own}/32 dev eth0") * static,
+                        config.pair_instance(protocol_of(way), node.number, 100, "nopreempt", *unicast, *lines))
+
+
+def start_pair(node, peer, way, static=False):
+    """Makes `node` the master and `peer` its backup."""
+    for one in (node, peer):
+        other = 3 - one.number
+        one.run("ip", "route", "add", way.source.format(other), "via", protocol_of(way).address(other), "dev", "eth0")
+        if not static:
+            way.change(one, "add")
+    node.start(text(node, way, static=static)).wait_state("MASTER")
+    peer.start(text(peer, way, static=static)).wait_state("BACKUP")
+    node.lab.wait_adverts(2, node.name)
+
+
+def assert_roles_stay(node, peer):
+    node.lab.watch.observe(MASTER_DOWN + INTERVAL)
+    assert (node.daemon.states(), peer.daemon.states()) == (["BACKUP", "MASTER"], ["BACKUP"])
+
+
+def check(node, content):
+    node.namespace.write(CONFIG, content)
+    return node.run("sh", "-c", f"{BINARY} --check -f {CONFIG} 2>&1")
+
+
+@ROUTED
+def test_a_pair_runs_with_sources_that_are_local_by_a_route(node, peer, way):
+    start_pair(node, peer, way)
+    assert_roles_stay(node, peer)
+    assert {advert.source for advert in node.lab.capture.adverts()} == {way.source.format(1)}
+
+
+@ROUTED
+@pytest.mark.parametrize("lines", ((), ("track_src_ip",)), ids=("plain", "tracked"))
+def test_the_fault_follows_the_local_route(node, way, lines):
+    node.start(text(node, way, *lines)).wait_state("FAULT")
+    way.change(node, "add")
+    node.daemon.wait_states(["FAULT", "BACKUP", "MASTER"], within=10)
+    way.change(node, "delete")
+    node.daemon.wait_state("FAULT")
+
+
+@ROUTED
+def test_check_accepts_a_source_that_is_local_by_a_route(node, way):
+    assert "foreign-source" in check(node, text(node, way))
+    way.change(node, "add")
+    assert "foreign-source" not in check(node, text(node, way))
+
+
+def test_check_accepts_a_static_address_as_the_source(node):
+    assert "foreign-source" not in check(node, text(node, ADDRESS, static=True))
+
+
+def test_check_predicts_no_fault_without_unicast_peers(node):
+    said = check(node, config.pair(config.V3, 1, 100, "unicast_src_ip 10.8.1.2"))
+    assert "unicast-without-peers" in said and "foreign-source" not in said
+
+
+@pytest.mark.parametrize("static", (False, True), ids=("added again", "static"))
+def test_a_short_loss_of_the_source_changes_no_state(node, peer, static):
+    start_pair(node, peer, ADDRESS, static)
+    for one in (node, peer):
+        ADDRESS.change(one, "delete")
+        if not static:
+            node.lab.watch.observe(0.2)
+            ADDRESS.change(one, "add")
+    assert_roles_stay(node, peer)
+
+
+@pytest.mark.parametrize("way", (ADDRESS, ROUTE), ids=("address", "local route"))
+def test_a_master_that_stays_without_its_source_resigns_before_the_takeover(node, peer, way):
+    start_pair(node, peer, way)
+    way.change(node, "delete")
+    peer.wait_holds(VIP)
+    node.lab.watch.drain()
+    assert not node.holds(VIP)
+    node.daemon.wait_states(["BACKUP", "MASTER", "FAULT"])
+
+
+@pytest.mark.parametrize("way", (ADDRESS, ROUTE), ids=("address", "local route"))
+def test_a_backup_that_stays_without_its_source_does_not_take_over(node, peer, way):
+    start_pair(node, peer, way)
+    way.change(peer, "delete")
+    peer.daemon.wait_state("FAULT")
+    assert (node.daemon.states(), peer.daemon.states()) == (["BACKUP", "MASTER"], ["BACKUP", "FAULT"])
+
+
+def test_track_src_ip_makes_a_short_loss_a_fault(node):
+    ADDRESS.change(node, "add")
+    node.start(text(node, ADDRESS, "track_src_ip")).wait_state("MASTER")
+    ADDRESS.change(node, "delete")
+    node.lab.watch.observe(0.2)
+    ADDRESS.change(node, "add")
+    node.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"], within=10)

@@ -1,0 +1,35 @@
+/// Watches the configured source address of one instance. It finds where the address is, and lets SourcePresence
+/// (source_presence.hpp) decide.
+///
+/// Thread: the protocol thread only.
+#pragma once
+
+#include <utility>
+
+#include "event/timers.hpp"
+#include "netlink/local_routes.hpp"
+#include "netlink/picture.hpp"
+#include "vrrp/track/source_presence.hpp"
+
+namespace sempervivum::vrrp {
+
+class SourceWatch {
+ public:
+  /// `on_due` is called when check() has to be called again. The other arguments must outlive this object.
+  SourceWatch(event::Timers &timers, const netlink::Picture &picture, netlink::LocalRoutes &routes,
+              event::Alarm::Callback on_due)
+      : picture_{picture}, routes_{routes}, alarm_{timers, std::move(on_due)} {}
+
+  /// Returns whether `plan.source`, which must be set, counts as present.
+  bool check(const InstancePlan &plan, const RouterState &router, base::Instant now);
+
+ private:
+  SourcePlace locate(const InstancePlan &plan);
+
+  const netlink::Picture &picture_;
+  netlink::LocalRoutes &routes_;
+  SourcePresence presence_;
+  event::Alarm alarm_;
+};
+
+}  // namespace sempervivum::vrrp
