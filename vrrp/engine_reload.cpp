@@ -60,7 +60,10 @@ void Engine::change_instances(Plan plan) {
   for (auto *instance : changed) refresh(*instance, now);
   for (const auto &instance : instances_)
     if (retracked || moved) refresh(*instance, now);
-  for (const auto &instance : instances_) instance->complete();
+  for (const auto &instance : instances_) {
+    instance->complete();
+    instance->continue_burst();
+  }
   host_setup_.settle();
   orders_.retain();
   if (plan.repeats_states_at_reload) repeat_states(difference);

@@ -59,6 +59,7 @@ void Instance::resume(const HandoverState::Instance &before, base::Instant now) 
   recorded_ = {};
   if (router().state() != State::master) return remove_leftover_vips();
   claim_.hold(plan().resources(), plan().name);
+  if (before.unsent.rounds > 0) claim_.when_carried_out([this, unsent = before.unsent] { announce_rest(unsent); });
   announce_extra();
 }
 
@@ -78,7 +79,11 @@ void Instance::send_advert_now() {
 }
 
 HandoverState::Instance Instance::handover_record() const {
-  return {.name = plan().name, .vrid = plan().router.vrid, .memory = router().snapshot(), .sequence = port_.sequence()};
+  return {.name = plan().name,
+          .vrid = plan().router.vrid,
+          .memory = router().snapshot(),
+          .sequence = port_.sequence(),
+          .unsent = burst_.unsent()};
 }
 
 void Instance::on_new_health(const Health &before) {
@@ -220,11 +225,24 @@ void Instance::perform(const RunScripts &, base::Priority) { services_.run_scrip
 void Instance::announce(unsigned rounds, bool is_refresh) {
   if (router().in_switchover()) return;
   claim_.when_carried_out([this, rounds, is_refresh] {
-    const auto addresses = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
-    if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
-    burst_ = services_.pacer.announce(addresses, rounds, !is_refresh, burst_);
-    if (has_guessed_router_flag_) repeat_later();
+    send_burst(announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_), rounds, !is_refresh);
   });
+}
+
+void Instance::continue_burst() {
+  if (burst_.is_interrupted()) announce_rest(burst_.unsent());
+}
+
+/// Leaves out the VIPs that the plan no longer has.
+void Instance::announce_rest(const UnsentAnnouncements &unsent) {
+  const auto all = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
+  send_burst(select_in_order(*all, unsent.addresses), unsent.rounds, true);
+}
+
+void Instance::send_burst(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent) {
+  if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
+  burst_ = services_.pacer.announce(addresses, rounds, is_urgent, burst_);
+  if (has_guessed_router_flag_) repeat_later();
 }
 
 /// Restarts the periodic extra announcements, if they are configured.

@@ -147,6 +147,8 @@ class Instance final : public InstanceDriver,
   void shed(const InstancePlan &fresh);
   /// Announces the VIPs once on request. Ignored unless it is master.
   void announce_once();
+  /// Queues the rest of its announcements again if a change of the GARP intervals has interrupted them.
+  void continue_burst();
   /// Writes the state to the FIFOs once more.
   void repeat_state();
   /// Ends the reset of its connections, and counts them.
@@ -199,6 +201,8 @@ class Instance final : public InstanceDriver,
   void perform(const Notify &effect, base::Priority priority);
   void perform(const Explain &effect, base::Priority priority);
   void announce(unsigned rounds, bool is_refresh = false);
+  void announce_rest(const UnsentAnnouncements &unsent);
+  void send_burst(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent);
   void remember(const Explain &decision);
 
   const Services &services_;

@@ -4,6 +4,7 @@
 #include <linux/rtnetlink.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -95,6 +96,16 @@ Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const s
     const auto first = std::ranges::find(all, link->index, &Announcement::link);
     if (first != all.end()) found.push_back(*first);
   }
+  return std::make_shared<const std::vector<Announcement>>(std::move(found));
+}
+
+Announcer::Addresses select_in_order(const std::vector<Announcement> &all, std::span<const base::IpAddress> addresses) {
+  // An address may be on several interfaces.
+  std::multimap<base::IpAddress, const Announcement *> left;
+  for (const auto &one : all) left.emplace(one.address, &one);
+  std::vector<Announcement> found;
+  for (const auto &address : addresses)
+    while (const auto entry = left.extract(address)) found.push_back(*entry.mapped());
   return std::make_shared<const std::vector<Announcement>>(std::move(found));
 }
 

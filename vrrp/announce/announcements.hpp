@@ -34,6 +34,9 @@ Announcer::Addresses source_announcement(std::string_view interface, const base:
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
                                    const netlink::Picture &picture);
 
+/// Returns the announcements of `all` that are for one of `addresses`, in the order of `addresses`.
+Announcer::Addresses select_in_order(const std::vector<Announcement> &all, std::span<const base::IpAddress> addresses);
+
 /// Deletes the neighbour entries of the peers, and with them the packets that wait for address resolution. The kernel
 /// would otherwise send those packets however old they are (arp(7), unres_qlen). Peers that are not on the link have no
 /// entry, and are not affected.

@@ -21,6 +21,7 @@ struct Pacer::Job {
   /// The indices that have failed for a shortage. They get another round.
   std::set<std::size_t> unsent{};
   Announcer::Burst sent{};
+  bool is_interrupted = false;
 
   const Announcement &due() const { return (*addresses)[indices[next]]; }
 
@@ -55,6 +56,11 @@ class Pacer::Lane {
   void add(const Turn &request, base::Instant now) {
     request_ = request;
     serve(now);
+  }
+
+  void interrupt() {
+    for (const auto &queued : std::exchange(queue_, {}))
+      if (const auto job = queued.lock()) job->is_interrupted = true;
   }
 
  private:
@@ -132,6 +138,25 @@ class Pacer::Lane {
   event::Alarm turn_;
 };
 
+UnsentAnnouncements Pacer::Burst::unsent() const {
+  UnsentAnnouncements rest;
+  for (const auto &job : later) {
+    if (job->rounds == 0) continue;
+    rest.rounds = std::max(rest.rounds, job->rounds);
+    for (std::size_t step = 0; step < job->indices.size(); ++step) {
+      const auto at = (job->next + step) % job->indices.size();
+      const auto index = job->indices[at];
+      if (at >= job->next || job->rounds > 1 || job->unsent.contains(index))
+        rest.addresses.push_back((*job->addresses)[index].address);
+    }
+  }
+  return rest;
+}
+
+bool Pacer::Burst::is_interrupted() const {
+  return std::ranges::any_of(later, [](const auto &job) { return job->is_interrupted; });
+}
+
 Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture)
     : timers_{timers}, announcer_{announcer}, picture_{picture} {}
 
@@ -140,7 +165,7 @@ Pacer::~Pacer() = default;
 void Pacer::set(std::vector<GarpIntervals> paces) {
   if (paces == paces_) return;
   paces_ = std::move(paces);
-  lanes_.clear();
+  for (const auto &[key, lane] : std::exchange(lanes_, {})) lane->interrupt();
 }
 
 /// Returns the garp_group that names the interface, or else the global intervals, or null.

@@ -25,6 +25,7 @@
 #include "netlink/picture.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
+#include "vrrp/protocol/unsent_announcements.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -37,6 +38,11 @@ class Pacer {
   struct Burst {
     Announcer::Burst now;
     std::vector<std::shared_ptr<Job>> later;
+
+    /// Returns the announcements that have not had their turn in a lane.
+    UnsentAnnouncements unsent() const;
+    /// Returns whether set() has removed some of them from their lane.
+    bool is_interrupted() const;
   };
 
   /// A request for a turn. Destroying it cancels the request.
@@ -47,7 +53,8 @@ class Pacer {
   Pacer &operator=(const Pacer &) = delete;
   ~Pacer();
 
-  /// Sets the intervals. If they differ from the current ones, queued announcements and requests are discarded.
+  /// Sets the intervals. If they differ from the current ones, requests are discarded and queued bursts are
+  /// interrupted. The owner of such a burst can announce its unsent() part again.
   void set(std::vector<GarpIntervals> paces);
   /// With `is_urgent`, the first round waits for no probe. `replaced` is the burst that the caller is about to destroy.
   /// The new one keeps its place in the queue, so that frequent bursts cannot starve the last addresses.

@@ -17,8 +17,10 @@ constexpr std::string_view peer_mark = "knows a peer";
 constexpr std::string_view listening_mark = "listens";
 // Releases without BFD ignore this record.
 constexpr std::string_view session_mark = "session";
-// A flag of an instance. It is written last, because older releases stop reading at a record that they do not know.
+// Further records of an instance. They are written last and in this order, because older releases stop reading at a
+// record that they do not know.
 constexpr std::string_view several_mark = "has heard several routers";
+constexpr std::string_view unsent_mark = "has yet to announce";
 constexpr std::string_view end_mark = "end";
 
 class Writer {
@@ -124,16 +126,32 @@ HandoverState::Instance read_instance(Reader &in) {
   return instance;
 }
 
-/// Reads a flag of an instance that was read earlier. Returns false for any other record.
-bool read_instance_flag(Reader &in, std::string_view mark, HandoverState &handover_state) {
-  if (mark != peer_mark && mark != listening_mark && mark != several_mark) return false;
+/// An empty field ends the addresses.
+void write(Writer &out, const UnsentAnnouncements &unsent) {
+  out.number(unsent.rounds);
+  for (const auto &address : unsent.addresses) out.text(address.to_string());
+  out.text("");
+}
+
+UnsentAnnouncements read_unsent(Reader &in) {
+  UnsentAnnouncements unsent;
+  unsent.rounds = static_cast<unsigned>(in.number(1, std::numeric_limits<unsigned>::max()));
+  while (const auto address = in.address()) unsent.addresses.push_back(*address);
+  return unsent;
+}
+
+/// Reads a record that adds to an instance that was read earlier. Returns false for any other record.
+bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &handover_state) {
+  if (mark != peer_mark && mark != listening_mark && mark != several_mark && mark != unsent_mark) return false;
   const auto name = in.text();
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
+  auto unsent = mark == unsent_mark ? read_unsent(in) : UnsentAnnouncements{};
   const auto whose = std::ranges::find_if(handover_state.instances,
                                           [&](const auto &one) { return one.name == name && one.vrid == vrid; });
   if (whose == handover_state.instances.end()) return in.good();
   if (mark == peer_mark) whose->memory.knows_peer = true;
   if (mark == several_mark) whose->memory.heard_several = true;
+  if (mark == unsent_mark) whose->unsent = std::move(unsent);
   if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
@@ -151,7 +169,7 @@ bool read_record(Reader &in, HandoverState &handover_state) {
     return in.good();
   }
   const bool known = mark == group_mark || mark == script_mark || mark == setting_mark;
-  if (!known) return read_instance_flag(in, mark, handover_state);
+  if (!known) return read_instance_addition(in, mark, handover_state);
   const std::string name{in.text()};
   if (mark == group_mark) handover_state.groups[name] = in.one_of(State::fault);
   if (mark == script_mark) handover_state.scripts[name] = in.one_of(Verdict::bad);
@@ -160,7 +178,7 @@ bool read_record(Reader &in, HandoverState &handover_state) {
 }
 
 void write_instance_flags(Writer &out, const HandoverState::Instance &instance) {
-  const auto &[name, vrid, memory, sequence] = instance;
+  const auto &[name, vrid, memory, sequence, unsent] = instance;
   if (memory.knows_peer) out.text(peer_mark).text(name).number(vrid.value());
   if (memory.phase == MasterPhase::listening) out.text(listening_mark).text(name).number(vrid.value());
 }
@@ -194,6 +212,9 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &[name, up] : handover_state.sessions) out.text(session_mark).text(name).number(up ? 1 : 0);
   for (const auto &instance : handover_state.instances)
     if (instance.memory.heard_several) out.text(several_mark).text(instance.name).number(instance.vrid.value());
+  for (const auto &instance : handover_state.instances)
+    if (instance.unsent.rounds > 0)
+      write(out.text(unsent_mark).text(instance.name).number(instance.vrid.value()), instance.unsent);
   return out.text(end_mark).take();
 }
 

@@ -1,8 +1,8 @@
 /// The state that one VRRP process passes to its successor at a handover (option --handover).
 ///
-/// Both processes run the same configuration and share steady_clock. The state consists of the routers, the last
-/// results of the trackers, and the original values of the sysctls. Addresses, routes, virtual links and packet filter
-/// rules stay in the kernel, where the successor finds them.
+/// Both processes run the same configuration and share steady_clock. The state consists of the routers, their
+/// unsent announcements, the last results of the trackers, and the original values of the sysctls. Addresses, routes,
+/// virtual links and packet filter rules stay in the kernel, where the successor finds them.
 ///
 /// The format is a sequence of NUL-terminated text fields, the first of which is the version. Another version or an
 /// incomplete text is rejected. A reader ignores everything from the first unknown record on. New record types must
@@ -19,6 +19,7 @@
 #include "base/strong.hpp"
 #include "vrrp/protocol/router.hpp"
 #include "vrrp/protocol/tracking.hpp"
+#include "vrrp/protocol/unsent_announcements.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -29,6 +30,7 @@ struct HandoverState {
     RouterState memory;
     /// The sequence number of the authentication header.
     std::uint32_t sequence = 0;
+    UnsentAnnouncements unsent{};
   };
 
   std::vector<Instance> instances;

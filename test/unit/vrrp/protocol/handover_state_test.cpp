@@ -87,6 +87,19 @@ TEST_CASE("a reader skips unknown additions to the format") {
   CHECK_FALSE(decode_handover_state(old)->instances[1].memory.phase == MasterPhase::listening);
 }
 
+TEST_CASE("unsent announcements follow the records that older releases read") {
+  auto written = handover_state();
+  written.instances[1].memory.heard_several = true;
+  const auto old = encode(written);
+  written.instances[0].unsent = {.addresses = {other, *base::IpAddress::parse("fd00::1"), own}, .rounds = 4};
+  const auto text = encode(written);
+  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
+  const auto read = decode_handover_state(text);
+  REQUIRE(read);
+  CHECK(read->instances[0].unsent == written.instances[0].unsent);
+  CHECK(read->instances[1].unsent == UnsentAnnouncements{});
+}
+
 TEST_CASE("incomplete handover state is rejected") {
   const auto whole = encode(handover_state());
   for (std::size_t size = 0; size < whole.size(); ++size) CHECK_FALSE(decode_handover_state(whole.substr(0, size)));
