@@ -41,6 +41,7 @@
 #include "vrrp/protocol/heard_routers.hpp"
 #include "vrrp/protocol/input_record.hpp"
 #include "vrrp/state_counter.hpp"
+#include "vrrp/track/source_watch.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -55,6 +56,7 @@ struct Services {
   netlink::Monitor &monitor;
   SocketPool &sockets;
   netlink::Socket &netlink;
+  netlink::LocalRoutes &local_routes;
   Reconciler &reconciler;
   Pacer &pacer;
   AnnouncementLog &announcement_log;
@@ -73,6 +75,8 @@ struct Services {
   const std::function<void(InstanceDriver &instance)> &run_scripts;
   /// Called when an instance's ResetTracker has changed.
   const std::function<void(const Instance &instance)> &reset_changed;
+  /// Evaluates the health of an instance again.
+  const std::function<void(Instance &instance, base::Instant now)> &refresh;
   /// The shared buffer for the effects of one input.
   Effects &effects;
 };
@@ -132,6 +136,8 @@ class Instance final : public InstanceDriver,
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
   void apply_binding(const Binding &place);
+  /// Returns whether the instance needs a configured source address, and that counts as present; see SourceWatch.
+  bool check_source();
   /// Returns why the instance has no socket; empty if it has one, or has no interface.
   std::string socket_trouble() const { return port_.socket_error(); }
   /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
@@ -141,6 +147,8 @@ class Instance final : public InstanceDriver,
   void shed(const InstancePlan &fresh);
   /// Announces the VIPs once on request. Ignored unless it is master.
   void announce_once();
+  /// Queues the rest of its announcements again if a change of the GARP intervals has interrupted them.
+  void continue_burst();
   /// Writes the state to the FIFOs once more.
   void repeat_state();
   /// Ends the reset of its connections, and counts them.
@@ -193,6 +201,8 @@ class Instance final : public InstanceDriver,
   void perform(const Notify &effect, base::Priority priority);
   void perform(const Explain &effect, base::Priority priority);
   void announce(unsigned rounds, bool is_refresh = false);
+  void announce_rest(const UnsentAnnouncements &unsent);
+  void send_burst(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent);
   void remember(const Explain &decision);
 
   const Services &services_;
@@ -204,6 +214,8 @@ class Instance final : public InstanceDriver,
   Counters counters_;
   base::Rare<Incidents> incidents_;
   std::unique_ptr<ExtraAnnouncements> extra_;
+  /// Exists while the plan needs its source address.
+  std::unique_ptr<SourceWatch> source_watch_;
   double last_transition_ = 0;
   /// When it started or left FAULT, unless it has heard a master since.
   base::Instant joined_at_ = base::Instant::min();
