@@ -157,7 +157,8 @@ constexpr auto instance_rows = std::to_array<Keyword>({
 
     items("unicast_peer", object<&I::unicast_peer>, unicast_peer_line,
           "Sends adverts to these peers by unicast instead of to the multicast group."),
-    value("unicast_src_ip", address(), member<&I::unicast_src_ip>, "Source address of unicast adverts.",
+    value("unicast_src_ip", address(), member<&I::unicast_src_ip>,
+          "Source address of unicast adverts. It must be on an interface, or be covered by a route of type local.",
           "(the first address of the interface)"),
     value("mcast_src_ip", address(), member<&I::mcast_src_ip>, "Source address of multicast adverts.",
           "(the first address of the interface)"),
