@@ -25,8 +25,9 @@ TEST_CASE("the handover state of each release is read, and written as it was") {
   const auto text = data_file("stored/" + release + ".handover");
   const auto state = vrrp::decode_handover_state(text).value();
   REQUIRE(state.instances.size() == 2);
-  const auto &[name, vrid, master, sequence] = state.instances[0];
+  const auto &[name, vrid, master, sequence, unsent] = state.instances[0];
   CHECK((name == "WEB" && vrid.value() == 51 && sequence == 77));
+  CHECK(unsent == vrrp::UnsentAnnouncements{});
   CHECK(master.state == State::master);
   CHECK(master.deadlines[0] == base::Instant{1h + 1s});
   const auto &backup = state.instances[1].memory;
