@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/shortage.hpp"
+#include "base/wall_time.hpp"
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
 #include "daemon/api/report_names.hpp"
@@ -238,8 +239,7 @@ void VrrpProcess::log_configuration() const {
 
 void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
   if (what != record_name) return reporter_.report(what, to);
-  const auto epoch = base::Clock::now() -
-                     std::chrono::duration_cast<base::Duration>(std::chrono::system_clock::now().time_since_epoch());
+  const auto epoch = base::wall_epoch();
   const auto picture = std::make_shared<const netlink::Picture>(engine_->view(*indexed_config_).picture);
   reporter_.report_in_thread(
       [picture, epoch, lives = engine_->recorded_runs()] { return to_lines(*picture) + to_lines(lives, epoch); }, to);

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/wall_time.hpp"
 #include "vrrp/dump/data_dump_objects.hpp"
 #include "vrrp/dump/dump_page.hpp"
 #include "vrrp/dump/dump_words.hpp"
@@ -77,7 +78,7 @@ class InstancePage {
     page_.line("   Number of track scripts init = {}", std::ranges::count_if(plan_.scripts, is_pending));
     page_.line("   Last transition = {}", stamp(instance_.last_transition()));
     const bool waits = router_.state() != State::fault;
-    page_.line("   Read timeout = {}", waits ? stamp(time_of_day(next_deadline(router_))) : "DISABLED");
+    page_.line("   Read timeout = {}", waits ? stamp(base::wall_time(next_deadline(router_))) : "DISABLED");
     // keepalived makes an owner master by letting it wait for one microsecond.
     const bool is_owner = router_.state() == State::master && router_.config().priority == base::owner_priority &&
                           configured_state(view_, instance_) == State::master;
@@ -172,7 +173,7 @@ class InstancePage {
                extra_interfaces() && extra_interfaces()->all ? "i/f" : "VMAC", whole(plan_.extra.interval));
     // The GARPs are sent at this interval, counted from the last transition.
     const auto interval = base::in_seconds(plan_.extra.interval);
-    const auto rounds = std::ceil((time_of_day(base::Clock::now()) - instance_.last_transition()) / interval);
+    const auto rounds = std::ceil((base::seconds_since_1970() - instance_.last_transition()) / interval);
     const bool sends = page_.shows_state() && router_.state() == State::master;
     page_.line(
         "   Next gratuitous ARP for such secondary = {}",

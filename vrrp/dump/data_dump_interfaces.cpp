@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/wall_time.hpp"
 #include "netlink/sysctl.hpp"
 #include "parser/model/defaults.hpp"
 #include "vrrp/dump/data_dump_objects.hpp"
@@ -306,7 +307,7 @@ void write_garp_delays(DumpPage &page, const DumpView &view) {
     page.line(" {} interval = {:g}", kind, base::in_seconds(interval));
     // The pacer's next slot is at most one interval away.
     page.line(" {} next time {}", kind,
-              stamp_words(time_of_day(base::Clock::now() + interval), StampForm::without_year));
+              stamp_words(base::wall_time(base::Clock::now() + interval), StampForm::without_year));
   };
   for (const auto &delay : delays) {
     page.section(fmt::format("GARP delay group {}", delay.group));

@@ -55,8 +55,6 @@ enum class StampForm : std::uint8_t {
 };
 /// `when` is in seconds since 1970.
 std::string stamp_words(double when, StampForm form);
-/// Converts an instant of the monotonic clock to seconds since 1970.
-double time_of_day(base::Instant instant);
 
 /// Passwords are never shown.
 inline constexpr std::string_view masked_password = "********";
