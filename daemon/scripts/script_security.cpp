@@ -66,11 +66,14 @@ std::string find_unsafe_component(const SystemView &system, const std::string &p
 }
 
 /// A script may have several names in one directory, and act on the one in $0. So a link beside the resolved file is
-/// used if it has the configured name, unless that would make the path unsafe.
-std::string with_configured_name(const SystemView &system, const std::string &configured, const std::string &resolved) {
+/// used if it has the configured name, unless enable_script_security (`must_be_safe`) would refuse only the link.
+std::string with_configured_name(const SystemView &system, const std::string &configured, const std::string &resolved,
+                                 bool must_be_safe) {
   const auto named = resolved.substr(0, resolved.rfind('/') + 1) + configured.substr(configured.rfind('/') + 1);
   if (named == resolved || system.real_path(named).value_or("") != resolved) return resolved;
-  return unsafe_component(system, named).empty() == unsafe_component(system, resolved).empty() ? named : resolved;
+  const bool only_link_is_unsafe =
+      !unsafe_component(system, named).empty() && unsafe_component(system, resolved).empty();
+  return must_be_safe && only_link_is_unsafe ? resolved : named;
 }
 
 bool runs_as_root(const FileFacts &file, const UserFacts &user) {
@@ -233,7 +236,7 @@ base::Expected<std::string, int> ScriptSecurity::reachable(const std::string &pa
   });
   if (!open) return base::unexpected(int{EACCES});
   if (global_.use_symlink_paths && path.starts_with('/')) return path;
-  return with_configured_name(system_, path, *resolved);
+  return with_configured_name(system_, path, *resolved, global_.enable_script_security);
 }
 
 std::optional<FileFacts> ScriptSecurity::resolved_facts(const std::string &path) const {

@@ -111,6 +111,11 @@ TEST_CASE("a link is run under its own name only if it is beside its file") {
   CHECK(test.check("/opt/master").command.value().path == "/opt/master");
   CHECK(test.check("/usr/master").command.value().path == "/opt/master");
   CHECK(test.check("/usr/backup").command.value().path == "/opt/check");
+
+  test.system.files["/opt/master"].owner = 1000;
+  CHECK(test.check("/opt/master").command.value().path == "/opt/master");
+  test.global.enable_script_security = true;
+  CHECK(test.check("/opt/master").command.value().path == "/opt/check");
 }
 
 TEST_CASE("with use_symlink_paths a link is run as it is, if every link on the way is safe") {
