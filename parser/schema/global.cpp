@@ -133,8 +133,9 @@ constexpr auto global_rows = std::to_array<Keyword>({
                                            "and use the scripts and keys that it has installed.")),
     missing_not_fatal(value("startup_script_timeout", whole_seconds(1, 1000), member<&G::startup_script_timeout>,
                             "Timeout of the script.", "10")),
-    missing_not_fatal(lifecycle_script_row("shutdown_script", member<&G::shutdown_script>,
-                                           "Script to run at shutdown, after all child processes have exited.")),
+    missing_not_fatal(lifecycle_script_row(
+        "shutdown_script", member<&G::shutdown_script>,
+        "Script to run at shutdown, after all child processes have exited or begun to wait for a handover.")),
     missing_not_fatal(value("shutdown_script_timeout", whole_seconds(1, 1000), member<&G::shutdown_script_timeout>,
                             "Timeout of the script.", "10")),
     value("dynamic_interfaces", maybe(choice(dynamics)), member<&G::dynamic_interfaces>,
