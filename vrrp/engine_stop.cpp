@@ -3,16 +3,13 @@
 #include <utility>
 
 #include "vrrp/engine.hpp"
+#include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
 
 /// How long notify scripts may keep the process alive.
 constexpr auto stop_grace = std::chrono::seconds{1};
-/// How long the scripts of earlier states may hold back the stop scripts.
-constexpr auto stop_script_delay = std::chrono::milliseconds{500};
-/// The same for the script of a BACKUP or FAULT that has been waiting until the stop. The parent waits five seconds.
-constexpr auto late_script_time = std::chrono::seconds{3};
 
 }  // namespace
 
@@ -22,7 +19,7 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   hold = effective_hold(hold, plan_);
   early_runner_.reset();
   scripts_.stop();
-  notify_scripts_.hurry(stop_script_delay, late_script_time);
+  notify_scripts_.hurry(stop_script_delay, plan_.late_script_time);
   examiner_.stop();
   const auto now = base::Clock::now();
   const bool quietly = options_.keep_addresses_at_stop;

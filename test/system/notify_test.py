@@ -164,6 +164,19 @@ def test_a_script_that_had_to_wait_until_the_stop_finishes_before_the_stop_scrip
     assert notified(node) == ["started", "demoted", "stop", "terminated"]
 
 
+def test_scripts_that_had_to_wait_until_the_stop_share_its_time(node):
+    node.namespace.write("/run/lab/stuck", "#!/bin/sh\nexec sleep 30\n", mode=0o755)
+    node.namespace.write("/run/lab/standby", f"#!/bin/sh\nsleep 0.3\necho standby >> {LOG}\n", mode=0o755)
+    start_lasting(node, "notify_fault /run/lab/stuck", "notify_backup /run/lab/standby", f'notify_stop "{SCRIPT} stop"')
+    node.cut()
+    node.daemon.wait_state("FAULT")
+    node.mend()
+    node.wait_holds(ADDRESS)
+    node.daemon.stop()
+    wait_for(node, "terminated")
+    assert notified(node) == ["standby", "started", "standby", "stop", "terminated"]
+
+
 def test_a_stop_script_may_outlive_the_daemon(node):
     node.namespace.write(SCRIPT, f"#!/bin/sh\nread line < /run/lab/go\necho $line >> {LOG}\n", mode=0o755)
     node.run("mkfifo", "/run/lab/go")

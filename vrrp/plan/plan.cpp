@@ -133,6 +133,7 @@ class Planner {
     Plan plan;
     plan.static_resources = static_plans(config_, routes_);
     plan.has_notify_fifo = config_.global.notify_fifo.path || config_.global.vrrp_notify_fifo.path;
+    plan.late_script_time = late_script_time(config_);
     plan.repeats_states_at_reload = config_.global.fifo_write_vrrp_states_on_reload;
     for (const auto &instance : config_.instances) plan.instances.push_back(plan_instance(instance));
     for (const auto &group : config_.sync_groups) plan_group(group, plan);

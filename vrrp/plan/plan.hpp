@@ -214,6 +214,8 @@ struct Plan {
   std::vector<std::string> remarks{};
   /// The value of the option --fast-failover, if it is given.
   std::optional<base::Duration> fast_failover{};
+  /// See late_script_time().
+  base::Duration late_script_time{0};
 
   bool operator==(const Plan &) const = default;
 };
