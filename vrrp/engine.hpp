@@ -124,8 +124,6 @@ class Engine {
   void reload(Plan plan) { prepare(std::move(plan)); }
   /// Calls `done` when the latest plan is in force and the kernel has answered its changes, unless stop() comes first.
   void when_applied(std::function<void()> done);
-  /// Gives waiting notify scripts a chance to start in order before hand_over().
-  void prepare_hand_over() { notify_scripts_.prepare_release(); }
   bool has_waiting_scripts() const { return notify_scripts_.has_waiting(); }
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;

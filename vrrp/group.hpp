@@ -42,9 +42,7 @@ class Group final : public GroupDriver, private DeferredEffects::Executor {
  private:
   void carry_out(const Effect &effect) override { services_.deferred_effects.give(*this, effect, {}); }
   void execute(const Effect &effect, base::Priority priority) override;
-  Notice notice(Event event) const {
-    return {.subject = {Subject::Kind::group, plan().name}, .event = event, .group = plan().name};
-  }
+  Notice notice(Event event) const { return {{Subject::Kind::group, plan().name}, event}; }
 
   Services services_;
 };

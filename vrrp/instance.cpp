@@ -6,7 +6,6 @@
 
 #include "netlink/sysctl.hpp"
 #include "vrrp/announce/announcements.hpp"
-#include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/link_waiter.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/notify/instance_log.hpp"
@@ -260,9 +259,7 @@ void Instance::announce_extra() {
 }
 
 void Instance::perform(const Notify &effect, base::Priority priority) {
-  Notice notice{{Subject::Kind::instance, plan().name}, effect.event, priority};
-  if (group() != nullptr) notice.group = group()->plan().name;
-  services_.notifier.tell(notice, plan().notify, this);
+  services_.notifier.tell({{Subject::Kind::instance, plan().name}, effect.event, priority}, plan().notify, this);
 }
 
 std::vector<std::string> Instance::refusals() const {

@@ -154,7 +154,6 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
 // hand_over() starts all waiting notify scripts at once, which loses their order. They get half a second, because
 // the successor gives up on the handover after one second.
 void VrrpProcess::prepare_hand_over(const std::function<void()> &done) {
-  engine_->prepare_hand_over();
   await_scripts(base::Clock::now() + std::chrono::milliseconds{500}, done);
 }
 

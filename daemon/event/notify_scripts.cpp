@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <optional>
 #include <utility>
 
 #include "base/expected.hpp"
@@ -33,11 +32,8 @@ struct NotifyScripts::Event {
   std::vector<Script> scripts;
   Role role = Role::unknown;
   base::Instant submitted_at{};
-  /// It was submitted while an earlier event's scripts were running.
-  bool has_to_wait = false;
 
   const std::string &first_path() const { return scripts.front().command.path; }
-  bool is_awaited_if_late() const { return scripts.front().at_exit == AtExit::awaited_if_late; }
   bool repeats(const Event &other) const {
     return std::ranges::equal(scripts, other.scripts, {}, &Script::command, &Script::command);
   }
@@ -60,11 +56,8 @@ class NotifyScripts::Queue {
   bool has_postponed() const { return std::ranges::any_of(current, &Script::is_postponed); }
 
   std::string subject;
-  std::string group;
   Role role = Role::unknown;
   std::vector<Script> current;
-  /// The current event without its scripts, if it had to wait.
-  std::optional<Event> delayed;
   std::deque<Event> waiting;
   std::size_t skipped = 0;
   /// Since when there have been waiting events.
@@ -82,8 +75,7 @@ NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &ru
 
 NotifyScripts::~NotifyScripts() = default;
 
-void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit, Role role,
-                           std::string_view group) {
+void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit, Role role) {
   if (closed_)
     for (const auto &command : commands) runner_.run_detached(command);
   if (closed_ || (commands.empty() && !queues_.contains(subject))) return;
@@ -93,12 +85,10 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit
     queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
   queue->role = role;
-  queue->group = group;
   if (commands.empty()) return;
   if (queue->waiting.empty()) queue->waiting_since = base::Clock::now();
   queue->add(std::move(commands), at_exit, limits_.max_waiting);
   if (queue->current.empty()) return advance(*queue);
-  queue->waiting.back().has_to_wait = true;
   if (queue->waiting.size() == 1 && !is_stopping()) log_wait(*queue);
   arm_wait_timer(*queue);
 }
@@ -116,31 +106,23 @@ void NotifyScripts::hurry(base::Duration wait, base::Duration late_wait) {
   const auto now = base::Clock::now();
   waits_end_ = now + wait;
   late_waits_end_ = now + late_wait;
-  for (const auto &[subject, queue] : queues_) arm_wait_timer(*queue);
+  for (const auto &[subject, queue] : queues_) {
+    skip_backlog(*queue);
+    arm_wait_timer(*queue);
+  }
 }
 
 bool NotifyScripts::awaits_late_script(base::Instant now) const {
   return now < late_waits_end_ && std::ranges::any_of(queues_, [](const auto &entry) { return entry.second->is_late; });
 }
 
-void NotifyScripts::prepare_release() {
-  std::vector<std::string> subjects;
-  for (const auto &[subject, queue] : queues_) {
-    if (queue->current.empty() || queue->has_postponed()) continue;
-    skip_outdated(*queue);
-    if (queue->waiting.size() > 1) subjects.push_back(subject);
-  }
-  for (const auto &subject : subjects) advance(*queues_.at(subject));
-}
-
 void NotifyScripts::release() {
   postponed_.clear();
-  waiting_for_group_.clear();
   retry_.reset();
   for (const auto &[subject, queue] : std::exchange(queues_, {})) {
     for (const auto &script : queue->current)
       if (script.is_postponed) runner_.run_detached(script.command);
-    skip_outdated(*queue);
+    skip_backlog(*queue);
     for (const auto &event : queue->waiting)
       for (const auto &script : event.scripts) runner_.run_detached(script.command);
   }
@@ -171,60 +153,27 @@ std::vector<std::string> NotifyScripts::shortages() const {
 std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
   std::vector<std::string> texts;
   for (const auto &[subject, queue] : queues_)
-    if (!queue->waiting.empty() && !queue->current.empty() && !queue->has_postponed() &&
-        now - queue->waiting_since >= long_notify_wait)
+    if (!queue->waiting.empty() && !queue->has_postponed() && now - queue->waiting_since >= long_notify_wait)
       texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s",
                                   queue->waiting.front().first_path(), subject, queue->current.front().command.path,
                                   base::in_seconds(now - queue->started_at)));
   return texts;
 }
 
-/// Ends the current event of `queue`, for which other subjects of its group may have waited too.
-void NotifyScripts::advance(Queue &queue) {
-  queue.current.clear();
-  queue.delayed.reset();
-  auto others = std::exchange(waiting_for_group_, {});
-  others.erase(queue.subject);
-  const auto late = queue.group.empty() && others.empty() ? Backlog{} : backlog();
-  start_next(queue, late);
-  for (const auto &subject : others) start_next(*queues_.at(subject), late);
-}
-
-NotifyScripts::Backlog NotifyScripts::backlog() const {
-  Backlog oldest;
-  const auto note = [&oldest](const Queue &queue, const Event &event) {
-    if (queue.group.empty() || event.role != Role::inactive) return;
-    auto &time = oldest.try_emplace(queue.group, event.submitted_at).first->second;
-    time = std::min(time, event.submitted_at);
-  };
-  for (const auto &[subject, queue] : queues_) {
-    if (queue->delayed) note(*queue, *queue->delayed);
-    for (const auto &event : queue->waiting) note(*queue, event);
-  }
-  return oldest;
-}
-
 /// Starts the next event's scripts, or removes the queue if there is none.
-void NotifyScripts::start_next(Queue &queue, const Backlog &late) {
+void NotifyScripts::advance(Queue &queue) {
   skip_outdated(queue);
   if (queue.waiting.empty()) {
     busy_until_ = base::Clock::now();
     queues_.erase(queues_.find(queue.subject));
     return;
   }
-  auto &next = queue.waiting.front();
-  const auto oldest = late.find(queue.group);
-  if (next.role == Role::active && oldest != late.end() && oldest->second < next.submitted_at) {
-    waiting_for_group_.insert(queue.subject);
-    return;
-  }
   if (queue.skipped > 0)
     log_.warning("({}) notify scripts are slower than events: {} older ones were skipped", queue.subject,
                  std::exchange(queue.skipped, 0));
-  queue.is_late = is_stopping() && next.is_awaited_if_late();
-  queue.current = std::exchange(next.scripts, {});
-  if (next.has_to_wait) queue.delayed = next;
+  queue.current = std::move(queue.waiting.front().scripts);
   queue.waiting.pop_front();
+  queue.is_late = is_stopping() && queue.current.front().at_exit == AtExit::awaited_if_late;
   for (auto &script : queue.current) start(queue, script);
 }
 
@@ -234,16 +183,28 @@ void NotifyScripts::skip_outdated(Queue &queue) const {
     const auto repeats_it = [&](const Event &later) { return later.repeats(*event); };
     const bool has_ended = event->role == Role::active && queue.role != Role::active;
     const bool is_outdated = has_ended || std::any_of(event + 1, queue.waiting.end(), repeats_it);
-    const bool has_waited = now - event->submitted_at >= limits_.outdated_after;
-    // A process that is stopping does not wait for a script that starts the service.
-    if ((is_outdated && has_waited) || (is_stopping() && event->role == Role::active)) {
-      log_.info("({}) notify script {} is skipped: its state has ended while it waited", queue.subject,
-                event->first_path());
+    if (is_outdated && now - event->submitted_at >= limits_.outdated_after) {
+      log_skipped(queue, *event);
       event = queue.waiting.erase(event);
     } else {
       ++event;
     }
   }
+}
+
+void NotifyScripts::skip_backlog(Queue &queue) const {
+  auto &waiting = queue.waiting;
+  if (waiting.empty() || base::Clock::now() - waiting.front().submitted_at < limits_.outdated_after) return;
+  // A process that is stopping does not start a service.
+  const bool keeps_last = waiting.back().role == queue.role && !(is_stopping() && queue.role == Role::active);
+  while (waiting.size() > (keeps_last ? 1U : 0U)) {
+    log_skipped(queue, waiting.front());
+    waiting.pop_front();
+  }
+}
+
+void NotifyScripts::log_skipped(const Queue &queue, const Event &event) const {
+  log_.info("({}) notify script {} is skipped: its state has ended while it waited", queue.subject, event.first_path());
 }
 
 void NotifyScripts::start(Queue &queue, Script &script) {
@@ -298,17 +259,14 @@ void NotifyScripts::run_postponed() {
 }
 
 void NotifyScripts::arm_wait_timer(Queue &queue) const {
-  if (!queue.is_late) return queue.wait_timer.arm(std::min(queue.started_at + limits_.max_wait, waits_end_));
-  // The late events share the time, so that the last one does not start together with the stop scripts.
-  const auto shares = 1 + std::ranges::count_if(queue.waiting, &Event::is_awaited_if_late);
-  queue.wait_timer.arm(queue.started_at + (late_waits_end_ - queue.started_at) / shares);
+  queue.wait_timer.arm(queue.is_late ? late_waits_end_ : std::min(queue.started_at + limits_.max_wait, waits_end_));
 }
 
 /// The running scripts are not ended, because they may be meant to keep running.
 void NotifyScripts::stop_waiting(Queue &queue) {
   // At shutdown the last scripts stay in the queue, so that a start that lacks resources is tried again.
   if (queue.has_postponed() || (is_stopping() && queue.waiting.empty())) return;
-  if (!queue.waiting.empty() && !queue.current.empty() && !is_stopping())
+  if (!queue.waiting.empty() && !is_stopping())
     log_.warning("({}) notify script {} has run for {:g} s: the scripts of the next event start beside it",
                  queue.subject, queue.current.front().command.path, base::in_seconds(limits_.max_wait));
   advance(queue);

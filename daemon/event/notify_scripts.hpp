@@ -2,16 +2,16 @@
 ///
 /// The scripts of one event start together. Those of the next event of the same subject (an instance, a sync group, a
 /// real or a virtual server) wait until they have ended, so the script of a later state does not overtake an earlier
-/// one. Subjects do not wait for each other, except in a sync group: the scripts of a master wait for earlier ones of
-/// the group or a member that are late. keepalived starts all scripts at once.
+/// one. Subjects do not wait for each other. keepalived starts all scripts at once.
 ///
 /// Two limits apply to slow scripts. If more than `max_waiting` events are waiting, the oldest are skipped; the latest
 /// never is. A script that has run for `max_wait` is not waited for, because it may be meant to last as long as its
 /// state. It gets SIGTERM when the process ends.
 ///
-/// An event that has waited for `outdated_after` is skipped if it is outdated: it is a master's event and the subject
-/// is no longer master, so that it would undo the peer's scripts; or a later event has the same commands. Other events
-/// always run, because a later one may rely on them.
+/// An event that has waited for `outdated_after` is skipped if it is a master's and the subject is no longer master,
+/// because it would undo the peer's scripts, or if a later event has the same commands. Other events run, because a
+/// later one may rely on them. When the process ends, there is no time to run such a backlog in order, so only the
+/// event of the present state remains of it.
 ///
 /// A script that cannot be started for lack of resources is tried again, and the later events of its subject wait.
 ///
@@ -23,9 +23,7 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/lifeline.hpp"
@@ -65,16 +63,15 @@ class NotifyScripts {
   ~NotifyScripts();
 
   /// Runs `commands` after everything already submitted for `subject`. An event without commands has to be submitted
-  /// too if it has a role. `group` names the sync group that the subject is or belongs to.
+  /// too if it has a role.
   void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled,
-              Role role = Role::unknown, std::string_view group = {});
-  /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`.
+              Role role = Role::unknown);
+  /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`. Of a
+  /// backlog, not even the event of a master remains.
   void hurry(base::Duration wait, base::Duration late_wait);
   /// Returns whether such a script is running, and its time is not over.
   bool awaits_late_script(base::Instant now) const;
-  /// Starts the next event of each subject that has several waiting, so that they may keep their order until release().
-  void prepare_release();
-  /// Starts all waiting scripts at once, except the outdated ones. They continue after the process has ended.
+  /// Starts the waiting scripts at once, or what remains of a backlog. They continue after the process has ended.
   void release();
   /// Calls release(), and makes submit() start its scripts in the same way from now on.
   void close();
@@ -98,13 +95,11 @@ class NotifyScripts {
   struct Script;
   struct Event;
   class Queue;
-  /// For each sync group, when the oldest inactive event was submitted that still waits, or has waited and still runs.
-  using Backlog = std::map<std::string, base::Instant>;
 
   void advance(Queue &queue);
-  Backlog backlog() const;
-  void start_next(Queue &queue, const Backlog &late);
   void skip_outdated(Queue &queue) const;
+  void skip_backlog(Queue &queue) const;
+  void log_skipped(const Queue &queue, const Event &event) const;
   bool is_stopping() const { return waits_end_ != base::Instant::max(); }
   void log_wait(const Queue &queue) const;
   void start(Queue &queue, Script &script);
@@ -121,8 +116,6 @@ class NotifyScripts {
   NotifyLimits limits_;
   /// The subjects whose scripts hold back a later event, or would.
   std::map<std::string, std::unique_ptr<Queue>> queues_;
-  /// The subjects that have no current event, because their next one waits for another subject of their group.
-  std::set<std::string> waiting_for_group_;
   /// The number of the last run.
   std::size_t runs_ = 0;
   /// The number of running scripts, including those that are no longer waited for.

@@ -164,17 +164,17 @@ def test_a_script_that_had_to_wait_until_the_stop_finishes_before_the_stop_scrip
     assert notified(node) == ["started", "demoted", "stop", "terminated"]
 
 
-def test_scripts_that_had_to_wait_until_the_stop_share_its_time(node):
-    node.namespace.write("/run/lab/stuck", "#!/bin/sh\nexec sleep 30\n", mode=0o755)
-    node.namespace.write("/run/lab/standby", f"#!/bin/sh\nsleep 0.3\necho standby >> {LOG}\n", mode=0o755)
-    start_lasting(node, "notify_fault /run/lab/stuck", "notify_backup /run/lab/standby", f'notify_stop "{SCRIPT} stop"')
+def test_a_stop_does_not_replay_a_flap_that_waits_behind_a_lasting_script(node):
+    """With --dont-release-vrrp the node keeps its VIP, and the script of FAULT would stop its service."""
+    start_lasting(node, f'notify_fault "{SCRIPT} fault"', options=(*OPTIONS, "--dont-release-vrrp"))
     node.cut()
     node.daemon.wait_state("FAULT")
     node.mend()
     node.wait_holds(ADDRESS)
+    node.lab.wait_adverts(15, node.name)
     node.daemon.stop()
     wait_for(node, "terminated")
-    assert notified(node) == ["standby", "started", "standby", "stop", "terminated"]
+    assert notified(node) == ["started", "terminated"]
 
 
 def test_a_stop_script_may_outlive_the_daemon(node):

@@ -27,8 +27,6 @@ struct Notice {
   Event event = Event::backup;
   /// The effective priority; 0 for a group.
   base::Priority priority{0};
-  /// The sync group that the subject is or belongs to, if any.
-  std::string_view group{};
 };
 
 /// Returns the event to report: a deletion is reported as FAULT unless notify_deleted is configured.

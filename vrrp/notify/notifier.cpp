@@ -30,7 +30,7 @@ event::NotifyScripts::Role role_after(Event notified) {
 
 void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
   scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event),
-                  role_after(notice.event), notice.group);
+                  role_after(notice.event));
   messenger_.write_line(fifo_line(notice, plan));
   observer_.note({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));

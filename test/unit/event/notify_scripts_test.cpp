@@ -1,7 +1,6 @@
 #include "event/notify_scripts.hpp"
 
 #include <boost/asio/io_context.hpp>
-#include <random>
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
@@ -135,66 +134,27 @@ TEST_CASE("the script of BACKUP runs even if the subject has become master while
   CHECK(site.runner.started == Started{"/fault", "/backup"});
 }
 
-TEST_CASE("a master's script waits for the late scripts of its sync group, and for no others") {
+TEST_CASE("of a backlog, a handover starts only the script of the present state, and a stop not that of a master") {
   using enum event::NotifyScripts::Role;
-  Site site;
-  const auto submit = [&site](const std::string &subject, const std::string &path, event::NotifyScripts::Role role,
-                              std::string_view group) {
-    site.notify_scripts.submit(subject, {command(path)}, {}, role, group);
-  };
-  submit("VI_1", "/fault", inactive, "G");
-  submit("VI_2", "/prompt", active, "G");
-  submit("VI_1", "/backup", inactive, "G");
-  submit("group G", "/master", active, "G");
-  submit("group H", "/other", active, "H");
-  CHECK(site.runner.started == Started{"/fault", "/prompt", "/other"});
-  CHECK(site.notify_scripts.has_waiting());
-  CHECK(site.notify_scripts.delays(base::Clock::now() + 20s).size() == 1);
-  for (int script = 0; script < 3; ++script) site.runner.end();
-  CHECK(site.runner.started.back() == "/backup");
-  site.runner.end();
-  CHECK(site.runner.started.back() == "/master");
-  site.runner.end();
-  CHECK(site.notify_scripts.idle());
-}
-
-TEST_CASE("after any sequence of events in a sync group the last script is that of the last state") {
-  using enum event::NotifyScripts::Role;
-  std::mt19937 random{GENERATE(range(0U, 200U))};
-  Site site{{.outdated_after = random() % 2 == 0 ? 0h : 1h}};
-  auto role = inactive;
-  for (int step = 0; step < 30 || role != active; ++step) {
-    while (site.runner.running() > 0 && random() % 3 != 0) site.runner.end();
-    role = role == inactive && random() % 2 == 0 ? active : inactive;
-    const auto script = [role](bool exists) {
-      return exists ? event::NotifyScripts::Commands{command(role == active ? "/start" : "/stop")}
-                    : event::NotifyScripts::Commands{};
-    };
-    site.notify_scripts.submit("VI_1", script(role == inactive), {}, role, "G");
-    site.notify_scripts.submit("VI_2", script(random() % 2 == 0), {}, role, "G");
-    site.notify_scripts.submit("group G", script(role == active), {}, role, "G");
+  Site site{{.outdated_after = 0h}};
+  for (const auto *subject : {"backup", "master", "master without a script"}) {
+    site.notify_scripts.submit(subject, {command("/slow")}, {}, active);
+    site.notify_scripts.submit(subject, {command("/fault")}, {}, inactive);
+    site.notify_scripts.submit(subject, {command("/backup")}, {}, inactive);
   }
-  while (site.runner.running() > 0) site.runner.end();
-  CHECK(site.runner.started.back() == "/start");
-  CHECK(site.notify_scripts.idle());
-}
-
-TEST_CASE("before a release, several waiting events start in order beside a slow script") {
-  Site site;
-  for (const auto *path : {"/master", "/fault", "/backup"}) site.submit("VI_1", path);
-  for (const auto *path : {"/slow", "/only"}) site.submit("VI_2", path);
-  site.notify_scripts.prepare_release();
-  CHECK(site.runner.started == Started{"/master", "/slow", "/fault"});
-}
-
-TEST_CASE("a stop does not start the waiting script of a master") {
-  using enum event::NotifyScripts::Role;
-  Site site;
-  site.notify_scripts.submit("VI_1", {command("/backup")}, {}, inactive);
-  site.notify_scripts.submit("VI_1", {command("/master")}, {}, active);
-  site.notify_scripts.hurry(1h, 1h);
-  site.runner.end();
-  CHECK(site.runner.started == Started{"/backup"});
+  site.notify_scripts.submit("master", {command("/master")}, {}, active);
+  site.notify_scripts.submit("master without a script", {}, {}, active);
+  site.runner.started.clear();
+  SECTION("handover") {
+    site.notify_scripts.release();
+    CHECK(site.runner.started == Started{"/backup", "/master"});
+  }
+  SECTION("stop") {
+    site.notify_scripts.hurry(1h, 1h);
+    while (site.runner.running() > 0) site.runner.end();
+    CHECK(site.runner.started == Started{"/backup"});
+    CHECK(site.notify_scripts.idle());
+  }
 }
 
 TEST_CASE("a later event waits for a long-running script only until the timeout") {
