@@ -1,7 +1,10 @@
 #include "checkers/probes/probe.hpp"
 
+#include <openssl/err.h>
+
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/ssl/error.hpp>
 #include <exception>
 #include <utility>
 #include <variant>
@@ -41,6 +44,8 @@ Outcome local_failure(const base::SystemError &error) {
 }
 
 bool is_shortage(const boost::system::error_code &error) {
+  if (error.category() == boost::asio::error::get_ssl_category())
+    return ERR_GET_REASON(static_cast<unsigned long>(error.value())) == ERR_R_MALLOC_FAILURE;
   return error.category() == boost::system::system_category() && base::is_shortage(error.value());
 }
 

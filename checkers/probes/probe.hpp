@@ -79,7 +79,7 @@ inline Outcome untried(std::string why) { return {Outcome::Kind::untried, std::m
 Outcome postponed(std::string why);
 /// Returns the outcome for a local error: postponed() for a shortage, and untried() otherwise.
 Outcome local_failure(const base::SystemError &error);
-/// Whether the error of a socket operation is a shortage on this host.
+/// Whether the error of a socket or TLS operation is a shortage on this host.
 bool is_shortage(const boost::system::error_code &error);
 /// Returns the outcome for a failed socket operation: postponed() for a shortage, and `otherwise` for other errors.
 Outcome socket_failure(const boost::system::error_code &error, Outcome otherwise);

@@ -1,5 +1,8 @@
 // Evaluation of replies: the part of each check that does no I/O.
+#include <openssl/err.h>
+
 #include <array>
+#include <boost/asio/ssl/error.hpp>
 #include <string>
 
 #include "catch.hpp"
@@ -216,6 +219,15 @@ TEST_CASE("single failures are logged if that is configured") {
   tcp.log_all_failures = true;
   CHECK(lines_of({bad("refused"), false, true, false}, tcp) ==
         std::vector<std::string>{"TCP_CHECK of service [192.0.2.10]:tcp:80 of VS [192.0.2.1]:tcp:80: refused"});
+}
+
+TEST_CASE("a lack of memory in the TLS library says nothing about the server") {
+  const auto tls_error = [](int reason) {
+    return boost::system::error_code{static_cast<int>(ERR_PACK(ERR_LIB_SSL, 0, reason)),
+                                     boost::asio::error::get_ssl_category()};
+  };
+  CHECK(socket_failure(tls_error(ERR_R_MALLOC_FAILURE), bad("refused")).lacked_resources);
+  CHECK(socket_failure(tls_error(SSL_R_WRONG_VERSION_NUMBER), bad("refused")) == bad("refused"));
 }
 
 }  // namespace verdicts_test
