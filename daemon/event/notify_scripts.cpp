@@ -123,6 +123,7 @@ void NotifyScripts::release() {
     for (const auto &script : queue->current)
       if (script.is_postponed) runner_.run_detached(script.command);
     skip_backlog(*queue);
+    skip_outdated(*queue);
     for (const auto &event : queue->waiting)
       for (const auto &script : event.scripts) runner_.run_detached(script.command);
   }
@@ -195,9 +196,13 @@ void NotifyScripts::skip_outdated(Queue &queue) const {
 void NotifyScripts::skip_backlog(Queue &queue) const {
   auto &waiting = queue.waiting;
   if (waiting.empty() || base::Clock::now() - waiting.front().submitted_at < limits_.outdated_after) return;
-  // A process that is stopping does not start a service.
-  const bool keeps_last = waiting.back().role == queue.role && !(is_stopping() && queue.role == Role::active);
-  while (waiting.size() > (keeps_last ? 1U : 0U)) {
+  const auto is_present = [&](const Event &event) { return event.role == queue.role; };
+  const auto is_due = [&] {
+    if (queue.role != Role::active) return waiting.size() == 1 && is_present(waiting.front());
+    // A master has several kinds of events. A process that is stopping does not start a service.
+    return !is_stopping() && std::ranges::all_of(waiting, is_present);
+  };
+  while (!waiting.empty() && !is_due()) {
     log_skipped(queue, waiting.front());
     waiting.pop_front();
   }

@@ -11,7 +11,7 @@
 /// An event that has waited for `outdated_after` is skipped if it is a master's and the subject is no longer master,
 /// because it would undo the peer's scripts, or if a later event has the same commands. Other events run, because a
 /// later one may rely on them. When the process ends, there is no time to run such a backlog in order, so only the
-/// event of the present state remains of it.
+/// events of the present state remain of it.
 ///
 /// A script that cannot be started for lack of resources is tried again, and the later events of its subject wait.
 ///
@@ -67,7 +67,7 @@ class NotifyScripts {
   void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled,
               Role role = Role::unknown);
   /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`. Of a
-  /// backlog, not even the event of a master remains.
+  /// backlog, not even the events of a master remain.
   void hurry(base::Duration wait, base::Duration late_wait);
   /// Returns whether such a script is running, and its time is not over.
   bool awaits_late_script(base::Instant now) const;

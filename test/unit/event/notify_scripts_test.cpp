@@ -134,7 +134,7 @@ TEST_CASE("the script of BACKUP runs even if the subject has become master while
   CHECK(site.runner.started == Started{"/fault", "/backup"});
 }
 
-TEST_CASE("of a backlog, a handover starts only the script of the present state, and a stop not that of a master") {
+TEST_CASE("of a backlog, a handover starts only the scripts of the present state, and a stop not a master's") {
   using enum event::NotifyScripts::Role;
   Site site{{.outdated_after = 0h}};
   for (const auto *subject : {"backup", "master", "master without a script"}) {
@@ -142,12 +142,13 @@ TEST_CASE("of a backlog, a handover starts only the script of the present state,
     site.notify_scripts.submit(subject, {command("/fault")}, {}, inactive);
     site.notify_scripts.submit(subject, {command("/backup")}, {}, inactive);
   }
-  site.notify_scripts.submit("master", {command("/master")}, {}, active);
+  for (const auto *path : {"/master", "/lower_priority", "/lower_priority"})
+    site.notify_scripts.submit("master", {command(path)}, {}, active);
   site.notify_scripts.submit("master without a script", {}, {}, active);
   site.runner.started.clear();
   SECTION("handover") {
     site.notify_scripts.release();
-    CHECK(site.runner.started == Started{"/backup", "/master"});
+    CHECK(site.runner.started == Started{"/backup", "/master", "/lower_priority"});
   }
   SECTION("stop") {
     site.notify_scripts.hurry(1h, 1h);
