@@ -1,6 +1,7 @@
 """A stopped master keeps the VIP until its successor has it, so there is no outage."""
 
 import dataclasses
+import time
 
 import pytest
 
@@ -75,11 +76,13 @@ def test_hold_addresses_always_overrides_the_stop_script(lab, node, peer, slack)
 def test_the_daemon_stops_even_if_no_peer_takes_over(lab, node, slack):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(FAST.virtual_address)
+    asked = time.time()
     assert node.daemon.stop() == 0
     resigned = lab.capture.adverts(node=node.name)[-1]
     assert resigned.priority == 0
     gone = [change.stamp for change in node.addresses.changes if change.address == FAST.virtual_address][-1]
-    assert HOLD <= gone - resigned.stamp < HOLD + 0.3 * slack
+    # The hold begins between the signal and the advert.
+    assert asked + HOLD <= gone < resigned.stamp + HOLD + 0.3 * slack
     node.daemon.wait_said("nobody has taken over")
 
 
