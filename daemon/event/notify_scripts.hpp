@@ -66,12 +66,13 @@ class NotifyScripts {
   /// too if it has a role.
   void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled,
               Role role = Role::unknown);
-  /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`. Of a
-  /// backlog, not even the events of a master remain.
+  /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`. Skips
+  /// a backlog as release() does, and also its events of a master.
   void hurry(base::Duration wait, base::Duration late_wait);
   /// Returns whether such a script is running, and its time is not over.
   bool awaits_late_script(base::Instant now) const;
-  /// Starts the waiting scripts at once, or what remains of a backlog. They continue after the process has ended.
+  /// Starts the waiting scripts at once. They continue after the process has ended. If there is a backlog (an event has
+  /// waited for `outdated_after`), the events of earlier states are skipped.
   void release();
   /// Calls release(), and makes submit() start its scripts in the same way from now on.
   void close();
