@@ -113,8 +113,11 @@ struct DaemonReport {
   std::optional<std::string> version{};
   std::optional<int> pid{};
   std::optional<double> started{};
+  /// The absolute path of its configuration file, and the id for `@` conditions. Older releases do not tell them.
+  Omittable<std::string> config_file{};
+  Omittable<std::string> config_id{};
 };
-BOOST_DESCRIBE_STRUCT(DaemonReport, (), (version, pid, started))
+BOOST_DESCRIBE_STRUCT(DaemonReport, (), (version, pid, started, config_file, config_id))
 
 /// The parent's part of the page. The VRRP process sends its instances, and the checker process its services.
 struct ParentReport {

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <filesystem>
 #include <utility>
 
 #include "base/text.hpp"
@@ -27,6 +28,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
                          const Configurations &configurations, Children &children, const VipGuard &guard,
                          Preview preview, std::function<void(ReloadRule)> request_reload)
     : io_{io},
+      options_{options},
       sockets_{std::move(sockets)},
       configurations_{configurations},
       children_{children},
@@ -130,14 +132,20 @@ std::vector<Problem> OperatorApi::problems_with(const Child &child) const {
 }
 
 void OperatorApi::send_own_status() {
-  ParentReport report{.daemon = {std::string{own_version()}, getpid(), base::rounded(reloads_.started)},
-                      .reload = {.ok = reloads_.ok,
-                                 .at = base::rounded(reloads_.at),
-                                 .succeeded_at = base::rounded(reloads_.succeeded_at),
-                                 .file_is_newer = files_.differs(),
-                                 .skipped_errors = reloads_.skipped_errors,
-                                 .delayed_by = reload_delayed_by_,
-                                 .unused_scripts = configurations_.running().unused_scripts}};
+  const auto source = source_options(options_);
+  ParentReport report{
+      .daemon = {.version = std::string{own_version()},
+                 .pid = getpid(),
+                 .started = base::rounded(reloads_.started),
+                 .config_file = (std::filesystem::path{source.working_directory} / source.file).string(),
+                 .config_id = source.built_ins.config_id},
+      .reload = {.ok = reloads_.ok,
+                 .at = base::rounded(reloads_.at),
+                 .succeeded_at = base::rounded(reloads_.succeeded_at),
+                 .file_is_newer = files_.differs(),
+                 .skipped_errors = reloads_.skipped_errors,
+                 .delayed_by = reload_delayed_by_,
+                 .unused_scripts = configurations_.running().unused_scripts}};
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});

@@ -76,6 +76,7 @@ class OperatorApi {
   void send_new_events();
 
   boost::asio::io_context &io_;
+  const Options &options_;
   OperatorSockets sockets_;
   const Configurations &configurations_;
   Children &children_;
