@@ -4,14 +4,13 @@
 #include <array>
 #include <cstdio>
 #include <exception>
-#include <filesystem>
 #include <new>
 #include <span>
 
+#include "daemon/config/file_check.hpp"
 #include "daemon/ctl/command_names.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/parent/run.hpp"
 #include "daemon/status/status_server.hpp"
@@ -44,14 +43,9 @@ void find_config_file(ParsedOptions &parsed) {
   auto &options = parsed.options;
   const std::array reading{Action::run, Action::check, Action::config_test, Action::dump_config};
   if (options.config_file_given || std::ranges::find(reading, options.action) == reading.end()) return;
-  namespace fs = std::filesystem;
-  std::error_code ignored;
-  const auto [first, second] = default_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
-  const bool has_first = fs::exists(first, ignored);
-  const bool has_second = fs::exists(second, ignored);
-  if (has_first || has_second) options.config_file = has_first ? first : second;
-  if (has_first && has_second && !fs::equivalent(first, second, ignored))
-    parsed.remarks.push_back("Reading " + first + " and ignoring " + second + "; -f names the file to read");
+  const auto found = find_default_config();
+  options.config_file = found.file;
+  if (!found.warning.empty()) parsed.remarks.push_back(found.warning + "; -f names the file to read");
 }
 
 // A SIGHUP must not kill a daemon that has just started, so signals are blocked before any of our code runs, including

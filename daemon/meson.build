@@ -12,12 +12,18 @@ subdir('dbus')
 subdir('snmp')
 subdir('api')
 
-# The part of host/ that keepalivedctl needs too.
+# What keepalivedctl needs too: network namespaces, and the check of a file against this host.
 shared_host_lib = static_library('shared_host',
+  'options/runtime_paths.cpp',
   'host/net_namespace.cpp',
+  'host/system_view.cpp',
+  'scripts/interpreter.cpp',
+  'scripts/script_security.cpp',
+  'config/file_check.cpp',
+  'config/host_facts.cpp',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [base_dep, fmt])
+  dependencies: [vrrp_core_dep, parser_dep, netlink_dep, base_dep, boost, fmt, install_paths])
 
 # The optional features that --version lists.
 built_in = []
@@ -30,7 +36,6 @@ endif
 
 daemon_lib = static_library('daemon',
   'options/options.cpp',
-  'options/runtime_paths.cpp',
   'options/version.cpp',
   'log/line_stamp.cpp',
   'log/logging.cpp',
@@ -44,7 +49,6 @@ daemon_lib = static_library('daemon',
   'host/privileges.cpp',
   'host/process_tuning.cpp',
   'host/service_manager.cpp',
-  'host/system_view.cpp',
   'ipc/control_channel.cpp',
   'ipc/events.cpp',
   'ipc/handover.cpp',
@@ -53,14 +57,11 @@ daemon_lib = static_library('daemon',
   'ipc/side_job.cpp',
   'ipc/side_process.cpp',
   'scripts/crash_signal.cpp',
-  'scripts/interpreter.cpp',
   'scripts/script_runner.cpp',
-  'scripts/script_security.cpp',
   'scripts/script_starter.cpp',
   'scripts/starter_thread.cpp',
   'scripts/unrunnable_scripts.cpp',
   'config/configuration.cpp',
-  'config/host_facts.cpp',
   'config/host_files.cpp',
   'config/resolved_commands.cpp',
   'config/resolved_names.cpp',

@@ -4,16 +4,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <ctime>
-#include <filesystem>
 #include <iterator>
 #include <memory>
 #include <utility>
 
-#include "base/host_name.hpp"
 #include "base/shortage.hpp"
 #include "base/text.hpp"
+#include "daemon/config/file_check.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/ipc/byte_stream.hpp"
@@ -24,17 +21,6 @@
 
 namespace sempervivum::daemon {
 namespace {
-
-std::optional<std::string> environment(std::string_view name) {
-  const char *value = std::getenv(std::string{name}.c_str());
-  if (value == nullptr) return std::nullopt;
-  return value;
-}
-
-std::string current_directory() {
-  std::error_code ignored;
-  return std::filesystem::current_path(ignored);
-}
 
 /// Returns whether the finding is about a required file that could not be read.
 bool is_unreadable(const parser::Finding &finding) {
@@ -169,16 +155,6 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
 }
 
 }  // namespace
-
-parser::SourceOptions source_options(const Options &options) {
-  return {.file = options.config_file,
-          .all_config = options.all_config,
-          .working_directory = current_directory(),
-          .built_ins = {
-              .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
-              .environment = environment,
-              .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
-}
 
 // Scripts and users are looked up by calls that report a shortage as "not found", so the host is probed before and
 // after.

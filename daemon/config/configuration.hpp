@@ -65,9 +65,6 @@ struct LoadedConfiguration {
   std::string shortage{};
 };
 
-/// Returns the parser's options for the files that the command line names.
-parser::SourceOptions source_options(const Options &options);
-
 /// Reads the configuration files and the HostFiles, and checks the scripts. For `earlier`, see resolve_local_names().
 /// In a reload, `running` is the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},

@@ -10,6 +10,7 @@
 
 #include "base/clock.hpp"
 #include "daemon/api/order_record.hpp"
+#include "daemon/config/file_check.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/config_file.hpp"
 
@@ -27,7 +28,7 @@ struct StoppedConfig {
 StoppedConfig stopped_config(const Invocation &invocation) {
   // A daemon that -s selects is not the system's, so the default configuration file does not apply to it.
   if (invocation.config.empty() && !invocation.socket.empty()) return {};
-  const std::string file = invocation.config.empty() ? daemon::default_config_file : invocation.config;
+  const std::string file = invocation.config.empty() ? daemon::find_default_config().file : invocation.config;
   auto loaded = load_config_file(file);
   return {file, loaded.runnable() ? std::optional{std::move(loaded.config)} : std::nullopt};
 }

@@ -10,6 +10,7 @@
 #include "daemon/api/json.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/api/report_names.hpp"
+#include "daemon/config/file_check.hpp"
 #include "daemon/options/version.hpp"
 
 namespace sempervivum::daemon {

@@ -15,8 +15,7 @@
 
 #include "base/fd.hpp"
 #include "base/whole_file.hpp"
-#include "daemon/config/configuration.hpp"
-#include "daemon/config/host_facts.hpp"
+#include "daemon/config/file_check.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
@@ -34,21 +33,9 @@ void print_to(int stream, std::string_view text) {
   std::ignore = base::write_all(base::Fd{stream}, text);
 }
 
-/// `host` is null for a file that may belong to another node.
-parser::Loaded load(const Options &options, bool testing, const parser::HostFacts *host) {
+parser::Loaded load(const Options &options, CheckScope scope) {
   parser::DiskFiles files;
-  return parser::load({.source = source_options(options),
-                       .testing = testing,
-                       .host = host,
-                       .net_namespace = options.net_namespace,
-                       .fast_failover = options.fast_failover && !testing,
-                       .reads_key_files = host != nullptr},
-                      files);
-}
-
-parser::Loaded load(const Options &options, bool testing) {
-  const ThisHost host;
-  return load(options, testing, &host);
+  return check_file(options, scope, files);
 }
 
 /// NO_COLOR counts if it is set and not empty (no-color.org).
@@ -107,7 +94,7 @@ Options for_file(const Options &options, const std::string &argument) {
 /// Checks each file and then compares them. If they are not the files of one cluster, it prints and returns nothing.
 std::optional<int> check_cluster(const std::vector<std::string> &files, const Options &options) {
   std::vector<parser::Loaded> loaded;
-  for (const auto &file : files) loaded.push_back(load(for_file(options, file), false, nullptr));
+  for (const auto &file : files) loaded.push_back(load(for_file(options, file), CheckScope::any_host));
   const auto names = parser::node_names(files);
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < files.size(); ++at)
@@ -126,17 +113,17 @@ int run_check(const Options &options) {
   if (files.empty()) files.push_back(options.config_file);
   if (const auto status = files.size() > 1 ? check_cluster(files, options) : std::nullopt) return *status;
   std::vector<parser::Loaded> loaded;
-  for (const auto &file : files) loaded.push_back(load(for_file(options, file), false));
+  for (const auto &file : files) loaded.push_back(load(for_file(options, file), CheckScope::this_host));
   return report(loaded, nullptr, options);
 }
 
 std::string findings_of(const Options &options) {
-  const auto loaded = load(options, false);
+  const auto loaded = load(options, CheckScope::this_host);
   return parser::render(loaded.diagnostics, loaded.source);
 }
 
 int run_dump(const Options &options) {
-  const auto loaded = load(options, false);
+  const auto loaded = load(options, CheckScope::this_host);
   if (!loaded.valid()) print_to(STDERR_FILENO, parser::render(loaded.diagnostics, loaded.source));
   const auto &config = loaded.config;
   print_to(STDOUT_FILENO, options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
@@ -151,7 +138,7 @@ int run_config_test(const Options &options) {
              fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
     return exit_fatal;
   }
-  const auto loaded = load(options, true);
+  const auto loaded = load(options, CheckScope::config_test);
   const auto verdict = parser::render_test(loaded.diagnostics, loaded.source, options.all_config);
   const bool delivered = options.test_log ? append_to(*options.test_log, verdict.text)
                                           : base::write_all(base::Fd{STDERR_FILENO}, verdict.text);

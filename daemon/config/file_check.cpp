@@ -1,0 +1,74 @@
+#include "daemon/config/file_check.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <cstdlib>
+#include <ctime>
+#include <filesystem>
+#include <optional>
+#include <string_view>
+#include <system_error>
+
+#include "base/host_name.hpp"
+#include "daemon/config/host_facts.hpp"
+#include "daemon/options/runtime_paths.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+std::optional<std::string> environment(std::string_view name) {
+  const char *value = std::getenv(std::string{name}.c_str());
+  if (value == nullptr) return std::nullopt;
+  return value;
+}
+
+std::string current_directory() {
+  std::error_code ignored;
+  return std::filesystem::current_path(ignored);
+}
+
+}  // namespace
+
+DefaultConfig find_default_config() {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  const auto [first, second] = default_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
+  const bool has_second = fs::exists(second, ignored);
+  if (!fs::exists(first, ignored)) return {has_second ? second : std::string{default_config_file}, {}};
+  if (!has_second || fs::equivalent(first, second, ignored)) return {first, {}};
+  return {first, fmt::format("Reading {} and ignoring {}", first, second)};
+}
+
+parser::SourceOptions source_options(const Options &options) {
+  return {.file = options.config_file,
+          .all_config = options.all_config,
+          .working_directory = current_directory(),
+          .built_ins = {
+              .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
+              .environment = environment,
+              .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
+}
+
+parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files) {
+  const ThisHost host;
+  const bool testing = scope == CheckScope::config_test;
+  const bool is_local = scope != CheckScope::any_host;
+  return parser::load({.source = source_options(options),
+                       .testing = testing,
+                       .host = is_local ? &host : nullptr,
+                       .net_namespace = options.net_namespace,
+                       .fast_failover = options.fast_failover && !testing,
+                       .reads_key_files = is_local},
+                      files);
+}
+
+parser::Loaded check_file(const std::string &file, const std::string &config_id) {
+  Options options;
+  options.config_file = file;
+  options.config_id = config_id;
+  parser::DiskFiles files;
+  return check_file(options, CheckScope::this_host, files);
+}
+
+}  // namespace sempervivum::daemon

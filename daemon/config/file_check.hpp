@@ -1,0 +1,42 @@
+/// Finds and reads a configuration file, and checks it against this host. The daemon and keepalivedctl share this code,
+/// so that they report the same findings.
+#pragma once
+
+#include <string>
+
+#include "daemon/options/options.hpp"
+#include "parser/load.hpp"
+
+namespace sempervivum::daemon {
+
+struct DefaultConfig {
+  /// The file that the daemon reads without -f. It need not exist.
+  std::string file;
+  /// A warning that the other default file exists too and is ignored, or empty.
+  std::string warning;
+};
+
+/// Selects the first of default_config_files() that exists. The daemon and keepalivedctl get the same result, because
+/// they are installed under the same prefix.
+DefaultConfig find_default_config();
+
+/// Returns the parser's options for the files that the command line names.
+parser::SourceOptions source_options(const Options &options);
+
+/// What a file is checked for.
+enum class CheckScope : unsigned char {
+  /// The file, its key files, and the interfaces, addresses, users and scripts that it needs on this host.
+  this_host,
+  /// The same with the rules of -t.
+  config_test,
+  /// Only the file, because it may belong to another node.
+  any_host,
+};
+
+/// Reads and checks `options.config_file` as a daemon with these options would read it.
+parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files);
+
+/// Returns what `keepalived --check -f FILE -i CONFIG_ID` finds. An empty id stands for this host's name.
+parser::Loaded check_file(const std::string &file, const std::string &config_id);
+
+}  // namespace sempervivum::daemon
