@@ -173,7 +173,7 @@ class Instance final : public InstanceDriver,
   void on_timer(Timer timer, base::Instant now);
   void note_lag(base::Duration lag);
   void hear(const HeardAdvert &advert, base::Instant now) override;
-  void note_refused(RejectReason reason, const Arrival &arrival) override;
+  void note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) override;
   void note_input(const Router &router, const RouterInput &input) override;
   void note_decision(const Explain &decision, base::Instant at) override;
   void note_faults(const FaultSet &faults);

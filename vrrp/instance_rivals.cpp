@@ -8,9 +8,9 @@
 
 namespace sempervivum::vrrp {
 
-void Instance::note_refused(RejectReason reason, const Arrival &arrival) {
+void Instance::note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) {
   if (reason != RejectReason::own_packet) note_advert(arrival.at);
-  if (router().state() == State::master && may_be_a_master(reason))
+  if (router().state() == State::master && may_be_a_master(reason) && !is_foreign)
     note_second_master(arrival.source, describe(reason).words, arrival.at);
 }
 

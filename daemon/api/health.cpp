@@ -24,6 +24,19 @@ constexpr double reminder_time = 3600;
 
 constexpr std::array<std::string_view, 4> level_names{"OK", "WARNING", "CRITICAL", "UNKNOWN"};
 
+/// A former master keeps its VIPs for a moment, until its successor has announced them.
+constexpr double release_grace = 5;
+
+/// Earlier releases count only the errors that came with a reload.
+std::uint64_t error_count(const ReloadReport &reload) {
+  return reload.errors.value_or(reload.skipped_errors.value_or(0));
+}
+
+/// Returns whether the instance would take over if it had no hold.
+bool is_held_back(const InstanceStatus &instance) {
+  return !instance.master || (!instance.nopreempt && instance.priority.effective > instance.master->priority);
+}
+
 class HealthCheck {
  public:
   HealthCheck(const StatusPage &page, double now)
@@ -47,7 +60,9 @@ class HealthCheck {
   void waiting(std::string_view name, std::string_view for_what, double since);
   void fault(const InstanceStatus &instance);
   void master(const InstanceStatus &instance);
+  void backup(const InstanceStatus &instance);
   void recent_trouble(const InstanceStatus &instance);
+  bool is_master_of(const base::IpAddress &address) const;
   bool is_recent(std::optional<double> at) const { return at && now_ - *at < reminder_time; }
 
   const StatusPage &page_;
@@ -84,9 +99,9 @@ void HealthCheck::process(const ProcessReport &process) {
 
 void HealthCheck::reload(const ReloadReport &reload) {
   if (reload.ok == false) warn(Kind::reload_refused, "the last reload was refused");
-  if (const auto errors = reload.skipped_errors.value_or(0); errors > 0)
-    warn(Kind::lines_skipped,
-         fmt::format("a reload skipped {} wrong line{} of the configuration", errors, errors > 1 ? "s" : ""));
+  if (const auto errors = error_count(reload); errors > 0)
+    warn(Kind::lines_skipped, fmt::format("the running configuration has {} error{}; see 'keepalivedctl check'", errors,
+                                          errors > 1 ? "s" : ""));
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
   // The instances report their own track scripts.
   for (const auto &script : reload.unused_scripts)
@@ -106,6 +121,9 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name));
   if (instance.state == State::fault) return fault(instance);
   if (instance.state == State::master) master(instance);
+  if (instance.state == State::backup) backup(instance);
+  if (instance.vip_traffic == vrrp::VipTraffic::service_blocked)
+    warn(Kind::vip_blocked, fmt::format("strict mode drops the packets to the VIPs of {}", instance.name));
   if (instance.state == State::init) waiting(instance.name, "has been in INIT", since);
   if (instance.awaits_link())
     waiting(instance.name, "has waited for its link", since);
@@ -113,7 +131,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
     waiting(instance.name, "has heard no master", since);
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) warn(Kind::check_fails, fmt::format("{} fails", tracker.name));
-  if (const auto &command = instance.held)
+  if (const auto &command = instance.held; command && is_held_back(instance))
     warn(Kind::hold,
          fmt::format("preemption is disabled since the failover by {} at {}", command->by, time_text(*command)));
   recent_trouble(instance);
@@ -127,6 +145,10 @@ void HealthCheck::fault(const InstanceStatus &instance) {
 }
 
 void HealthCheck::master(const InstanceStatus &instance) {
+  // An error in the file may have cost the instance its virtual_ipaddress block.
+  if (instance.without_vip == vrrp::WithoutVip::unexplained ||
+      (instance.without_vip == vrrp::WithoutVip::implied && error_count(page_.reload) > 0))
+    fail(Kind::no_vip, instance.name + " is master, and has no VIP configured");
   for (const auto &vip : instance.addresses)
     if (!vip.present)
       return fail(Kind::vip_missing, fmt::format("{} is master without {}", instance.name, vip.address.to_string()));
@@ -141,6 +163,23 @@ void HealthCheck::master(const InstanceStatus &instance) {
   }
   if (instance.second_master && !explained)
     fail(Kind::split_brain, fmt::format("{} hears another master", instance.name));
+}
+
+void HealthCheck::backup(const InstanceStatus &instance) {
+  for (const auto &router : instance.heard)
+    if (router.other_vips && instance.master && instance.master->address == router.address)
+      warn(Kind::vips_differ, fmt::format("the master {} advertises other VIPs than {} has here",
+                                          router.address.to_string(), instance.name));
+  const auto &vip = instance.stray_vip;
+  if (vip && now_ - instance.since.value_or(started_) > release_grace && !is_master_of(*vip))
+    warn(Kind::stray_vip, fmt::format("{} is backup, and this host has its VIP {}", instance.name, vip->to_string()));
+}
+
+bool HealthCheck::is_master_of(const base::IpAddress &address) const {
+  const auto is_it = [&](const vrrp::AddressStatus &vip) { return vip.address.ip == address; };
+  return std::ranges::any_of(page_.instances, [&](const InstanceStatus &one) {
+    return one.is_master() && std::ranges::any_of(one.addresses, is_it);
+  });
 }
 
 void HealthCheck::recent_trouble(const InstanceStatus &instance) {

@@ -26,7 +26,7 @@ BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refus
                         maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
                         split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
                         address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable,
-                        script_delayed)
+                        script_delayed, no_vip, vips_differ, vip_blocked, stray_vip)
 
 struct Problem {
   HealthLevel level = HealthLevel::warning;
@@ -105,9 +105,11 @@ struct ReloadReport {
   std::optional<std::string> delayed_by{};
   /// The scripts of the running configuration that the daemon does not run.
   std::vector<UnusedScript> unused_scripts{};
+  /// The number of errors in the running configuration, however it was loaded.
+  Omittable<std::uint64_t> errors{};
 };
 BOOST_DESCRIBE_STRUCT(ReloadReport, (),
-                      (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by, unused_scripts))
+                      (ok, at, succeeded_at, file_is_newer, skipped_errors, delayed_by, unused_scripts, errors))
 
 struct DaemonReport {
   std::optional<std::string> version{};

@@ -18,5 +18,7 @@ inline constexpr const char *json_dump_name = "keepalived.json";
 
 /// The recorded inputs of the routers, and the links as the VRRP process sees them.
 inline constexpr const char *record_name = "record";
+/// The path on the control socket at which doctor gets the running configuration, in an internal format.
+inline constexpr const char *running_source_path = "/internal/source";
 
 }  // namespace sempervivum::daemon

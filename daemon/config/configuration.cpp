@@ -79,12 +79,6 @@ std::string snapshot_of(std::string_view source, const ResolvedCommands &command
   return ByteWriter{}.put(source, commands.serialise(), names.serialise(), files.serialise()).take();
 }
 
-/// Returns nothing if the snapshot is damaged.
-std::string_view source_in(const std::string &snapshot) {
-  std::string_view source;
-  return ByteReader{snapshot}.read(source) ? source : std::string_view{};
-}
-
 std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostics) {
   std::vector<std::string> texts;
   for (const auto &finding : diagnostics.findings())
@@ -94,7 +88,7 @@ std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostic
 
 /// The running configuration is parsed again from its snapshot, which is needed only for a file with errors.
 std::string loss_by_errors(const Configuration &running, const parser::Loaded &fresh) {
-  const auto source = source_in(running.snapshot);
+  const auto source = source_of(running);
   if (fresh.valid() || source.empty()) return {};
   return parser::find_reload_loss(parser::load_snapshot(source, {}, &running.files.keys), fresh).value_or("");
 }
@@ -156,6 +150,11 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
 
 }  // namespace
 
+std::string_view source_of(const Configuration &configuration) {
+  std::string_view source;
+  return ByteReader{configuration.snapshot}.read(source) ? source : std::string_view{};
+}
+
 // Scripts and users are looked up by calls that report a shortage as "not found", so the host is probed before and
 // after.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
@@ -184,8 +183,7 @@ base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration
   if (files.shortage()) return base::unexpected(*files.shortage());
   if (const auto probe = base::probe_for_shortage(); !probe) return base::unexpected(probe.error());
   auto lines = script_changes(configuration.unused_scripts, survey.unused);
-  configuration.snapshot =
-      snapshot_of(source_in(configuration.snapshot), survey.resolved, configuration.names, host_files);
+  configuration.snapshot = snapshot_of(source_of(configuration), survey.resolved, configuration.names, host_files);
   configuration.commands = std::move(survey.resolved);
   configuration.unused_scripts = std::move(survey.unused);
   configuration.files = std::move(host_files);

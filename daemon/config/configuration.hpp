@@ -65,6 +65,9 @@ struct LoadedConfiguration {
   std::string shortage{};
 };
 
+/// Returns the input for parser::load_snapshot(), which contains secrets. It is empty if the snapshot is damaged.
+std::string_view source_of(const Configuration &configuration);
+
 /// Reads the configuration files and the HostFiles, and checks the scripts. For `earlier`, see resolve_local_names().
 /// In a reload, `running` is the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},

@@ -71,4 +71,11 @@ parser::Loaded check_file(const std::string &file, const std::string &config_id)
   return check_file(options, CheckScope::this_host, files);
 }
 
+parser::Loaded check_source(std::string_view snapshot) {
+  const ThisHost host;
+  parser::LoadOptions options;
+  options.host = &host;
+  return parser::load_snapshot(snapshot, options);
+}
+
 }  // namespace sempervivum::daemon

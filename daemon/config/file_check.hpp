@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "daemon/options/options.hpp"
 #include "parser/load.hpp"
@@ -38,5 +39,8 @@ parser::Loaded check_file(const Options &options, CheckScope scope, parser::File
 
 /// Returns what `keepalived --check -f FILE -i CONFIG_ID` finds. An empty id stands for this host's name.
 parser::Loaded check_file(const std::string &file, const std::string &config_id);
+
+/// The same for the preprocessed source of a running daemon. It lacks the findings about includes and parameters.
+parser::Loaded check_source(std::string_view snapshot);
 
 }  // namespace sempervivum::daemon

@@ -114,24 +114,34 @@ std::string replace_suffix(const std::string &path, std::string_view end, std::s
   return path.ends_with(end) ? path.substr(0, path.size() - end.size()).append(replacement) : path;
 }
 
-}  // namespace
-
-std::string pid_file_option(std::span<const std::string> words) {
-  // The daemon's short options without a value, which can precede the p in one argument.
+/// Returns the last value of one of the daemon's options, or an empty string. A long option may be abbreviated.
+std::string option_value(std::span<const std::string> words, char short_name, std::string_view long_name) {
+  // The daemon's short options without a value, which can precede another one in the same argument.
   constexpr std::string_view switches = "PCBlDGXVIRndaxme";
-  std::string file;
+  constexpr std::size_t shortest_abbreviation = 4;
+  std::string value;
   for (std::size_t at = 1; at < words.size(); ++at) {
     const std::string_view word = words[at];
     const auto next = [&] { return ++at < words.size() ? words[at] : std::string{}; };
+    const auto name = word.substr(0, word.find('='));
     const auto letter = word.starts_with('-') ? word.find_first_not_of(switches, 1) : word.npos;
-    if (word == "--pid" || word == "--pi")
-      file = next();
-    else if (word.starts_with("--pid="))
-      file = word.substr(word.find('=') + 1);
-    else if (letter != word.npos && word[letter] == 'p')
-      file = letter + 1 < word.size() ? std::string{word.substr(letter + 1)} : next();
+    if (name.size() >= shortest_abbreviation && long_name.starts_with(name))
+      value = name == word ? next() : std::string{word.substr(name.size() + 1)};
+    else if (letter != word.npos && word[letter] == short_name)
+      value = letter + 1 < word.size() ? std::string{word.substr(letter + 1)} : next();
   }
-  return file;
+  return value;
+}
+
+}  // namespace
+
+std::string pid_file_option(std::span<const std::string> words) { return option_value(words, 'p', "--pid"); }
+
+DaemonFile file_of(pid_t daemon) {
+  const auto words = command_line_of(daemon);
+  const auto file = option_value(words, 'f', "--use-file");
+  return {file.empty() ? file : (proc_link(std::to_string(daemon), "cwd") / file).string(),
+          option_value(words, 'i', "--config-id")};
 }
 
 std::vector<RunningDaemon> running_daemons() {

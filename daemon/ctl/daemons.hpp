@@ -37,6 +37,13 @@ std::string control_socket(const std::string &given);
 /// Returns the pid file that a command line gives with -p or --pid, or an empty string. Pure.
 std::string pid_file_option(std::span<const std::string> words);
 
+struct DaemonFile {
+  std::string path;
+  std::string config_id;
+};
+/// Returns the values of -f, as an absolute path, and of -i on the daemon's command line. Each is empty if not given.
+DaemonFile file_of(pid_t daemon);
+
 /// Returns a line for each daemon: "  -s /run/keepalived/keepalived_blue.sock (pid 812)". Pure.
 std::string daemon_list(std::span<const RunningDaemon> daemons);
 

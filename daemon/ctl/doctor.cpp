@@ -1,16 +1,17 @@
-// keepalivedctl doctor: finds the cause of a split brain or of a VIP that does not answer. It needs no daemon.
+// keepalivedctl doctor: collects what the file, the daemon and the network say about a lost VIP or service.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <set>
 #include <string>
-#include <vector>
+#include <utility>
 
 #include "daemon/api/record.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
-#include "daemon/ctl/config_file.hpp"
+#include "daemon/ctl/doctor_daemon.hpp"
+#include "daemon/ctl/doctor_file.hpp"
 #include "daemon/ctl/doctor_report.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "netlink/monitor.hpp"
@@ -21,8 +22,8 @@
 namespace sempervivum::ctl {
 namespace {
 
-/// The error says why the host could not be examined.
-base::Expected<DoctorReport, std::string> examine_host(const parser::Config &config) {
+/// Fills in the instances and what was seen of them. The error says why the host could not be examined.
+base::Expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
     return std::optional<base::Command>{};
   };
@@ -39,7 +40,7 @@ base::Expected<DoctorReport, std::string> examine_host(const parser::Config &con
   });
   vrrp::OwnAddresses own{monitor->picture()};
   own.adopt(plan);
-  std::vector<vrrp::ExaminedInstance> instances;
+  auto &instances = evidence.instances;
   for (const auto &one : plan.instances)
     instances.push_back(vrrp::examined_instance(one, plan.links, monitor->picture(), own));
   auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->picture(), own));
@@ -53,27 +54,67 @@ base::Expected<DoctorReport, std::string> examine_host(const parser::Config &con
         instance.plan.addresses, [&](const vrrp::PlannedAddress &vip) { return moved.contains(vip.address.address); });
   seen->chains = vrrp::filter_chains(plan.firewall.table);
   seen->listeners = vrrp::tcp_listeners();
-  return doctor_report(instances, *seen);
+  evidence.seen = std::move(*seen);
+  return {};
+}
+
+/// The daemon's state counts only if it was the same before and after the examination.
+void add_states(const DaemonView &before, Evidence &evidence) {
+  for (auto &instance : evidence.instances) {
+    const auto *earlier = status_of(before, instance.plan);
+    const auto *status = status_of(evidence.daemon, instance.plan);
+    if (status == nullptr) continue;
+    instance.changed = instance.changed || (earlier != nullptr && earlier->is_master() != status->is_master());
+    instance.reported = vrrp::ReportedState{status->state, status->state == vrrp::State::backup && status->master};
+  }
+  // An instance without an interface has no VRRP socket.
+  if (evidence.daemon.page) evidence.seen.daemon_runs = true;
+}
+
+/// A missing interface prevents a start, but the other instances can be examined.
+bool can_be_examined(const parser::Loaded &loaded) {
+  using enum parser::FindingId;
+  return loaded.runnable() || std::ranges::none_of(loaded.diagnostics.findings(), [](const parser::Finding &one) {
+           return one.kind().fatal && one.id != unknown_interface && one.id != no_such_interface &&
+                  one.id != interface_alias;
+         });
+}
+
+base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
+  auto found = select_daemon(invocation);
+  if (!found) return base::unexpected(found.error());
+  if (found->pid != 0)
+    if (const auto joined = daemon::join_network_namespace(found->pid); !joined)
+      return base::unexpected(joined.error().message());
+  const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
+  const auto &file = found->file.path;
+  const bool is_usable = can_be_examined(loaded);
+  if (!is_usable || (loaded.config.instances.empty() && !found->view.page)) {
+    print_error(parser::render(loaded.diagnostics, loaded.source));
+    return base::unexpected(fmt::format("nothing was examined, because {} {}", file,
+                                        is_usable ? "has no vrrp_instance" : "cannot be used"));
+  }
+  if (const auto &space = loaded.config.process.net_namespace; space && found->pid == 0)
+    if (const auto entered = daemon::enter_network_namespace(*space); !entered)
+      return base::unexpected(entered.error().message());
+  Evidence evidence{.file = file, .is_from_daemon = is_from_daemon, .file_findings = file_findings(loaded)};
+  const auto before = found->view;
+  if (!loaded.config.instances.empty())
+    if (const auto done = examine_host(loaded.config, evidence); !done) return base::unexpected(done.error());
+  if (before.page) refresh(*found);
+  evidence.daemon = std::move(found->view);
+  add_states(before, evidence);
+  return doctor_report(evidence);
 }
 
 }  // namespace
 
 int doctor(const Invocation &invocation) {
-  const std::string file = invocation.arguments.empty() ? daemon::default_config_file : invocation.arguments.front();
-  const auto loaded = load_config_file(file);
-  if (!loaded.runnable()) {
-    print_error(parser::render(loaded.diagnostics, loaded.source));
-    return fail_with(exit_no_answer, fmt::format("nothing was examined, because {} cannot be used", file));
-  }
-  if (loaded.config.instances.empty())
-    return fail_with(exit_no_answer, fmt::format("nothing was examined, because {} has no vrrp_instance", file));
-  if (const auto &space = loaded.config.process.net_namespace)
-    if (const auto entered = daemon::enter_network_namespace(*space); !entered)
-      return fail_with(exit_no_answer, entered.error().message());
-  const auto report = examine_host(loaded.config);
+  const auto report = examine_node(invocation);
   if (!report) return fail_with(exit_no_answer, report.error());
   print(invocation.format == Format::text ? to_text(*report) : record::to_json(*report));
-  return report->has_error() ? exit_no : exit_yes;
+  if (report->has_error()) return exit_no;
+  return report->examined_instances > 0 ? exit_yes : exit_no_answer;
 }
 
 }  // namespace sempervivum::ctl

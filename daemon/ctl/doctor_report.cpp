@@ -1,10 +1,11 @@
 #include "daemon/ctl/doctor_report.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <sstream>
-#include <utility>
 
 #include "base/escape.hpp"
 #include "daemon/api/record.hpp"
@@ -13,6 +14,8 @@
 
 namespace sempervivum::ctl {
 namespace {
+
+constexpr std::ptrdiff_t max_listed_ports = 12;
 
 std::string router_table(const std::vector<DoctorRouter> &routers) {
   constexpr std::size_t max_listed = 3;
@@ -30,46 +33,124 @@ std::string router_table(const std::vector<DoctorRouter> &routers) {
   return layout(rows);
 }
 
+std::vector<DoctorRouter> heard_routers(const Evidence &evidence) {
+  const auto &instances = evidence.instances;
+  std::vector<DoctorRouter> routers;
+  for (const auto &router : evidence.seen.routers) {
+    // Unless it is reported, an advert from our own address is one of ours that the network has reflected.
+    if (router.impostor) continue;
+    const auto ours =
+        std::ranges::find_if(instances, [&](const auto &one) { return vrrp::has_same_vrid(one, router); });
+    routers.push_back({router.link_name, router.vrid, router.arrival.source, router.priority, router.version,
+                       base::in_seconds(router.interval), router.addresses,
+                       ours == instances.end() ? std::nullopt : std::optional{ours->plan.name}});
+  }
+  return routers;
+}
+
+/// Adds the notes that follow from the configuration or from a finding.
+void add_notes(const vrrp::InstancePlan &plan, const vrrp::Diagnosis &diagnosis, DoctorReport &report) {
+  for (const auto &note : diagnosis.notes) report.notes.push_back({plan.name, note});
+  if (plan.vip_use.traffic == vrrp::VipTraffic::refused)
+    report.notes.push_back({plan.name, "it has no_accept, so its VIPs answer no ping and reach no service"});
+  if (diagnosis.has(vrrp::FindingKind::filtered_here))
+    report.notes.push_back({plan.name,
+                            "the filter's rules were not read; if the command does not help, look at prerouting "
+                            "chains, iptables-legacy and tc"});
+}
+
+void describe_file(const Evidence &evidence, DoctorReport &report) {
+  report.examined.push_back(evidence.is_from_daemon ? "the running configuration" : evidence.file);
+  if (evidence.is_from_daemon) report.not_examined.push_back(evidence.file + ", which differs from what runs");
+  const auto shown = std::ranges::count(report.findings, CauseSource::file, &Cause::source);
+  if (const auto more = std::ssize(evidence.file_findings) - shown; more > 0)
+    report.notes.push_back(
+        {{}, fmt::format("keepalivedctl check has {} more finding{} about the file", more, more == 1 ? "" : "s")});
+}
+
+void describe_daemon(Presence presence, DoctorReport &report) {
+  if (presence == Presence::answers) return report.examined.push_back("the daemon's health");
+  const std::string what = "the daemon's state, checks and scripts: ";
+  if (presence == Presence::other_file) return report.not_examined.push_back(what + "it runs another file");
+  report.not_examined.push_back(what + "no daemon answers on a status socket");
+}
+
+/// Says what is known about the service of the first instance that has its VIP here.
+void describe_service(const Evidence &evidence, DoctorReport &report) {
+  const auto master = std::ranges::find_if(
+      evidence.instances, [](const vrrp::ExaminedInstance &one) { return one.has_vip && !one.plan.addresses.empty(); });
+  if (master == evidence.instances.end())
+    return report.not_examined.push_back("the service at the VIP, and the packet filter in front of it");
+  const auto &plan = master->plan;
+  const auto &vip = plan.addresses.back().address.address;
+  const auto ports = vrrp::open_ports(vip, evidence.seen);
+  const std::vector listed(ports.begin(), std::next(ports.begin(), std::min(std::ssize(ports), max_listed_ports)));
+  const auto open = ports.empty()
+                        ? std::string{"none"}
+                        : fmt::format("{}{}", fmt::join(listed, " "), listed.size() < ports.size() ? " and more" : "");
+  const bool is_tracked = !plan.scripts.empty() || !plan.processes.empty() || !plan.files.empty();
+  report.not_examined.push_back(fmt::format("whether the service answers{}; TCP ports open at {}: {}",
+                                            is_tracked ? "" : ", which no check tracks", vip.to_string(), open));
+  report.not_examined.emplace_back("whether this host's packet filter lets clients reach those ports");
+}
+
+std::string heading(const DoctorReport &report) {
+  if (!report.routers.empty()) return router_table(report.routers) + "\n";
+  if (report.is_master) return "this host is master; it hears no other router, and backups send no adverts\n\n";
+  return report.examined_instances > 0 ? "no VRRP router was heard\n\n" : "";
+}
+
+std::string prefixed(const std::string &instance, const std::string &line) {
+  return instance.empty() ? line : instance + ": " + line;
+}
+
 }  // namespace
 
 bool DoctorReport::has_error() const {
-  return std::ranges::count(findings, vrrp::FindingLevel::error, &vrrp::FindingStatus::level) > 0;
+  return std::ranges::count(findings, vrrp::FindingLevel::error, &Cause::level) > 0;
 }
 
-DoctorReport doctor_report(std::span<const vrrp::ExaminedInstance> instances, const vrrp::Observation &seen) {
-  DoctorReport report{.seconds = base::in_seconds(seen.duration)};
-  for (const auto &router : seen.routers) {
-    const auto ours =
-        std::ranges::find_if(instances, [&](const auto &one) { return vrrp::has_same_vrid(one, router); });
-    report.routers.push_back({router.link_name, router.vrid, router.arrival.source, router.priority, router.version,
-                              base::in_seconds(router.interval), router.addresses,
-                              ours == instances.end() ? std::nullopt : std::optional{ours->plan.name}});
+DoctorReport doctor_report(const Evidence &evidence) {
+  DoctorReport report{
+      .routers = heard_routers(evidence), .seconds = base::in_seconds(evidence.seen.duration), .file = evidence.file};
+  std::vector<vrrp::Diagnosis> diagnoses;
+  for (const auto &instance : evidence.instances) {
+    const auto &diagnosis = diagnoses.emplace_back(vrrp::diagnose(instance, evidence.seen));
+    add_notes(instance.plan, diagnosis, report);
+    ++(diagnosis.examined ? report.examined_instances : report.skipped_instances);
+    report.is_master = report.is_master || vrrp::sent_adverts(instance, evidence.seen) > 0;
   }
-  for (const auto &instance : instances) {
-    const auto &name = instance.plan.name;
-    auto diagnosis = vrrp::diagnose(instance, seen);
-    for (const auto &finding : diagnosis.findings) report.findings.push_back(vrrp::finding_status(name, finding));
-    for (auto &note : diagnosis.notes) report.notes.push_back({name, std::move(note)});
-  }
+  report.findings = rank_causes(evidence, diagnoses);
+  describe_file(evidence, report);
+  describe_daemon(evidence.daemon.presence, report);
+  if (const auto count = report.examined_instances; count > 0)
+    report.examined.push_back(fmt::format("the adverts and VIPs of {} instance{}", count, count == 1 ? "" : "s"));
+  if (const auto count = report.skipped_instances; count > 0)
+    report.not_examined.push_back(
+        fmt::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
+  describe_service(evidence, report);
+  report.not_examined.emplace_back("the other nodes and their files: run keepalivedctl doctor there");
+  report.not_examined.emplace_back("what the network drops, for example by a cloud's source address check");
   return report;
 }
 
 std::string to_text(const DoctorReport &report) {
-  auto text = report.routers.empty() ? "no other VRRP router was heard\n" : router_table(report.routers);
-  text += "\n";
+  auto text = heading(report);
   const auto add_line = [&text](const std::string &line) { text += base::for_terminal(line) + "\n"; };
-  for (const auto &[name, level, instance, what, help] : report.findings) {
-    add_line(fmt::format("{}: {}: {} [{}]", instance, record::to_text(level), what, to_words(name)));
-    std::istringstream lines{help};
+  for (const auto &cause : report.findings) {
+    add_line(
+        prefixed(cause.instance, fmt::format("{}: {} [{}]", record::to_text(cause.level), cause.text, cause.name)));
+    std::istringstream lines{cause.help};
     for (std::string line; std::getline(lines, line);) add_line("  help: " + line);
   }
-  for (const auto &[instance, note] : report.notes) add_line(fmt::format("{}: note: {}", instance, note));
-  if (!report.findings.empty()) return text;
-  return text + fmt::format(
-                    "nothing wrong was seen in {:.1f} s\n"
-                    "packets that are dropped outside this host, for example by a cloud's source address check, "
-                    "cannot be seen here\n",
-                    report.seconds);
+  for (const auto &[instance, note] : report.notes) add_line(prefixed(instance, "note: " + note));
+  if (!report.findings.empty() || !report.notes.empty()) text += "\n";
+  const bool is_well = report.findings.empty() && report.skipped_instances == 0 && report.examined_instances > 0;
+  add_line(is_well ? fmt::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");
+  for (const auto &what : report.examined) add_line("  " + what);
+  add_line("not examined:");
+  for (const auto &what : report.not_examined) add_line("  " + what);
+  return text;
 }
 
 }  // namespace sempervivum::ctl

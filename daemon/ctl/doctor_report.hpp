@@ -1,14 +1,13 @@
 /// The output of `keepalivedctl doctor`. The described members are its JSON keys. Pure.
 #pragma once
 
+#include <cstddef>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "base/describe.hpp"
-#include "vrrp/doctor/observation.hpp"
-#include "vrrp/dump/instance_status.hpp"
+#include "daemon/ctl/doctor_causes.hpp"
 
 namespace sempervivum::ctl {
 
@@ -35,15 +34,24 @@ BOOST_DESCRIBE_STRUCT(DoctorNote, (), (instance, text))
 
 struct DoctorReport {
   std::vector<DoctorRouter> routers{};
-  std::vector<vrrp::FindingStatus> findings{};
+  /// The most likely cause is the first.
+  std::vector<Cause> findings{};
   std::vector<DoctorNote> notes{};
   double seconds = 0;
+  std::string file{};
+  std::vector<std::string> examined{};
+  std::vector<std::string> not_examined{};
+  /// This host has sent adverts.
+  bool is_master = false;
+  /// The number of instances whose adverts were examined, and of those that were not.
+  std::size_t examined_instances = 0;
+  std::size_t skipped_instances = 0;
 
   bool has_error() const;
 };
-BOOST_DESCRIBE_STRUCT(DoctorReport, (), (routers, findings, notes, seconds))
+BOOST_DESCRIBE_STRUCT(DoctorReport, (), (routers, findings, notes, seconds, file, examined, not_examined))
 
-DoctorReport doctor_report(std::span<const vrrp::ExaminedInstance> instances, const vrrp::Observation &seen);
+DoctorReport doctor_report(const Evidence &evidence);
 std::string to_text(const DoctorReport &report);
 
 }  // namespace sempervivum::ctl

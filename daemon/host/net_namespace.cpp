@@ -4,6 +4,8 @@
 #include <sched.h>
 
 #include <cerrno>
+#include <filesystem>
+#include <system_error>
 
 namespace sempervivum::daemon {
 namespace {
@@ -18,6 +20,18 @@ base::SystemResult<void> enter_network_namespace(const std::string &name) {
   const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!space || setns(space.number(), CLONE_NEWNET) != 0)
     return base::unexpected(base::SystemError{errno, "enter network namespace " + name});
+  return {};
+}
+
+base::SystemResult<void> join_network_namespace(pid_t process) {
+  const auto number = std::to_string(process);
+  const auto path = "/proc/" + number + "/ns/net";
+  std::error_code hidden;
+  // Another user may not look at the namespace, and stays in its own.
+  if (std::filesystem::equivalent(path, own_namespace_path, hidden) || hidden) return {};
+  const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!space || setns(space.number(), CLONE_NEWNET) != 0)
+    return base::unexpected(base::SystemError{errno, "enter the network namespace of process " + number});
   return {};
 }
 

@@ -1,6 +1,8 @@
 /// Switches to another network namespace, permanently or temporarily.
 #pragma once
 
+#include <sys/types.h>
+
 #include <string>
 
 #include "base/expected.hpp"
@@ -10,6 +12,9 @@ namespace sempervivum::daemon {
 
 /// Moves into the network namespace `name` of `ip netns`.
 base::SystemResult<void> enter_network_namespace(const std::string &name);
+
+/// Moves into the network namespace of a process. It needs no privilege if we are there already.
+base::SystemResult<void> join_network_namespace(pid_t process);
 
 /// Switches to a network namespace for the lifetime of this object, so that sockets can be opened there.
 class ScopedNamespace {

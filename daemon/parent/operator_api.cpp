@@ -51,6 +51,9 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
   control_service_.serve(
       "/v1/reload/dry-run", "",
       [this](const HttpRequest &request, const HttpServer::Respond &respond) { this->preview(request, respond); });
+  control_service_.serve(running_source_path, "", [this](const HttpRequest &, const HttpServer::Respond &respond) {
+    respond({200, std::string{source_of(configurations_.running())}, "application/octet-stream"});
+  });
   control_service_.serve("/v1/report", "Report", [this](const HttpRequest &, HttpServer::Respond respond) {
     report_writer_.request(children_[ChildKind::vrrp], std::move(respond));
   });
@@ -146,7 +149,8 @@ void OperatorApi::send_own_status() {
                  .file_is_newer = files_.differs(),
                  .skipped_errors = reloads_.skipped_errors,
                  .delayed_by = reload_delayed_by_,
-                 .unused_scripts = configurations_.running().unused_scripts}};
+                 .unused_scripts = configurations_.running().unused_scripts,
+                 .errors = configurations_.running().errors.size()}};
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});

@@ -158,12 +158,15 @@ void AdvertPort::report(const base::SystemResult<void> &sent) {
 
 void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   const auto opened = open(packet, arrival);
-  if (!opened) return reject(opened.error(), arrival);
+  if (!opened) return reject(opened.error(), arrival, false);
+  const auto &theirs = opened->advert.addresses;
+  const AddressList ours{owner_.plan.family, packed_addresses_};
   Mismatch found;
-  if (const auto reason = judge(*opened, found)) return reject(*reason, arrival);
+  if (const auto reason = judge(*opened, found))
+    return reject(*reason, arrival, theirs.size() > 0 && ours.size() > 0 && !theirs.shares_any(ours));
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
-  heard_.note(advert.sender, advert.priority, arrival.stamp);
+  heard_.note(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
   owner_.listener.hear(advert, arrival.at);
@@ -217,9 +220,9 @@ std::optional<RejectReason> AdvertPort::judge(const Opened &opened, Mismatch &fo
   return trailer_->judge(opened.message, opened.advert.trailer, opened.arrival.source, wall_time());
 }
 
-void AdvertPort::reject(RejectReason reason, const Arrival &arrival) {
+void AdvertPort::reject(RejectReason reason, const Arrival &arrival, bool is_foreign) {
   owner_.counters.count(reason);
-  owner_.listener.note_refused(reason, arrival);
+  owner_.listener.note_refused(reason, arrival, is_foreign);
   if (reason != RejectReason::own_packet) heard_.note_rejected(arrival.source, reason, arrival.stamp);
   owner_.counters.last_rejected = reason;
   const auto suppressed = admit(reason, arrival);

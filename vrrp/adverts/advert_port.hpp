@@ -44,7 +44,8 @@ class AdvertPort final : private Endpoint::Subscriber {
 
     virtual void hear(const HeardAdvert &advert, base::Instant at) = 0;
     /// Called for each rejected advert.
-    virtual void note_refused(RejectReason reason, const Arrival &arrival) = 0;
+    /// `is_foreign`: the advert lists none of our VIPs, so it belongs to another cluster with the same VRID.
+    virtual void note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;
   };
   /// The parts of the instance that the port uses. All of them outlive the port.
   struct Owner {
@@ -112,7 +113,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
   Expectation expectation(const Arrival &arrival) const;
   std::optional<RejectReason> judge(const Opened &opened, Mismatch &found);
-  void reject(RejectReason reason, const Arrival &arrival);
+  void reject(RejectReason reason, const Arrival &arrival, bool is_foreign);
   std::optional<std::uint64_t> admit(RejectReason reason, const Arrival &arrival);
   void log_differences(const Mismatch &found, const Opened &opened);
 

@@ -219,8 +219,12 @@ class Examination {
     if (from.sll_pkttype == PACKET_OUTGOING && !host_.contains(router->arrival.destination, link))
       for (const auto where : {link, InterfaceIndex{}})
         ++seen_.sent[{where, router->arrival.source.family(), router->vrid}];
-    if (host_.contains(router->arrival.source, link)) return;
     if (!is_from_elsewhere(from) || !(links_.contains(link) || links_.contains({}))) return;
+    if (host_.contains(router->arrival.source, link)) {
+      // A port in hairpin mode reflects the adverts of our own VMAC.
+      if (is_virtual_mac(sender_of(from))) return;
+      router->impostor = sender_of(from);
+    }
     const RouterKey key{link, router->vrid, router->arrival.source, router->arrival.destination};
     const auto known = routers_.find(key);
     if (known == routers_.end() && !has_room_for(*router)) return;

@@ -42,13 +42,19 @@ bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Pi
   const auto *link = picture.link(vip.interface);
   const auto &address = vip.address.address;
   if (link == nullptr || link->has(LinkFlag::loopback) || plan.router.priority == base::owner_priority ||
-      plan.source == address)
+      plan.source == address || !picture.can_send(link->index, address))
     return false;
   const auto *primary = picture.first_address(
       link->index, [](const netlink::Address &one) { return one.address.family() == base::Family::ipv4; });
   const bool is_own = primary != nullptr && primary->address == address && link->kind != "macvlan" &&
                       primary->protocol != netlink::keepalived_protocol;
-  return !is_own && picture.can_send(link->index, address);
+  return !is_own;
+}
+
+bool is_on_host(const base::IpAddress &address, const Picture &picture) {
+  bool found = false;
+  picture.for_each_link([&](const Link &link) { found = found || picture.can_send(link.index, address); });
+  return found;
 }
 
 }  // namespace
@@ -64,22 +70,32 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
       examined.virtual_links.insert(upper->index);
   };
   note_virtual_link(plan.interface);
+  examined.has_vip = masters_vip(plan, picture).has_value();
+  examined.has_source = !plan.source || is_on_host(*plan.source, picture);
   std::size_t looked_at = 0;
   for (const auto *list : {&plan.addresses, &plan.excluded})
     for (const auto &vip : *list) {
       if (++looked_at > max_probed_addresses) break;
       note_virtual_link(vip.interface);
-      examined.has_vip = examined.has_vip || has_as_master(plan, vip, picture);
+      examined.has_any_vip = examined.has_any_vip || is_on_host(vip.address.address, picture);
       const auto *real = real_link(vip.interface.view(), links, picture);
       if (auto probe = probe_for(vip.address.address, real, picture, own)) examined.probes.push_back(std::move(*probe));
     }
   if (link == nullptr) return examined;
   examined.link = link->index;
   examined.link_name = link->name;
+  examined.first_address = own.source(link->index, plan.family);
   picture.for_each_address(link->index, [&](const netlink::Address &one) {
     if (one.address.family() == plan.family && !own.is_virtual(one)) examined.own_addresses.push_back(one.address);
   });
   return examined;
+}
+
+std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const Picture &picture) {
+  for (const auto *list : {&plan.addresses, &plan.excluded})
+    for (const auto &vip : *list)
+      if (has_as_master(plan, vip, picture)) return vip.address.address;
+  return std::nullopt;
 }
 
 std::vector<base::HardwareAddress> own_hardware_addresses(const Picture &picture) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -33,6 +34,15 @@ struct AddressProbe {
 /// Only so many VIPs of an instance are probed for.
 inline constexpr std::size_t max_probed_addresses = 4;
 
+/// What a running daemon says of an instance.
+struct ReportedState {
+  State state = State::init;
+  /// It is backup, and hears a master.
+  bool follows_master = false;
+
+  bool operator==(const ReportedState &) const = default;
+};
+
 struct ExaminedInstance {
   InstancePlan plan;
   /// The interface below any VMAC. It is 0 if it is missing, or if a unicast instance has none.
@@ -48,13 +58,26 @@ struct ExaminedInstance {
   std::vector<AddressProbe> probes{};
   /// A VIP was added or removed during the examination.
   bool changed = false;
+  /// The host has one of the VIPs on any terms, also as an address of its own.
+  bool has_any_vip = false;
+  /// False if the plan names a source address that the host does not have.
+  bool has_source = true;
+  /// Only keepalivedctl fills it, and only if the daemon answers.
+  std::optional<ReportedState> reported{};
+  /// The address on `link` from which adverts are sent by default.
+  std::optional<base::IpAddress> first_address{};
 
+  bool is_reported_backup() const { return reported && reported->state != State::master; }
   bool operator==(const ExaminedInstance &) const = default;
 };
 
 /// Looks an instance up in the host's interfaces. `links` are the virtual links of the whole plan.
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
                                    const netlink::Picture &picture, const OwnAddresses &own);
+
+/// Returns the first VIP that the host has and that only a master would have. VIPs on lo and those of an address owner
+/// do not count.
+std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const netlink::Picture &picture);
 
 /// Returns the hardware addresses that are unique to this host, which excludes virtual MACs.
 std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::Picture &picture);
@@ -93,6 +116,8 @@ struct SeenRouter {
   base::Duration silent_for{};
   /// The interface of the route to it; empty if there is none. It is looked up only if rp_filter has dropped packets.
   std::string route_back{};
+  /// Set if the advert has one of this host's addresses as its source: the hardware address that really sent it.
+  std::optional<base::HardwareAddress> impostor{};
 };
 
 /// Another host that has answered the last probe for a VIP.

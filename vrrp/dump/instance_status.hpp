@@ -18,6 +18,7 @@
 #include "base/strong.hpp"
 #include "base/text.hpp"
 #include "vrrp/doctor/finding.hpp"
+#include "vrrp/plan/vip_use.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/effect.hpp"
 
@@ -106,8 +107,10 @@ struct HeardStatus {
   std::optional<base::Priority> priority{};
   /// The reason why the advert was dropped. It is text because another version may have other reasons.
   std::optional<std::string> rejected{};
+  /// The last accepted advert listed other VIPs than the instance has.
+  bool other_vips = false;
 };
-BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected))
+BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips))
 
 /// The counters that keepalived does not have; see vrrp/protocol/counters.hpp.
 struct CounterStatus {
@@ -155,6 +158,9 @@ inline FindingStatus finding_status(const std::string &instance, const DoctorFin
           finding.help};
 }
 
+BOOST_DESCRIBE_ENUM(VipTraffic, accepted, refused, dropped, service_blocked)
+BOOST_DESCRIBE_ENUM(WithoutVip, declared, implied, unexplained)
+
 struct InstanceStatus {
   std::string name{};
   base::InterfaceName interface {};
@@ -196,6 +202,11 @@ struct InstanceStatus {
   std::vector<std::string> dropped_trackers{};
   /// For a master: what the daemon's last examination has found.
   std::vector<FindingStatus> findings{};
+  bool nopreempt = false;
+  VipTraffic vip_traffic = VipTraffic::accepted;
+  std::optional<WithoutVip> without_vip{};
+  /// A VIP that the host has although the instance is not master.
+  std::optional<base::IpAddress> stray_vip{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -208,6 +219,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
-                       findings))
+                       findings, nopreempt, vip_traffic, without_vip, stray_vip))
 
 }  // namespace sempervivum::vrrp

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/wall_time.hpp"
+#include "vrrp/doctor/observation.hpp"
 #include "vrrp/dump/statistics.hpp"
 #include "vrrp/track/instance_health.hpp"
 
@@ -56,6 +57,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
 HeardStatus heard_status(const HeardRouter &router) {
   HeardStatus status{router.address, shown_time(base::in_seconds(router.at)), router.priority};
   if (router.rejected) status.rejected = describe(*router.rejected).words;
+  status.other_vips = router.other_vips;
   return status;
 }
 
@@ -131,6 +133,10 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
   status.held = override_status(view.orders.hold_of(plan.name));
   status.maintenance = override_status(view.orders.maintenance_of(plan.name));
+  status.nopreempt = plan.router.nopreempt;
+  status.vip_traffic = plan.vip_use.traffic;
+  status.without_vip = plan.vip_use.without_vip;
+  if (!status.is_master()) status.stray_vip = masters_vip(plan, view.picture);
   add_peer_status(status, instance);
   return status;
 }

@@ -2,20 +2,12 @@
 
 #include <algorithm>
 
-#include "parser/model/defaults.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
 
 constexpr auto default_table = "keepalived";
-
-/// Strict mode follows RFC 9568: a master that is not the owner accepts nothing, unless version 3 has `accept`.
-bool accepts(const parser::VrrpInstance &instance) {
-  if (parser::is_owner(instance)) return true;
-  if (!instance.strict_mode.value_or(false)) return !instance.no_accept;
-  return instance.version == parser::VrrpVersion::v3 && instance.accept && !instance.no_accept;
-}
 
 /// With dont_track_primary the interface may be recreated, so it is matched by name unless nftables_ifindex is set.
 void add_addresses(const InstancePlan &instance, bool prefers_index, FirewallPlan &firewall) {
@@ -54,8 +46,8 @@ FirewallPlan firewall_plan(const parser::Config &config, const Plan &plan) {
   FirewallPlan firewall{.table = firewall_table(config),
                         .priority = given.nftables_priority.value_or(-1),
                         .counters = given.nftables_counters};
-  for (std::size_t at = 0; at < plan.instances.size(); ++at)
-    if (!accepts(config.instances[at])) add_addresses(plan.instances[at], given.nftables_ifindex, firewall);
+  for (const auto &instance : plan.instances)
+    if (instance.vip_use.traffic != VipTraffic::accepted) add_addresses(instance, given.nftables_ifindex, firewall);
   for (const auto &link : plan.links)
     if (std::holds_alternative<netlink::Macvlan>(link.kind))
       (link.family == base::Family::ipv4 ? firewall.vmacs4 : firewall.vmacs6)[link.name] = link.base;

@@ -151,6 +151,7 @@ class Planner {
     plan.logs_unknown_vrids = config_.global.log_unknown_vrids;
     plan.reports_no_local_groups = config_.global.disable_local_igmp;
     plan.paces = paces(config_);
+    plan_vip_use(config_, plan);
     plan_firewall(plan);
     return plan;
   }

@@ -25,6 +25,7 @@
 #include "vrrp/plan/planned_tracks.hpp"
 #include "vrrp/plan/resources.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
+#include "vrrp/plan/vip_use.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/await_link.hpp"
@@ -119,6 +120,7 @@ struct InstancePlan {
   /// The VIPs in the adverts. Those that do not fit into an advert are in `excluded`.
   std::vector<PlannedAddress> addresses;
   std::vector<PlannedAddress> excluded;
+  VipUse vip_use;
   /// Secondary addresses stay when the primary address of their network is removed.
   bool promote_secondaries = false;
   ExtraGarpPlan extra;

@@ -217,12 +217,8 @@ std::optional<RejectReason> reject(const Advert &advert, const Arrival &arrival,
 }
 
 std::optional<RejectReason> address_remark(const AddressList &heard, const AddressList &own) {
-  // The usual case, and the only one without a search, is the same list in the same order.
-  if (std::ranges::equal(heard.packed(), own.packed())) return std::nullopt;
-  if (heard.size() != own.size()) return RejectReason::address_count;
-  for (std::size_t index = 0; index < own.size(); ++index)
-    if (!heard.contains(own[index])) return RejectReason::address_list;
-  return std::nullopt;
+  if (heard.has_same(own)) return std::nullopt;
+  return heard.size() != own.size() ? RejectReason::address_count : RejectReason::address_list;
 }
 
 }  // namespace
@@ -235,6 +231,21 @@ IpAddress AddressList::operator[](std::size_t index) const {
 bool AddressList::contains(const IpAddress &address) const {
   for (std::size_t index = 0; index < size(); ++index)
     if ((*this)[index] == address) return true;
+  return false;
+}
+
+bool AddressList::has_same(const AddressList &other) const {
+  // The usual case, and the only one without a search, is the same list in the same order.
+  if (std::ranges::equal(packed_, other.packed_)) return true;
+  if (size() != other.size()) return false;
+  for (std::size_t index = 0; index < other.size(); ++index)
+    if (!contains(other[index])) return false;
+  return true;
+}
+
+bool AddressList::shares_any(const AddressList &other) const {
+  for (std::size_t index = 0; index < other.size(); ++index)
+    if (contains(other[index])) return true;
   return false;
 }
 

@@ -56,6 +56,9 @@ class AddressList {
   std::size_t size() const { return packed_.size() / base::address_size(family_); }
   base::IpAddress operator[](std::size_t index) const;
   bool contains(const base::IpAddress &address) const;
+  /// Returns whether both lists have the same addresses, in any order.
+  bool has_same(const AddressList &other) const;
+  bool shares_any(const AddressList &other) const;
   /// Returns the first `count` addresses, or all if there are fewer.
   AddressList first(std::size_t count) const;
   std::span<const std::byte> packed() const { return packed_; }

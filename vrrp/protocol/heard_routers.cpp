@@ -5,11 +5,13 @@
 
 namespace sempervivum::vrrp {
 
-void HeardRouters::note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at) {
+void HeardRouters::note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
+                        bool other_vips) {
   auto *router = meet(sender, at);
   if (router == nullptr) return;
   router->priority = priority;
   router->rejected.reset();
+  router->other_vips = other_vips;
 }
 
 void HeardRouters::note_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at) {

@@ -26,6 +26,8 @@ struct HeardRouter {
   std::optional<base::Priority> priority{};
   /// The reason why the last advert was rejected, if it was.
   std::optional<RejectReason> rejected{};
+  /// The last accepted advert listed other VIPs than ours.
+  bool other_vips = false;
 };
 
 class HeardRouters {
@@ -33,7 +35,8 @@ class HeardRouters {
   static constexpr std::size_t most = 8;
 
   /// Adverts may be recorded in any order; one that is older than the sender's last is ignored.
-  void note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at);
+  void note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
+            bool other_vips = false);
   void note_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at);
   std::span<const HeardRouter> all() const { return heard_; }
 

@@ -1,0 +1,248 @@
+#include "daemon/ctl/doctor_causes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "daemon/api/health.hpp"
+#include "daemon/ctl/doctor_file.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+using daemon::ProblemKind;
+using vrrp::FindingKind;
+using vrrp::FindingLevel;
+using vrrp::InstanceStatus;
+
+Rank rank_of(const vrrp::DoctorFinding &finding) {
+  switch (finding.kind) {
+    case FindingKind::adverts_do_not_leave:
+    case FindingKind::not_heard_there:
+    case FindingKind::address_in_use:
+    case FindingKind::vip_unanswered: return Rank::inferred;
+    case FindingKind::no_master: return Rank::symptom;
+    default: return finding.is_error ? Rank::seen : Rank::other;
+  }
+}
+
+/// `lacks_master`: no node is master of the instance that has the problem.
+Rank rank_of(const daemon::Problem &problem, bool lacks_master) {
+  switch (problem.kind) {
+    case ProblemKind::process_hangs:
+    case ProblemKind::process_died: return Rank::daemon;
+    case ProblemKind::maintenance:
+    case ProblemKind::hold:
+    case ProblemKind::waiting: return lacks_master ? Rank::state : Rank::other;
+    case ProblemKind::group_fault:
+    case ProblemKind::split_brain: return Rank::symptom;
+    case ProblemKind::past_split_brain:
+    case ProblemKind::near_failover: return Rank::past;
+    default: return problem.level == daemon::HealthLevel::critical ? Rank::state : Rank::other;
+  }
+}
+
+std::string_view help_for(ProblemKind kind) {
+  switch (kind) {
+    case ProblemKind::process_hangs: return "restart keepalived if it does not recover";
+    case ProblemKind::reload_refused:
+    case ProblemKind::file_changed: return "keepalivedctl reload --dry-run compares the file with what runs";
+    case ProblemKind::maintenance: return "keepalivedctl maintenance off ends it";
+    case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
+    case ProblemKind::check_dropped:
+    case ProblemKind::script_unusable: return "repair the script, and run keepalivedctl reload";
+    case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
+    case ProblemKind::past_split_brain:
+    case ProblemKind::near_failover: return "keepalivedctl events shows what happened";
+    case ProblemKind::quorum_lost:
+    case ProblemKind::server_down: return "keepalivedctl servers shows why";
+    default: return {};
+  }
+}
+
+/// Says why each failing tracker fails, where the daemon knows it.
+std::string tracker_help(const vrrp::TrackerStatus &tracker) {
+  if (tracker.kind != vrrp::TrackerKind::script) return {};
+  return fmt::format("{0}: {1}; keepalivedctl try {0} shows its output\n", tracker.name,
+                     tracker.why.empty() ? "it fails" : tracker.why);
+}
+
+std::string fault_help(const InstanceStatus &instance) {
+  std::string help;
+  for (std::size_t at = 1; at < instance.faults.size(); ++at) help += "another fault: " + instance.faults[at] + "\n";
+  for (const auto &tracker : instance.tracked)
+    if (tracker.ok == false) help += tracker_help(tracker);
+  return help;
+}
+
+bool is_about_adverts(FindingKind kind) {
+  return kind == FindingKind::advert_refused || kind == FindingKind::other_vrid ||
+         kind == FindingKind::not_heard_there || kind == FindingKind::address_in_use ||
+         kind == FindingKind::adverts_do_not_leave;
+}
+
+class CauseList {
+ public:
+  explicit CauseList(const Evidence &evidence) : evidence_{evidence} {}
+
+  void add_instance(const vrrp::ExaminedInstance &instance, const vrrp::Diagnosis &diagnosis) {
+    const auto &name = instance.plan.name;
+    for (const auto &finding : diagnosis.findings) {
+      add({std::string{to_words(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
+           finding.text, finding.help, CauseSource::network, rank_of(finding)});
+      if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
+      if (finding.kind == FindingKind::vips_differ) symptoms_.lacks_vip.insert(name);
+    }
+    lacks_master_ = lacks_master_ || diagnosis.has(FindingKind::no_master);
+    if (!instance.link_is_up || !instance.has_source) symptoms_.in_fault.insert(name);
+    if (instance.plan.vip_use.traffic != vrrp::VipTraffic::refused) symptoms_.must_answer.insert(name);
+    if (const auto *status = status_of(evidence_.daemon, instance.plan)) add_health(*status, diagnosis);
+  }
+
+  std::vector<Cause> finish() {
+    add_daemon();
+    auto of_file = file_causes(evidence_.file_findings, symptoms_);
+    if (const auto &page = evidence_.daemon.page)
+      for (const auto &problem : page->problems)
+        if (!handled_.contains(problem.text)) add(cause_of(problem, {}, false));
+    // The findings of the file say the same with a line number.
+    std::erase_if(causes_, [&](const Cause &one) {
+      return (one.name == name_of(ProblemKind::lines_skipped) && has_error(evidence_.file_findings)) ||
+             (one.name == name_of(ProblemKind::vip_blocked) && has_strict_finding());
+    });
+    std::ranges::move(of_file, std::back_inserter(causes_));
+    std::ranges::stable_sort(causes_, {}, &Cause::rank);
+    return std::move(causes_);
+  }
+
+ private:
+  static std::string name_of(ProblemKind kind) {
+    auto name = record::to_text(kind);
+    std::ranges::replace(name, '_', '-');
+    return name;
+  }
+
+  static Cause cause_of(const daemon::Problem &problem, const std::string &instance, bool lacks_master) {
+    const auto level = problem.level == daemon::HealthLevel::critical ? FindingLevel::error : FindingLevel::warning;
+    return {name_of(problem.kind),
+            level,
+            instance,
+            problem.text,
+            std::string{help_for(problem.kind)},
+            CauseSource::health,
+            rank_of(problem, lacks_master)};
+  }
+
+  bool has_strict_finding() const {
+    return std::ranges::count(evidence_.file_findings, parser::FindingId::strict_unreachable, &FileFinding::id) > 0;
+  }
+
+  void add(Cause cause) {
+    if (cause.help.ends_with('\n')) cause.help.pop_back();
+    causes_.push_back(std::move(cause));
+  }
+
+  /// Returns whether the examination has reported the problem already, with its cause.
+  static bool is_explained(ProblemKind kind, const vrrp::Diagnosis &diagnosis) {
+    switch (kind) {
+      case ProblemKind::split_brain:
+      case ProblemKind::past_split_brain:
+      case ProblemKind::address_in_use: return std::ranges::any_of(diagnosis.findings, &vrrp::DoctorFinding::is_error);
+      case ProblemKind::kernel_error: return diagnosis.has(FindingKind::adverts_do_not_leave);
+      case ProblemKind::vips_differ:
+        return diagnosis.has(FindingKind::vips_differ) || diagnosis.has(FindingKind::vrid_in_use);
+      case ProblemKind::stray_vip: return diagnosis.has(FindingKind::stray_vip);
+      default: return false;
+    }
+  }
+
+  void add_health(const InstanceStatus &status, const vrrp::Diagnosis &diagnosis) {
+    note_symptoms(status);
+    add_failing_checks(status);
+    for (const auto &problem : daemon::instance_health(*evidence_.daemon.page, status).problems) {
+      if (problem.kind == ProblemKind::split_brain) symptoms_.two_masters.insert(status.name);
+      if (problem.kind == ProblemKind::no_vip) symptoms_.lacks_vip.insert(status.name);
+      // Instances that share a check or a command have the same problem.
+      const bool is_new = handled_.insert(problem.text).second;
+      if (!is_new || problem.kind == ProblemKind::check_fails || is_explained(problem.kind, diagnosis)) continue;
+      auto cause = cause_of(problem, status.name, diagnosis.has(FindingKind::no_master));
+      if (problem.kind == ProblemKind::fault) cause.help = fault_help(status);
+      add(std::move(cause));
+    }
+  }
+
+  void note_symptoms(const InstanceStatus &status) {
+    if (status.state == vrrp::State::fault && !status.maintenance) symptoms_.in_fault.insert(status.name);
+    symptoms_.broken_scripts.insert(status.dropped_trackers.begin(), status.dropped_trackers.end());
+    for (const auto &tracker : status.tracked)
+      if (tracker.ok == false || tracker.cannot_run) symptoms_.broken_scripts.insert(tracker.name);
+  }
+
+  /// A master whose service fails is an outage, which health cannot tell from the moment before a failover.
+  void add_failing_checks(const InstanceStatus &status) {
+    if (status.state == vrrp::State::fault) return;
+    for (const auto &tracker : status.tracked) {
+      if (tracker.ok != false) continue;
+      Cause cause{name_of(ProblemKind::check_fails), FindingLevel::warning, status.name,
+                  tracker.name + " fails",           tracker_help(tracker), CauseSource::health};
+      if (status.is_master() &&
+          (tracker.kind == vrrp::TrackerKind::script || tracker.kind == vrrp::TrackerKind::process)) {
+        symptoms_.failing_master.insert(status.name);
+        symptoms_.failing_on_master.insert(tracker.name);
+        cause.level = FindingLevel::error;
+        cause.rank = Rank::state;
+        cause.text +=
+            fmt::format(", and this node is still master with priority {}", status.priority.effective.value());
+        cause.help +=
+            "why no peer takes over cannot be seen from this host: it may be down, fail too, or have nopreempt or a "
+            "lower priority\n"
+            "keepalivedctl -H HOST,... compares the nodes, and keepalivedctl failover moves the VIP";
+      }
+      add(std::move(cause));
+    }
+  }
+
+  void add_daemon() {
+    const auto presence = evidence_.daemon.presence;
+    if (presence == Presence::hangs)
+      add(cause_of({daemon::HealthLevel::critical, "keepalived does not answer", ProblemKind::process_hangs}, {},
+                   false));
+    // The daemon of a container may share this host's network without being visible.
+    if (presence == Presence::absent && !evidence_.seen.daemon_runs)
+      add({"not-running",
+           FindingLevel::warning,
+           {},
+           "keepalived does not run on this host",
+           "start it; if it has ended by itself, its log says why",
+           CauseSource::health,
+           lacks_master_ ? Rank::state : Rank::other});
+  }
+
+  const Evidence &evidence_;
+  std::vector<Cause> causes_;
+  Symptoms symptoms_;
+  /// The texts of the problems that have been seen with their instances.
+  std::set<std::string> handled_;
+  bool lacks_master_ = false;
+};
+
+}  // namespace
+
+std::vector<Cause> rank_causes(const Evidence &evidence, std::span<const vrrp::Diagnosis> diagnoses) {
+  CauseList list{evidence};
+  for (std::size_t at = 0; at < diagnoses.size(); ++at) list.add_instance(evidence.instances[at], diagnoses[at]);
+  return list.finish();
+}
+
+const InstanceStatus *status_of(const DaemonView &daemon, const vrrp::InstancePlan &plan) {
+  if (!daemon.page) return nullptr;
+  const auto &all = daemon.page->instances;
+  const auto found = std::ranges::find_if(
+      all, [&](const InstanceStatus &one) { return one.name == plan.name && one.vrid == plan.router.vrid; });
+  return found == all.end() ? nullptr : &*found;
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,89 @@
+#include "daemon/ctl/doctor_daemon.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/report_names.hpp"
+#include "daemon/config/file_check.hpp"
+#include "daemon/ctl/client.hpp"
+#include "parser/cluster/cluster.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+ExaminedDaemon look_at_daemon(pid_t pid, const std::string &socket) {
+  ExaminedDaemon found{.pid = pid, .status_socket = socket};
+  refresh(found);
+  if (pid != 0) found.file = file_of(pid);
+  if (const auto &page = found.view.page; page && page->daemon.config_file)
+    found.file = {*page->daemon.config_file, page->daemon.config_id.value_or("")};
+  if (found.file.path.empty()) found.file.path = daemon::find_default_config().file;
+  return found;
+}
+
+/// The daemon that other commands would address comes first.
+std::vector<ExaminedDaemon> candidates(const std::string &given_socket) {
+  const auto socket = status_socket(given_socket);
+  std::vector<ExaminedDaemon> all;
+  auto usual = look_at_daemon(daemon_pid_for(socket), socket);
+  if (usual.view.presence != Presence::absent) all.push_back(std::move(usual));
+  if (!given_socket.empty()) return all;
+  for (const auto &[pid, sockets] : all_daemons())
+    if (sockets.status != socket) all.push_back(look_at_daemon(pid, sockets.status));
+  return all;
+}
+
+bool is_same_file(const std::string &one, const std::string &other) {
+  std::error_code missing;
+  return one == other || std::filesystem::equivalent(one, other, missing);
+}
+
+}  // namespace
+
+void refresh(ExaminedDaemon &daemon) {
+  const auto &socket = daemon.status_socket;
+  const auto reply = socket.empty() ? Reply{} : send_request({.socket = socket, .target = "/v1/status"});
+  auto &view = daemon.view;
+  const bool answered = reply.kind == Reply::Kind::answered && reply.status == 200;
+  view.page = answered ? record::from_json<daemon::StatusPage>(reply.body) : std::nullopt;
+  if (view.page)
+    view.presence = Presence::answers;
+  else if (reply.kind == Reply::Kind::timed_out)
+    view.presence = Presence::hangs;
+  else
+    view.presence = daemon.pid == 0 && reply.kind == Reply::Kind::no_listener ? Presence::absent : Presence::mute;
+}
+
+base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invocation) {
+  auto all = candidates(invocation.socket);
+  const bool has_file = !invocation.arguments.empty();
+  if (!has_file && !all.empty() && (all.size() == 1 || all.front().status_socket == status_socket(invocation.socket)))
+    return std::move(all.front());
+  auto [path, config_id] =
+      parser::parse_node_argument(has_file ? invocation.arguments.front() : daemon::find_default_config().file);
+  const DaemonFile wanted{std::move(path), std::move(config_id)};
+  const auto found = std::ranges::find_if(all, [&](const ExaminedDaemon &one) {
+    return !invocation.socket.empty() || is_same_file(one.file.path, wanted.path);
+  });
+  if (found != all.end()) {
+    found->file = {wanted.path, wanted.config_id.empty() ? found->file.config_id : wanted.config_id};
+    return std::move(*found);
+  }
+  if (!has_file && !all.empty())
+    return base::unexpected("several daemons run; name a FILE, or choose one:" + daemon_list(all_daemons()));
+  return ExaminedDaemon{.file = wanted, .view = {.presence = all.empty() ? Presence::absent : Presence::other_file}};
+}
+
+ExaminedConfig read_config(const ExaminedDaemon &daemon, bool wants_file) {
+  if (const auto &page = daemon.view.page; page && page->reload.file_is_newer && !wants_file) {
+    const auto reply = send_request(
+        {.socket = control_socket(daemon.status_socket), .target = daemon::running_source_path, .method = "POST"});
+    if (reply.kind == Reply::Kind::answered && reply.status == 200) return {daemon::check_source(reply.body), true};
+  }
+  return {daemon::check_file(daemon.file.path, daemon.file.config_id)};
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,51 @@
+/// What `doctor` has collected about this host: the input of its report. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/api/page.hpp"
+#include "parser/findings/diagnostics.hpp"
+#include "vrrp/doctor/observation.hpp"
+
+namespace sempervivum::ctl {
+
+enum class Presence : std::uint8_t {
+  absent,
+  answers,
+  /// It runs and offers no status, as Debian's keepalived does.
+  mute,
+  hangs,
+  /// Only daemons with other configuration files run.
+  other_file,
+};
+
+struct DaemonView {
+  Presence presence = Presence::absent;
+  std::optional<daemon::StatusPage> page{};
+};
+
+/// A finding of `check`.
+struct FileFinding {
+  parser::FindingId id{};
+  /// "FILE:LINE: MESSAGE"
+  std::string text{};
+  std::string help{};
+  /// The vrrp_instance or the vrrp_script in whose block it is; both are empty for another place.
+  std::string instance{};
+  std::string script{};
+};
+
+struct Evidence {
+  std::string file{};
+  /// The file differs from what the daemon runs, and the daemon's configuration was examined.
+  bool is_from_daemon = false;
+  std::vector<FileFinding> file_findings{};
+  DaemonView daemon{};
+  std::vector<vrrp::ExaminedInstance> instances{};
+  vrrp::Observation seen{};
+};
+
+}  // namespace sempervivum::ctl

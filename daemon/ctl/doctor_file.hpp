@@ -1,0 +1,33 @@
+/// Selects the findings of `check` that can explain a lost VIP or service. Pure.
+#pragma once
+
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "daemon/ctl/doctor_causes.hpp"
+#include "parser/load.hpp"
+
+namespace sempervivum::ctl {
+
+/// Returns the findings that `check` would show, with the blocks that they are in.
+std::vector<FileFinding> file_findings(const parser::Loaded &loaded);
+
+bool has_error(std::span<const FileFinding> findings);
+
+/// What was seen on this host.
+struct Symptoms {
+  /// The names of instances.
+  std::set<std::string> lacks_vip, in_fault, two_masters, failing_master;
+  /// The instances whose VIPs are meant to answer, because they do not have no_accept.
+  std::set<std::string> must_answer;
+  /// The names of trackers that fail or do not run, and of those that fail on a master.
+  std::set<std::string> broken_scripts, failing_on_master;
+};
+
+/// A finding that explains a symptom is reported with it. Without one only the errors are reported, and the findings
+/// about checks that would not notice a dead service.
+std::vector<Cause> file_causes(std::span<const FileFinding> findings, const Symptoms &symptoms);
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,305 @@
+#include "vrrp/doctor/advert_findings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <bitset>
+#include <optional>
+#include <utility>
+
+#include "vrrp/auth/auth_ah.hpp"
+#include "vrrp/auth/auth_hmac.hpp"
+#include "vrrp/driver/plan_advert.hpp"
+
+namespace sempervivum::vrrp {
+namespace {
+
+using base::IpAddress;
+
+/// Returns the first of the instance's VIPs that the router advertises.
+std::optional<IpAddress> shared_vip(const InstancePlan &plan, const SeenRouter &router) {
+  for (const auto &vip : plan.addresses)
+    if (std::ranges::find(router.addresses, vip.address.address) != router.addresses.end()) return vip.address.address;
+  return std::nullopt;
+}
+
+/// Returns why the daemon would drop the router's last advert, or nothing if it would accept it.
+std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRouter &router) {
+  if (router.protocol != advert_protocol(plan)) return RejectReason::auth_type_mismatch;
+  std::span<const std::byte> message = router.payload;
+  auto arrival = router.arrival;
+  if (plan.auth == AuthType::ah) {
+    const auto opened = AhAuth{plan.auth_data}.open(arrival.ip_header, message);
+    if (!opened) return opened.error();
+    message = *opened;
+    arrival.authenticated = true;
+  }
+  const auto trailer = plan.hmac ? Trailer::hmac : Trailer::none;
+  auto advert = decode(message, arrival, trailer);
+  if (!advert && may_have_old_checksum(plan, advert.error()))
+    advert = decode(message, {.source = arrival.source, .destination = plan.multicast_group}, trailer);
+  if (!advert) return advert.error();
+  const auto found = mismatch(*advert, arrival, expectation_of(plan, {}, IpAddress::any(plan.family))).reject;
+  if (found || !plan.hmac) return found;
+  const WallTime at{std::chrono::duration_cast<WallTime::duration>(arrival.stamp)};
+  return HmacAuth{*plan.hmac, plan.peers.size()}.judge(message.first(message.size() - advert->trailer.size()),
+                                                       advert->trailer, arrival.source, at);
+}
+
+/// Returns the commands that allow the router's adverts. They are derived from table and chain names, not from rules.
+std::string filter_help(const std::vector<FilterChain> &chains, const SeenRouter &router) {
+  const auto &source = router.arrival.source;
+  const auto &destination = router.arrival.destination;
+  if (std::ranges::find(chains, "firewalld", &FilterChain::table) != chains.end())
+    return fmt::format("firewall-cmd --permanent --add-protocol={} && firewall-cmd --reload",
+                       router.protocol == ah_protocol ? "ah" : "vrrp");
+  if (std::ranges::any_of(chains, [](const FilterChain &chain) { return chain.name.starts_with("ufw"); }))
+    return fmt::format("ufw allow from {} to {}", source.to_string(), destination.to_string());
+  const std::string_view other_family = source.family() == base::Family::ipv4 ? "ip6" : "ip";
+  std::vector<std::string> commands;
+  for (const auto &[family, table, name, is_input] : chains)
+    if (is_input && family != other_family)
+      commands.push_back(
+          fmt::format("nft insert rule {} {} {} meta l4proto {} accept", family, table, name, router.protocol));
+  if (commands.empty())
+    return fmt::format("let IP protocol {} to {} through the packet filter", router.protocol, destination.to_string());
+  return fmt::format("{}", fmt::join(commands, "\n"));
+}
+
+bool is_own_address(const ExaminedInstance &instance, const IpAddress &address) {
+  if (instance.plan.source && instance.has_source) return address == *instance.plan.source;
+  return std::ranges::find(instance.own_addresses, address) != instance.own_addresses.end();
+}
+
+/// Returns whether the instance's socket would receive the router's adverts if nothing filtered them.
+bool is_addressed_to(const ExaminedInstance &instance, const SeenRouter &router) {
+  const auto &destination = router.arrival.destination;
+  return instance.plan.unicast() ? is_own_address(instance, destination) : destination == instance.plan.multicast_group;
+}
+
+bool is_delivered(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router) {
+  return seen.delivered.contains({instance.link, router.arrival.source, router.vrid});
+}
+
+/// Examines the adverts of one router.
+class RouterCheck {
+ public:
+  RouterCheck(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router, Diagnosis &result)
+      : instance_{instance},
+        plan_{instance.plan},
+        seen_{seen},
+        router_{router},
+        sender_{router.arrival.source.to_string()},
+        result_{result} {}
+
+  void run() {
+    const auto vip = shared_vip(plan_, router_);
+    if (router_.impostor) return check_impostor();
+    if (is_own_address(instance_, router_.arrival.source)) return;
+    if (router_.vrid != plan_.router.vrid) {
+      if (vip) report_other_vrid(*vip);
+      return;
+    }
+    if (!vip && !is_addressed_to(instance_, router_)) return;
+    if (plan_.source == router_.arrival.source) return report_copied_source();
+    if (!vip && !plan_.addresses.empty() && !router_.addresses.empty() && !is_listed_peer())
+      return report_vrid_in_use();
+    if (is_dropped_here() || is_refused()) return;
+    check_vips();
+    if (plan_.unicast() && !is_listed_peer()) return report_unlisted_peer();
+    check_second_master();
+  }
+
+ private:
+  void report(FindingKind kind, std::string text, std::string help, std::string split_brain = {}) {
+    result_.add({kind, true, sender_, std::move(text), std::move(split_brain), std::move(help)});
+  }
+
+  bool is_listed_peer() const {
+    return std::ranges::find(plan_.peers, router_.arrival.source, &Peer::address) != plan_.peers.end();
+  }
+  std::string_view source_keyword() const { return plan_.unicast() ? "unicast_src_ip" : "mcast_src_ip"; }
+
+  /// Some networks reflect our own adverts with another hardware address, but those do not answer for the VIP.
+  void check_impostor() {
+    const auto &hardware = *router_.impostor;
+    const bool answers = std::ranges::count(seen_.holders, hardware, &AddressHolder::hardware) > 0;
+    if (router_.vrid != plan_.router.vrid || !shared_vip(plan_, router_) || !answers) return;
+    const auto what = fmt::format("sends its adverts from {}, which is this host's address", sender_);
+    result_.add({FindingKind::source_in_use, true, hardware.to_string(),
+                 fmt::format("{} {}", hardware.to_string(), what), "it " + what,
+                 fmt::format("on that node, set {} to its own address", source_keyword())});
+  }
+
+  void report_copied_source() {
+    report(
+        FindingKind::source_in_use,
+        fmt::format("{} {} is not on this host: another router sends its adverts from it", source_keyword(), sender_),
+        fmt::format("set {} to this host's own address{}", source_keyword(),
+                    plan_.unicast() ? ", and list the other nodes in unicast_peer" : ", or remove it"));
+  }
+
+  void report_other_vrid(const IpAddress &vip) {
+    const auto ours = plan_.router.vrid.value();
+    const auto theirs = router_.vrid.value();
+    const auto what = fmt::format("advertises {} with VRID {}, and ours is {}", vip.to_string(), theirs, ours);
+    report(FindingKind::other_vrid, fmt::format("{} {}", sender_, what),
+           fmt::format("set the same virtual_router_id on all nodes: {} or {}", ours, theirs), "it " + what);
+  }
+
+  void report_vrid_in_use() {
+    report(FindingKind::vrid_in_use,
+           fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_, router_.vrid.value(),
+                       router_.link_name, router_.addresses.front().to_string()),
+           free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes");
+  }
+
+  std::string free_vrid_help() const {
+    std::bitset<256> used;
+    for (const auto &router : seen_.routers)
+      if (is_on_link(instance_, router)) used.set(router.vrid.value());
+    for (const auto &[key, count] : seen_.sent) used.set(std::get<base::Vrid>(key).value());
+    for (std::size_t step = 1; step < used.size(); ++step)
+      if (const auto vrid = (plan_.router.vrid.value() + step) % used.size(); vrid != 0 && !used[vrid])
+        return fmt::format("if that is another cluster, give this one a free virtual_router_id, such as {}", vrid);
+    return "all VRIDs are in use on this network: use unicast_peer";
+  }
+
+  /// Returns whether this host drops the router's adverts before any socket gets them, and reports why.
+  bool is_dropped_here() {
+    if (!is_addressed_to(instance_, router_) || router_.protocol != advert_protocol(plan_) ||
+        is_delivered(instance_, seen_, router_))
+      return false;
+    if (instance_.has_vip && shared_vip(plan_, {.addresses = {router_.arrival.source}}))
+      report(FindingKind::advert_refused,
+             fmt::format("adverts of {} come from a VIP that this host has, so the kernel drops them", sender_),
+             "the address owner is back: restart the daemon here, or use a VIP that is not a node's own address");
+    else if (seen_.not_listened_for.contains(plan_.name))
+      result_.notes.push_back(fmt::format("cannot check whether adverts from {} pass the packet filter", sender_));
+    else
+      report_filter();
+    return true;
+  }
+
+  void report_filter() {
+    const auto &link = router_.link_name;
+    const bool by_route = plan_.family == base::Family::ipv4 && seen_.reverse_path_drops + 1 >= router_.count &&
+                          router_.route_back != link;
+    const auto what = fmt::format("reach {}, and {} drops them", link,
+                                  by_route ? "the reverse path filter (rp_filter)" : "this host's packet filter");
+    const auto route = router_.route_back.empty()
+                           ? fmt::format("there is no route to {}", sender_)
+                           : fmt::format("the route to {} leaves by {}", sender_, router_.route_back);
+    report(by_route ? FindingKind::rp_filter : FindingKind::filtered_here,
+           fmt::format("adverts of {} {}", sender_, what),
+           by_route ? fmt::format("{}; route it by {}, or turn rp_filter off", route, link)
+                    : filter_help(seen_.chains, router_),
+           "its adverts " + what);
+  }
+
+  /// Returns whether the daemon would drop the router's adverts, and reports why.
+  bool is_refused() {
+    const auto &destination = router_.arrival.destination;
+    std::string refused;
+    if (const auto reason = refusal_of(plan_, router_))
+      refused = describe(*reason).words;
+    else if (destination.is_multicast() && destination != plan_.multicast_group)
+      refused = fmt::format("they go to the multicast group {}", destination.to_string());
+    if (refused.empty()) return false;
+    report(FindingKind::advert_refused, fmt::format("adverts of {} are refused: {}", sender_, refused),
+           fmt::format("{}; compare the nodes' files with keepalivedctl check FILE FILE", refused));
+    return true;
+  }
+
+  void check_vips() {
+    const auto &theirs = router_.addresses;
+    const auto is_advertised = [&](const PlannedAddress &vip) {
+      return std::ranges::count(theirs, vip.address.address) > 0;
+    };
+    const auto is_ours = [this](const IpAddress &address) {
+      return shared_vip(plan_, {.addresses = {address}}).has_value();
+    };
+    const auto missing = std::ranges::find_if_not(plan_.addresses, is_advertised);
+    const auto extra = std::ranges::find_if_not(theirs, is_ours);
+    if (missing == plan_.addresses.end() && extra == theirs.end()) return;
+    DoctorFinding finding{.kind = FindingKind::vips_differ,
+                          .is_error = false,
+                          .other = sender_,
+                          .help = "write the same virtual_ipaddress on all nodes; keepalivedctl check on " + sender_ +
+                                  " shows the errors of its file"};
+    if (extra != theirs.end()) {
+      finding.text = fmt::format("{} advertises {}, which is not configured here and is lost at a failover", sender_,
+                                 extra->to_string());
+    } else {
+      const auto &vip = missing->address.address;
+      finding.is_error = !instance_.has_any_vip && std::ranges::count(seen_.holders, vip, &AddressHolder::address) == 0;
+      finding.text = fmt::format("{} is master, and does not advertise {}", sender_, vip.to_string());
+    }
+    result_.add(std::move(finding));
+  }
+
+  /// A peer with several addresses may send from another one than it is listed with, so a backup gets only a note.
+  void report_unlisted_peer() {
+    const auto text = fmt::format("{} advertises to this host, and is not in unicast_peer, which has {}", sender_,
+                                  plan_.peers.front().address.to_string());
+    if (!instance_.has_vip || instance_.is_reported_backup())
+      return result_.notes.push_back(text + "; unless it is that node, it gets no adverts after a failover");
+    report(FindingKind::peer_not_listed, text,
+           fmt::format("write {0} into unicast_peer; if it is listed by another of its addresses, run keepalivedctl "
+                       "doctor on {0}",
+                       sender_));
+  }
+
+  /// If our adverts are not sent, that is the cause, and it is reported elsewhere.
+  void check_second_master() {
+    if (sent_adverts(instance_, seen_) < 2) return;
+    const auto &destination = router_.arrival.destination;
+    const auto &first = instance_.first_address;
+    // keepalived binds its unicast socket to the source address, which is the interface's first one by default.
+    if (!instance_.reported && plan_.unicast() && !plan_.source && first && destination != *first)
+      return report(FindingKind::advert_refused,
+                    fmt::format("adverts of {} go to {}, and keepalived listens only at {}", sender_,
+                                destination.to_string(), first->to_string()),
+                    fmt::format("write unicast_src_ip {}", destination.to_string()));
+    report(FindingKind::not_heard_there,
+           fmt::format("this host is master, and {} keeps advertising with priority {}", sender_,
+                       router_.priority.value()),
+           fmt::format("the cause cannot be seen from this host: run keepalivedctl doctor on {}", sender_));
+  }
+
+  const ExaminedInstance &instance_;
+  const InstancePlan &plan_;
+  const Observation &seen_;
+  const SeenRouter &router_;
+  std::string sender_;
+  Diagnosis &result_;
+};
+
+}  // namespace
+
+bool keeps_advertising(const SeenRouter &router) {
+  return router.count >= 2 && router.priority != base::resign_priority &&
+         router.silent_for < 2 * router.interval + std::chrono::milliseconds{300};
+}
+
+void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {
+  for (const auto &router : seen.routers)
+    if (is_on_link(instance, router) && keeps_advertising(router)) RouterCheck{instance, seen, router, result}.run();
+}
+
+const SeenRouter *heard_master(const ExaminedInstance &instance, const Observation &seen) {
+  const auto found = std::ranges::find_if(seen.routers, [&](const SeenRouter &router) {
+    if (!is_on_link(instance, router) || router.impostor || is_own_address(instance, router.arrival.source))
+      return false;
+    return shared_vip(instance.plan, router) || (has_same_vrid(instance, router) && is_addressed_to(instance, router));
+  });
+  return found == seen.routers.end() ? nullptr : &*found;
+}
+
+bool must_yield_to(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router) {
+  return has_same_vrid(instance, router) && router.priority > instance.plan.router.priority &&
+         is_delivered(instance, seen, router) && !refusal_of(instance.plan, router);
+}
+
+}  // namespace sempervivum::vrrp
