@@ -53,8 +53,8 @@ netlink::IprouteNames::Kind names_kind(parser::RoutingNameKind kind) {
   return Kind::table;
 }
 
-std::set<base::IpAddress> own_addresses() {
-  std::set<base::IpAddress> addresses;
+std::multimap<base::IpAddress, std::string> own_addresses() {
+  std::multimap<base::IpAddress, std::string> addresses;
   ifaddrs *list = nullptr;
   if (getifaddrs(&list) != 0) return addresses;
   const std::unique_ptr<ifaddrs, decltype(&freeifaddrs)> guard{list, &freeifaddrs};
@@ -66,7 +66,9 @@ std::set<base::IpAddress> own_addresses() {
     const auto size = static_cast<socklen_t>(family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
     if (getnameinfo(one->ifa_addr, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) != 0) continue;
     const std::string_view name{text.data()};
-    if (const auto address = base::IpAddress::parse(name.substr(0, name.find('%')))) addresses.insert(*address);
+    const std::string_view label{one->ifa_name};
+    if (const auto address = base::IpAddress::parse(name.substr(0, name.find('%'))))
+      addresses.emplace(*address, label.substr(0, label.find(':')));
   }
   return addresses;
 }
@@ -165,6 +167,14 @@ bool ThisHost::allows_nonlocal_bind(base::Family family) const {
 bool ThisHost::has_address(const base::IpAddress &address) const {
   if (!addresses_) addresses_ = own_addresses();
   return addresses_->contains(address);
+}
+
+std::vector<base::IpAddress> ThisHost::addresses_of(const std::string &interface) const {
+  if (!addresses_) addresses_ = own_addresses();
+  std::vector<base::IpAddress> found;
+  for (const auto &[address, name] : *addresses_)
+    if (name == interface) found.push_back(address);
+  return found;
 }
 
 bool ThisHost::is_local(const base::IpAddress &address) const {

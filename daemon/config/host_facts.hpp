@@ -1,9 +1,11 @@
 /// Looks up the interfaces, addresses, names and scripts of this host for --check.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
+#include <string>
+#include <vector>
 
 #include "base/fd.hpp"
 #include "daemon/host/system_view.hpp"
@@ -32,6 +34,7 @@ class ThisHost final : public parser::HostFacts {
   unsigned cpu_count() const override;
   bool allows_nonlocal_bind(base::Family family) const override;
   bool has_address(const base::IpAddress &address) const override;
+  std::vector<base::IpAddress> addresses_of(const std::string &interface) const override;
   bool is_local(const base::IpAddress &address) const override;
   parser::ScriptFacts script(const parser::Command &command, const parser::Identity *run_as,
                              const parser::GlobalDefs &global) const override;
@@ -47,8 +50,8 @@ class ThisHost final : public parser::HostFacts {
   mutable std::optional<netlink::IprouteNames> names_;
   /// The socket for ioctls. It stays in the network namespace in which it was opened.
   base::UniqueFd socket_;
-  /// Read on first use.
-  mutable std::optional<std::set<base::IpAddress>> addresses_;
+  /// Each address with the name of its interface. Read on first use.
+  mutable std::optional<std::multimap<base::IpAddress, std::string>> addresses_;
   mutable netlink::LocalRoutes local_routes_;
   mutable std::unique_ptr<ThisHost> within_;
 };

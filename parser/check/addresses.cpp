@@ -156,9 +156,9 @@ void check_authentication(const Config &config, const SettingLocator &places, Di
   for (const auto &instance : config.instances) {
     const auto &authentication = instance.authentication;
     if (!authentication) continue;
-    const auto add = [&](FindingId id, std::string_view message) -> Finding & {
+    const auto add = [&](FindingId id, std::string_view message, std::string help) -> Finding & {
       return diagnostics.add(id, places.of(instance.span, "authentication"),
-                             fmt::format("({}) {}", instance.name, message));
+                             fmt::format("({}) {}", instance.name, message), std::move(help));
     };
     const bool strict = is_strict(config, instance);
     const bool version_3 = deduced_version(config, instance) == VrrpVersion::v3;
@@ -172,15 +172,17 @@ void check_authentication(const Config &config, const SettingLocator &places, Di
           .implied = !authentication->type;
     if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
     if (overruled && version_3)
-      add(FindingId::password_v3, "VRRP version 3 has no authentication; it is ignored");
+      add(FindingId::password_v3, "VRRP version 3 has no authentication; it is ignored", "remove the block");
     else if (overruled)
-      add(FindingId::ignored_setting, "auth_type AH is for IPv4 only; authentication is ignored");
+      add(FindingId::ignored_setting, "auth_type AH is for IPv4 only; authentication is ignored", "remove the block");
     else if (authentication->type && authentication->password.empty())
-      add(FindingId::authentication_incomplete, "there is no auth_pass; authentication is ignored").implied =
-          is_already_reported(config, instance, "auth_pass", diagnostics);
+      add(FindingId::authentication_incomplete, "there is no auth_pass; authentication is ignored",
+          "add `auth_pass PASSWORD` on all nodes, at the same time")
+          .implied = is_already_reported(config, instance, "auth_pass", diagnostics);
     else if (!authentication->type)
-      add(FindingId::no_auth_type, "there is no auth_type; authentication is ignored").implied =
-          is_already_reported(config, instance, "auth_type", diagnostics);
+      add(FindingId::no_auth_type, "there is no auth_type; authentication is ignored",
+          "add `auth_type PASS` on all nodes, at the same time")
+          .implied = is_already_reported(config, instance, "auth_type", diagnostics);
   }
 }
 

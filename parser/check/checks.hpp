@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "parser/check/script_facts.hpp"
 #include "parser/findings/diagnostics.hpp"
@@ -58,6 +59,8 @@ class HostFacts {
   virtual bool allows_nonlocal_bind(base::Family) const { return false; }
   /// Whether the address is configured on an interface of this host.
   virtual bool has_address(const base::IpAddress &) const { return false; }
+  /// Returns the addresses of an interface, including those with a label.
+  virtual std::vector<base::IpAddress> addresses_of(const std::string &) const { return {}; }
   /// Whether the kernel treats the address as local, which a route of type local is enough for. True if that is
   /// unknown.
   virtual bool is_local(const base::IpAddress &address) const { return has_address(address); }
@@ -89,12 +92,20 @@ void check_groups(const Config &config, Diagnostics &diagnostics);
 void check_routes(const Config &config, Diagnostics &diagnostics);
 /// Shell syntax in commands, which are run without a shell.
 void check_commands(const Config &config, Diagnostics &diagnostics);
+/// Whether the word that is read as the command's user, or as its program, is shell syntax. check_commands() reports
+/// that.
+bool has_shell_syntax_as_user(const Command &command);
+bool has_shell_syntax_as_program(const Command &command);
 void check_services(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
 /// The health checks of real servers.
 void check_probes(const Config &config, Diagnostics &diagnostics);
+/// Real servers without a health check.
+void check_unchecked_servers(const Config &config, Diagnostics &diagnostics);
 void check_sessions(const Config &config, Diagnostics &diagnostics);
 void check_host_network(const Config &config, const SettingLocator &places, const HostFacts &host,
                         Diagnostics &diagnostics);
+/// VIPs that the host needs for itself, and virtual servers on addresses that it does not have.
+void check_host_addresses(const Config &config, const HostFacts &host, Diagnostics &diagnostics);
 /// Interfaces that exist but are of the wrong kind.
 void check_link_kinds(const Config &config, const SettingLocator &places, const HostFacts &host,
                       Diagnostics &diagnostics);

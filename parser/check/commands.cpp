@@ -2,13 +2,16 @@
 #include "parser/model/commands.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "parser/check/checks.hpp"
+#include "parser/schema/command_secrets.hpp"
 #include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
 
@@ -16,16 +19,13 @@ namespace sempervivum::parser {
 
 namespace {
 
-std::string_view base_name(std::string_view path) {
-  const auto slash = path.rfind('/');
-  return slash == std::string_view::npos ? path : path.substr(slash + 1);
-}
+using CommandLine = std::vector<std::string>;
 
 /// Whether the program passes its arguments to a local or remote shell.
 bool invokes_shell(std::string_view word) {
   constexpr auto shells = std::to_array<std::string_view>({"sh", "bash", "dash", "ash", "zsh", "ksh", "busybox", "ssh",
                                                            "su", "runuser", "eval", "watch", "xargs", "parallel"});
-  return std::ranges::find(shells, base_name(word)) != shells.end();
+  return std::ranges::find(shells, program_name(word)) != shells.end();
 }
 
 /// `>`, `2>&1`, `>>/var/log/x`, `<file`; but `>5`, `>=` and `<title>` may be arguments.
@@ -52,43 +52,118 @@ bool is_shell_syntax(std::string_view word) {
 }
 
 /// Returns the first word that is shell syntax, or null.
-const std::string *shell_word(const Command &command) {
-  const auto &argv = command.argv;
+const std::string *shell_word(const CommandLine &argv) {
   if (std::ranges::any_of(argv, invokes_shell)) return nullptr;
   const auto found = std::ranges::find_if(argv, is_shell_syntax);
   if (found != argv.end()) return &*found;
   // A lone `;` is valid for find(1), where it ends -exec.
   const auto separator = std::ranges::find(argv, ";");
-  return separator != argv.end() && base_name(argv.front()) != "find" ? &*separator : nullptr;
+  return separator != argv.end() && program_name(argv.front()) != "find" ? &*separator : nullptr;
 }
 
-std::string joined_words(const std::vector<std::string> &argv) {
-  std::string line;
-  for (const auto &word : argv) {
-    if (!line.empty()) line += ' ';
-    const bool grouped = word.empty() || word.find_first_of(" \t\n") != std::string::npos;
-    line += grouped ? fmt::format("\\\"{}\\\"", word) : word;
-  }
-  return line;
+/// Returns the part of a masked word that makes it shell syntax.
+std::string_view syntax_of(std::string_view word) {
+  for (const std::string_view syntax : {"$(", "$", ">", "<", ";"})
+    if (word.find(syntax) != word.npos) return syntax;
+  return "a backquote";
+}
+
+/// /bin/sh is dash on Debian, which reads `&>` as `&` and `>`, so that a check always succeeds.
+bool needs_bash(std::string_view word) {
+  const auto has = [=](std::string_view part) { return word.find(part) != word.npos; };
+  return has("&>") || has("|&") || has("/dev/tcp/") || has("/dev/udp/") || has("<<<") || has("<(") || has(">&/") ||
+         word == ">&" || word == "[[" || word == "==" || word == "source";
+}
+
+/// Whether the word means the same inside the two pairs of quotes of a proposed line.
+bool needs_no_quoting(std::string_view word) { return !word.empty() && word.find_first_of(" \t\n\"'\\$") == word.npos; }
+
+/// Returns advice for a check that would succeed in a shell even while its service is down, or an empty string.
+std::string always_succeeds(const CommandLine &argv) {
+  const auto has = [&](std::string_view name) { return std::ranges::find(argv, name, program_name) != argv.end(); };
+  const auto is_full = [](std::string_view word) {
+    return word == "--full" || (word.starts_with('-') && !word.starts_with("--") && word.find('f') != word.npos);
+  };
+  if ((has("ps") && (has("grep") || has("egrep"))) || (has("pgrep") && std::ranges::any_of(argv, is_full)))
+    return "in a shell this search may find itself and always succeed; write \"pidof NAME\" with the name of the "
+           "process";
+  if (argv.back() == "&") return "remove the `&`: a check in the background always succeeds";
+  constexpr auto filters = std::to_array<std::string_view>({"wc", "head", "tail", "cut", "tee", "cat", "sed", "tr"});
+  const auto pipe = std::find(argv.rbegin(), argv.rend(), "|");
+  if (pipe == argv.rend() || pipe == argv.rbegin()) return {};
+  const auto last = std::ranges::find(filters, program_name(*pipe.base()));
+  if (last == filters.end()) return {};
+  return fmt::format("only the exit status counts, and that of {0} is always 0; remove {0} and its `|`", *last);
+}
+
+/// The daemon appends arguments to these commands, which `sh -c` would not pass on.
+std::set<const Command *> commands_with_appended_arguments(const Config &config) {
+  std::set<const Command *> commands;
+  const auto add = [&](const OptionalCommand &command) {
+    if (command) commands.insert(&*command);
+  };
+  for (const auto &instance : config.instances) add(instance.notify.notify);
+  for (const auto &group : config.sync_groups) add(group.notify.notify);
+  for (const auto *fifo : {&config.global.notify_fifo, &config.global.vrrp_notify_fifo, &config.global.lvs_notify_fifo})
+    add(fifo->script);
+  return commands;
+}
+
+/// Proposes a line only if it can be pasted as it is.
+std::string shell_advice(const CommandLine &argv, bool gets_arguments, bool may_propose) {
+  const std::string_view shell = std::ranges::any_of(argv, needs_bash) ? "/bin/bash" : "/bin/sh";
+  if (may_propose && !gets_arguments && masked_command(argv) == argv && std::ranges::all_of(argv, needs_no_quoting))
+    return fmt::format("write \"{} -c '{}'\"", shell, fmt::join(argv, " "));
+  return fmt::format("move the command into a script that begins with #!{}{}, and name that script here", shell,
+                     gets_arguments ? " and passes \"$@\" to the program" : "");
+}
+
+/// Reports shell syntax after the command's closing quote, as in `notify_master "/x" > /tmp/y`.
+bool check_identity(const Command &command, bool gets_arguments, Diagnostics &diagnostics) {
+  if (!has_shell_syntax_as_user(command)) return false;
+  auto argv = command.argv;
+  argv.push_back(command.run_as->user);
+  if (command.run_as->group) argv.push_back(*command.run_as->group);
+  diagnostics.add(FindingId::shell_syntax, command.span,
+                  "no shell runs this: the words after the command are read as its user and group, so it is not run",
+                  shell_advice(argv, gets_arguments, false));
+  return true;
+}
+
+void check_shell_syntax(const Command &command, CommandRole role, bool gets_arguments, Diagnostics &diagnostics) {
+  const auto *word = shell_word(command.argv);
+  if (!word) return;
+  const auto shown = masked_command(command.argv);
+  const auto index = static_cast<std::size_t>(word - command.argv.data());
+  const auto syntax = shown[index] == *word ? std::string_view{*word} : syntax_of(*word);
+  const auto use = index == 0 ? std::string{"read as the name of a program"}
+                              : fmt::format("handed to {} as an argument", shown.front());
+  auto help = role == CommandRole::notify ? std::string{} : always_succeeds(command.argv);
+  if (help.empty()) help = shell_advice(command.argv, gets_arguments, true);
+  diagnostics.add(FindingId::shell_syntax, command.span, fmt::format("no shell runs this: `{}` is {}", syntax, use),
+                  std::move(help));
 }
 
 }  // namespace
 
+bool has_shell_syntax_as_user(const Command &command) {
+  return command.run_as && (is_shell_syntax(command.run_as->user) || command.argv.back().ends_with('>'));
+}
+
+bool has_shell_syntax_as_program(const Command &command) { return shell_word(command.argv) == command.argv.data(); }
+
 void check_commands(const Config &config, Diagnostics &diagnostics) {
-  for_each_command(config, [&](const Command &command, const Identity *, CommandRole) {
+  const auto with_arguments = commands_with_appended_arguments(config);
+  for_each_command(config, [&](const Command &command, const Identity *, CommandRole role) {
     if (begins_with_typographic_quote(command.argv.front())) {
       diagnostics.add(FindingId::typographic_quotes, command.span,
                       fmt::format("the typographic quotes are a part of the name {}", command.argv.front()),
                       "keepalived does not treat them as quotes; type \"");
       return;
     }
-    const auto *word = shell_word(command);
-    if (!word) return;
-    const auto shown = masked_command(command.argv);
-    const auto &shown_word = shown[static_cast<std::size_t>(word - command.argv.data())];
-    diagnostics.add(FindingId::shell_syntax, command.span,
-                    fmt::format("no shell runs this: `{}` is handed to {} as an argument", shown_word, shown.front()),
-                    fmt::format("write \"/bin/sh -c '{}'\"", joined_words(shown)));
+    const bool gets_arguments = with_arguments.contains(&command);
+    if (!check_identity(command, gets_arguments, diagnostics))
+      check_shell_syntax(command, role, gets_arguments, diagnostics);
   });
 }
 

@@ -14,6 +14,7 @@ void check_on_host(const Config &config, const SettingLocator &places, const Hos
   if (network) {
     check_host_network(config, places, *network, diagnostics);
     check_link_kinds(config, places, *network, diagnostics);
+    check_host_addresses(config, *network, diagnostics);
   } else {
     diagnostics.add(FindingId::hidden_namespace, {},
                     "interfaces are not checked: permission denied for the network namespace", "run this as root");
@@ -53,6 +54,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   check_probes(config, diagnostics);
   check_sessions(config, diagnostics);
   if (host) check_small_weights(config, places, diagnostics);
+  if (host) check_unchecked_servers(config, diagnostics);
   // The host checks need the namespace.
   if (namespace_missing)
     diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));

@@ -8,6 +8,7 @@
 #include "parser/check/checks.hpp"
 #include "parser/model/commands.hpp"
 #include "parser/schema/atoms.hpp"
+#include "parser/schema/secrets.hpp"
 
 namespace sempervivum::parser {
 
@@ -30,7 +31,9 @@ FindingId finding_for(Verdict verdict, CommandRole role, bool own_user) {
   return tracker ? FindingId::script_not_found : FindingId::notify_not_found;
 }
 
-std::string_view advice(Verdict verdict) {
+std::string_view advice(Verdict verdict, const Command &command) {
+  if (verdict == Verdict::unknown_user && command.run_as)
+    return "the word after the command is its user: name an existing one, or move the word inside the quotes";
   switch (verdict) {
     case Verdict::not_found: return "use the full path, and quote the command together with its arguments";
     case Verdict::not_executable: return "chmod +x, and name a user that may run it with `user` or `script_user`";
@@ -141,10 +144,12 @@ class HostCheck {
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
     auto &finding = diagnostics_.add(
         finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
-        fmt::format("script {} is {}: {}", given.argv.front(), runs ? "not safe" : "not used", facts.reason),
+        fmt::format("script {} is {}: {}", masked_command(given.argv).front(), runs ? "not safe" : "not used",
+                    facts.reason),
         swallowed ? fmt::format("`{}` is read as a user name: put the command and its arguments in quotes",
                                 given.run_as->user)
-                  : std::string{advice(facts.verdict)});
+                  : std::string{advice(facts.verdict, given)});
+    if (has_shell_syntax_as_user(given) || has_shell_syntax_as_program(given)) finding.implied = true;
     // A missing user is reported once, however many scripts need it.
     if (facts.verdict == Verdict::unknown_user && !run_as) {
       finding.implied = finding.implied || unknown_user_;

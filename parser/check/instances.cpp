@@ -56,7 +56,8 @@ class InstanceCheck {
 
   void loopback() {
     if (instance_.interface == "lo")
-      add(FindingId::loopback_interface, "interface", "VRRP does not work on the loopback interface");
+      add(FindingId::loopback_interface, "interface", "VRRP does not work on the loopback interface",
+          "name the interface that leads to the other nodes");
   }
 
   void missing(FindingId id, std::string_view keyword, std::string message, std::string help) {
@@ -85,8 +86,10 @@ class InstanceCheck {
     add(limited ? FindingId::advert_interval_range : FindingId::advert_interval_rounded, "advert_int",
         fmt::format("advert_int {} becomes {} in VRRP version {}", in_seconds(wanted), in_seconds(used),
                     static_cast<int>(version)),
-        version == VrrpVersion::v2 ? "version 2 has whole seconds; `version 3` allows hundredths"
-                                   : "version 3 has hundredths of a second up to 40.95");
+        version == VrrpVersion::v2
+            ? fmt::format("write `advert_int {}`; only `version 3`, on all nodes, has fractions of a second",
+                          in_seconds(used))
+            : fmt::format("write `advert_int {}`: version 3 has hundredths of a second up to 40.95", in_seconds(used)));
   }
 
   void state() {
@@ -104,7 +107,7 @@ class InstanceCheck {
           "remove one of the two");
     if (master && !owner && instance_.authentication && instance_.authentication->type == AuthType::ah)
       add(FindingId::ah_with_master, "authentication/auth_type",
-          "auth_type AH cannot be used with `state MASTER`; BACKUP is used");
+          "auth_type AH cannot be used with `state MASTER`; BACKUP is used", "use `state BACKUP`");
   }
 
   void priority() {
@@ -173,7 +176,8 @@ class InstanceCheck {
         diagnostics_.add(FindingId::strict_unreachable, first.span,
                          fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses",
                                      instance_.name, first.prefix.address.to_string()),
-                         "remove vrrp_strict; or use `version 3` and `accept` on all nodes");
+                         fmt::format("remove {}; or use `version 3` and `accept` on all nodes",
+                                     instance_.strict_mode ? "strict_mode" : "vrrp_strict"));
     finding.implied = finding.implied || reported;
   }
 
@@ -210,7 +214,8 @@ class InstanceCheck {
     for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))
         diagnostics_.add(FindingId::own_address_as_peer, peer.span,
-                         fmt::format("{} is this node's own address", peer.address.to_string()));
+                         fmt::format("{} is this node's own address", peer.address.to_string()),
+                         "list only the other nodes' addresses");
       if (peer.min_ttl.value_or(0) > peer.max_ttl.value_or(255))
         diagnostics_.add(FindingId::doubtful_value, peer.span,
                          "min_ttl is above max_ttl, so all adverts of this peer are dropped");
@@ -221,7 +226,7 @@ class InstanceCheck {
     if (instance_.garp_master_repeat == 0U || instance_.garp_master_refresh_repeat == 0U)
       add(FindingId::zero_repeat,
           instance_.garp_master_repeat == 0U ? "garp_master_repeat" : "garp_master_refresh_repeat",
-          "garp_master_repeat and garp_master_refresh_repeat must be at least 1");
+          "garp_master_repeat and garp_master_refresh_repeat must be at least 1", "write 1");
   }
 
   void addresses() {

@@ -62,7 +62,8 @@ void check_vmac(const LinkReporter &report) {
   const bool unicast = !instance.unicast_peer.empty() || instance.unicast_fault_no_peer;
   if (unicast && instance.use_vmac && !instance.vmac_xmit_base)
     report.add(FindingId::vmac_without_xmit_base, "use_vmac",
-               "unicast adverts with a VMAC need vmac_xmit_base, which is enabled automatically");
+               "unicast adverts with a VMAC need vmac_xmit_base, which is enabled automatically",
+               "add `vmac_xmit_base`");
   if (instance.vmac_xmit_base && !instance.use_vmac)
     report.add(FindingId::ignored_setting, "vmac_xmit_base", "vmac_xmit_base has no effect without use_vmac");
   if (instance.promote_secondaries && (instance.use_vmac || instance.use_ipvlan))

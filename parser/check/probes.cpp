@@ -1,6 +1,7 @@
 // Checks the health checks of real servers for missing settings and undefined references.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -114,7 +115,27 @@ class ProbeCheck {
   Diagnostics &diagnostics_;
 };
 
+bool has_health_check(const RealServer &real) {
+  return !real.misc_check.empty() || !real.smtp_check.empty() || !real.tcp_check.empty() || !real.ping_check.empty() ||
+         !real.udp_check.empty() || !real.http_get.empty() || !real.ssl_get.empty() || !real.dns_check.empty() ||
+         !real.file_check.empty() || !real.bfd_check.empty();
+}
+
 }  // namespace
+
+void check_unchecked_servers(const Config &config, Diagnostics &diagnostics) {
+  // After an error the check may be missing because of it.
+  if (diagnostics.count(Severity::error) > 0) return;
+  for (const auto &server : config.virtual_servers) {
+    const auto real = std::ranges::find_if_not(server.real_server, has_health_check);
+    if (real == server.real_server.end()) continue;
+    const bool has_tcp_port = server.protocol == Protocol::tcp && (real->service.port || server.service.port);
+    diagnostics.add(FindingId::unchecked_real_server, real->span,
+                    fmt::format("real_server {} has no health check: it gets connections also while it is down",
+                                real->service.address.to_string()),
+                    fmt::format("add a check such as `{} {{ }}`", has_tcp_port ? "TCP_CHECK" : "PING_CHECK"));
+  }
+}
 
 void check_probes(const Config &config, Diagnostics &diagnostics) {
   ProbeCheck check{config, diagnostics};

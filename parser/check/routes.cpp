@@ -20,11 +20,24 @@ void check_protocol(const Line &line, Diagnostics &diagnostics) {
   constexpr unsigned own_protocol = 18;
   if (line.no_track || !line.protocol || line.protocol == "keepalived" || read_unsigned(*line.protocol) == own_protocol)
     return;
-  diagnostics.add(FindingId::ignored_setting, line.span, "`protocol` is ignored unless the line has `no_track`");
+  diagnostics.add(FindingId::ignored_setting, line.span, "`protocol` is ignored unless the line has `no_track`",
+                  "remove it, or add `no_track`");
 }
 
 bool is_router_preference(std::string_view text) {
   return text == "low" || text == "medium" || text == "high" || read_unsigned(text).value_or(UINT64_MAX) <= UINT8_MAX;
+}
+
+/// The kernel refuses `dev` for a route that discards its packets, and next hops have interfaces of their own.
+std::string untracked_route_advice(const Route &route) {
+  const bool discards = route.type == RouteType::blackhole || route.type == RouteType::unreachable ||
+                        route.type == RouteType::prohibit || route.type == RouteType::throw_;
+  const std::string_view untrack = !route.track_group ? "add `no_track`"
+                                   : route.no_track   ? "remove `track_group`"
+                                                      : "replace `track_group` and its name with `no_track`";
+  if (discards) return std::string{untrack};
+  if (!route.nexthop.empty() && !route.track_group) return fmt::format("{} before the first `nexthop`", untrack);
+  return fmt::format("name its interface with `dev`, or {}", untrack);
 }
 
 void check_route(const Route &route, Diagnostics &diagnostics) {
@@ -43,8 +56,7 @@ void check_route(const Route &route, Diagnostics &diagnostics) {
   check_protocol(route, diagnostics);
   if (!route.dev && (!route.no_track || route.track_group))
     diagnostics.add(FindingId::route_not_tracked, route.span, "a route without an interface cannot be tracked",
-                    route.track_group ? "name its interface with `dev`, or remove `track_group`"
-                                      : "name its interface with `dev`, or add `no_track`");
+                    untracked_route_advice(route));
 }
 
 void check_rule(const Rule &rule, Diagnostics &diagnostics) {

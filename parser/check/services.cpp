@@ -83,11 +83,11 @@ class ServiceCheck {
   }
 
   void settings() {
-    if (!server_.lb_algo) lacks("lb_algo", "has no lb_algo; wlc is used");
+    if (!server_.lb_algo) lacks("lb_algo", "has no lb_algo; wlc is used", "add `lb_algo wlc`");
     const bool inherits_method =
         (server_.sorry_server && !server_.sorry_server_lvs_method) ||
         std::ranges::any_of(server_.real_server, [](const RealServer &real) { return !real.lvs_method; });
-    if (!server_.lb_kind && inherits_method) lacks("lb_kind", "has no lb_kind; NAT is used");
+    if (!server_.lb_kind && inherits_method) lacks("lb_kind", "has no lb_kind; NAT is used", "add `lb_kind NAT`");
     if (has_addresses() && !server_.protocol)
       lacks("protocol", "has no protocol; UDP is used", "most services want `protocol TCP`");
     if (!has_addresses() && server_.protocol)
@@ -196,11 +196,12 @@ class ServiceCheck {
     if (wanted > total)
       add(FindingId::quorum_unreachable,
           fmt::format("needs a quorum of {}, but the total weight of its real servers is {}", wanted, total),
-          fmt::format("lower `quorum` to {} at most, or raise the weights", total));
+          total > 0 ? fmt::format("lower `quorum` to {} at most, or raise the weights", total) : "raise the weights");
     const auto used = std::min(wanted, total);
     if (server_.hysteresis && *server_.hysteresis >= used)
       add(FindingId::hysteresis_too_large,
-          fmt::format("has a hysteresis of {}, which must be less than the quorum of {}", *server_.hysteresis, used));
+          fmt::format("has a hysteresis of {}, which must be less than the quorum of {}", *server_.hysteresis, used),
+          used > 0 ? fmt::format("lower `hysteresis` to {} at most", used - 1) : "remove `hysteresis`");
   }
 
   /// Checks a real server and returns its weight, or 0 if it is ignored.
@@ -216,7 +217,8 @@ class ServiceCheck {
       return 0;
     }
     if (repeated(real)) {
-      add(FindingId::duplicate_real_server, real.span, "this real server is listed twice; the second one is ignored");
+      add(FindingId::duplicate_real_server, real.span, "this real server is listed twice; the second one is ignored",
+          "remove one of the two");
       return 0;
     }
     port(real);

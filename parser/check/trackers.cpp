@@ -34,17 +34,22 @@ void check_script(const Script &script, std::uint32_t end, Diagnostics &diagnost
         .implied = diagnostics.explained("script", script.span.line, end);
   check_weight(script.weight, script.span, diagnostics);
   if (script.timeout && *script.timeout > script.interval)
-    diagnostics.add(FindingId::interval_shorter_than_timeout, script.span,
-                    fmt::format("vrrp_script {}: the timeout is longer than the interval", script.name),
-                    "runs are skipped while one is still in progress");
+    diagnostics.add(
+        FindingId::interval_shorter_than_timeout, script.span,
+        fmt::format("vrrp_script {}: the timeout is longer than the interval", script.name),
+        "runs are skipped while one is still in progress; raise `interval` to the timeout, or lower `timeout`");
 }
 
 /// Suggestions are skipped when there are too many names or findings, because the search would be slow.
-template <class Map>
-std::string suggestion(std::string_view word, const Map &known, const Diagnostics &diagnostics) {
+/// A name that the list has already is not suggested, because it would then be there twice.
+template <class Map, class List>
+std::string suggestion(std::string_view word, const Map &known, const List &list, const Diagnostics &diagnostics) {
   if (known.size() > max_candidates || diagnostics.has_many_findings()) return {};
   std::vector<std::string_view> names;
-  for (const auto &[name, unused] : known) names.push_back(name);
+  std::set<std::string_view> listed;
+  for (const auto &item : list) listed.insert(item.name);
+  for (const auto &[name, unused] : known)
+    if (!listed.contains(name)) names.push_back(name);
   return did_you_mean(word, names);
 }
 
@@ -73,15 +78,16 @@ class Names {
     for (const auto &track : tracks) {
       const auto found = known_.find(track.name);
       if (found == known_.end())
-        unknown(owner, track, diagnostics);
+        unknown(owner, track, tracks, diagnostics);
       else if (found->second.is_set() && track.span.is_set() && found->second.line > track.span.line)
         later(track, found->second, diagnostics);
     }
   }
 
  private:
-  void unknown(std::string_view owner, const Track &track, Diagnostics &diagnostics) const {
-    auto help = suggestion(track.name, known_, diagnostics);
+  void unknown(std::string_view owner, const Track &track, const std::vector<Track> &tracks,
+               Diagnostics &diagnostics) const {
+    auto help = suggestion(track.name, known_, tracks, diagnostics);
     diagnostics
         .add(FindingId::unknown_tracked_object, track.span,
              fmt::format("({}) there is no {} `{}`; it is not tracked", owner, kind_, track.name), std::move(help))
@@ -148,7 +154,8 @@ void check_unused(const Config &config, Diagnostics &diagnostics) {
   for (const auto &script : config.scripts)
     if (script.script && !used.contains(script.name))
       diagnostics.add(FindingId::unused_script, script.span,
-                      fmt::format("vrrp_script {} is not tracked by anything and does not run", script.name));
+                      fmt::format("vrrp_script {} is not tracked by anything and does not run", script.name),
+                      fmt::format("add `track_script {{ {} }}` to an instance, or remove the block", script.name));
 }
 
 using Instances = std::map<std::string_view, const VrrpInstance *>;
@@ -159,7 +166,7 @@ void check_members(const Instances &instances, const SyncGroup &group,
     if (!instances.contains(member.name)) {
       diagnostics.add(FindingId::sync_group_member, member.span,
                       fmt::format("there is no vrrp_instance `{}`", member.name),
-                      suggestion(member.name, instances, diagnostics));
+                      suggestion(member.name, instances, group.group, diagnostics));
       continue;
     }
     const auto [home, added] = membership.emplace(member.name, group.name);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "parser/check/checks.hpp"
 #include "parser/check/tracked.hpp"
@@ -114,9 +115,15 @@ void check_small_weights(const Config &config, const SettingLocator &places, Dia
   // By convention a master's priority is 10 above its backups', or 101 against 100.
   constexpr int typical_gap = 10;
   const TrackedObjects objects{config};
+  std::set<std::uint32_t> untracked;
+  for (const auto &finding : diagnostics.findings())
+    if (finding.id == FindingId::defined_later || finding.id == FindingId::unknown_tracked_object)
+      untracked.insert(finding.span.line);
   std::set<std::string_view> reported;
   for (const auto &instance : config.instances) {
-    const PriorityRange priorities{instance, objects.of(instance)};
+    auto effective = objects.of(instance);
+    std::erase_if(effective, [&](const Tracked &tracked) { return untracked.contains(tracked.line->span.line); });
+    const PriorityRange priorities{instance, std::move(effective)};
     const int loss = priorities.highest() - priorities.lowest();
     const bool is_sufficient = loss >= typical_gap || priorities.base() % typical_gap == 1;
     if (instance.state != InitialState::master || loss == 0 || is_sufficient) continue;

@@ -143,14 +143,24 @@ class AddressComparison {
     return is_already_reported("track_script") ? priorities.base() : priorities.highest();
   }
 
+  /// The distance must be less than each weight, or the failure of a check would cause no failover.
+  static std::string priority_advice(const Member &member) {
+    const auto priorities = member.priorities();
+    int distance = 10;
+    for (const auto &tracked : priorities.tracked())
+      if (tracked.loss() > 0) distance = std::clamp(tracked.loss() - 1, 1, distance);
+    return priorities.base() > distance
+               ? fmt::format("give one node a lower priority, such as {}", priorities.base() - distance)
+               : fmt::format("give one node a higher priority, such as {}", priorities.base() + distance);
+  }
+
   void report_equal_priorities(const Member &member, const Member &other) {
     const int priority = priority_of(member);
     add(FindingId::priorities_equal, member.at("priority"), member,
         fmt::format("priority {}, as on {}: when both start at once, both become master, until the one with the lower "
                     "IP address becomes backup",
                     priority, other.name()),
-        priority > 10 ? fmt::format("give one node a lower priority, such as {}", priority - 10)
-                      : "give one node a higher priority")
+        priority_advice(member))
         .related.push_back({other.at("priority"), fmt::format("{}'s is here", other.name())});
   }
 

@@ -12,6 +12,7 @@
 #include "parser/cluster/nodes.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/atoms.hpp"
+#include "parser/schema/command_secrets.hpp"
 
 namespace sempervivum::parser {
 
@@ -71,9 +72,33 @@ const Command *command_of(const Member &member, const Tracked &tracked) {
   return tracked.kind == Tracked::Kind::script && script && script->script ? &*script->script : nullptr;
 }
 
-/// With nopreempt a weight causes no failover.
-std::string weight_advice(int weight, bool nopreempt) {
-  return fmt::format("{}use `weight -{}` on all nodes", nopreempt ? "remove `nopreempt` and " : "", weight);
+/// Such a check causes a failover without failing.
+bool stops_the_daemon(const Command &command) {
+  const auto words = words_of(command);
+  const auto has = [&](std::string_view word) { return std::ranges::find(words, word, program_name) != words.end(); };
+  return (has("keepalived") || has("keepalived.service")) && (has("stop") || has("killall") || has("pkill"));
+}
+
+bool has_nopreempt(const VirtualRouter &router) {
+  return std::ranges::any_of(router, [](const Member &member) { return member.instance->nopreempt; });
+}
+
+bool is_in_weightless_group(const Member &member) {
+  return std::ranges::any_of(member.node->config().sync_groups, [&](const SyncGroup &group) {
+    return !group.sync_group_tracking_weight &&
+           std::ranges::find(group.group, member.instance->name, &NameReference::name) != group.group.end();
+  });
+}
+
+/// Also names what would keep the weight from causing a failover in either direction.
+std::string weight_advice(int weight, const VirtualRouter &router) {
+  std::string first;
+  if (std::ranges::any_of(router, [](const Member &member) { return is_owner(*member.instance); }))
+    first += "replace priority 255 with 254 and ";
+  if (std::ranges::any_of(router, is_in_weightless_group))
+    first += "add `sync_group_tracking_weight` to the group and ";
+  if (has_nopreempt(router)) first += "remove `nopreempt` and ";
+  return fmt::format("{}use `weight -{}` on all nodes", first, std::min(weight, max_track_weight));
 }
 
 /// A node with its priorities.
@@ -89,7 +114,7 @@ struct Participant {
 /// Checks whether the failure of each tracked object moves a virtual router to another node.
 class FailoverCheck {
  public:
-  FailoverCheck(const VirtualRouter &router, Diagnostics &diagnostics) : diagnostics_{diagnostics} {
+  FailoverCheck(const VirtualRouter &router, Diagnostics &diagnostics) : router_{router}, diagnostics_{diagnostics} {
     for (const auto &member : router) participants_.push_back({member, member.priorities()});
   }
 
@@ -100,6 +125,8 @@ class FailoverCheck {
       for (const auto &tracked : master.priorities.tracked()) {
         const bool ineffective = tracked.dropped || (tracked.loss() > 0 && !matters(master, tracked));
         if (!ineffective || reported.contains(tracked.name())) continue;
+        const auto *command = command_of(master.member, tracked);
+        if (!tracked.dropped && command && stops_the_daemon(*command)) continue;
         if (tracked.dropped)
           add_dropped(master.member, tracked, next_master(master));
         else
@@ -153,8 +180,9 @@ class FailoverCheck {
     const auto &node = *master.member.node;
     diagnostics_
         .add(FindingId::check_without_failover, node.at_weight(tracked),
-             fmt::format("when {} on {}, {} stays there: {}", tracked.failure(), master.name(),
-                         address_of(*master.member.instance), why),
+             fmt::format("when {} on {}, {} stays there: {}{}", tracked.failure(), master.name(),
+                         address_of(*master.member.instance), why,
+                         tracked.kind == Tracked::Kind::script ? " (unless the script stops keepalived)" : ""),
              advice(master, tracked, next))
         .related.push_back(left < best
                                ? Related{next.member.at("nopreempt"), fmt::format("{}'s nopreempt", next.name())}
@@ -168,8 +196,8 @@ class FailoverCheck {
              fmt::format("when {} on {}, {} stays there: {} is ignored, because it has a weight and {} {}",
                          tracked.failure(), master.name(), address_of(*master.instance), tracked.name(),
                          master.instance->name, owner ? "has priority 255" : "is in a vrrp_sync_group"),
-             fmt::format("set `weight 0`: a failure then causes FAULT state, and {} takes over; or {}", next.name(),
-                         owner ? "use a priority below 255" : "add `sync_group_tracking_weight` to the group"))
+             fmt::format("set `weight 0` on all nodes: a failure then causes FAULT state, and {} takes over",
+                         next.name()))
         .related.push_back({next.member.at("priority"), describe_priority(next)});
   }
 
@@ -183,18 +211,19 @@ class FailoverCheck {
   }
 
   /// A check that fails on all nodes at once needs a weight, because in FAULT state no node would have the VIP.
-  static std::string advice(const Participant &master, const Tracked &tracked, const Participant &next) {
+  std::string advice(const Participant &master, const Tracked &tracked, const Participant &next) const {
     const auto &instance = *next.member.instance;
     const base::Duration unit = instance.version == VrrpVersion::v2 ? std::chrono::seconds{1} : *instance.advert_int;
     const auto skew = unit * (256 - next.priorities.highest()) / 256;
     const auto *command = command_of(master.member, tracked);
     const bool shared = command && probed_host(*command);
     const int weight = needed_weight(master, tracked, next);
-    auto by_fault = fmt::format("remove `weight`: a failure then causes FAULT state, and {} takes over in {}",
-                                next.name(), rough_time(skew));
-    const auto by_weight = fmt::format("{}, and {} takes over in about {}", weight_advice(weight, instance.nopreempt),
-                                       next.name(), rough_time(*instance.advert_int * *instance.down_timer_adverts));
-    if (weight == 0 || (instance.nopreempt && !shared)) return by_fault;
+    auto by_fault =
+        fmt::format("remove `weight` on all nodes: a failure then causes FAULT state, and {} takes over in {}",
+                    next.name(), rough_time(skew));
+    const auto by_weight = fmt::format("{}, and {} takes over in about {}", weight_advice(weight, router_), next.name(),
+                                       rough_time(*instance.advert_int * *instance.down_timer_adverts));
+    if (weight == 0 || (has_nopreempt(router_) && !shared)) return by_fault;
     return shared ? by_weight : by_fault + "; or " + by_weight;
   }
 
@@ -208,6 +237,7 @@ class FailoverCheck {
     return other < 2 || weight > max_track_weight ? 0 : std::max(weight, 1);
   }
 
+  const VirtualRouter &router_;
   std::vector<Participant> participants_;
   Diagnostics &diagnostics_;
 };
@@ -277,7 +307,6 @@ class CheckComparison {
   /// Reports a check without a weight that probes the same host from every node.
   void shared(const VirtualRouter &router) {
     const auto &first = router.front();
-    const bool nopreempt = std::ranges::any_of(router, [](const Member &member) { return member.instance->nopreempt; });
     for (const auto &tracked : first.node->objects().of(*first.instance)) {
       const auto *command = command_of(first, tracked);
       const auto host = command && is_fault(tracked) ? probed_host(*command) : std::nullopt;
@@ -293,7 +322,7 @@ class CheckComparison {
           .add(FindingId::fails_everywhere, first.node->at(tracked.line->span),
                fmt::format("when {} does not answer, {} puts all nodes into FAULT state, and no node has {}",
                            host->to_string(), tracked.name(), address_of(*first.instance)),
-               weight_advice(distance_of(router) + 1, nopreempt) + ": then one of them keeps the address")
+               weight_advice(distance_of(router) + 1, router) + ": then one of them keeps the address")
           .related.push_back({last.at("track_script"), fmt::format("{} checks the same host", last.name())});
     }
   }

@@ -38,7 +38,8 @@ constexpr bool is_shown_once_per_message(FindingId id) {
 
 /// All findings of these kinds count as one, whatever their message.
 constexpr bool is_shown_once_per_kind(FindingId id) {
-  return id == FindingId::no_prefix_length || id == FindingId::own_interface_tracked;
+  return id == FindingId::no_prefix_length || id == FindingId::own_interface_tracked ||
+         id == FindingId::unchecked_real_server;
 }
 
 /// Shows a recurring mistake only at its first occurrence.
@@ -72,7 +73,7 @@ Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, st
   ++kept_[index_of(severity)];
   const bool cause = is_cause(id);
   const bool implied = !cause && overlaps_cause(span);
-  if (cause && causes_.size() < max_causes) causes_.push_back(span);
+  if (cause) add_cause(span);
   auto &finding = findings_.emplace_back(Finding{.id = id,
                                                  .span = span,
                                                  .message = clipped(std::move(message)),
@@ -80,6 +81,10 @@ Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, st
                                                  .implied = implied});
   report_invisible(finding);
   return finding;
+}
+
+void Diagnostics::add_cause(SourceSpan span) {
+  if (causes_.size() < max_causes) causes_.push_back(span);
 }
 
 void Diagnostics::keep_only_next() {

@@ -175,6 +175,7 @@ enum class FindingId : std::uint8_t {
   thresholds,
   incomplete_check,
   empty_group,
+  unchecked_real_server,
   // cross checks: the rest
   incomplete_bfd,
   bfd_hops,
@@ -211,6 +212,8 @@ enum class FindingId : std::uint8_t {
   interface_alias,
   no_such_interface,
   unsuitable_interface,
+  vip_is_only_address,
+  foreign_service_address,
   unusable_path,
   unknown_user,
   script_not_found,
@@ -304,6 +307,8 @@ class Diagnostics {
   /// Makes the next finding the only one, for an input that exceeds a limit and so causes all the others. Those still
   /// count for seen() and the exit code.
   void keep_only_next();
+  /// Hides all further findings within `span`, because one that is already reported explains them.
+  void add_cause(SourceSpan span);
   /// Whether `span` overlaps a reported error in the text itself, such as an unknown parameter, which explains a bad
   /// value.
   bool overlaps_cause(SourceSpan span) const;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "parser/schema/suggest.hpp"
+#include "parser/schema/unknown_option.hpp"
 #include "parser/schema/values.hpp"
 
 namespace sempervivum::parser {
@@ -62,7 +63,8 @@ class Builder {
     const bool first = keyword.repeated == Repeated::first_kept;
     diagnostics().add(
         first ? FindingId::duplicate : FindingId::duplicate_ignored, where,
-        fmt::format("`{}` is given a second time; the {} one is kept", keyword.name, first ? "first" : "last"));
+        fmt::format("`{}` is given a second time; the {} one is kept", keyword.name, first ? "first" : "last"),
+        "remove one of the two");
   }
 
   void statement(void *object, const Directive &directive, std::uint32_t at) {
@@ -81,11 +83,10 @@ class Builder {
   void report_obsolete(const Keyword &keyword, SourceSpan where) {
     if (keyword.deprecated || keyword.discouraged)
       diagnostics().add(keyword.deprecated ? FindingId::deprecated : FindingId::discouraged, where,
-                        fmt::format("`{}` is a deprecated keyword", keyword.name),
-                        keyword.alias_of.empty() ? std::string{} : fmt::format("use `{}`", keyword.alias_of));
+                        fmt::format("`{}` is a deprecated keyword", keyword.name), successor_advice(keyword));
     if (!keyword.needless.empty())
       diagnostics().add(FindingId::needless_setting, where,
-                        fmt::format("`{}` has no effect: {}", keyword.name, keyword.needless));
+                        fmt::format("`{}` has no effect: {}", keyword.name, keyword.needless), "remove it");
   }
 
   static bool has_command_quoting(const Directive &directive) {
@@ -98,7 +99,7 @@ class Builder {
     split_words(text(directive), directive.line, words_);
     if (words_.unterminated && !has_command_quoting(directive))
       diagnostics().add(FindingId::unterminated_quote, {directive.line, *words_.unterminated, 1},
-                        "this quote is never closed; the rest of the line is ignored");
+                        "this quote is never closed; the rest of the line is ignored", "close it on the same line");
     Arguments arguments{words_.words, text(directive), directive.line};
     if (skip_keyword) arguments.take();
     return arguments;
@@ -147,7 +148,8 @@ class Builder {
           "give it a line of its own");
     else
       diagnostics().add(FindingId::superfluous_word, word->span,
-                        fmt::format("`{}` takes no more words; this is ignored", keyword.name));
+                        fmt::format("`{}` takes no more words; this is ignored", keyword.name),
+                        begins_foreign_comment(word->text) ? line_advice(word->text) : "remove it");
   }
 
   /// Looks up `name` among the keywords of the directive's own block.
@@ -302,7 +304,8 @@ class Builder {
       } else if (const auto *rest = find_fallback(table)) {
         all_valid &= read_row(*rest, object, arguments);
       } else {
-        all_valid = unknown_option(arguments, table, owner);
+        skip_unknown_option(arguments, words_.words, table, owner, diagnostics());
+        all_valid = false;
         kept &= !table.whole;
       }
     }
@@ -327,7 +330,7 @@ class Builder {
     return false;
   }
 
-  /// Reads one option. Returns whether it was valid, as do read_row() and unknown_option().
+  /// Reads one option. Returns whether it was valid, as does read_row().
   bool option(const Keyword &row, const KeywordTable &table, void *object, Arguments &arguments, const Outer *outer) {
     const auto span = arguments.take()->span;
     report_obsolete(row, span);
@@ -347,22 +350,6 @@ class Builder {
   static bool is_outer_option(const Outer *outer, std::string_view name) {
     for (; outer; outer = outer->next)
       if (find_keyword(*outer->table, name)) return true;
-    return false;
-  }
-
-  /// Reports and skips an unknown option. Its value is skipped too if the option is a misspelling or `netmask`.
-  bool unknown_option(Arguments &arguments, const KeywordTable &table, const Keyword &owner) {
-    const auto &word = *arguments.take();
-    const auto names = names_of(table);
-    const auto netmask = table.addresses ? netmask_length(word.text) : std::nullopt;
-    auto help =
-        netmask ? fmt::format("write `{}/{}`", words_.words.front().text, *netmask) : option_advice(word.text, names);
-    diagnostics().add(FindingId::unknown_option, word.span,
-                      fmt::format("`{}` is not an option of `{}`", word.text, owner.name), std::move(help));
-    const auto meant = nearest(word.text, names);
-    const auto *row = meant.empty() ? nullptr : find_keyword(table, meant);
-    const bool misspelt = row && row->shape == Shape::value && row->takes.kind != Argument::Kind::none;
-    if (misspelt || is_netmask_keyword(word.text)) arguments.take();
     return false;
   }
 

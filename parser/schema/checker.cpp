@@ -28,7 +28,7 @@ constexpr auto connection_rows = std::to_array<Keyword>({
     value("connect_port", integer(1, port_limit, "PORT"), member<To..., &K::connect_port>, "Port to connect to.",
           "(the real server's)"),
     value("bindto", address(), member<To..., &K::bindto>, "Source address."),
-    value("bind_port", integer(1, port_limit, "PORT"), member<To..., &K::bind_port>, "Source port."),
+    zero_is_default(value("bind_port", integer(1, port_limit, "PORT"), member<To..., &K::bind_port>, "Source port.")),
     value("bind_if", interface_name(), member<To..., &K::bind_if>,
           "Interface to connect from; needed for link-local addresses."),
     value("connect_timeout", seconds(1, timer_limit_micro), member<To..., &K::timing, &T::connect_timeout>,
@@ -106,7 +106,8 @@ constexpr auto smtp_rows =
     connection_rows<&SmtpCheck::connection> +
     std::to_array<Keyword>({
         discouraged(block("host", object<&SmtpCheck::hosts>, smtp_host_table,
-                          "One of several addresses to check. Use one SMTP_CHECK for each address instead.")),
+                          "One of several addresses to check. Use one SMTP_CHECK for each address instead."),
+                    "write one `SMTP_CHECK` for each address, with the lines of its host block"),
     });
 
 // The requests of HTTP_GET and SSL_GET, and the expected responses.

@@ -24,7 +24,10 @@ bool read_destination(void *object, Arguments &arguments, ReadContext &reading) 
   if (!any && word->text != "default6") return read_value(arguments, reading, route.destination);
   arguments.take();
   route.is_default = true;
-  if (!any) route.family = base::Family::ipv6;
+  if (any) return true;
+  route.family = base::Family::ipv6;
+  reading.report_finding(FindingId::discouraged, word->span, "`default6` is a deprecated keyword",
+                         "use `inet6 default`");
   return true;
 }
 
@@ -252,8 +255,10 @@ constexpr auto route_rows = std::to_array<Keyword>({
     via_row,
     deprecated_alias("gw", via_row),
     deprecated(
-        value("or", exact(address("[inet|inet6] ADDRESS")), gateway<&R::or_via>, "A second gateway; use nexthop.")),
-    deprecated(value("as", word("[to] ADDRESS"), member<&R::as>, "Accepted and ignored.")),
+        value("or", exact(address("[inet|inet6] ADDRESS")), gateway<&R::or_via>, "A second gateway; use nexthop."),
+        "write each of the two gateways as `nexthop via ADDRESS`, at the end of the line"),
+    deprecated(value("as", word("[to] ADDRESS"), member<&R::as>, "Accepted and ignored."),
+               "remove it and its address: it has no effect and no successor"),
     tos_row,
     alias("dsfield", tos_row),
     text("table", "TABLE", member<&R::table>, "Routing table, a number or a name of rt_tables; main by default."),

@@ -56,7 +56,7 @@ enum class Repeated : std::uint8_t {
   last_reported,  // the last one wins, and that is reported
 };
 
-/// The part of a value that is masked in output (parser/schema/secrets.hpp). Command arguments are always secret.
+/// The part of a value that is masked in output (parser/schema/secrets.hpp). Command arguments may always be secret.
 enum class Secret : std::uint8_t { nothing, value, query, arguments };
 
 struct Keyword {
@@ -73,6 +73,8 @@ struct Keyword {
   std::string_view since = "2.2.7";
   /// The keyword that this one is an alias of.
   std::string_view alias_of{};
+  /// What to write instead of a deprecated keyword that is no alias.
+  std::string_view successor{};
   bool deprecated = false;
   /// Deprecated, but keepalived does not warn about it.
   bool discouraged = false;
@@ -92,6 +94,8 @@ struct Keyword {
   bool no_extra_words = false;
   /// keepalived complains if another option follows this one on its line.
   bool must_be_last = false;
+  /// 0 is below the range, but the keyword is off by default, so ignoring the statement does what it means.
+  bool zero_is_default = false;
   /// The row receives the words on its line that are not options.
   bool fallback = false;
   Repeated repeated = Repeated::last_wins;

@@ -1,8 +1,10 @@
 #include "parser/schema/secret_mask.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include "parser/schema/secrets.hpp"
+#include "parser/schema/tree.hpp"
 #include "parser/source/fragment.hpp"
 
 namespace sempervivum::parser {
@@ -46,6 +48,24 @@ void mask_lists(std::string &line, std::string_view clear) {
     mask_origin(line, begin + list.size(), end - begin - list.size());
 }
 
+/// Masks all but the blanks from `offset` on.
+void mask_rest(std::string &line, std::size_t offset) {
+  for (auto at = offset; at < line.size(); ++at)
+    if (!is_blank(line[at])) line[at] = mask_character;
+}
+
+/// Whether the finding says that its line begins with no keyword of its block.
+bool is_about_stray_line(const Finding &finding) {
+  return finding.id == FindingId::unknown_keyword || finding.id == FindingId::misplaced_keyword ||
+         (finding.id == FindingId::extra_close_brace && finding.implied);
+}
+
+/// No keyword is that long without an underscore.
+bool looks_like_key(std::string_view word) {
+  constexpr std::size_t min_length = 24;
+  return word.starts_with("hex:") || (word.size() >= min_length && word.find_first_of("_.") == word.npos);
+}
+
 }  // namespace
 
 SecretMask::MaskedLine::MaskedLine(std::string_view clear, std::string masked) : text{std::move(masked)} {
@@ -65,6 +85,7 @@ SecretMask::SecretMask(const Source &source, const Diagnostics &diagnostics) : s
   if (diagnostics.empty()) return;
   for (const auto &finding : diagnostics.findings())
     if (finding.id == FindingId::unknown_keyword) unknown_.emplace(finding.span.line, finding.meant);
+  find_stray_secrets(diagnostics);
   for (std::uint32_t line = 0; line < source.lines().size(); ++line) {
     const auto pieces = source.pieces(source.lines()[line]);
     const bool is_as_written = pieces.size() == 1 && pieces.front().expansion == Piece::no_expansion;
@@ -72,8 +93,55 @@ SecretMask::SecretMask(const Source &source, const Diagnostics &diagnostics) : s
   }
 }
 
+/// A word that resembles a keyword stays visible, unless it is inside a command whose quote is still open.
+void SecretMask::find_stray_secrets(const Diagnostics &diagnostics) {
+  std::map<std::uint32_t, bool> resembles_keyword;
+  for (const auto &finding : diagnostics.findings())
+    if (is_about_stray_line(finding))
+      resembles_keyword.emplace(finding.span.line,
+                                !finding.meant.empty() || finding.id == FindingId::misplaced_keyword);
+  if (resembles_keyword.empty()) return;
+  std::vector<std::string_view> blocks;
+  std::string_view previous;
+  for (std::uint32_t line = 0; line < source_.lines().size(); ++line) {
+    const auto text = source_.lines()[line].text;
+    if (source_.lines()[line].hidden) continue;
+    if (text == "{") blocks.push_back(first_word(previous));
+    if (text == "}" && !blocks.empty()) blocks.pop_back();
+    const auto stray = resembles_keyword.find(line);
+    const bool is_stray = stray != resembles_keyword.end();
+    const bool continues = is_stray && may_continue_secret(previous);
+    const bool is_quoted = continues && std::ranges::count(previous, '"') % 2 == 1;
+    const bool is_suspect = is_stray && !stray->second &&
+                            (continues || (!blocks.empty() && is_block_of_secrets(blocks.back())) ||
+                             looks_like_key(first_word(text)) || follows_definition(line));
+    if (!is_quoted && !is_suspect) {
+      previous = text;
+      continue;
+    }
+    stray_secrets_.insert(line);
+    const auto position = source_.pieces(source_.lines()[line]).front().position;
+    stray_offsets_.try_emplace({position.file, position.line}, position.column - 1);
+  }
+}
+
+/// Whether the line is a single word below `$NAME=`, which may define a secret.
+bool SecretMask::follows_definition(std::uint32_t line) const {
+  const auto &stray = source_.lines()[line];
+  auto position = source_.pieces(stray).front().position;
+  if (position.line < 2 || find_where(is_blank, stray.text) != stray.text.npos) return false;
+  --position.line;
+  const auto above = without_outer_blanks(source_.file_line(position));
+  return above.starts_with('$') && above.find('=') != above.npos;
+}
+
 std::string SecretMask::mask_statement(std::uint32_t line) const {
   const auto text = source_.lines()[line].text;
+  if (is_stray_secret(line)) {
+    std::string masked{text};
+    mask_rest(masked, 0);
+    return masked;
+  }
   const auto unknown = unknown_.find(line);
   return unknown == unknown_.end() ? masked_line(text) : masked_unknown_statement(text, unknown->second);
 }
@@ -110,6 +178,7 @@ const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &posit
     for (const auto &[offset, length] : origins->second) mask_origin(masked, offset, length);
     mask_lists(masked, clear);
   }
+  if (const auto stray = stray_offsets_.find(key); stray != stray_offsets_.end()) mask_rest(masked, stray->second);
   return file_lines_.try_emplace(key, clear, std::move(masked)).first->second;
 }
 
@@ -136,7 +205,12 @@ void mask_secrets(const Source &source, Diagnostics &diagnostics) {
   diagnostics.reword([&](Finding &finding) {
     if (quotes_a_placeholder(finding)) return;
     finding.message = mask.message(finding.span, std::move(finding.message));
-    finding.help = mask.message(finding.span, std::move(finding.help));
+    if (is_about_stray_line(finding) && mask.is_stray_secret(finding.span.line)) {
+      if (finding.help.empty() || !finding.meant.empty())
+        finding.help = "it is hidden because it may be a secret; if it belongs to the line above, join the two";
+    } else if (mask.message(finding.span, finding.help) != finding.help) {
+      finding.help.clear();  // advice with a masked word cannot be followed
+    }
     for (auto &related : finding.related) related.message = mask.message(related.span, std::move(related.message));
   });
 }

@@ -26,6 +26,8 @@ class SecretMask {
   std::string_view statement(std::uint32_t line) { return masked_statement(line).text; }
   /// Masks the secrets of the line of `span` where `text` quotes them in backticks.
   std::string message(const SourceSpan &span, std::string text);
+  /// Whether the line is no statement, and is masked as a whole because it may be a secret.
+  bool is_stray_secret(std::uint32_t line) const { return stray_secrets_.contains(line); }
 
  private:
   struct MaskedLine {
@@ -38,6 +40,8 @@ class SecretMask {
   /// A file's index and a line's number.
   using FileLine = std::pair<std::uint32_t, std::uint32_t>;
 
+  void find_stray_secrets(const Diagnostics &diagnostics);
+  bool follows_definition(std::uint32_t line) const;
   std::string mask_statement(std::uint32_t line) const;
   void note_origins(std::uint32_t line);
   const MaskedLine &masked_statement(std::uint32_t line);
@@ -46,6 +50,9 @@ class SecretMask {
   const Source &source_;
   /// The statements with an unknown keyword, and the keyword that was probably meant.
   std::map<std::uint32_t, std::string_view> unknown_;
+  std::set<std::uint32_t> stray_secrets_;
+  /// Where the first of those begins in its physical line.
+  std::map<FileLine, std::size_t> stray_offsets_;
   /// Offset and length of the secrets that cannot be recognised from their physical line alone.
   std::map<FileLine, std::set<std::pair<std::size_t, std::size_t>>> origins_;
   std::map<std::uint32_t, MaskedLine> statements_;

@@ -6,33 +6,16 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
+#include "parser/schema/command_secrets.hpp"
 #include "parser/source/fragment.hpp"
 #include "parser/source/words.hpp"
 
 namespace sempervivum::parser {
 
 namespace {
-
-/// "-c" and "--verbose", but not "-psesame" or "--key=sesame".
-bool is_plain_option(std::string_view argument) {
-  if (argument.size() == 2 && argument.front() == '-') return true;
-  const auto in_option = [](char one) { return (one >= 'a' && one <= 'z') || one == '-'; };
-  return argument.starts_with("--") && std::ranges::all_of(argument, in_option);
-}
-
-/// "|", "&&", "2>&1", ">/dev/null".
-bool is_shell_operator(std::string_view argument) {
-  constexpr std::string_view null_device = "/dev/null";
-  constexpr std::size_t max_length = 4;
-  if (argument == null_device) return true;
-  if (argument.ends_with(null_device)) argument.remove_suffix(null_device.size());
-  return argument.size() <= max_length && argument.find_first_not_of("<>|&;12") == argument.npos &&
-         argument.find_first_of("<>|&;") != argument.npos;
-}
-
-bool is_public_argument(std::string_view argument) { return is_plain_option(argument) || is_shell_operator(argument); }
 
 /// The bytes from `begin` up to `end`.
 struct ByteRange {
@@ -67,10 +50,12 @@ std::string conceal_url(std::string_view url, const Conceal &conceal) {
   return text += url.substr(copied);
 }
 
-std::vector<std::string> conceal_arguments(std::vector<std::string> argv, const Conceal &conceal) {
-  for (std::size_t at = 1; at < argv.size(); ++at)
-    if (!is_public_argument(argv[at])) argv[at] = conceal(argv[at]);
-  return argv;
+std::vector<std::string> conceal_arguments(const std::vector<std::string> &argv, const Conceal &conceal) {
+  CommandWords words;
+  std::vector<std::string> shown;
+  shown.reserve(argv.size());
+  for (const auto &word : argv) shown.push_back(words.is_public(word) ? word : conceal(word));
+  return shown;
 }
 
 /// The user and group after the command are not masked.
@@ -226,15 +211,32 @@ class LineMasker {
     return {values.begin + split.words[1].offset, values.begin + last.offset + last.written.size()};
   }
 
+  /// Leaves out an operator that touches the closing quote, as in `"/x y"> /tmp/z`, because it is the mistake.
+  ByteRange without_trailing_operator(ByteRange word) const {
+    const auto quote = word.of(line_).rfind('"');
+    if (quote != line_.npos && quote > 0 && is_shell_operator(word.of(line_).substr(quote + 1)))
+      word.end = word.begin + quote + 1;
+    return word;
+  }
+
   void mask_arguments(const ByteRange &values, std::size_t public_words_after) {
     const auto identity = words_after_command(values, public_words_after);
+    CommandWords words;
     bool is_program = true;
+    bool is_text = false;
     for (auto word = word_from(values.begin, values.end); word.begin < word.end;
          word = word_from(word.end, values.end)) {
-      const auto bare = without_quotes(word);
-      if (bare.begin == bare.end || std::exchange(is_program, false)) continue;
+      const auto quoted = without_trailing_operator(word);
+      const auto bare = without_quotes(quoted);
+      if (bare.begin == bare.end) continue;
+      // Words in quotes of their own are one argument, which may be any text unless it is the script of a shell.
+      if (!std::exchange(is_program, false) && bare.begin > quoted.begin && !words.expects_script()) is_text = true;
+      const auto text = bare.of(line_);
       const bool is_identity = word.begin >= identity.begin && word.end <= identity.end;
-      if (!is_identity && !is_public_argument(bare.of(line_))) mask(bare);
+      if (!is_identity && !(is_text ? is_shell_operator(text) : words.is_public(text))) mask(bare);
+      if (bare.end == quoted.end) continue;
+      is_text = false;
+      words.forget_program();
     }
   }
 
@@ -275,15 +277,37 @@ std::string masked_url(std::string_view url) {
   return conceal_url(url, [](std::string_view) { return std::string{"..."}; });
 }
 
-std::vector<std::string> masked_command(std::vector<std::string> argv) {
-  return conceal_arguments(std::move(argv),
-                           [](std::string_view secret) { return std::string(secret.size(), mask_character); });
+std::vector<std::string> masked_command(const std::vector<std::string> &argv) {
+  return conceal_arguments(argv, [](std::string_view secret) { return std::string(secret.size(), mask_character); });
 }
 
 std::string masked_line(std::string_view line) {
   LineMasker masker{line};
   masker.mask_after_keywords();
   return masker.take();
+}
+
+bool may_continue_secret(std::string_view statement) {
+  const auto keyword = statement.substr(0, find_where(is_blank, statement));
+  const auto *values = find_secret_keyword(keyword);
+  if (values == nullptr) return false;
+  const auto value = without_outer_blanks(statement.substr(keyword.size()));
+  if (values->part == Secret::value || value.empty() || value.ends_with('\\')) return true;
+  if (values->part == Secret::query) return value.find_first_of("?:") != value.npos;
+  const bool has_bare_arguments = !value.starts_with('"') && find_where(is_blank, value) != value.npos;
+  return has_bare_arguments || split_escaped(value).unterminated.has_value();
+}
+
+bool is_block_of_secrets(std::string_view keyword) {
+  static const auto blocks = [] {
+    const auto is_secret = [](const Keyword &row) { return secret_values_of(row).part == Secret::value; };
+    std::set<std::string_view> names;
+    for (const auto *table : all_keyword_tables())
+      for (const auto &row : table->rows)
+        if (row.shape == Shape::block && std::ranges::any_of(row.inside->rows, is_secret)) names.insert(row.name);
+    return names;
+  }();
+  return blocks.contains(keyword);
 }
 
 std::string masked_unknown_statement(std::string_view statement, std::string_view meant) {

@@ -29,12 +29,19 @@ std::string conceal_value(const Keyword &row, std::string_view written, const Co
 /// Masks the query and the user of a URL: "/health?..." and "http://...@host/".
 std::string masked_url(std::string_view url);
 
-/// A command with its arguments masked, except for plain options and shell operators.
-std::vector<std::string> masked_command(std::vector<std::string> argv);
+/// A command with every word masked that may be a secret; see command_secrets.hpp.
+std::vector<std::string> masked_command(const std::vector<std::string> &argv);
 
 /// Masks the secrets in a configuration line and preserves its length. The line need not be valid: a keyword is
 /// recognised anywhere, even in a comment, in the wrong block or after another keyword.
 std::string masked_line(std::string_view line);
+
+/// Whether the line after this statement may hold its secret or the rest of it, as it does if an editor wrapped the
+/// line.
+bool may_continue_secret(std::string_view statement);
+
+/// Whether a block of this name has a keyword whose whole value is secret, as `authentication` has.
+bool is_block_of_secrets(std::string_view keyword);
 
 /// Like masked_line(), for a statement with an unknown keyword. Its values are masked like those of the suggested
 /// keyword `meant`. Without a suggestion their meaning is unknown, so all are masked.

@@ -26,6 +26,13 @@ char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + '
 
 bool same(char left, char right) { return lower(left) == lower(right); }
 
+/// Whether `negated` is `word` with a prefix that reverses its meaning.
+bool negates(std::string_view negated, std::string_view word) {
+  if (!negated.ends_with(word)) return false;
+  negated.remove_suffix(word.size());
+  return negated == "no" || negated == "no_";
+}
+
 /// The largest edit distance at which a word of this length counts as a misspelling.
 unsigned tolerance(std::string_view word) { return word.size() <= 3 ? 1 : word.size() <= 6 ? 2 : 3; }
 
@@ -62,6 +69,7 @@ std::string_view nearest(std::string_view word, std::span<const std::string_view
   for (const auto candidate : candidates) {
     const auto distance = edit_distance(word, candidate);
     if (distance >= best_distance || distance >= candidate.size()) continue;
+    if (negates(word, candidate) || negates(candidate, word)) continue;
     best = candidate;
     best_distance = distance;
   }
@@ -77,6 +85,17 @@ namespace {
 
 /// A hint lists at most this many options.
 constexpr std::size_t max_listed_options = 12;
+
+constexpr std::string_view assignment_advice = "a keyword and its value are separated by a blank, not by `=`";
+
+/// Returns a hint for a word that begins with `$`.
+std::string parameter_advice(std::string_view word) {
+  const auto end = word.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_", 1);
+  if (end == word.npos)
+    return fmt::format("there is no such parameter; define it above, in a line of its own: `{}=VALUE`", word);
+  return end == 1 ? "no shell reads this file; write the value itself"
+                  : "within a word a parameter is written `${NAME}`";
+}
 
 /// Matches a word such as 192.0.2.1:80.
 bool has_port(std::string_view word) {
@@ -145,8 +164,7 @@ std::string value_advice(std::string_view word, std::string otherwise) {
     return fmt::format("write `{}.{}`", word.substr(0, word.find(',')), word.substr(word.find(',') + 1));
   if (auto typographic = typographic_advice(word); !typographic.empty()) return typographic;
   if (word.starts_with('=')) return "remove the `=`: the value follows its keyword";
-  if (word.starts_with('$'))
-    return fmt::format("there is no such parameter; define it above, in a line of its own: `{}=VALUE`", word);
+  if (word.starts_with('$')) return parameter_advice(word);
   if (word.find('$') != std::string_view::npos) return "within a word a parameter is written `${NAME}`";
   if (has_port(word)) {
     const auto colon = word.find(':');
@@ -155,8 +173,22 @@ std::string value_advice(std::string_view word, std::string otherwise) {
   return otherwise;
 }
 
+std::string choice_advice(std::string_view word, std::span<const std::string_view> choices) {
+  // Full NAT needs no route back through the director, so NAT in its place would break the service.
+  if (equals_ignoring_case(word, "FNAT") || equals_ignoring_case(word, "FULLNAT") || equals_ignoring_case(word, "SNAT"))
+    return "only DPVS and patched kernels have this method; NAT needs real servers that route their replies through "
+           "this host";
+  auto help = did_you_mean(word, choices);
+  return help.empty() ? value_advice(word, fmt::format("expected {}", fmt::join(choices, " or "))) : help;
+}
+
+bool begins_foreign_comment(std::string_view word) { return word.starts_with("//") || word.starts_with("/*"); }
+
 std::string option_advice(std::string_view word, std::span<const std::string_view> options) {
   if (is_netmask_keyword(word)) return "write the prefix length after the address: 192.0.2.1/24";
+  if (begins_foreign_comment(word)) return line_advice(word);
+  if (std::ranges::find(options, word.substr(0, word.find('='))) != options.end())
+    return std::string{assignment_advice};
   auto help = did_you_mean(word, options);
   if (help.empty()) help = value_advice(word, {});
   if (!help.empty() || options.empty() || options.size() > max_listed_options) return help;
@@ -166,11 +198,10 @@ std::string option_advice(std::string_view word, std::span<const std::string_vie
 std::string line_advice(std::string_view word) {
   if (word.starts_with("<<<<<<<") || word.starts_with("=======") || word.starts_with(">>>>>>>"))
     return "this is left over from a merge: keep one of the two versions, and remove the markers";
-  if (word.starts_with("//") || word.starts_with("/*") || word.starts_with("--") || word.starts_with(';'))
+  if (begins_foreign_comment(word) || word.starts_with("--") || word.starts_with(';'))
     return "a comment begins with `#` or `!`";
   if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
-  if (word.find('=') != std::string_view::npos && !word.starts_with('$'))
-    return "a keyword and its value are separated by a blank";
+  if (word.find('=') != std::string_view::npos && !word.starts_with('$')) return std::string{assignment_advice};
   return {};
 }
 
@@ -182,6 +213,24 @@ constexpr std::string_view global_prefix = "vrrp_";
 const Keyword *find_prefix_variant(const KeywordTable &table, std::string_view word) {
   if (word.starts_with(global_prefix)) return find_keyword(table, word.substr(global_prefix.size()));
   return find_keyword(table, fmt::format("{}{}", global_prefix, word));
+}
+
+/// Returns the row that has replaced the statement's keyword, or null.
+const Keyword *find_renamed(const KeywordTable &table, std::string_view statement) {
+  const auto word = first_word(statement);
+  if (word == "nb_get_retry") return find_keyword(table, "retry");
+  if (word == "lvs_id") return find_keyword(table, "router_id");
+  if (word != "vrrp_mcast_group") return nullptr;
+  return find_keyword(table, statement.find(':') == statement.npos ? "vrrp_mcast_group4" : "vrrp_mcast_group6");
+}
+
+KeywordAdvice spelling_advice(const KeywordTable &table, std::string_view word) {
+  const auto meant = nearest(word, names_of(table));
+  if (meant.empty()) return {};
+  auto help = fmt::format("did you mean `{}`?", meant);
+  if (const auto *row = find_keyword(table, meant); row && (row->deprecated || row->discouraged))
+    help += " That is deprecated: " + successor_advice(*row);
+  return {std::move(help), meant, false};
 }
 
 /// Names the blocks that have this keyword; empty if there are more than three.
@@ -196,23 +245,34 @@ std::string blocks_with_keyword(std::string_view word) {
 
 }  // namespace
 
+std::string successor_advice(const Keyword &row) {
+  return row.alias_of.empty() ? std::string{row.successor} : fmt::format("use `{}`", row.alias_of);
+}
+
 KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view statement) {
   const auto word = first_word(statement);
   const auto seen = visible_text(statement);
   if (const auto *hidden = find_keyword(table, first_word(without_outer_blanks(seen))))
     return {"retype it", hidden->name, false};
+  if (const auto *assigned = find_keyword(table, word.substr(0, word.find('='))))
+    return {std::string{assignment_advice}, assigned->name, false};
+  if (const auto *renamed = find_renamed(table, statement))
+    return {fmt::format("use `{}`", renamed->name), renamed->name, true};
   const auto *variant = table.title.empty() ? nullptr : find_prefix_variant(table, word);
   if (variant) return {fmt::format("within {} it is `{}`", table.title, variant->name), variant->name, true};
-  const auto names = names_of(table);
-  KeywordAdvice advice{did_you_mean(word, names), nearest(word, names), false};
+  auto advice = spelling_advice(table, word);
   if (advice.help.empty()) advice.help = line_advice(word);
   if (word.ends_with('\\')) advice.help = "a backslash continues a line only in a `$NAME=` definition";
-  const auto home = advice.help.empty() ? blocks_with_keyword(word) : std::string{};
-  if (!home.empty()) advice = {fmt::format("it belongs in {}", home), advice.meant, true};
+  if (!advice.help.empty()) return advice;
+  if (const auto home = blocks_with_keyword(word); !home.empty())
+    return {fmt::format("it belongs in {}", home), {}, true};
+  if (find_keyword(root_table, word)) return {"it belongs outside any block", {}, false};
+  const auto *members = find_keyword(table, "group");
+  if (members && members->shape == Shape::words) advice.help = "the names of instances belong in a `group { }` block";
   return advice;
 }
 
-bool is_obsolete_keyword(std::string_view title, std::string_view word) {
+std::optional<std::string> obsolete_keyword_advice(const KeywordTable &table, std::string_view statement) {
   constexpr auto former = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"virtual_server", "nat_mask"},
       {"TCP_CHECK", "nb_get_retry"},
@@ -221,7 +281,9 @@ bool is_obsolete_keyword(std::string_view title, std::string_view word) {
       {"global_defs", "lvs_id"},
       {"global_defs", "vrrp_mcast_group"},
   });
-  return std::ranges::find(former, std::pair{title, word}) != former.end();
+  if (std::ranges::find(former, std::pair{table.title, first_word(statement)}) == former.end()) return std::nullopt;
+  const auto *renamed = find_renamed(table, statement);
+  return renamed ? fmt::format("use `{}`", renamed->name) : "remove it";
 }
 
 }  // namespace sempervivum::parser

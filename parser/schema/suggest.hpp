@@ -37,6 +37,15 @@ std::optional<unsigned> netmask_length(std::string_view word);
 /// Whether the word is `netmask` or `mask`, which introduce a netmask in other tools.
 bool is_netmask_keyword(std::string_view word);
 
+/// Returns a hint for a word that is none of a keyword's choices: the probable spelling, or the list of choices.
+std::string choice_advice(std::string_view word, std::span<const std::string_view> choices);
+
+/// Whether the word begins a comment in another language, as `//` does.
+bool begins_foreign_comment(std::string_view word);
+
+/// Returns what to write instead of a deprecated keyword.
+std::string successor_advice(const Keyword &row);
+
 /// Returns a hint for an unknown option: the probable spelling, or the list of valid options.
 std::string option_advice(std::string_view word, std::span<const std::string_view> options);
 
@@ -54,7 +63,8 @@ struct KeywordAdvice {
 
 KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view statement);
 
-/// Whether the word is an obsolete keyword of that block, which old guides still show but which has no effect.
-bool is_obsolete_keyword(std::string_view title, std::string_view word);
+/// If the statement has an obsolete keyword of that block, which old guides still show but which has no effect, returns
+/// what to write instead.
+std::optional<std::string> obsolete_keyword_advice(const KeywordTable &table, std::string_view statement);
 
 }  // namespace sempervivum::parser

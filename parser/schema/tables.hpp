@@ -107,10 +107,18 @@ constexpr Keyword no_extra_words(Keyword row) { return with(&Keyword::no_extra_w
 constexpr Keyword must_be_last(Keyword row) { return with(&Keyword::must_be_last, row); }
 constexpr Keyword unique(Keyword row) { return with(&Keyword::unique, row); }
 constexpr Keyword non_empty(Keyword row) { return with(&Keyword::wants_items, row); }
-constexpr Keyword deprecated(Keyword row) { return with(&Keyword::deprecated, row); }
-constexpr Keyword discouraged(Keyword row) { return with(&Keyword::discouraged, row); }
+constexpr Keyword zero_is_default(Keyword row) { return with(&Keyword::zero_is_default, row); }
 constexpr Keyword missing_not_fatal(Keyword row) { return with(&Keyword::missing_not_fatal, row); }
 constexpr Keyword silent(Keyword row) { return with(&Keyword::silent, row); }
+
+constexpr Keyword deprecated(Keyword row, std::string_view successor) {
+  row.successor = successor;
+  return with(&Keyword::deprecated, row);
+}
+constexpr Keyword discouraged(Keyword row, std::string_view successor) {
+  row.successor = successor;
+  return with(&Keyword::discouraged, row);
+}
 
 constexpr Keyword secret(Keyword row, Secret what = Secret::value) {
   row.secret = what;

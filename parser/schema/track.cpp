@@ -143,11 +143,11 @@ constexpr auto track_process_rows = std::to_array<Keyword>({
           "Minimum number of matching processes.", "1"),
     value("quorum_max", integer(0, 65535), {&read_quorum, member<&TrackProcess::quorum_max>.write},
           "Maximum number of matching processes. 0 without quorum means that none may run.", "(no limit)"),
-    value("delay", seconds(1, 3'600'000'000), both_delays, "Sets fork_delay and terminate_delay."),
-    value("terminate_delay", seconds(1, 3'600'000'000), member<&TrackProcess::terminate_delay>,
-          "Delay before the loss of the quorum takes effect."),
-    value("fork_delay", seconds(1, 3'600'000'000), member<&TrackProcess::fork_delay>,
-          "Delay before a regained quorum takes effect."),
+    zero_is_default(value("delay", seconds(1, 3'600'000'000), both_delays, "Sets fork_delay and terminate_delay.")),
+    zero_is_default(value("terminate_delay", seconds(1, 3'600'000'000), member<&TrackProcess::terminate_delay>,
+                          "Delay before the loss of the quorum takes effect.")),
+    zero_is_default(value("fork_delay", seconds(1, 3'600'000'000), member<&TrackProcess::fork_delay>,
+                          "Delay before a regained quorum takes effect.")),
     flag("full_command", member<&TrackProcess::full_command>, "Compares the whole command line instead of the name."),
 });
 

@@ -105,7 +105,8 @@ class TreeBuilder {
   void stray_open() {
     --missing_closes_;
     ++ignored_opens_;
-    if (frame().table) diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing");
+    if (frame().table)
+      diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing", "remove it");
   }
 
   void close() {
@@ -312,9 +313,9 @@ class TreeBuilder {
       return;
     }
     const auto &table = *frame().table;
-    if (is_obsolete_keyword(table.title, word)) {
+    if (auto instead = obsolete_keyword_advice(table, lines_[at_].text)) {
       diagnostics_.add(FindingId::former_keyword, word_span(at_),
-                       fmt::format("`{}` has had no effect in {} for years", word, table.title), "remove it");
+                       fmt::format("`{}` has had no effect in {} for years", word, table.title), std::move(*instead));
       return;
     }
     const auto advice = diagnostics_.has_many_findings() ? KeywordAdvice{} : advise_on_keyword(table, lines_[at_].text);

@@ -53,15 +53,25 @@ bool acceptable(const Number &number, const Word &word, const ReadContext &readi
   return false;
 }
 
+std::string range_advice(std::int64_t value, const Keyword &row) {
+  const auto &takes = row.takes;
+  if (value == 0 && row.name == "retry") return "only a check accepts 0: move the line into each check";
+  return value < takes.min ? fmt::format("at least {}", write_decimal(takes.min, takes.places))
+                           : fmt::format("at most {}", write_decimal(takes.max, takes.places));
+}
+
 std::optional<std::int64_t> read_bounded(const Word &word, const Number &number, const ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   if (!acceptable(number, word, reading)) return std::nullopt;
   if (number.value >= takes.min && number.value <= takes.max) return number.value;
+  if (number.value == 0 && reading.keyword->zero_is_default) {
+    report_default_value(word, reading);
+    return std::nullopt;
+  }
   reading.report_finding(
       FindingId::out_of_range, word.span,
       fmt::format("`{}` must be within {}, not {}", reading.name(), describe_range(takes), word.text),
-      number.value < takes.min ? fmt::format("at least {}", write_decimal(takes.min, takes.places))
-                               : fmt::format("at most {}", write_decimal(takes.max, takes.places)));
+      range_advice(number.value, *reading.keyword));
   return std::nullopt;
 }
 
@@ -102,6 +112,17 @@ void ignore_rest(Arguments &arguments, const ReadContext &reading) {
   arguments.take_all();
 }
 
+void report_default_value(const Word &word, const ReadContext &reading) {
+  reading.report_finding(FindingId::default_value, word.span, fmt::format("0 is the default of `{}`", reading.name()),
+                         "remove the line: keepalived complains about it");
+}
+
+void report_tolerated_word(const Word &word, std::string_view meant, const ReadContext &reading) {
+  reading.report_finding(FindingId::tolerated, word.span,
+                         fmt::format("keepalived complains about `{}`, and uses {} anyway", word.text, meant),
+                         fmt::format("write `{}`", meant));
+}
+
 SourceSpan Arguments::last_span() const {
   if (words_.empty()) return {line_, 0, static_cast<std::uint32_t>(statement_.size())};
   return words_[at_ == 0 ? 0 : at_ - 1].span;
@@ -135,8 +156,12 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &readi
       return choice.value;
   if (!word) return std::nullopt;
   const auto all = words_of(takes.choices);
-  auto help = did_you_mean(text, all);
-  if (help.empty()) help = value_advice(text, fmt::format("expected {}", fmt::join(all, " or ")));
+  const auto by_default = (reading.keyword->positional && reading.owner ? reading.owner : reading.keyword)->otherwise;
+  if (equals_ignoring_case(text, by_default) && std::ranges::find(all, by_default) != all.end()) {
+    report_tolerated_word(*word, by_default, reading);
+    return std::nullopt;
+  }
+  auto help = choice_advice(text, all);
   reading.report_finding(FindingId::bad_word, word->span,
                          fmt::format("`{}` does not accept `{}`", reading.name(), text), std::move(help));
   return std::nullopt;

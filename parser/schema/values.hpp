@@ -93,6 +93,12 @@ const Word *require(Arguments &arguments, const ReadContext &reading);
 /// Consumes the rest of a line of options, with a warning if it is not empty.
 void ignore_rest(Arguments &arguments, const ReadContext &reading);
 
+/// Reports a 0 that only selects the default.
+void report_default_value(const Word &word, const ReadContext &reading);
+
+/// Reports a word that is none of the choices, but has the effect of the choice `meant` that it stands for.
+void report_tolerated_word(const Word &word, std::string_view meant, const ReadContext &reading);
+
 /// Reads a number within the row's limits.
 std::optional<std::int64_t> read_number(Arguments &arguments, ReadContext &reading);
 std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &reading);

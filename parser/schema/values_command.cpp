@@ -1,6 +1,7 @@
 // Reads and writes commands, and the user and group that they run as.
 #include <fmt/format.h>
 
+#include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/values.hpp"
 
@@ -10,6 +11,16 @@ namespace {
 
 SourceSpan span_of(const EscapedWord &word, const Arguments &arguments) {
   return {arguments.line(), word.offset, static_cast<std::uint32_t>(word.written.size())};
+}
+
+/// Proposes a line only if it can be pasted as it is, and needs no shell.
+std::string quoting_advice(std::string_view keyword, std::string_view command) {
+  if (command.find_first_of("|&<>;`") != command.npos)
+    return "move the command into a script that begins with #!/bin/bash, and name that script here";
+  const auto line = fmt::format("{} \"{}\"", keyword, command);
+  if (command.find_first_of("\"\\") != command.npos || masked_line(line) != line)
+    return "put the command and its arguments into one pair of double quotes";
+  return fmt::format("put the command and its arguments in quotes: `{}`", line);
 }
 
 /// Reads USER and GROUP after a command. If the keyword does not take them, reports the extra words.
@@ -24,10 +35,10 @@ void read_run_as(const EscapedWords &split, const Arguments &arguments, const Re
   const auto begin = split.words[first].offset;
   const auto rest = arguments.statement().substr(begin);
   const auto whole = arguments.statement().substr(split.words[1].offset);
-  reading.report_finding(
-      FindingId::unquoted_command, {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
-      fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
-      fmt::format("put the command and its arguments in quotes: `{} \"{}\"`", reading.name(), whole));
+  reading.report_finding(FindingId::unquoted_command,
+                         {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
+                         fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
+                         quoting_advice(reading.name(), whole));
 }
 
 /// keepalived releases after 2.2.7 resolve the escapes of a command only once. A command that parses only that way is

@@ -66,7 +66,8 @@ bool read_mask(void *object, Arguments &arguments, ReadContext &reading) {
     return false;
   }
   if (text.find("S_") != std::string::npos)
-    reading.report_finding(FindingId::tolerated, span, "keepalived knows the mode bits only without `S_`");
+    reading.report_finding(FindingId::tolerated, span, "keepalived knows the mode bits only without `S_`",
+                           "remove each `S_`");
   static_cast<GlobalDefs *>(object)->umask = bits;
   return true;
 }
@@ -97,9 +98,10 @@ bool read_include_checks(void *object, Arguments &arguments, ReadContext &readin
 
 void report_iptables(const Arguments &arguments, ReadContext &reading) {
   const auto name = reading.keyword->name;
-  reading.report_finding(
-      FindingId::iptables_not_supported, {arguments.line(), 0, static_cast<std::uint32_t>(name.size())},
-      "iptables and ipsets are not supported, nftables is used", fmt::format("write `nftables` instead of `{}`", name));
+  reading.report_finding(FindingId::iptables_not_supported,
+                         {arguments.line(), 0, static_cast<std::uint32_t>(name.size())},
+                         "iptables and ipsets are not supported, nftables is used",
+                         "replace the line with `nftables`, or remove it if global_defs has that already");
 }
 
 }  // namespace sempervivum::parser

@@ -43,9 +43,7 @@ inline constexpr Binding garp_interval_binding{
       const auto *word = arguments.peek();
       if (!word || word->text != "0") return member<&GlobalDefs::garp, Member>.read(object, arguments, reading);
       arguments.take();
-      reading.report_finding(FindingId::default_value, word->span,
-                             fmt::format("0 is the default of `{}`", reading.name()),
-                             "remove the line: keepalived complains about it");
+      report_default_value(*word, reading);
       member_of<&GlobalDefs::garp, Member>(object).reset();
       return true;
     },

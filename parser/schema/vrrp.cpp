@@ -4,6 +4,7 @@
 #include <array>
 
 #include "parser/model/defaults.hpp"
+#include "parser/schema/suggest.hpp"
 #include "parser/schema/tables.hpp"
 
 namespace sempervivum::parser {
@@ -46,11 +47,20 @@ bool read_version(void *object, Arguments &arguments, ReadContext &reading) {
 }
 constexpr Binding version{&read_version, member<&I::version>.write};
 
+bool is_other_word_for_backup(std::string_view word) {
+  return word != "BACKUP" && (equals_ignoring_case(word, "BACKUP") || equals_ignoring_case(word, "SLAVE"));
+}
+
 /// `state BACKUP` does not override an earlier `state MASTER`.
 bool read_state(void *object, Arguments &arguments, ReadContext &reading) {
   auto &state = static_cast<I *>(object)->state;
   const auto before = state;
   const bool has_value = !arguments.empty();
+  if (has_value && is_other_word_for_backup(arguments.peek()->text)) {
+    report_tolerated_word(*arguments.take(), "BACKUP", reading);
+    state = InitialState::backup;
+    return false;
+  }
   if (!read_value(arguments, reading, state)) {
     // As in keepalived, an unknown word means BACKUP, also with priority 255.
     if (has_value) state = InitialState::backup;
@@ -258,10 +268,12 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     extra_if_row,
     deprecated_alias("vmac_garp_intvl", extra_if_row),
     needless(deprecated(flag("linkbeat_use_polling", member<&I::linkbeat_use_polling>,
-                             "Polls the link state of the interface; use linkbeat_interfaces.")),
+                             "Polls the link state of the interface; use linkbeat_interfaces."),
+                        "remove it: its successor `linkbeat_interfaces` is not needed either"),
              nothing_polled),
     deprecated(value("lvs_sync_daemon_interface", interface_name(), member<&I::lvs_sync_daemon_interface>,
-                     "Interface of the IPVS synchronisation; use lvs_sync_daemon of global_defs.")),
+                     "Interface of the IPVS synchronisation; use lvs_sync_daemon of global_defs."),
+               "use `lvs_sync_daemon INTERFACE inst INSTANCE id 0` in global_defs"),
     needless(value("debug", integer(0, 4, "LEVEL"), member<&I::debug>, "Debug level; has no effect."),
              "instances have no debug level"),
     no_extra_words(

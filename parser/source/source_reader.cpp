@@ -30,6 +30,12 @@ bool may_be_directive(std::string_view statement) {
          statement.starts_with("include");
 }
 
+/// Cuts a placeholder before its filters and arguments, as in `{{ pass | default('sesame') }}`, which may be secret.
+std::string without_default(std::string_view placeholder) {
+  const auto end = placeholder.find_first_of("|('\":=");
+  return end == placeholder.npos ? std::string{placeholder} : fmt::format("{}...", placeholder.substr(0, end));
+}
+
 class SourceReader {
  public:
   SourceReader(const SourceOptions &options, FileReader &files, Diagnostics &diagnostics)
@@ -315,9 +321,17 @@ class SourceReader {
     const auto size = static_cast<std::uint32_t>(end + 1 - begin);
     const auto line = static_cast<std::uint32_t>(source_.lines().size() - 1);
     const auto use = text.substr(begin, size);
-    diagnostics_.add(FindingId::unknown_parameter, {line, static_cast<std::uint32_t>(begin), size},
-                     fmt::format("there is no parameter {}", use),
-                     fmt::format("define it above, in a line of its own: `${}=VALUE`", use.substr(2, size - 3)));
+    const SourceSpan span{line, static_cast<std::uint32_t>(begin), size};
+    // What follows the name may be a secret, as the default in ${PASSWORD:-sesame} is.
+    const auto name = use.substr(2, use.find_first_of(" \t:-=?+/%#,^}", 2) - 2);
+    const char next = use[2 + name.size()];
+    if (next == '}' || is_blank(next))
+      diagnostics_.add(FindingId::unknown_parameter, span, fmt::format("there is no parameter ${{{}}}", name),
+                       fmt::format("define it above, in a line of its own: `${}=VALUE`", name));
+    else
+      diagnostics_.add(FindingId::unknown_parameter, span,
+                       fmt::format("${{{}...}} is shell syntax that was not filled in", name),
+                       "this file is a template; give keepalived the rendered file");
   }
 
   /// Reports unfilled template placeholders. Quoted ones are skipped: they may be meant for a called program.
@@ -330,9 +344,10 @@ class SourceReader {
       if (size == 0) continue;
       const SourceSpan span{static_cast<std::uint32_t>(source_.lines().size() - 1), static_cast<std::uint32_t>(at),
                             static_cast<std::uint32_t>(size)};
-      auto &finding = diagnostics_.add(FindingId::unfilled_placeholder, span,
-                                       fmt::format("the placeholder `{}` was not filled in", text.substr(at, size)),
-                                       "this file is a template; give keepalived the rendered file");
+      auto &finding = diagnostics_.add(
+          FindingId::unfilled_placeholder, span,
+          fmt::format("the placeholder `{}` was not filled in", without_default(text.substr(at, size))),
+          "this file is a template; give keepalived the rendered file");
       finding.about = text.substr(0, std::min(find_where(is_blank, text), text.size()));
       at += size - 1;
     }
