@@ -42,8 +42,9 @@ void check_script(const Script &script, std::uint32_t end, Diagnostics &diagnost
 
 /// Suggestions are skipped when there are too many names or findings, because the search would be slow.
 /// A name that the list has already is not suggested, because it would then be there twice.
-template <class Map, class List>
-std::string suggestion(std::string_view word, const Map &known, const List &list, const Diagnostics &diagnostics) {
+template <class Map>
+std::string suggestion(std::string_view word, const Map &known, const std::vector<NameReference> &list,
+                       const Diagnostics &diagnostics) {
   if (known.size() > max_candidates || diagnostics.has_many_findings()) return {};
   std::vector<std::string_view> names;
   std::set<std::string_view> listed;
@@ -78,16 +79,15 @@ class Names {
     for (const auto &track : tracks) {
       const auto found = known_.find(track.name);
       if (found == known_.end())
-        unknown(owner, track, tracks, diagnostics);
+        unknown(owner, track, diagnostics);
       else if (found->second.is_set() && track.span.is_set() && found->second.line > track.span.line)
         later(track, found->second, diagnostics);
     }
   }
 
  private:
-  void unknown(std::string_view owner, const Track &track, const std::vector<Track> &tracks,
-               Diagnostics &diagnostics) const {
-    auto help = suggestion(track.name, known_, tracks, diagnostics);
+  void unknown(std::string_view owner, const Track &track, Diagnostics &diagnostics) const {
+    auto help = suggestion(track.name, known_, {}, diagnostics);
     diagnostics
         .add(FindingId::unknown_tracked_object, track.span,
              fmt::format("({}) there is no {} `{}`; it is not tracked", owner, kind_, track.name), std::move(help))

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "parser/schema/command_secrets.hpp"
+#include "parser/source/braces.hpp"
 #include "parser/source/fragment.hpp"
 #include "parser/source/words.hpp"
 
@@ -176,6 +177,10 @@ class LineMasker {
       const char c = line_[at];
       quoted ^= c == '"' && line_[at - 1] != '\\';
       if (quoted || !is_blank(line_[at - 1])) continue;
+      if (const auto size = placeholder_size(line_.substr(at)); size > 0) {
+        at += size - 1;
+        continue;
+      }
       const char next = at + 1 < line_.size() ? line_[at + 1] : ' ';
       if (is_brace(c) && (is_blank(next) || is_brace(next))) return at;
       if ((c == '#' || c == '!') && part != Secret::value) return at;
@@ -288,7 +293,7 @@ std::string masked_line(std::string_view line) {
 }
 
 bool may_continue_secret(std::string_view statement) {
-  const auto keyword = statement.substr(0, find_where(is_blank, statement));
+  const auto keyword = statement.substr(0, statement.find_first_of(" \t\\"));
   const auto *values = find_secret_keyword(keyword);
   if (values == nullptr) return false;
   const auto value = without_outer_blanks(statement.substr(keyword.size()));

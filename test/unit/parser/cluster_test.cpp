@@ -66,6 +66,10 @@ const std::vector<Case> cases{
      {with_check(100, " weight 2"), with_check(200, " weight 2")},
      {"check-without-failover"},
      "fails on lb2"},
+    {"a check that stops the daemon needs no weight",
+     {with_check(200, " weight 2", "\"/bin/sh -c 'pidof nginx || systemctl stop keepalived'\""),
+      with_check(100, " weight 2", "\"/bin/sh -c 'pidof nginx || systemctl stop keepalived'\"")},
+     {}},
     {"a tie causes no failover",
      {with_check(100, " weight 2"), with_check(98, " weight 2")},
      {"check-without-failover"},
@@ -259,10 +263,11 @@ TEST_CASE("a finding names both places, and what to write instead") {
   const Nodes nodes{{with_check(200, " weight 2"), with_check(100, " weight 2")}};
   CHECK(nodes.rendered() ==
         "lb1.conf:3:9: error: when chk fails on lb1, 10.0.0.100 stays there: 200 is higher than lb2's 102 "
-        "[check-without-failover]\n"
+        "(unless the script stops keepalived) [check-without-failover]\n"
         "     weight 2\n"
         "            ^\n"
-        "  help: remove `weight`: a failure then causes FAULT state, and lb2 takes over in 0.6 s; or use `weight -101` "
+        "  help: remove `weight` on all nodes: a failure then causes FAULT state, and lb2 takes over in 0.6 s; or use "
+        "`weight -101` "
         "on all "
         "nodes, and lb2 takes over in about 3 s\n"
         "  lb2.conf:8:11: note: priority 100 on lb2, and 2 while its tracked objects are up\n"

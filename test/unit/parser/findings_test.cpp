@@ -6,7 +6,7 @@
 #include "catch.hpp"
 #include "nodes.hpp"
 #include "parse.hpp"
-#include "parser/check/checks.hpp"
+#include "some_host.hpp"
 
 namespace findings_test {
 
@@ -14,60 +14,9 @@ using namespace sempervivum::parser;
 
 namespace {
 
-/// A host with eth0, eth1, root and 192.0.2.1. A script's name determines its verdict.
-class SomeHost final : public HostFacts {
- public:
-  bool user_exists(const std::string &name) const override { return name == "root"; }
-  bool group_exists(const std::string &name) const override { return name == "root"; }
-  bool routing_name_exists(const FileSettings &, RoutingNameKind, std::string_view text) const override {
-    return text != "nowhere";
-  }
-  bool namespace_exists(const std::string &name) const override { return name == "closed"; }
-  const HostFacts *within(const std::string &) const override { return nullptr; }
-  bool interface_exists(const std::string &name) const override { return name == "eth0" || name == "eth1"; }
-  std::string primary_interface_name(const std::string &name) const override { return name == "eth0:1" ? "eth0" : ""; }
-  bool has_address(const sempervivum::base::IpAddress &address) const override {
-    return address == sempervivum::base::IpAddress::parse("192.0.2.1");
-  }
-  std::optional<LinkFacts> link(const std::string &name) const override {
-    return LinkFacts{.has_multicast = name != "eth1"};
-  }
-  PathKind path_kind(const std::string &path) const override {
-    return path == "/plain" ? PathKind::regular : PathKind::unknown;
-  }
-  ScriptFacts script(const Command &command, const Identity *, const GlobalDefs &) const override {
-    using Verdict = ScriptFacts::Verdict;
-    const auto &name = command.argv.front();
-    if (name == "/missing") return {Verdict::not_found, "No such file or directory"};
-    if (name == "/unsafe") return {Verdict::unsafe, "/ is writable by everybody (o+w)"};
-    if (name == "/plain") return {Verdict::not_executable, "it is not executable for its user"};
-    if (name == "/bare") return {Verdict::fine, "", {InterpreterFacts::Kind::unnamed}};
-    if (name == "/old") return {Verdict::fine, "", {InterpreterFacts::Kind::missing, "its interpreter is missing"}};
-    return {};
-  }
-};
-
-/// The main file, a directory, a file that includes itself, and key files that anyone may read.
-class SomeFiles final : public FileReader {
- public:
-  explicit SomeFiles(std::string conf)
-      : files_{{{"main.conf", std::move(conf)}, {"loop.conf", "include loop.conf\n"}, {"folder", ""}}} {}
-  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
-    if (path == "folder") return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::directory, 0});
-    return files_.read(path);
-  }
-  KeyFile read_key(const std::string &path) override {
-    return {.content = std::string(32, 'k'), .is_shared = true, .needs_root = path == "/root-only"};
-  }
-  std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
-
- private:
-  MemoryFiles files_;
-};
-
 Loaded check(const std::string &conf, const std::string &file = "main.conf", bool fast_failover = false) {
-  const SomeHost host;
-  SomeFiles files{conf};
+  const parse::SomeHost host;
+  parse::SomeFiles files{conf};
   LoadOptions options;
   options.source.file = file;
   options.host = &host;
@@ -126,7 +75,7 @@ const std::multimap<std::string_view, std::string> examples{
     {"too-many-places", script("interval 1.23456")},
     {"bad-boolean", parse::instance("strict_mode maybe")},
     {"bad-address", parse::instance("mcast_src_ip 1.2.3")},
-    {"bad-word", parse::instance("state SLAVE")},
+    {"bad-word", parse::instance("state EQUAL")},
     {"bad-value", global("vrrp_mcast_group4 192.0.2.1")},
     {"too-long", parse::instance("interface averyveryverylongname")},
     {"ignored-value", global("smtp_helo_name")},
@@ -257,6 +206,9 @@ const std::multimap<std::string_view, std::string> examples{
     {"service-conflict", service("", "TCP_CHECK {\n connect_ip fe80::1\n}")},
     {"incomplete-check", service("", "MISC_CHECK {\n}")},
     {"empty-group", "virtual_server_group g {\n}\n"},
+    {"unchecked-real-server", service("")},
+    {"vip-is-only-address", parse::instance("virtual_ipaddress {\n 192.0.2.1/24\n}")},
+    {"foreign-service-address", parse::instance("") + service("")},
     {"incomplete-bfd", "bfd_instance b {\n}\n"},
     {"bfd-hops", "bfd_instance b {\n neighbor_ip 192.0.2.9\n ttl 5\n max_hops 10\n}\n"},
     {"bfd-of-peer", "bfd_instance b {\n neighbor_ip 192.0.2.9\n}\n" +
@@ -338,6 +290,12 @@ const std::multimap<std::string_view, std::string> good{
      "virtual_server 2001:db8::7 80 {\n lb_kind DR\n real_server 192.0.2.8 80 {\n"
      " lvs_method TUN\n }\n}\n"},
     {"thresholds", service("", "uthreshold 5\nlthreshold 5")},
+    {"unchecked-real-server", service("", "TCP_CHECK {\n}")},
+    {"vip-is-only-address", parse::instance("")},
+    {"vip-is-only-address", parse::instance("unicast_src_ip 192.0.2.5\nvirtual_ipaddress {\n 192.0.2.1/24\n}")},
+    {"foreign-service-address", parse::instance("virtual_ipaddress {\n 192.0.2.7/24\n}") + service("")},
+    {"foreign-service-address", parse::instance("") + changed(service(""), "192.0.2.7", "192.0.2.1")},
+    {"small-weight", parse::instance(tracking + "state MASTER\npriority 200") + script("weight 2")},
     {"nul-byte", std::string{"# a\n\0\0\0", 7}},
     {"unused-script", "\xef\xbb\xbf" + script("") + parse::instance(tracking)},
     {"weight-without-effect", script("weight 5") + parse::instance(tracking) +

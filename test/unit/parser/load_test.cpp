@@ -188,7 +188,7 @@ TEST_CASE("each mistake has its finding") {
       {"priority", {"missing-parameter"}},
       {"priority 10 20", {"superfluous-word"}},
       {"debug 1 priority 50", {"swallowed-keyword"}},
-      {"state SLAVE", {"bad-word"}},
+      {"state EQUAL", {"bad-word"}},
       {"strict_mode maybe", {"bad-boolean"}},
       {"interface averyveryverylongname", {"too-long"}},
       {"mcast_src_ip 1.2.3", {"bad-address"}},

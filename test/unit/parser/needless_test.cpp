@@ -65,7 +65,7 @@ TEST_CASE("a keyword without effect gets a note and leaves the configuration val
         "main.conf:2:2: note: `tmp_config_directory` has no effect: child processes get the configuration "
         "in memory [needless-setting]\n"
         "     tmp_config_directory /tmp\n"
-        "     ^~~~~~~~~~~~~~~~~~~~\n"
+        "     ^~~~~~~~~~~~~~~~~~~~\n  help: remove it\n"
         "note: nothing is configured: no instance, no service, no static address [nothing-configured]\n"
         "2 notes\n");
   CHECK(loaded.valid());

@@ -143,23 +143,13 @@ std::vector<Planted> planted_lines() {
 
 /// Mistakes that put a finding on a statement: {0} is its keyword, {1} its values, {2} makes a line too long.
 constexpr auto mistakes = std::to_array<std::string_view>({
-    "{0} {1}{2}",
-    "@other {0} {1}{2}",
-    "# {0} {1}{2}",
-    "{0}x {1}",
-    "nothing_like_it {1}",
-    "{0}={1}",
-    "{0}: {1}",
-    "{0}\xc2\xa0{1}",
-    "\x1b[32m{0}\x1b[0m {1}",
-    "{0} {1}\"",
-    "{0} {1}\n{0} {1}{2}",
-    "track_interface {{ {0} {1} }}{2}",
-    "weight 1 {0} {1}",
-    "$V={1}{2}\n{0} $V",
-    "$V={1}{2}\n$W=${{V}}\n{0} $W",
-    "$K={0}\n$K {1}{2}",
-    "~LST(v, {1}) {0} $v{2}",
+    "{0} {1}{2}",        "@other {0} {1}{2}",      "# {0} {1}{2}",
+    "{0}x {1}",          "nothing_like_it {1}",    "{0}={1}",
+    "{0}: {1}",          "{0}\xc2\xa0{1}",         "\x1b[32m{0}\x1b[0m {1}",
+    "{0} {1}\"",         "{0} {1}\n{0} {1}{2}",    "track_interface {{ {0} {1} }}{2}",
+    "weight 1 {0} {1}",  "$V={1}{2}\n{0} $V",      "$V={1}{2}\n$W=${{V}}\n{0} $W",
+    "$K={0}\n$K {1}{2}", "~LST(v, {1}) {0} $v{2}", "{0}\n{1}",
+    "{0} \\\n{1}",       "$V=\n{0}\n{1}",
 });
 
 }  // namespace
@@ -199,6 +189,91 @@ TEST_CASE("messages do not quote a secret, in any form of output") {
     CAPTURE(conf, parse::rendered(loaded));
     CHECK(parse::found(loaded, finding));
     CHECK(all_findings(loaded).find("sesame") == std::string::npos);
+  }
+}
+
+TEST_CASE("a secret on a line of its own is not shown") {
+  const auto in = [](const std::string &block, const std::string &lines) {
+    return parse::instance(block + " {\n" + lines + "\n}");
+  };
+  for (const auto &conf : {
+           in("authentication", "auth_type PASS\nsesame"),
+           in("authentication", "auth_pass\nopen!sesame"),
+           in("authentication", "auth_pass\nopen}sesame"),
+           in("authentication", "auth_pass\n\"open sesame\""),
+           in("auth_hmac", "key\n1 sesame"),
+           in("auth_hmac", "key 1 0123456789abcdef\nsesame\nsesame\nactive_key 1"),
+           parse::instance("hex:sesame"),
+           parse::instance("notify \"/bin/a -p\nsesame --user\nport sesame\""),
+           std::string{"vrrp_track_process p {\nprocess /bin/a --token\nsesame\n}\n"},
+           std::string{"SSL {\npassword\n}\nsesamesesamesesamesesame\n}\n"},
+           std::string{"$PASSWORD=\nsesame\n"},
+       }) {
+    const auto loaded = parse::text(conf);
+    CAPTURE(conf, parse::rendered(loaded));
+    CHECK_FALSE(loaded.valid());
+    CHECK(all_findings(loaded).find("sesame") == std::string::npos);
+  }
+  for (const auto &conf : {in("authentication", "auth_typ PASS"), parse::instance("notify \"/bin/a x\"\nauth_typ 1")})
+    CHECK(parse::rendered(parse::text(conf)).find("`auth_typ`") != std::string::npos);
+}
+
+TEST_CASE("the default in a placeholder is not shown") {
+  for (const std::string value : {"${PASS:-sesame}", "${PASS=sesame}", "{{ pass | default('sesame') }}"}) {
+    const auto loaded = parse::text(parse::instance("authentication {\nauth_type PASS\nauth_pass " + value + "\n}"));
+    CAPTURE(parse::rendered(loaded));
+    CHECK(all_findings(loaded).find("sesame") == std::string::npos);
+    CHECK(parse::rendered(loaded).find("was not filled in") != std::string::npos);
+  }
+}
+
+TEST_CASE("arguments that cannot be a secret stay visible, in findings and in reports") {
+  for (const std::string command :
+       {"pidof nginx", "/usr/bin/killall -0 haproxy", "systemctl is-active --quiet x", "/bin/sh -c 'exit 1'",
+        "/bin/sh -c 'killall -0 nginx && exit 0 || exit 1'", "/bin/bash -c </dev/tcp/127.0.0.1/80",
+        "/bin/a > /run/a.log 2>&1", "ps -ef | grep -v grep | grep nginx", "timeout 2 nc -z 192.0.2.1 80",
+        "curl -sf -m 2 http://127.0.0.1:8080/health", "/bin/sh /etc/check.sh", "test -e /run/up"}) {
+    const auto line = "script \"" + command + '"';
+    CHECK(masked_line(line) == line);
+    CHECK(told("vrrp_script s {\n" + line + "\n}\n").find(line) != std::string::npos);
+  }
+  CHECK(masked_line(R"(notify_master "/bin/a x"> /tmp/file)") == R"(notify_master "/bin/a *"> /tmp/file)");
+}
+
+TEST_CASE("arguments that may be a secret are masked, in findings and in reports") {
+  for (const std::string command : {"mysqladmin ping -psesame",
+                                    "redis-cli -a sesame ping",
+                                    "curl -u root:sesame http://127.0.0.1/",
+                                    "curl -H 'X-Token: sesame' localhost",
+                                    "curl http://root:sesame@127.0.0.1/",
+                                    "curl http://localhost/?sesame",
+                                    "curl https://hooks.example.org/sesame",
+                                    "curl -d sesame localhost",
+                                    "curl -usesame localhost",
+                                    "MYSQL_PWD=sesame mysql",
+                                    "env TOKEN=sesame pidof nginx",
+                                    "systemctl set-environment KEY=sesame",
+                                    "pidof nginx && mysql sesame",
+                                    "pidof nginx; mysql sesame",
+                                    "pidof nginx;mysql sesame",
+                                    "pidof nginx&&mysql sesame",
+                                    "pgrep -f 'server sesame'",
+                                    "pidof --password sesame",
+                                    "ping -p sesame",
+                                    "sudo -p /sesame pidof",
+                                    "/bin/sh -c 'pidof nginx' sesame",
+                                    "/bin/sh -c 'echo sesame | nc 192.0.2.1 80'",
+                                    "/bin/sh /etc/check.sh sesame",
+                                    "/bin/a | grep sesame",
+                                    "test x = sesame",
+                                    "/bin/a <<< sesame",
+                                    "/bin/a pidof sesame",
+                                    "/bin/a /sesame",
+                                    "/bin/a -p 'open | pidof sesame'"}) {
+    const auto line = "script \"" + command + '"';
+    CAPTURE(line);
+    CHECK(masked_line(line).find("sesame") == std::string::npos);
+    CHECK(told("vrrp_script s {\n" + line + "\n}\n").find("sesame") == std::string::npos);
   }
 }
 
