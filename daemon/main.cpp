@@ -4,13 +4,16 @@
 #include <array>
 #include <cstdio>
 #include <exception>
+#include <filesystem>
 #include <new>
 #include <span>
 
+#include "daemon/config/check_report.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/command_names.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
+#include "daemon/options/stray_arguments.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/parent/run.hpp"
 #include "daemon/status/status_server.hpp"
@@ -68,14 +71,22 @@ int perform(const Options &options, std::span<char *const> argv) {
   return run_daemon(options, argv);
 }
 
-/// Refuses a keepalivedctl command as an argument. keepalived starts a daemon on `keepalived show`, which would take
-/// the VIPs on a node that was stopped for repair.
-bool is_meant_for_ctl(const ParsedOptions &parsed) {
-  const auto &words = parsed.unexpected;
-  if (parsed.options.action != Action::run || words.empty() || !sempervivum::ctl::is_command(words.front()))
+/// Explains an argument that is not an option, and returns whether it prevents the start.
+bool refuses_arguments(const ParsedOptions &parsed, std::span<char *const> argv) {
+  const auto &options = parsed.options;
+  if (parsed.unexpected.empty() || (options.action != Action::run && options.action != Action::config_test))
     return false;
-  print(stderr, "Nothing is started: use 'keepalivedctl " + words.front() + "' for this command\n");
-  return true;
+  namespace fs = std::filesystem;
+  const auto &word = parsed.unexpected.front();
+  std::error_code ignored;
+  const auto verdict = judge_stray_argument(
+      {.word = word,
+       .is_command = options.action == Action::run && sempervivum::ctl::is_command(word),
+       .is_other_file = fs::is_regular_file(word, ignored) && !fs::equivalent(word, options.config_file, ignored),
+       .is_alone = argv.size() == 2},
+      options.config_file);
+  print(stderr, verdict.message + "\n");
+  return verdict.prevents_start;
 }
 
 /// --check has its own exit status for wrong usage.
@@ -99,7 +110,7 @@ int main(int argc, char *argv[]) try {
   auto parsed = parse_options(words);
   find_config_file(parsed);
   report(parsed);
-  if (is_meant_for_ctl(parsed)) return exit_fatal;
+  if (refuses_arguments(parsed, words)) return exit_fatal;
   return parsed.errors.empty() ? perform(parsed.options, words) : usage_status(parsed);
 } catch (const std::bad_alloc &) {
   print(stderr, "keepalived: out of memory\n");

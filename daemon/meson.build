@@ -12,15 +12,19 @@ subdir('dbus')
 subdir('snmp')
 subdir('api')
 
-# What keepalivedctl needs too: network namespaces, and the check of a file against this host.
+# What keepalivedctl needs too: the daemon's options, network namespaces, and the check of a file.
 shared_host_lib = static_library('shared_host',
+  'options/options.cpp',
   'options/runtime_paths.cpp',
   'host/net_namespace.cpp',
   'host/system_view.cpp',
   'scripts/interpreter.cpp',
   'scripts/script_security.cpp',
+  'config/check_report.cpp',
   'config/file_check.cpp',
   'config/host_facts.cpp',
+  'config/piped_files.cpp',
+  cpp_args: '-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   dependencies: [vrrp_core_dep, parser_dep, netlink_dep, base_dep, boost, fmt, install_paths])
@@ -35,7 +39,7 @@ if netsnmp.found()
 endif
 
 daemon_lib = static_library('daemon',
-  'options/options.cpp',
+  'options/stray_arguments.cpp',
   'options/version.cpp',
   'log/line_stamp.cpp',
   'log/logging.cpp',

@@ -55,6 +55,8 @@ void Instance::set_initial_health(const Health &health, base::Instant now) {
 void Instance::resume(const HandoverState::Instance &before, base::Instant now) {
   port_.resume(before.sequence);
   InstanceDriver::resume(before.memory, now);
+  if (before.entered.count() != 0 && router().state() == before.memory.state)
+    last_transition_ = std::chrono::duration<double>{before.entered}.count();
   // The input record restarts from the resumed state.
   recorded_ = {};
   if (router().state() != State::master) return remove_leftover_vips();
@@ -83,7 +85,8 @@ HandoverState::Instance Instance::handover_record() const {
           .vrid = plan().router.vrid,
           .memory = router().snapshot(),
           .sequence = port_.sequence(),
-          .unsent = burst_.unsent()};
+          .unsent = burst_.unsent(),
+          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition_})};
 }
 
 void Instance::on_new_health(const Health &before) {

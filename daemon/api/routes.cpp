@@ -34,6 +34,14 @@ HttpAnswer metrics(const StatusPage &page, std::string_view) { return {200, metr
 HttpAnswer live(const StatusPage &page, std::string_view) { return probe(page, page.live); }
 HttpAnswer ready(const StatusPage &page, std::string_view) { return probe(page, page.ready); }
 
+/// Describes a node that has instances, no problem, and is master of none.
+std::string standby_summary(const StatusPage &page) {
+  if (!page.ready) return "waiting for the election of a master";
+  if (page.instances.size() == 1)
+    return fmt::format("{} is backup and ready to take over", page.instances.front().name);
+  return fmt::format("all {} instances are backup and ready to take over", page.instances.size());
+}
+
 constexpr std::array table{
     Route{"/v1/status", whole_page},   // Everything, as JSON.
     Route{"/metrics", metrics, true},  // The same for Prometheus.
@@ -82,6 +90,7 @@ std::string headline(const StatusPage &page) {
   const auto &instances = page.instances;
   if (instances.empty()) return level;
   const auto masters = std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master);
+  if (masters == 0) return fmt::format("{}, {}", level, standby_summary(page));
   return fmt::format("{}, {} of {} instances {} master", level, masters, instances.size(), masters == 1 ? "is" : "are");
 }
 

@@ -4,12 +4,18 @@
 #include <getopt.h>
 
 #include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
 
 namespace sempervivum::base {
 namespace {
 
 /// For a long name getopt returns this number plus the row, which no letter can be.
 constexpr int first_long_option = 256;
+
+constexpr std::size_t help_width = 80;
+constexpr std::size_t help_column = 28;
 
 std::string short_options(std::span<const OptionSpec> specs) {
   std::string letters{":"};
@@ -72,8 +78,23 @@ CommandLine read_command_line(std::span<char *const> argv, std::span<const Optio
   return line;
 }
 
+std::string wrapped(std::string_view text, std::size_t indent) {
+  std::string lines;
+  std::string line;
+  while (!text.empty()) {
+    const auto word = take_field(text, ' ');
+    if (!line.empty() && line.size() + 1 + word.size() > help_width) lines += std::exchange(line, {}) + "\n";
+    line += line.empty() ? std::string(indent, ' ') : " ";
+    line += word;
+  }
+  return lines + line + "\n";
+}
+
 std::string help_line(std::string_view subject, std::string_view help) {
-  return fmt::format("  {:<32} {}\n", subject, help);
+  const auto left = fmt::format("  {}", subject);
+  auto text = wrapped(help, help_column);
+  if (left.size() + 2 > help_column) return left + "\n" + text;
+  return text.replace(0, left.size(), left);
 }
 
 std::string option_help(std::span<const OptionSpec> specs) {

@@ -58,10 +58,13 @@ struct CommandLine {
 /// `argv` begins with the name of the program. Only one thread may call this at a time.
 CommandLine read_command_line(std::span<char *const> argv, std::span<const OptionSpec> specs);
 
-/// Returns one line of --help for each option.
+/// Returns an entry of --help for each option.
 std::string option_help(std::span<const OptionSpec> specs);
 
-/// Returns one line of --help with its text in the second column.
+/// Breaks `text` into indented lines of at most 80 columns.
+std::string wrapped(std::string_view text, std::size_t indent);
+
+/// Returns an entry of --help with its text wrapped in the second column. `help` must not be empty.
 std::string help_line(std::string_view subject, std::string_view help);
 
 }  // namespace sempervivum::base

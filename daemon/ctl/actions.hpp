@@ -21,6 +21,7 @@ int events(const Invocation &invocation);
 int report(const Invocation &invocation);
 int simulate(const Invocation &invocation);
 int server(const Invocation &invocation);
+int check(const Invocation &invocation);
 int doctor(const Invocation &invocation);
 int trial(const Invocation &invocation);
 int failover(const Invocation &invocation);

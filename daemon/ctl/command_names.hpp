@@ -7,9 +7,9 @@
 
 namespace sempervivum::ctl {
 
-inline constexpr std::array<std::string_view, 14> command_names{
-    "show",   "health", "master", "servers",  "metrics",     "reload",   "events",
-    "report", "server", "try",    "failover", "maintenance", "simulate", "doctor"};
+inline constexpr std::array<std::string_view, 17> command_names{
+    "show",        "status", "health", "master", "servers", "metrics",  "events", "reload", "failover",
+    "maintenance", "server", "check",  "try",    "doctor",  "simulate", "report", "help"};
 
 constexpr bool is_command(std::string_view word) {
   return std::ranges::find(command_names, word) != command_names.end();

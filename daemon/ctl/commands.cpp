@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/command_names.hpp"
+#include "daemon/ctl/help.hpp"
 #include "vrrp/protocol/fast_failover.hpp"
 
 namespace sempervivum::ctl {
@@ -16,30 +17,41 @@ namespace {
 
 constexpr std::size_t any = 1000;
 
+using Group = CommandGroup;
 constexpr std::array command_table{
-    Command{"show", "[NAME|ADDRESS...]", 0, any, "show the state, master and problems of each instance (the default)",
-            show, "jcaH"},
-    Command{"health", "[live|ready]", 0, 1,
+    Command{Group::query, "show", "[NAME|ADDRESS...]", 0, any,
+            "show the state, master and problems of each instance (the default)", show, "jcaH"},
+    Command{Group::query, "status", "[NAME|ADDRESS...]", 0, any, "the same as show", show, "jcaH"},
+    Command{Group::query, "health", "[live|ready]", 0, 1,
             "check the health of this node; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health, "jH"},
-    Command{"master", "NAME|ADDRESS", 1, 1, "exit with 0 if this node is the master, and with 1 if not", master, "j"},
-    Command{"servers", "", 0, 0, "show virtual servers and their real servers", servers, "jca"},
-    Command{"metrics", "", 0, 0, "print Prometheus metrics, or serve them with --listen", metrics, "l"},
-    Command{"reload", "[--dry-run [FILE]]", 0, 1, "reload the configuration and report the result; requires root",
-            reload, "jNF"},
-    Command{"events", "", 0, 0, "show recent events and their causes", events, "jcnf"},
-    Command{"report", "[FILE]", 0, 1, "write a support report without secrets; requires root", report, ""},
-    Command{"server", "drain|off|ready SERVICE SERVER", 3, 3,
+    Command{Group::query, "master", "NAME|ADDRESS", 1, 1, "exit with 0 if this node is the master, and with 1 if not",
+            master, "j"},
+    Command{Group::query, "servers", "", 0, 0, "show virtual servers and their real servers", servers, "jca"},
+    Command{Group::query, "metrics", "", 0, 0, "print Prometheus metrics, or serve them with --listen", metrics, "l"},
+    Command{Group::query, "events", "", 0, 0, "show recent events and their causes", events, "jcnf"},
+    Command{Group::control, "reload", "[--dry-run [FILE]]", 0, 1,
+            "reload the configuration and report the result; requires root", reload, "jNF"},
+    Command{Group::control, "failover", "[NAME...]", 0, any,
+            "hand the VIPs to a peer, and abort if none takes over; requires root", failover, "jFB"},
+    Command{Group::control, "maintenance", "[on|off [NAME...]]", 0, any,
+            "take this node out of service, across restarts and reboots; requires root. Without an argument, show the "
+            "state",
+            maintenance, "jFTC"},
+    Command{Group::control, "server", "drain|off|ready SERVICE SERVER", 3, 3,
             "drain, disable or re-enable a real server; requires root", server, "jwF"},
-    Command{"try", "FILE SERVICE SERVER", 3, 3, "run the checks of a real server once and show requests and replies",
-            trial, "j"},
-    Command{"failover", "[NAME...]", 0, any, "hand the VIPs to a peer, and abort if none takes over; requires root",
-            failover, "jFB"},
-    Command{"maintenance", "on|off [NAME...]", 1, any,
-            "take this node out of service, across restarts and reboots; requires root", maintenance, "jFTC"},
-    Command{"simulate", "FILE...", 0, any,
+    Command{Group::diagnose, "check", "[FILE...]", 0, any,
+            "check the daemon's configuration or each FILE, and compare the FILEs of a cluster's nodes; starts nothing",
+            check, "jQ"},
+    Command{Group::diagnose, "try", "FILE SERVICE SERVER", 3, 3,
+            "run the checks of a real server once and show requests and replies", trial, "j"},
+    Command{Group::diagnose, "doctor", "[FILE]", 0, 1,
+            "find the cause of two masters or of a VIP that does not answer; requires root", doctor, "j"},
+    Command{Group::diagnose, "simulate", "FILE...", 0, any,
             "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregLQ"},
-    Command{"doctor", "[FILE]", 0, 1, "find the cause of two masters or of a VIP that does not answer; requires root",
-            doctor, "j"},
+    Command{Group::other, "report", "[FILE]", 0, 1, "write a support report without secrets; requires root", report,
+            ""},
+    Command{Group::other, "help", "[COMMAND]", 0, 1, "list the commands, or show one command and its options", nullptr,
+            ""},
 };
 
 static_assert(std::ranges::equal(command_table, command_names, {}, &Command::name));
@@ -123,7 +135,8 @@ constexpr std::array option_table{
     Option{'a', "all", none, "", "show all rows", set_style<&TableStyle::all>},
     Option{'s', "socket", required, "SOCKET", "use the daemon that has this socket", store_value<&Invocation::socket>,
            "a path"},
-    Option{'H', "hosts", required, "HOST,...", "show, health: query these nodes by ssh and compare them", choose_hosts},
+    Option{'H', "hosts", required, "HOST,...", "show, status, health: query these nodes by ssh and compare them",
+           choose_hosts},
     Option{'l', "listen", required, "[ADDRESS:]PORT",
            "metrics: serve them on this port, with /livez, /readyz and /master/NAME", store_value<&Invocation::listen>,
            "a port"},
@@ -137,7 +150,7 @@ constexpr std::array option_table{
            "the name of a file"},
     Option{'L', "await-link", optional_if_long, "nopreempt|always", "simulate: the daemons run with this option",
            choose_await_link},
-    Option{'Q', "fast-failover", optional_if_long, "SECONDS", "simulate: the daemons run with this option",
+    Option{'Q', "fast-failover", optional_if_long, "SECONDS", "check, simulate: the daemons run with this option",
            choose_fast_failover},
     Option{'w', "wait", optional_if_long, "TIME", "server: wait until it has no connections, or for at most TIME",
            choose_wait},
@@ -158,12 +171,22 @@ Parsed usage_error(const std::string &text) {
   return {.text = fmt::format("keepalivedctl: {}\nTry 'keepalivedctl --help'.\n", text), .status = exit_usage};
 }
 
+Parsed unknown_command(const std::string &word) { return usage_error(fmt::format("there is no command '{}'", word)); }
+
+/// Returns the help of the command that `words` begin with, or the general help.
+Parsed help_about(std::span<const std::string> words) {
+  if (words.empty()) return {.text = usage_text()};
+  const auto *command = std::ranges::find(command_table, words.front(), &Command::name);
+  return command == command_table.end() ? unknown_command(words.front()) : Parsed{.text = usage_text(*command)};
+}
+
 /// Selects the command and checks its arguments and options. `words` are the arguments that are not options.
 Parsed select_command(Invocation invocation, std::vector<std::string> words, std::span<const Option *const> given) {
   if (words.empty()) words.emplace_back(command_table.front().name);
   const auto *command = std::ranges::find(command_table, words.front(), &Command::name);
-  if (command == command_table.end()) return usage_error(fmt::format("there is no command '{}'", words.front()));
+  if (command == command_table.end()) return unknown_command(words.front());
   words.erase(words.begin());
+  if (command->run == nullptr) return help_about(words);
   if (words.size() < command->min_arguments)
     return usage_error(fmt::format("{} needs {}", command->name, command->arguments));
   if (words.size() > command->max_arguments)
@@ -173,7 +196,7 @@ Parsed select_command(Invocation invocation, std::vector<std::string> words, std
     return usage_error(fmt::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command->name,
                                    invocation.hosts[0]));
   for (const auto *option : given)
-    if (option->letter != 's' && command->options.find(option->letter) == std::string_view::npos)
+    if (!command->takes(option->letter))
       return usage_error(fmt::format("{} does not take the option --{}", command->name, option->name));
   invocation.arguments = std::move(words);
   return {.command = command, .invocation = std::move(invocation)};
@@ -196,13 +219,14 @@ std::optional<unsigned long> seconds_in(char unit) {
 
 Parsed parse_words(std::span<char *const> argv) {
   auto line = base::read_command_line(argv, base::specs_of(option_table));
+  const bool asks_about_command = !line.arguments.empty() && is_command(line.arguments.front());
   Invocation invocation;
   std::vector<const Option *> given_options;
   for (const auto &given : line.options) {
     if (!given.row) return usage_error(fmt::format("there is no option {}", spelling(given.spelling)));
     if (given.lacks_value) return usage_error(fmt::format("{} needs a value", given.spelling));
     const auto &option = option_table[*given.row];
-    if (option.letter == 'h') return {.text = usage_text()};
+    if (option.letter == 'h') return asks_about_command ? help_about(line.arguments) : help_about({});
     if (option.letter == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
     if (given.value.empty() && !option.expected_value.empty())
       return usage_error(fmt::format("--{} needs {}", option.name, option.expected_value));
@@ -225,13 +249,6 @@ Parsed parse(std::span<char *const> argv) {
   const auto command = std::ranges::find_if(words, is_command);
   if (command != words.end() && *command == std::string_view{"health"}) parsed.status = exit_no_answer;
   return parsed;
-}
-
-std::string usage_text() {
-  std::string text = "Usage: keepalivedctl [OPTION...] [COMMAND]\n\n";
-  for (const auto &command : command_table)
-    text += base::help_line(fmt::format("{} {}", command.name, command.arguments), command.help);
-  return text + "\n" + base::option_help(base::specs_of(option_table));
 }
 
 std::optional<base::Duration> parse_time_span(std::string_view text) {

@@ -58,17 +58,23 @@ struct Invocation {
   std::string config = {};
 };
 
+/// The sections of the help.
+enum class CommandGroup : unsigned char { query, control, diagnose, other };
+
 struct Command {
+  CommandGroup group = CommandGroup::other;
   std::string_view name;
   /// The arguments as the help shows them.
   std::string_view arguments;
   std::size_t min_arguments = 0;
   std::size_t max_arguments = 0;
   std::string_view help;
-  /// Returns the exit status.
+  /// Returns the exit status. It is null for `help`, which parse() answers.
   int (*run)(const Invocation &invocation);
   /// The letters of its options. All commands take --socket and --help.
   std::string_view options;
+
+  bool takes(char letter) const { return letter == 's' || letter == 'h' || options.find(letter) != options.npos; }
 };
 
 struct Option {
@@ -76,6 +82,7 @@ struct Option {
   const char *name = nullptr;
   base::Argument argument = base::Argument::none;
   std::string_view argument_name;
+  /// Clauses that apply only to some commands begin with their names and a colon, and end with a semicolon.
   std::string_view help;
   /// Returns an error message, or an empty string if the value is valid.
   std::string (*apply)(Invocation &invocation, std::string_view value);
@@ -97,8 +104,6 @@ struct Parsed {
 };
 /// `argv` includes the program name. Pure.
 Parsed parse(std::span<char *const> argv);
-
-std::string usage_text();
 
 /// Parses "5m", "1h30m" or "90": numbers with the unit s, m, h or d. A number without a unit is seconds. Returns
 /// nothing for any other text, or for more than 366 days.

@@ -48,13 +48,6 @@ pid_t parent_pid_of(pid_t process) {
   return 0;
 }
 
-std::vector<std::string> command_line_of(pid_t process) {
-  std::ifstream file{fmt::format("/proc/{}/cmdline", process)};
-  std::vector<std::string> words;
-  for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
-  return words;
-}
-
 /// Returns an empty path if permission is denied.
 fs::path proc_link(std::string_view process, std::string_view name) {
   std::error_code ignored;
@@ -115,6 +108,13 @@ std::string replace_suffix(const std::string &path, std::string_view end, std::s
 }
 
 }  // namespace
+
+std::vector<std::string> command_line_of(pid_t process) {
+  std::ifstream file{fmt::format("/proc/{}/cmdline", process)};
+  std::vector<std::string> words;
+  for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
+  return words;
+}
 
 std::string pid_file_option(std::span<const std::string> words) {
   // The daemon's short options without a value, which can precede the p in one argument.

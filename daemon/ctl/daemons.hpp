@@ -34,6 +34,9 @@ pid_t daemon_pid_for(const std::string &socket);
 std::string status_socket(const std::string &given);
 std::string control_socket(const std::string &given);
 
+/// Returns the argv of a process, or nothing if it cannot be read.
+std::vector<std::string> command_line_of(pid_t process);
+
 /// Returns the pid file that a command line gives with -p or --pid, or an empty string. Pure.
 std::string pid_file_option(std::span<const std::string> words);
 

@@ -1,5 +1,6 @@
 // keepalivedctl failover and maintenance: hands the VIPs to a peer, or takes this node out of service.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
@@ -10,6 +11,7 @@
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/maintenance_state.hpp"
 #include "daemon/ctl/ssh_logins.hpp"
 #include "daemon/ctl/stopped_maintenance.hpp"
 
@@ -117,6 +119,42 @@ int maintain_stopped(const Invocation &invocation, const std::string &socket, co
   return change.on ? fail_if_others_run(status, 0) : status;
 }
 
+/// Asks the daemon or, if none runs, reads what is stored. The error is the message for the user.
+base::Expected<MaintenanceState, std::string> find_maintenance(const Invocation &invocation) {
+  const auto socket = status_socket(invocation.socket);
+  const auto reply = send_request({.socket = socket, .target = "/v1/status"});
+  if (reply.kind == Reply::Kind::answered) {
+    const auto page = reply.status == 200 ? record::from_json<daemon::StatusPage>(reply.body) : std::nullopt;
+    if (!page) return base::unexpected(reply.body);
+    if (!page->live) return base::unexpected(daemon::headline(*page));
+    return maintenance_state(*page);
+  }
+  const bool is_stopped = reply.kind == Reply::Kind::no_listener && daemon_pid_for(socket) == 0 &&
+                          (!invocation.socket.empty() || running_daemons().empty());
+  if (!is_stopped) return base::unexpected(why_no_reply(reply, socket));
+  const auto stored = stored_maintenance(invocation);
+  if (!stored) return base::unexpected(stored.error());
+  return maintenance_state(*stored);
+}
+
+int show_maintenance(const Invocation &invocation) {
+  if (invocation.force || invocation.duration > 0)
+    return fail_with(exit_usage, "maintenance needs on or off with --force and --for");
+  const auto state = find_maintenance(invocation);
+  if (!state) return fail_with(exit_no_answer, state.error());
+  print(invocation.format == Format::text ? to_text(*state, base::seconds_since_1970()) : record::to_json(*state));
+  return exit_yes;
+}
+
+/// The outcomes say only where the VIPs have gone.
+void print_maintenance_begun(const Invocation &invocation, const std::vector<std::string> &names) {
+  if (invocation.format != Format::text) return;
+  const auto subject = names.empty() ? std::string{"this node"} : fmt::format("{}", fmt::join(names, ", "));
+  const auto end = invocation.duration > 0 ? "it ends in " + duration_text(invocation.duration)
+                                           : "'keepalivedctl maintenance off' ends it";
+  print(fmt::format("maintenance of {} has begun; {}\n", subject, end));
+}
+
 }  // namespace
 
 int failover(const Invocation &invocation) {
@@ -129,6 +167,7 @@ int failover(const Invocation &invocation) {
 }
 
 int maintenance(const Invocation &invocation) {
+  if (invocation.arguments.empty()) return show_maintenance(invocation);
   if (has_empty_name(invocation)) return fail_with(exit_usage, "a NAME is empty");
   const auto &word = invocation.arguments.front();
   const bool on = word == "on";
@@ -145,6 +184,7 @@ int maintenance(const Invocation &invocation) {
   const int status = report_outcome(
       invocation, socket, reply,
       on ? "there are no instances; any that a reload adds will be in maintenance" : "nothing is in maintenance");
+  if (on && status == exit_yes) print_maintenance_begun(invocation, names);
   const bool whole_node = on && names.empty() && invocation.socket.empty();
   const auto reached = whole_node ? daemon_pid_for(socket) : 0;
   // From another pid namespace we cannot tell which process has answered.

@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cmath>
 #include <cstdio>
 #include <fstream>
 #include <optional>
+#include <string_view>
+#include <utility>
 
 #include "base/expected.hpp"
 #include "daemon/api/json.hpp"
@@ -57,13 +60,28 @@ bool is_covered(const Report &report, const EventRecord &decision) {
   return first != recording->inputs.end() && decision.at >= seconds(first->input.at) - time_tolerance;
 }
 
+/// How the texts of some decisions began in earlier releases, and how they begin now.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 4> former_wordings{{
+    {"cannot take part:", "cannot become master:"},
+    {"has heard nobody:", "has heard no other master:"},
+    {"made room:", "handed over:"},
+    {"made room although nobody has taken over:", "released the VIPs although no peer has taken over:"},
+}};
+
+std::string in_current_wording(std::string text) {
+  for (const auto &[former, current] : former_wordings)
+    if (text.starts_with(former)) text.replace(0, former.size(), current);
+  return text;
+}
+
 /// Returns the recorded decisions that the replay does not reproduce, except those older than the recorded inputs.
 std::vector<EventRecord> unreproduced(const Report &report, const std::vector<EventRecord> &replayed) {
   std::vector<EventRecord> all;
   for (const auto &recorded : report.decisions) {
+    const auto text = in_current_wording(recorded.text);
     const bool found = std::ranges::any_of(replayed, [&](const EventRecord &one) {
       return one.name == recorded.name && std::abs(one.at - recorded.at) < time_tolerance &&
-             one.from == recorded.from && one.to == recorded.to && one.text == recorded.text;
+             one.from == recorded.from && one.to == recorded.to && one.text == text;
     });
     if (!found && is_covered(report, recorded)) all.push_back(recorded);
   }

@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <optional>
 #include <set>
 #include <utility>
@@ -31,6 +33,10 @@ StoppedConfig stopped_config(const Invocation &invocation) {
   const std::string file = invocation.config.empty() ? daemon::find_default_config().file : invocation.config;
   auto loaded = load_config_file(file);
   return {file, loaded.runnable() ? std::optional{std::move(loaded.config)} : std::nullopt};
+}
+
+std::string unusable_config(const StoppedConfig &stopped) {
+  return fmt::format("{0} cannot be used: see keepalivedctl check {0}", stopped.file);
 }
 
 daemon::OrderFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {
@@ -75,10 +81,22 @@ base::Expected<Names, std::string> instances_named(const parser::Config &config,
   return Names{instances.begin(), instances.end()};
 }
 
+base::Expected<vrrp::InstanceOverrides, std::string> stored_maintenance(const Invocation &invocation) {
+  const auto stopped = stopped_config(invocation);
+  if (!invocation.config.empty() && !stopped.config) return base::unexpected(unusable_config(stopped));
+  const auto files = files_of_stopped(invocation, stopped);
+  // A file that cannot be read would look like no maintenance.
+  if (access(files.maintenance.c_str(), R_OK) != 0 && errno != ENOENT)
+    return base::unexpected(
+        fmt::format("{}, and {} cannot be read: {}", not_running, files.maintenance, base::errno_text(errno)));
+  auto orders = daemon::load_orders(files).orders;
+  orders.expire(base::seconds_since_1970());
+  return orders;
+}
+
 int store_maintenance(const Invocation &invocation, const MaintenanceChange &change) {
   const auto stopped = stopped_config(invocation);
-  if (!invocation.config.empty() && !stopped.config)
-    return fail_with(exit_usage, fmt::format("{0} cannot be used: see keepalived --check -f {0}", stopped.file));
+  if (!invocation.config.empty() && !stopped.config) return fail_with(exit_usage, unusable_config(stopped));
   const auto instances = instances_to_store(stopped, change.names);
   if (!instances) return fail_with(exit_usage, instances.error());
   const auto files = files_of_stopped(invocation, stopped);

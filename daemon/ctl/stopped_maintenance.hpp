@@ -7,6 +7,7 @@
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
 #include "parser/model/model.hpp"
+#include "vrrp/protocol/standing_orders.hpp"
 
 namespace sempervivum::ctl {
 
@@ -17,6 +18,9 @@ struct MaintenanceChange {
   /// The end in seconds since 1970, or 0 for no end.
   double until = 0;
 };
+
+/// Returns the maintenance that is stored and has not expired. The error is the message for the user.
+base::Expected<vrrp::InstanceOverrides, std::string> stored_maintenance(const Invocation &invocation);
 
 /// Returns the exit status.
 int store_maintenance(const Invocation &invocation, const MaintenanceChange &change);

@@ -78,8 +78,10 @@ std::string addresses(const InstanceStatus &instance, bool all) {
 
 std::string age(std::optional<double> at, double now) { return duration_text(now - at.value_or(now)); }
 
-/// Lists when each other router was last heard, and the configured peers that never were.
-std::string heard(const InstanceStatus &instance, double now) {
+/// Lists when each other router was last heard, and the configured peers that never were. Only a master sends adverts,
+/// so the silence of the other peers is normal while there is one.
+std::string heard(const InstanceStatus &instance, double now, bool raw) {
+  const auto *unheard = instance.master && !raw ? " silent (as a backup is)" : " never";
   std::vector<std::string> all;
   for (const auto &router : instance.heard) {
     all.push_back(fmt::format("{} {} ago", router.address.to_string(), age(router.at, now)));
@@ -87,7 +89,7 @@ std::string heard(const InstanceStatus &instance, double now) {
   }
   for (const auto &peer : instance.peers)
     if (std::ranges::count(instance.heard, peer, &vrrp::HeardStatus::address) == 0)
-      all.push_back(peer.to_string() + " never");
+      all.push_back(peer.to_string() + unheard);
   return or_none(fmt::format("{}", fmt::join(all, ", ")));
 }
 
@@ -104,7 +106,7 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
     lines.push_back(
         fmt::format("waits for {} to pass packets, {}", instance.interface.view(), age(instance.since, now)));
   if (const auto &held = instance.held)
-    lines.push_back(fmt::format("held as backup for {} by {}: preemption is disabled until it has been master",
+    lines.push_back(fmt::format("held as backup for {} by {}: no preemption until 'keepalivedctl failover --back'",
                                 age(held->since, now), held->by));
   if (instance.maintenance && instance.maintenance->until)
     lines.push_back("maintenance ends in " + duration_text(*instance.maintenance->until - now));
@@ -132,7 +134,7 @@ Row row_of(const daemon::StatusPage &page, const InstanceStatus &instance, doubl
   Row row{{instance.name, or_none(instance.interface), std::to_string(instance.vrid.value()),
            record::to_text(instance.state), priority(instance, raw), since(instance.since, now, raw),
            master(instance, raw), addresses(instance, style.all || raw),
-           instance.source ? instance.source->to_string() : "-", heard(instance, now)},
+           instance.source ? instance.source->to_string() : "-", heard(instance, now, raw)},
           raw ? std::vector<std::string>{} : notes(page, instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
   if (raw || style.only.empty()) return row;
@@ -251,9 +253,11 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
     shortest = std::min(shortest, now - instance->since.value_or(0));
   }
   if (style.csv) return csv(rows);
-  if (left_out == 0) return layout(rows);
-  return layout(rows) + fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(common),
-                                    duration_text(shortest));
+  auto text = layout(rows);
+  if (left_out > 0)
+    text += fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(common),
+                        duration_text(shortest));
+  return text;
 }
 
 std::string server_table(const daemon::StatusPage &page, const TableStyle &style) {

@@ -146,11 +146,61 @@ void apply_genhash(Parsed &parsed, Value) { parsed.errors.emplace_back("--genhas
 using enum Argument;
 constexpr std::array table{
     OptionRow{'f', "use-file", required, "FILE", use_file_help, use_file},
+    OptionRow{'e', "all-config", none, "", "a missing included file is an error", set<&Options::all_config, true>},
+    OptionRow{'i', "config-id", required, "ID", "the ID that selects the configuration lines beginning with @ID",
+              keep<&Options::config_id>},
     OptionRow{'P', "vrrp", none, "", "run no health checkers", set<&Options::run_checkers, false>},
     OptionRow{'C', "checkers-only", none, "", "run no VRRP", set<&Options::run_vrrp, false>},
     OptionRow{'B', "no_bfd", none, "", "run no BFD", set<&Options::run_bfd, false>},
     OptionRow{0, "all", none, "", "start every child process, even if it has no configuration",
               set<&Options::run_all, true>},
+    OptionRow{'s', "namespace", required, "NAME", "run in the network namespace NAME", keep<&Options::net_namespace>},
+    OptionRow{0, "check", optional, "strict|json|sarif|sarif-merged",
+              "check the configuration or each FILE, compare the FILEs of a cluster's nodes, explain any problems, "
+              "and exit",
+              apply_check},
+    OptionRow{0, "color", optional, "always|never|auto",
+              "colour the output of --check (auto: on a terminal, unless NO_COLOR is set)", apply_color},
+    OptionRow{'t', "config-test", optional, "LOG_FILE",
+              "check the configuration as keepalived does, and write errors to LOG_FILE (stderr)", apply_config_test},
+    OptionRow{0, "dump-config", optional, "json", "print the configuration as understood, and exit", apply_dump},
+    OptionRow{0, "dump-schema", none, "", "print all configuration keywords as JSON, and exit",
+              set<&Options::action, Action::dump_schema>},
+    OptionRow{0, "signum", required, "WORD",
+              "print the number of the signal for STOP, RELOAD, DATA, STATS, STATS_CLEAR or JSON", apply_signum},
+    OptionRow{'T', "genhash", none, "", "run as the genhash utility", apply_genhash},
+    OptionRow{'v', "version", none, "", "print the version", set<&Options::action, Action::print_version>},
+    OptionRow{'h', "help", none, "", "print this help", set<&Options::action, Action::print_usage>},
+    OptionRow{0, "fast-failover", optional, "SECONDS",
+              "run the track scripts when a listening port has been closed for SECONDS (0.25), and take over early "
+              "from a master that resigns or lowers its priority",
+              apply_fast_failover},
+    OptionRow{0, "await-link", optional, "nopreempt|always",
+              "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
+              "instances with nopreempt or preempt_delay, or all",
+              apply_await_link},
+    OptionRow{0, "reset-connections", required, "auto|always|never",
+              "reset the TCP connections to VIPs that a peer has taken over: (auto) after keepalivedctl failover and "
+              "maintenance, after every failover, or never",
+              apply_reset_connections},
+    OptionRow{0, "no-examination", none, "",
+              "do not examine a master for a split brain by ARP probes, neighbour solicitations and packet capture",
+              set<&Options::examine_masters, false>},
+    OptionRow{0, "handover", optional, "SECONDS",
+              "when stopped, keep VRRP and the checks running for SECONDS (5), so that a new daemon can take over",
+              apply_handover},
+    OptionRow{0, "hold-addresses", required, "always|auto",
+              "when stopped, keep the VIPs until a peer has taken over: always, or (auto) unless scripts or FIFOs "
+              "are notified of the stop",
+              apply_hold},
+    // The VIPs are always removed when an instance stops being master, whatever the cause.
+    OptionRow{'X', "release-vips", none, "", "remove the VIPs on a transition caused by a signal (always done)",
+              [](Parsed &, Value) {}},
+    OptionRow{'V', "dont-release-vrrp", none, "", "leave the VIPs in place when stopping",
+              set<&Options::release_vrrp, false>},
+    OptionRow{'I', "dont-release-ipvs", none, "", "leave IPVS in place when stopping",
+              set<&Options::release_ipvs, false>},
+    OptionRow{0, "ignore-sigint", none, "", "do not stop on SIGINT", set<&Options::ignore_sigint, true>},
     OptionRow{'l', "log-console", none, "", "log to the console too", set<&Options::log_console, true>},
     OptionRow{'D', "log-detail", none, "", "log in detail; twice: in more detail",
               [](Parsed &parsed, Value) { ++parsed.options.log_detail; }},
@@ -160,80 +210,44 @@ constexpr std::array table{
     OptionRow{0, "flush-log-file", none, "", "flush the log file after each line (always done)",
               set<&Options::flush_log_file, true>},
     OptionRow{'G', "no-syslog", none, "", "do not log to syslog", set<&Options::syslog, false>},
-    OptionRow{'u', "umask", required, "MASK", "mask for the modes of new files (0177)", apply_umask},
-    // The VIPs are always removed when an instance stops being master, whatever the cause.
-    OptionRow{'X', "release-vips", none, "", "remove the VIPs on a transition caused by a signal (always done)",
-              [](Parsed &, Value) {}},
-    OptionRow{'V', "dont-release-vrrp", none, "", "leave the VIPs in place when stopping",
-              set<&Options::release_vrrp, false>},
-    OptionRow{'I', "dont-release-ipvs", none, "", "leave IPVS in place when stopping",
-              set<&Options::release_ipvs, false>},
-    OptionRow{'R', "dont-respawn", none, "", "stop instead of restarting a child that died",
-              set<&Options::respawn, false>},
-    OptionRow{'n', "dont-fork", none, "", "stay in the foreground", set<&Options::foreground, true>},
     OptionRow{'d', "dump-conf", none, "", "log the configuration at the start and at each reload",
               set<&Options::dump_conf, true>},
+    OptionRow{'a', "address-monitoring", none, "", "log every address that is added or removed",
+              set<&Options::log_addresses, true>},
+    OptionRow{0, "status", required, "all|root|GROUP|off", "who may query the daemon's status with keepalivedctl (all)",
+              keep<&Options::status_for>},
+    OptionRow{'x', "snmp", none, "", "serve SNMP", set<&Options::snmp, true>},
+    OptionRow{'A', "snmp-agent-socket", required, "ADDRESS", "the AgentX master to connect to",
+              keep<&Options::snmp_socket>},
+    OptionRow{'n', "dont-fork", none, "", "stay in the foreground", set<&Options::foreground, true>},
+    OptionRow{'R', "dont-respawn", none, "", "stop instead of restarting a child that died",
+              set<&Options::respawn, false>},
     OptionRow{'p', "pid", required, "FILE", "pid file of the parent", keep<&Options::parent_pid_file>},
     OptionRow{'r', "vrrp_pid", required, "FILE", "pid file of the VRRP child", keep<&Options::vrrp_pid_file>},
     OptionRow{'c', "checkers_pid", required, "FILE", "pid file of the checker child",
               keep<&Options::checkers_pid_file>},
     OptionRow{'b', "bfd_pid", required, "FILE", "pid file of the BFD child", keep<&Options::bfd_pid_file>},
-    OptionRow{'T', "genhash", none, "", "run as the genhash utility", apply_genhash},
-    OptionRow{'a', "address-monitoring", none, "", "log every address that is added or removed",
-              set<&Options::log_addresses, true>},
-    OptionRow{'x', "snmp", none, "", "serve SNMP", set<&Options::snmp, true>},
-    OptionRow{'A', "snmp-agent-socket", required, "ADDRESS", "the AgentX master to connect to",
-              keep<&Options::snmp_socket>},
-    OptionRow{'s', "namespace", required, "NAME", "run in the network namespace NAME", keep<&Options::net_namespace>},
+    OptionRow{'u', "umask", required, "MASK", "mask for the modes of new files (0177)", apply_umask},
+    OptionRow{0, "no-new-privileges", none, "", "prevent scripts from gaining privileges (sudo, set-user-ID files)",
+              set<&Options::no_new_privileges, true>},
     OptionRow{'m', "core-dump", none, "", "dump core on a crash; kernel.core_pattern sets the location",
               set<&Options::core_dump, true>},
     OptionRow{'M', name_pattern, optional, "PATTERN", "has no effect; set kernel.core_pattern with sysctl(8) instead",
               no_effect<name_pattern>},
-    OptionRow{'e', "all-config", none, "", "a missing included file is an error", set<&Options::all_config, true>},
-    OptionRow{'i', "config-id", required, "ID", "the ID that selects the configuration lines beginning with @ID",
-              keep<&Options::config_id>},
-    OptionRow{0, "signum", required, "WORD",
-              "print the number of the signal for STOP, RELOAD, DATA, STATS, STATS_CLEAR or JSON", apply_signum},
-    OptionRow{0, "check", optional, "strict|json|sarif|sarif-merged",
-              "check the configuration or each FILE, compare the FILEs of a cluster's nodes, explain any problems, "
-              "and exit",
-              apply_check},
-    OptionRow{0, "color", optional, "always|never|auto",
-              "colour the output of --check (auto: on a terminal, unless NO_COLOR is set)", apply_color},
-    OptionRow{0, "dump-config", optional, "json", "print the configuration as understood, and exit", apply_dump},
-    OptionRow{0, "dump-schema", none, "", "print all configuration keywords as JSON, and exit",
-              set<&Options::action, Action::dump_schema>},
-    OptionRow{'t', "config-test", optional, "LOG_FILE",
-              "check the configuration as keepalived does, and write errors to LOG_FILE (stderr)", apply_config_test},
-    OptionRow{0, "ignore-sigint", none, "", "do not stop on SIGINT", set<&Options::ignore_sigint, true>},
-    OptionRow{0, "handover", optional, "SECONDS",
-              "when stopped, keep VRRP and the checks running for SECONDS (5), so that a new daemon can take over",
-              apply_handover},
-    OptionRow{0, "hold-addresses", required, "always|auto",
-              "when stopped, keep the VIPs until a peer has taken over: always, or (auto) unless scripts or FIFOs "
-              "are notified of the stop",
-              apply_hold},
-    OptionRow{0, "fast-failover", optional, "SECONDS",
-              "run the track scripts when a listening port has been closed for SECONDS (0.25), and take over early "
-              "from a master that resigns or lowers its priority",
-              apply_fast_failover},
-    OptionRow{0, "reset-connections", required, "auto|always|never",
-              "reset the TCP connections to VIPs that a peer has taken over: (auto) after keepalivedctl failover and "
-              "maintenance, after every failover, or never",
-              apply_reset_connections},
-    OptionRow{0, "await-link", optional, "nopreempt|always",
-              "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
-              "instances with nopreempt or preempt_delay, or all",
-              apply_await_link},
-    OptionRow{0, "no-examination", none, "",
-              "do not examine a master for a split brain by ARP probes, neighbour solicitations and packet capture",
-              set<&Options::examine_masters, false>},
-    OptionRow{0, "no-new-privileges", none, "", "prevent scripts from gaining privileges (sudo, set-user-ID files)",
-              set<&Options::no_new_privileges, true>},
-    OptionRow{0, "status", required, "all|root|GROUP|off", "who may query the daemon's status with keepalivedctl (all)",
-              keep<&Options::status_for>},
-    OptionRow{'v', "version", none, "", "print the version", set<&Options::action, Action::print_version>},
-    OptionRow{'h', "help", none, "", "print this help", set<&Options::action, Action::print_usage>},
+};
+
+/// A heading of the help, above the option with the long name `first`.
+struct OptionGroup {
+  std::string_view first;
+  std::string_view heading;
+};
+constexpr std::array option_groups{
+    OptionGroup{"use-file", "Configuration"},
+    OptionGroup{"check", "Checking and printing"},
+    OptionGroup{"fast-failover", "Failover"},
+    OptionGroup{"handover", "Stopping"},
+    OptionGroup{"log-console", "Logging and monitoring"},
+    OptionGroup{"dont-fork", "Processes"},
 };
 
 void apply_option(Parsed &parsed, const base::GivenOption &given) {
@@ -277,8 +291,13 @@ ParsedOptions parse_options(std::span<char *const> argv) {
 }
 
 std::string usage_text() {
-  return "Usage: keepalived [OPTION...]\n       keepalived --check [FILE...]\n" +
-         base::option_help(base::specs_of(table));
+  std::string text = "Usage: keepalived [OPTION...]\n       keepalived --check [FILE...]\n";
+  for (const auto &spec : base::specs_of(table)) {
+    const auto *group = std::ranges::find(option_groups, spec.name, &OptionGroup::first);
+    if (group != option_groups.end()) text += fmt::format("\n{}:\n", group->heading);
+    text += base::option_help({&spec, 1});
+  }
+  return text + "\nkeepalivedctl shows the state of a running daemon and sends it commands.\n";
 }
 
 std::optional<int> signal_number(std::string_view word) {

@@ -34,6 +34,18 @@ constexpr std::array command_routes{
     CommandRoute{"/v1/server", "Server", ChildKind::checkers},
 };
 
+/// Returns the command as it was typed, so that the log tells opposite commands apart: "Maintenance off".
+std::string command_name(const CommandRoute &route, const HttpRequest &request) {
+  const auto value = read_json(request.body);
+  const auto &body = as_object(value);
+  std::string name{route.name};
+  if (const auto on = get_bool(body, "on")) name += *on ? " on" : " off";
+  if (const auto state = get_string(body, "state"); !state.empty()) name += fmt::format(" {}", state);
+  for (const auto *key : {"back", "force"})
+    if (get_bool(body, key).value_or(false)) name += fmt::format(" --{}", key);
+  return name;
+}
+
 /// Returns the login uid of a process, which sudo and su do not change, or "none".
 std::string login_of(pid_t process) {
   std::ifstream file{fmt::format("/proc/{}/loginuid", process)};
@@ -119,8 +131,8 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   const bool reloads = request.target == reload_path;
   if (!reloads && route == command_routes.end()) return respond({404, "there is no such order\n"});
   if (request.method != "POST") return respond(method_not_allowed("POST"));
-  log_.info(messages::command_received, reloads ? "Reload" : route->name, request.user, login_of(request.process),
-            request.process);
+  log_.info(messages::command_received, reloads ? std::string{"Reload"} : command_name(*route, request), request.user,
+            login_of(request.process), request.process);
   if (!reloads)
     return name_client(request, [this, route, request, respond](std::string client) {
       execute_(route->kind, {request.target, request.body, std::move(client), request.process, request.ssh_logins},

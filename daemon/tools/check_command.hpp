@@ -1,4 +1,4 @@
-/// --check, -t, --dump-config and --dump-schema.
+/// -t, --dump-config and --dump-schema.
 ///
 /// None of them needs root or changes the system.
 #pragma once
@@ -9,14 +9,7 @@
 
 namespace sempervivum::daemon {
 
-/// Prints every finding with its position, its source line and a caret to stdout. Returns 1 if there is an error or,
-/// with strict, a warning; otherwise 0. For wrong usage main() returns 2.
-///
-/// The files of a cluster's nodes are also compared with each other (parser/cluster/cluster.hpp), and are then not
-/// checked against this host. FILE@ID is FILE as the node with that config id reads it.
-int run_check(const Options &options);
-
-/// Returns the findings that run_check() prints for the configuration file, without colours; empty if there are none.
+/// Returns the findings that --check prints for the configuration file, without colours; empty if there are none.
 std::string findings_of(const Options &options);
 
 /// Prints the parsed configuration with all defaults to stdout. If it is not valid, prints the findings to stderr and

@@ -320,3 +320,21 @@ def test_unrelated_files_are_not_compared(ours, tmp_path):
             f"  192.0.{number}.9/24\n }}\n}}\n")
     done = ours("--check", tmp_path / "1.conf", tmp_path / "2.conf")
     assert re.findall(r"\[([\w-]+)\]$", done.stdout, re.M) == ["unknown-interface"] * 2
+
+
+def test_keepalivedctl_checks_files_and_pipes_like_the_daemon(ours):
+    control = os.path.join(os.path.dirname(ours.binary), "ctl/keepalivedctl")
+    first, second = (ROOT / "contrib/docs/simulate" / name for name in ("lb1.conf", "lb2.conf"))
+    for files, text, finding in (([first, "/dev/stdin"], second.read_text(), "check-without-failover"),
+                                 (["/dev/stdin"], "nonsense\n", "unknown-keyword"),
+                                 (["/dev/stdin"], "", "file-unreadable")):
+        expected = ours("--check", *files, input=text)
+        done = subprocess.run([control, "check", *files], input=text, capture_output=True, text=True, timeout=20, check=False)
+        assert (done.returncode, done.stdout) == (1, expected.stdout) and finding in done.stdout
+
+
+def test_the_help_fits_80_columns_and_can_show_one_command(ours):
+    control = os.path.join(os.path.dirname(ours.binary), "ctl/keepalivedctl")
+    general, one = (subprocess.check_output([control, *words], text=True) for words in (["help"], ["failover", "--help"]))
+    assert "--back" in one and "--svg" not in one and "--svg" in general
+    assert max(map(len, (general + one + ours("--help").stdout).splitlines())) <= 80

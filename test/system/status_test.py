@@ -12,7 +12,7 @@ import subprocess
 import pytest
 
 from lab import config
-from lab.daemon import OPTIONS
+from lab.daemon import BINARY, OPTIONS
 from lab.namespace import children
 
 CTL = "/run/lab/keepalivedctl"
@@ -289,3 +289,9 @@ def test_metrics_outlive_the_daemon(lab, node):
         (inside,) = children(server.pid) or (server.pid,)
         os.kill(inside, signal.SIGTERM)
         server.wait(timeout=10)
+
+
+def test_a_file_as_the_only_argument_starts_nothing(node):
+    node.namespace.write("/run/lab/other.conf", MASTER)
+    done = subprocess.run(node.namespace.command(BINARY, "/run/lab/other.conf"), capture_output=True, text=True, timeout=20)
+    assert done.returncode == 1 and "keepalived -f /run/lab/other.conf" in done.stderr

@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 14> fault_words{
     "tracked file",
     "tracked process",
     "tracked BFD session down",
-    "maintenance, ordered by {}",
+    "maintenance, set by {}",
     "no usable auth_hmac key",
 };
 

@@ -1,6 +1,7 @@
 #include "vrrp/protocol/handover_state.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <limits>
 
@@ -21,6 +22,7 @@ constexpr std::string_view session_mark = "session";
 // record that they do not know.
 constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view unsent_mark = "has yet to announce";
+constexpr std::string_view entered_mark = "entered its state";
 constexpr std::string_view end_mark = "end";
 
 class Writer {
@@ -142,16 +144,19 @@ UnsentAnnouncements read_unsent(Reader &in) {
 
 /// Reads a record that adds to an instance that was read earlier. Returns false for any other record.
 bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &handover_state) {
-  if (mark != peer_mark && mark != listening_mark && mark != several_mark && mark != unsent_mark) return false;
+  constexpr std::array marks{peer_mark, listening_mark, several_mark, unsent_mark, entered_mark};
+  if (std::ranges::find(marks, mark) == marks.end()) return false;
   const auto name = in.text();
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
   auto unsent = mark == unsent_mark ? read_unsent(in) : UnsentAnnouncements{};
+  const std::chrono::microseconds entered{mark == entered_mark ? in.number() : 0};
   const auto whose = std::ranges::find_if(handover_state.instances,
                                           [&](const auto &one) { return one.name == name && one.vrid == vrid; });
   if (whose == handover_state.instances.end()) return in.good();
   if (mark == peer_mark) whose->memory.knows_peer = true;
   if (mark == several_mark) whose->memory.heard_several = true;
   if (mark == unsent_mark) whose->unsent = std::move(unsent);
+  if (mark == entered_mark) whose->entered = entered;
   if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
@@ -178,7 +183,7 @@ bool read_record(Reader &in, HandoverState &handover_state) {
 }
 
 void write_instance_flags(Writer &out, const HandoverState::Instance &instance) {
-  const auto &[name, vrid, memory, sequence, unsent] = instance;
+  const auto &[name, vrid, memory, sequence, unsent, entered] = instance;
   if (memory.knows_peer) out.text(peer_mark).text(name).number(vrid.value());
   if (memory.phase == MasterPhase::listening) out.text(listening_mark).text(name).number(vrid.value());
 }
@@ -215,6 +220,9 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &instance : handover_state.instances)
     if (instance.unsent.rounds > 0)
       write(out.text(unsent_mark).text(instance.name).number(instance.vrid.value()), instance.unsent);
+  for (const auto &instance : handover_state.instances)
+    if (instance.entered.count() != 0)
+      out.text(entered_mark).text(instance.name).number(instance.vrid.value()).number(instance.entered.count());
   return out.text(end_mark).take();
 }
 

@@ -9,6 +9,7 @@
 /// therefore follow all existing ones, so that both older and newer releases can read the text.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -31,6 +32,8 @@ struct HandoverState {
     /// The sequence number of the authentication header.
     std::uint32_t sequence = 0;
     UnsentAnnouncements unsent{};
+    /// When the state was entered, since 1970. It is zero from a release that does not send it.
+    std::chrono::microseconds entered{};
   };
 
   std::vector<Instance> instances;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catch.hpp"
+#include "daemon/ctl/help.hpp"
 
 namespace commands_test {
 

@@ -44,7 +44,7 @@ TEST_CASE("a selected instance also shows its source address and its peers") {
   CHECK(instance_table(backup, {.all = true}) ==
         "NAME  INTERFACE  VRID  STATE   PRIORITY    SINCE  MASTER          ADDRESSES      SOURCE    HEARD\n"
         "VI_1  eth0       51    BACKUP  70 (90-20)  3m12s  10.0.0.7 (100)  10.0.0.100/24  10.0.0.8  "
-        "10.0.0.7 0.4s ago, 10.0.0.5 10s ago (wrong password), 10.0.0.9 never\n"
+        "10.0.0.7 0.4s ago, 10.0.0.5 10s ago (wrong password), 10.0.0.9 silent (as a backup is)\n"
         "      chk fails for 3m12s: exit status 1\n"
         "      10.0.0.101/24 on eth0: Permission denied\n"
         "      drops the adverts of 10.0.0.5: wrong password, 10s ago\n");

@@ -1,0 +1,117 @@
+#include "daemon/config/check_report.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdlib>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "base/escape.hpp"
+#include "base/fd.hpp"
+#include "base/whole_file.hpp"
+#include "daemon/config/file_check.hpp"
+#include "daemon/config/piped_files.hpp"
+#include "daemon/options/exit_code.hpp"
+#include "parser/cluster/cluster.hpp"
+#include "parser/output/render.hpp"
+#include "parser/output/render_machine.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+/// NO_COLOR counts if it is set and not empty (no-color.org).
+bool wants_colours() {
+  const char *refused = std::getenv("NO_COLOR");
+  return isatty(STDOUT_FILENO) == 1 && (refused == nullptr || *refused == '\0');
+}
+
+/// Returns a document for each configuration, unless the style merges them.
+std::string findings_text(std::span<const parser::SourceFindings> all, const Options &options) {
+  if (options.style == Style::sarif_merged) return parser::render_sarif(all, SEMPERVIVUM_VERSION);
+  std::string text;
+  for (const auto &[findings, source] : all)
+    if (options.style == Style::json)
+      text += parser::render_json(findings, source);
+    else if (options.style == Style::sarif)
+      text += parser::render_sarif(findings, source, SEMPERVIVUM_VERSION);
+    else
+      text += parser::render(findings, source, {.colours = options.colours.value_or(wants_colours())});
+  return text;
+}
+
+/// Returns the line for files without findings, which says what has been checked.
+std::string success_line(const std::vector<std::string> &files, bool compared) {
+  const auto names = base::for_terminal(fmt::format("{}", fmt::join(files, ", ")));
+  if (!compared) return fmt::format("{}: no problems found\n", names);
+  return fmt::format("{}: no problems found in or between the files; their hosts were not examined\n", names);
+}
+
+/// Prints the findings of each file, then those of their comparison. Returns the exit status.
+int report_findings(std::span<const parser::Loaded> files, const parser::Comparison *comparison,
+                    const Options &options) {
+  std::vector<parser::SourceFindings> all;
+  for (const auto &file : files) all.push_back({file.diagnostics, file.source});
+  if (comparison != nullptr) all.push_back({comparison->diagnostics, comparison->source});
+  auto text = findings_text(all, options);
+  // Scripts and cron jobs take any output for a problem.
+  if (text.empty() && isatty(STDOUT_FILENO) == 1) text = success_line(options.files_to_check, comparison != nullptr);
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  std::ignore = base::write_all(base::Fd{STDOUT_FILENO}, text);
+  const auto fails = [&](const parser::SourceFindings &one) {
+    return one.diagnostics.count(parser::Severity::error) > 0 ||
+           (options.check_strict && one.diagnostics.count(parser::Severity::warning) > 0);
+  };
+  return std::ranges::any_of(all, fails) ? exit_fatal : exit_ok;
+}
+
+/// Loads each FILE or FILE@ID.
+std::vector<parser::Loaded> check_each(const Options &options, CheckScope scope, PipedFiles &reader) {
+  std::vector<parser::Loaded> loaded;
+  for (const auto &argument : options.files_to_check) {
+    auto one = options;
+    const auto [file, config_id] = parser::parse_node_argument(argument);
+    one.config_file = file;
+    if (!config_id.empty()) one.config_id = config_id;
+    loaded.push_back(check_file(one, scope, reader));
+  }
+  return loaded;
+}
+
+/// Checks each file and then compares them. If they are not the files of one cluster, it prints and returns nothing.
+std::optional<int> check_cluster(const Options &options, PipedFiles &reader) {
+  const auto &files = options.files_to_check;
+  auto loaded = check_each(options, CheckScope::any_host, reader);
+  auto names = parser::node_names(files);
+  // The node of /dev/fd/63 would be called "63", which reads like a priority.
+  for (std::size_t at = 0; at < files.size(); ++at)
+    if (reader.is_pipe(files[at])) names[at] = files[at];
+  std::vector<parser::NodeFile> nodes;
+  for (std::size_t at = 0; at < files.size(); ++at)
+    if (std::ranges::find(files, files[at]) == files.begin() + static_cast<std::ptrdiff_t>(at))
+      nodes.push_back({names[at], &loaded[at]});
+  const auto comparison = parser::compare_nodes(nodes);
+  if (!comparison) return std::nullopt;
+  parser::hide_shared_findings(loaded);
+  return report_findings(loaded, &*comparison, options);
+}
+
+}  // namespace
+
+int run_check(const Options &options) {
+  auto all = options;
+  if (all.files_to_check.empty()) all.files_to_check.push_back(options.config_file);
+  PipedFiles reader;
+  if (options.config_file_given || !options.files_to_check.empty())
+    for (const auto &argument : all.files_to_check) reader.add(parser::parse_node_argument(argument).file);
+  if (const auto status = all.files_to_check.size() > 1 ? check_cluster(all, reader) : std::nullopt) return *status;
+  return report_findings(check_each(all, CheckScope::this_host, reader), nullptr, all);
+}
+
+}  // namespace sempervivum::daemon

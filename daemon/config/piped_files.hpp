@@ -1,0 +1,30 @@
+/// Reads the files of --check, which may be pipes: `<(ssh lb2 cat /etc/keepalived/keepalived.conf)` or /dev/stdin.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "parser/source/file_reader.hpp"
+
+namespace sempervivum::daemon {
+
+/// Reads from disk like parser::DiskFiles, except for the pipes that add() was given. An included pipe stays refused,
+/// as in the daemon.
+class PipedFiles final : public parser::FileReader {
+ public:
+  /// If `path` is a pipe, reads it to its end and keeps the text, because a file may be loaded several times. An empty
+  /// pipe is unreadable: the command that feeds it has probably failed.
+  void add(const std::string &path);
+  bool is_pipe(const std::string &path) const { return pipes_.contains(path); }
+
+  base::Expected<std::string, parser::FileFailure> read(const std::string &path) override;
+  parser::KeyFile read_key(const std::string &path) override { return disk_.read_key(path); }
+  std::vector<std::string> glob(const std::string &pattern) override { return disk_.glob(pattern); }
+
+ private:
+  parser::DiskFiles disk_;
+  std::map<std::string, base::Expected<std::string, parser::FileFailure>> pipes_;
+};
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,28 @@
+// keepalivedctl check: what `keepalived --check` does. It runs no other program, so it cannot start a daemon.
+#include <signal.h>
+
+#include "daemon/config/check_report.hpp"
+#include "daemon/ctl/actions.hpp"
+#include "daemon/ctl/client.hpp"
+#include "daemon/ctl/daemon_config.hpp"
+
+namespace sempervivum::ctl {
+
+int check(const Invocation &invocation) {
+  daemon::Options options;
+  options.files_to_check = invocation.arguments;
+  options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json;
+  options.fast_failover = invocation.fast_failover;
+  if (invocation.arguments.empty()) {
+    const auto config = daemon_config(invocation.socket);
+    if (!config) return fail_with(exit_usage, config.error());
+    if (!config->warning.empty()) print_error(config->warning + "\n");
+    options.config_file = config->file;
+    options.config_id = config->config_id;
+  }
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  signal(SIGPIPE, SIG_IGN);
+  return daemon::run_check(options);
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,52 @@
+#include "daemon/ctl/daemon_config.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/page.hpp"
+#include "daemon/config/file_check.hpp"
+#include "daemon/ctl/client.hpp"
+#include "daemon/ctl/daemons.hpp"
+#include "daemon/options/options.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+DaemonConfig default_daemon_config(std::string config_id) {
+  auto found = daemon::find_default_config();
+  return {std::move(found.file), std::move(config_id), std::move(found.warning)};
+}
+
+base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) {
+  auto words = command_line_of(process);
+  std::vector<char *> argv;
+  argv.reserve(words.size());
+  for (auto &word : words) argv.push_back(word.data());
+  const auto options = argv.empty() ? daemon::Options{} : daemon::parse_options(argv).options;
+  if (!options.config_file_given) return default_daemon_config(options.config_id);
+  if (std::filesystem::path{options.config_file}.is_absolute())
+    return DaemonConfig{options.config_file, options.config_id};
+  // A daemon changes its directory after the start.
+  return base::unexpected(fmt::format("keepalived ({}) was started with the relative path {}: name the file", process,
+                                      options.config_file));
+}
+
+}  // namespace
+
+base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket) {
+  const auto path = status_socket(socket);
+  const auto reply = send_request({.socket = path, .target = "/v1/status"});
+  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  if (page.daemon.config_file) return DaemonConfig{*page.daemon.config_file, page.daemon.config_id.value_or("")};
+  if (const auto process = daemon_pid_for(path); process != 0) return config_by_command_line(process);
+  if (!socket.empty())
+    return base::unexpected(fmt::format("no keepalived at {} reports its configuration: name the file", path));
+  if (const auto others = running_daemons(); !others.empty())
+    return base::unexpected("name a file, or choose one of the running daemons:" + daemon_list(others));
+  return default_daemon_config({});
+}
+
+}  // namespace sempervivum::ctl

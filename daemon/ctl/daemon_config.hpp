@@ -1,0 +1,22 @@
+/// Finds the configuration file for a command that was given none.
+#pragma once
+
+#include <string>
+
+#include "base/expected.hpp"
+
+namespace sempervivum::ctl {
+
+struct DaemonConfig {
+  std::string file;
+  /// The id for `@` conditions; empty for this host's name.
+  std::string config_id{};
+  /// Says why `file` may not be the one that the user means, or is empty.
+  std::string warning{};
+};
+
+/// Returns the file of the daemon that `socket` (-s) selects or, if no daemon runs, the default file. A daemon that
+/// does not report its file, such as Debian's, is judged by its command line. The error is a message for the user.
+base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket);
+
+}  // namespace sempervivum::ctl

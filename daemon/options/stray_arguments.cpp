@@ -1,0 +1,19 @@
+#include "daemon/options/stray_arguments.hpp"
+
+#include <fmt/format.h>
+
+namespace sempervivum::daemon {
+
+StrayVerdict judge_stray_argument(const StrayArgument &argument, const std::string &config_file) {
+  const auto &word = argument.word;
+  if (argument.is_command)
+    return {fmt::format("Nothing is started: use 'keepalivedctl {}' for this command", word), true};
+  if (argument.is_other_file && argument.is_alone)
+    return {
+        fmt::format("Nothing is started: 'keepalived -f {0}' runs this file, and 'keepalivedctl check {0}' checks it",
+                    word),
+        true};
+  return {fmt::format("Reading {}; -f names another file, and keepalivedctl has the commands", config_file), false};
+}
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,29 @@
+/// Judges the arguments of the daemon that are not options. keepalived ignores them and starts.
+#pragma once
+
+#include <string>
+
+namespace sempervivum::daemon {
+
+struct StrayArgument {
+  std::string word;
+  /// The word is a command of keepalivedctl.
+  bool is_command = false;
+  /// The word names a regular file other than `config_file`.
+  bool is_other_file = false;
+  /// The command line has no other word.
+  bool is_alone = false;
+};
+
+struct StrayVerdict {
+  /// The line for stderr.
+  std::string message;
+  bool prevents_start = false;
+};
+
+/// A command of keepalivedctl prevents the start, which would take the VIPs on a node that was stopped for repair. So
+/// does `keepalived FILE`, which would run another file than it names. Any other command line may be that of a service
+/// that has always run, and only gets a hint. `config_file` is the file that the daemon reads. Pure.
+StrayVerdict judge_stray_argument(const StrayArgument &argument, const std::string &config_file);
+
+}  // namespace sempervivum::daemon
