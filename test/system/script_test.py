@@ -179,3 +179,8 @@ def test_a_script_runs_as_its_user(subject):
     who = subject.namespace.path("/tmp/who")
     subject.lab.watch.until(lambda: who.exists() and who.read_text(), 5, "a run")
     assert who.read_text().split()[0] == "nobody"
+
+
+def test_the_log_explains_exit_status_127(node):
+    node.start(tracking(command="\"/bin/sh -c no-such-command\""))
+    node.daemon.wait_said("Track script chk: exit status 127 .a command in the script was not found")

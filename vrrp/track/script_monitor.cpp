@@ -24,9 +24,18 @@ std::string failure(const base::RunResult &result) {
   return "failed";
 }
 
+/// Explains the exit statuses that a shell gives for a command that it could not run. Empty for any other result.
+std::string_view shell_status_meaning(const base::RunResult &run) {
+  if (run.kind != RunKind::exited) return {};
+  if (run.code == 126) return "a command in the script could not be executed";
+  return run.code == 127 ? "a command in the script was not found" : "";
+}
+
 }  // namespace
 
 std::string describe(const base::RunResult &run) {
+  if (const auto meaning = shell_status_meaning(run); !meaning.empty())
+    return fmt::format("exit status {} ({})", run.code, meaning);
   switch (run.kind) {
     case RunKind::exited: return fmt::format("exit status {}", run.code);
     case RunKind::signalled: return fmt::format("ended by signal {}", run.code);
@@ -142,8 +151,11 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (std::exchange(reported_, true)) return;
     retry_.reset();
     if (std::exchange(shortage_, 0) != 0) monitor_.log_.info("Track script {} runs again", plan_.name);
-    if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code))
+    if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code)) {
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
+      if (!shell_status_meaning(result).empty())
+        monitor_.log_.warning("Track script {}: {}", plan_.name, describe(result));
+    }
     result_from_ = began_;
     if (tracker_.report(result.ok())) report_change(result);
     if (monitor_.on_result_) monitor_.on_result_();

@@ -94,7 +94,7 @@ TEST_CASE("maintenance is reported as one warning, whatever else is wrong") {
   REQUIRE(health.problems.size() == 1);
   CHECK(health.level() == HealthLevel::warning);
   CHECK(health.problems.front().text.starts_with("maintenance since 2001-09-"));
-  CHECK(health.problems.front().text.ends_with(", set by root (login anna)"));
+  CHECK(health.problems.front().text.ends_with(", ordered by root (login anna)"));
 }
 
 TEST_CASE("a process that hangs is not alive") {
