@@ -283,7 +283,8 @@ void Instance::count(const Explain &decision) {
     incidents_.made().near_failover_at = base::Clock::now();
   }
   if (decision.from == decision.to) return;
-  last_transition_ = base::seconds_since_1970();
+  // resume() has the time of an inherited state, unless the previous release did not send it.
+  if (decision.why != Why::inherited || last_transition_ == 0) last_transition_ = base::seconds_since_1970();
   ++counters_.transitions;
   if (decision.to == State::master) ++counters_.became_master;
   if (decision.from == State::master) ++counters_.released_master;
