@@ -55,6 +55,8 @@ void Instance::set_initial_health(const Health &health, base::Instant now) {
 void Instance::resume(const HandoverState::Instance &before, base::Instant now) {
   port_.resume(before.sequence);
   InstanceDriver::resume(before.memory, now);
+  if (before.entered.count() != 0 && router().state() == before.memory.state)
+    last_transition_ = std::chrono::duration<double>{before.entered}.count();
   // The input record restarts from the resumed state.
   recorded_ = {};
   if (router().state() != State::master) return remove_leftover_vips();
@@ -83,7 +85,8 @@ HandoverState::Instance Instance::handover_record() const {
           .vrid = plan().router.vrid,
           .memory = router().snapshot(),
           .sequence = port_.sequence(),
-          .unsent = burst_.unsent()};
+          .unsent = burst_.unsent(),
+          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition_})};
 }
 
 void Instance::on_new_health(const Health &before) {
@@ -280,7 +283,8 @@ void Instance::count(const Explain &decision) {
     incidents_.made().near_failover_at = base::Clock::now();
   }
   if (decision.from == decision.to) return;
-  last_transition_ = base::seconds_since_1970();
+  // resume() has the time of an inherited state, unless the previous release did not send it.
+  if (decision.why != Why::inherited || last_transition_ == 0) last_transition_ = base::seconds_since_1970();
   ++counters_.transitions;
   if (decision.to == State::master) ++counters_.became_master;
   if (decision.from == State::master) ++counters_.released_master;

@@ -34,15 +34,11 @@ pid_t daemon_pid_for(const std::string &socket);
 std::string status_socket(const std::string &given);
 std::string control_socket(const std::string &given);
 
+/// Returns the argv of a process, or nothing if it cannot be read.
+std::vector<std::string> command_line_of(pid_t process);
+
 /// Returns the pid file that a command line gives with -p or --pid, or an empty string. Pure.
 std::string pid_file_option(std::span<const std::string> words);
-
-struct DaemonFile {
-  std::string path;
-  std::string config_id;
-};
-/// Returns the values of -f, as an absolute path, and of -i on the daemon's command line. Each is empty if not given.
-DaemonFile file_of(pid_t daemon);
 
 /// Returns a line for each daemon: "  -s /run/keepalived/keepalived_blue.sock (pid 812)". Pure.
 std::string daemon_list(std::span<const RunningDaemon> daemons);

@@ -83,11 +83,12 @@ bool can_be_examined(const parser::Loaded &loaded) {
 base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
   auto found = select_daemon(invocation);
   if (!found) return base::unexpected(found.error());
+  if (found->config.file.empty()) return base::unexpected(found->config.warning);
   if (found->pid != 0)
     if (const auto joined = daemon::join_network_namespace(found->pid); !joined)
       return base::unexpected(joined.error().message());
   const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
-  const auto &file = found->file.path;
+  const auto &file = found->config.file;
   const bool is_usable = can_be_examined(loaded);
   if (!is_usable || (loaded.config.instances.empty() && !found->view.page)) {
     print_error(parser::render(loaded.diagnostics, loaded.source));

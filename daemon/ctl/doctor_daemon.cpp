@@ -9,6 +9,7 @@
 #include "daemon/api/report_names.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/daemons.hpp"
 #include "parser/cluster/cluster.hpp"
 
 namespace sempervivum::ctl {
@@ -17,10 +18,8 @@ namespace {
 ExaminedDaemon look_at_daemon(pid_t pid, const std::string &socket) {
   ExaminedDaemon found{.pid = pid, .status_socket = socket};
   refresh(found);
-  if (pid != 0) found.file = file_of(pid);
-  if (const auto &page = found.view.page; page && page->daemon.config_file)
-    found.file = {*page->daemon.config_file, page->daemon.config_id.value_or("")};
-  if (found.file.path.empty()) found.file.path = daemon::find_default_config().file;
+  auto config = config_of_daemon(found.view.page ? found.view.page->daemon : daemon::DaemonReport{}, pid);
+  found.config = config ? std::move(*config) : DaemonConfig{.file = {}, .warning = std::move(config.error())};
   return found;
 }
 
@@ -64,17 +63,17 @@ base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invo
     return std::move(all.front());
   auto [path, config_id] =
       parser::parse_node_argument(has_file ? invocation.arguments.front() : daemon::find_default_config().file);
-  const DaemonFile wanted{std::move(path), std::move(config_id)};
+  const DaemonConfig wanted{std::move(path), std::move(config_id)};
   const auto found = std::ranges::find_if(all, [&](const ExaminedDaemon &one) {
-    return !invocation.socket.empty() || is_same_file(one.file.path, wanted.path);
+    return !invocation.socket.empty() || is_same_file(one.config.file, wanted.file);
   });
   if (found != all.end()) {
-    found->file = {wanted.path, wanted.config_id.empty() ? found->file.config_id : wanted.config_id};
+    found->config = {wanted.file, wanted.config_id.empty() ? found->config.config_id : wanted.config_id};
     return std::move(*found);
   }
   if (!has_file && !all.empty())
     return base::unexpected("several daemons run; name a FILE, or choose one:" + daemon_list(all_daemons()));
-  return ExaminedDaemon{.file = wanted, .view = {.presence = all.empty() ? Presence::absent : Presence::other_file}};
+  return ExaminedDaemon{.config = wanted, .view = {.presence = all.empty() ? Presence::absent : Presence::other_file}};
 }
 
 ExaminedConfig read_config(const ExaminedDaemon &daemon, bool wants_file) {
@@ -83,7 +82,7 @@ ExaminedConfig read_config(const ExaminedDaemon &daemon, bool wants_file) {
         {.socket = control_socket(daemon.status_socket), .target = daemon::running_source_path, .method = "POST"});
     if (reply.kind == Reply::Kind::answered && reply.status == 200) return {daemon::check_source(reply.body), true};
   }
-  return {daemon::check_file(daemon.file.path, daemon.file.config_id)};
+  return {daemon::check_file(daemon.config.file, daemon.config.config_id)};
 }
 
 }  // namespace sempervivum::ctl

@@ -7,7 +7,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "daemon/ctl/daemons.hpp"
+#include "daemon/ctl/daemon_config.hpp"
 #include "daemon/ctl/doctor_evidence.hpp"
 #include "parser/load.hpp"
 
@@ -17,8 +17,9 @@ struct ExaminedDaemon {
   /// The pid of its parent process; 0 if it does not run, or its pid file is not visible.
   pid_t pid = 0;
   std::string status_socket{};
-  /// The file to examine, which is the daemon's unless the command names another one.
-  DaemonFile file{};
+  /// The file to examine, which is the daemon's unless the command names another one. If it is unknown, the warning
+  /// says why.
+  DaemonConfig config{};
   DaemonView view{};
 };
 

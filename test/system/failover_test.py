@@ -189,7 +189,8 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
     assert ctl(node, "maintenance", "on") == (0, "keepalived is not running: it will be in maintenance when it starts\n")
     for _ in range(2):
         node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
-        assert node.daemon.said(r"\(VI_1\) fault: maintenance, ordered by root")
+        assert "VI_1: in maintenance for " in ctl(node, "maintenance")[1]
+        assert node.daemon.said(r"\(VI_1\) fault: maintenance, set by root")
         status, text = ctl(node, "health")
         assert status == 1 and re.match(r"WARNING, maintenance since \d{4}-\d\d-\d\d \d\d:\d\d, ordered by root\n", text)
         assert (ctl(node, "health", "live")[0], ctl(node, "health", "ready")[0]) == (0, 1)
@@ -198,6 +199,7 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
         node.daemon.stop()
     node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
     assert ctl(node, "maintenance", "off") == (0, "VI_1: back in service\n")
+    node.daemon.wait_said("Maintenance off asked for by user 0")
     node.wait_holds(ADDRESS)
     assert not node.namespace.path(MAINTENANCE).exists()
 
