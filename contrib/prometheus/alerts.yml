@@ -27,10 +27,32 @@ groups:
           summary: "Split brain: {{ $value }} nodes are master of VIP {{ $labels.ip_address }}"
           description: "Run `keepalivedctl -H lb1,lb2` with the names of your nodes to find the cause."
 
+      # The VIPs that each node has in its configuration. A node that cannot list them keeps those of its last answer,
+      # for as long as it is a target. A VIP that a reload removes disappears at once.
+      - record: keepalived:vip:configured
+        expr: >
+          group by (instance, ip_address) (keepalived_vrrp_state{ip_address!~"|fe80:.*"})
+          or (
+            keepalived:vip:configured
+            and on (instance) (up or last_over_time(keepalived_vrrp_state[15m]))
+            unless on (instance)
+              (keepalived_up == 1 unless on (instance) keepalived_health_problems{kind=~"process_died|waiting"})
+          )
+
+      # A node that does not answer is still master if a backup receives adverts; KeepalivedDown reports that node.
+      # A VIP that no node has reported for 15 minutes is left to KeepalivedDown too.
       - alert: KeepalivedNoMaster
         expr: >
-          count by (ip_address) (last_over_time(keepalived_vrrp_state{ip_address!~"|fe80:.*"}[15m]))
-          unless count by (ip_address) (keepalived_vrrp_state == 2)
+          count by (ip_address) (keepalived:vip:configured)
+          and on (ip_address) last_over_time(keepalived_vrrp_state[15m])
+          unless on (ip_address) keepalived_vrrp_state == 2
+          unless on (ip_address) (
+            (keepalived:vip:configured unless on (instance, ip_address) keepalived_vrrp_state)
+            and on (ip_address) (
+              keepalived_vrrp_state == 1
+              unless on (instance, iname) increase(keepalived_advertisements_received_total[1m]) == 0
+            )
+          )
         for: 1m
         labels: {severity: critical}
         annotations:

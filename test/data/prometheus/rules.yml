@@ -83,6 +83,59 @@ tests:
           - {labels: '{alertname="KeepalivedUnhealthy", severity="critical"}', value: 1}
           - {labels: '{alertname="KeepalivedNoMaster", severity="critical"}', value: 1}
 
+  - name: a VIP that was removed on purpose is no outage, even if a node stops later; the loss of a VRRP process is one
+    interval: 1m
+    input_series:
+      - {series: 'keepalived_up{instance="lb1"}', values: "1x20"}
+      - {series: 'keepalived_up{instance="lb2"}', values: "1x7 0x12"}
+      - {series: 'keepalived_vrrp_state{instance="lb1", iname="VI_1", ip_address="10.0.0.1/24"}', values: "2x4 stale"}
+      - {series: 'keepalived_vrrp_state{instance="lb2", iname="VI_1", ip_address="10.0.0.1/24"}', values: "1x4 stale"}
+      - {series: 'keepalived_up{instance="lb3"}', values: "1x20"}
+      - {series: 'keepalived_health_problems{instance="lb3", kind="process_died", level="critical"}', values: "_x5 1x15"}
+      - {series: 'keepalived_vrrp_state{instance="lb3", iname="VI_2", ip_address="10.0.0.2/24"}', values: "2x4 stale"}
+    promql_expr_test:
+      - expr: count by (ip_address) (ALERTS{alertname="KeepalivedNoMaster", alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{ip_address="10.0.0.2/24"}', value: 1}
+      - expr: count by (ip_address) (ALERTS{alertname="KeepalivedNoMaster", alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{ip_address="10.0.0.2/24"}', value: 1}
+
+  - name: a master whose exporter is down is no outage while a backup receives its adverts
+    interval: 30s
+    input_series:
+      - {series: 'up{instance="lb1", job="keepalived"}', values: "1x9 0x70"}
+      - {series: 'keepalived_up{instance="lb1"}', values: "1x9 stale"}
+      - {series: 'keepalived_up{instance="lb2"}', values: "1x80"}
+      - {series: 'keepalived_vrrp_state{instance="lb1", iname="VI_1", ip_address="10.0.0.1/24"}', values: "2x9 stale"}
+      - {series: 'keepalived_vrrp_state{instance="lb2", iname="VI_1", ip_address="10.0.0.1/24"}', values: "1x80"}
+      - {series: 'keepalived_advertisements_received_total{instance="lb2", iname="VI_1"}', values: "0+30x80"}
+      # The backup receives nothing, and does not take over.
+      - {series: 'keepalived_vrrp_state{instance="lb1", iname="VI_2", ip_address="10.0.0.2/24"}', values: "2x9 stale"}
+      - {series: 'keepalived_vrrp_state{instance="lb2", iname="VI_2", ip_address="10.0.0.2/24"}', values: "1x80"}
+      - {series: 'keepalived_advertisements_received_total{instance="lb2", iname="VI_2"}', values: "0+30x9 270x70"}
+      # The other node is in FAULT.
+      - {series: 'keepalived_vrrp_state{instance="lb1", iname="VI_3", ip_address="10.0.0.3/24"}', values: "2x9 stale"}
+      - {series: 'keepalived_vrrp_state{instance="lb2", iname="VI_3", ip_address="10.0.0.3/24"}', values: "3x80"}
+      # The master has never had this VIP.
+      - {series: 'keepalived_vrrp_state{instance="lb2", iname="VI_4", ip_address="10.0.0.4/24"}', values: "1x80"}
+      - {series: 'keepalived_advertisements_received_total{instance="lb2", iname="VI_4"}', values: "0+30x80"}
+    promql_expr_test:
+      - expr: count by (ip_address) (ALERTS{alertname="KeepalivedNoMaster", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{ip_address="10.0.0.2/24"}', value: 1}
+          - {labels: '{ip_address="10.0.0.3/24"}', value: 1}
+          - {labels: '{ip_address="10.0.0.4/24"}', value: 1}
+      - expr: count by (ip_address) (ALERTS{alertname="KeepalivedNoMaster", alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{ip_address="10.0.0.2/24"}', value: 1}
+          - {labels: '{ip_address="10.0.0.3/24"}', value: 1}
+          - {labels: '{ip_address="10.0.0.4/24"}', value: 1}
+
   - name: the other exporter's names and labels
     interval: 15s
     input_series:
