@@ -38,7 +38,7 @@ Engine::Engine(const World &world, const Options &options, netlink::IpvsTable ta
       options_{options},
       tools_{world.loop, world.runner, tls_},
       table_{world.loop, std::move(table), std::move(picture), world.log},
-      scripts_{world.loop, world.runner, timers_of(world.loop), world.log, {.max_waiting = 16}},
+      scripts_{world.loop, world.runner, timers_of(world.loop), world.log, {.max_waiting = 16}, notify_callbacks()},
       files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{world.loop},
       random_{std::random_device{}()} {}
@@ -150,6 +150,7 @@ void Engine::reload(Plan plan) {
   share_entries();
   renew_table();
   carry_out(effects);
+  scripts_.on_reload();
   start_checks(old_services);
   arm_drain_timer();
 }
@@ -299,6 +300,18 @@ struct EffectExecutor {
 
 void Engine::carry_out(const Effects &effects) {
   for (const auto &effect : effects) std::visit(EffectExecutor{world_, scripts_}, effect);
+}
+
+event::NotifyFailures::Callbacks Engine::notify_callbacks() {
+  const auto is_configured = [this](const std::string &subject, const base::Command &command) {
+    return std::ranges::any_of(plan_->services, [&](const ServicePlan &service) {
+      return has_script(service, {subject, command});
+    });
+  };
+  const auto on_failure = [this](const std::string &subject, const std::string &text) {
+    if (world_.on_script_failed) world_.on_script_failed(subject, text);
+  };
+  return {is_configured, on_failure};
 }
 
 // All changes of one loop iteration go to the kernel in one batch. An IPVS entry is complete only with all services

@@ -55,6 +55,8 @@ class Engine {
     std::function<void(const ReportStateChange &)> report_state_change;
     /// Called when a check goes up or down; may be empty.
     std::function<void(const CheckLocation &, const ProbeReport &)> on_check_changed = {};
+    /// Called when a notify script of a real or virtual server has failed; may be empty.
+    std::function<void(const std::string &subject, const std::string &text)> on_script_failed = {};
   };
 
   struct OverrideResult {
@@ -97,6 +99,7 @@ class Engine {
   /// Describe the changes of the IPVS table, and the tracked files, that are being retried.
   std::vector<std::string> table_retries() const { return table_.retries(); }
   std::vector<std::string> file_retries() const { return files_.retries(); }
+  std::vector<std::string> failed_scripts() const { return scripts_.failures(); }
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 
@@ -135,6 +138,7 @@ class Engine {
   void set_contribution(Service &service, CheckId id, const Contribution &contribution);
   void change(Service &service, CheckId id, bool up);
   void carry_out(const Effects &effects);
+  event::NotifyFailures::Callbacks notify_callbacks();
   void mark(Service &service);
   void update_marked();
   void arm_drain_timer();

@@ -184,4 +184,7 @@ class VirtualServer {
   bool reloaded_ = false;
 };
 
+/// Returns whether a virtual server with this plan may run `script`, for itself or for a real server.
+bool has_script(const ServicePlan &service, const RunScript &script);
+
 }  // namespace sempervivum::checkers

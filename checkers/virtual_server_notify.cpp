@@ -1,4 +1,6 @@
 // The notifications of a virtual server: log lines, scripts, FIFOs, mails and SNMP traps.
+#include <algorithm>
+
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/virtual_server.hpp"
@@ -12,7 +14,21 @@ void run(Effects &effects, const std::string &subject, const base::Rare<base::Co
 
 constexpr std::string_view up_word(bool up) { return up ? "UP" : "DOWN"; }
 
+std::string script_subject(const ServicePlan &service, const std::string &server) {
+  return service.name + ' ' + server;
+}
+
 }  // namespace
+
+bool has_script(const ServicePlan &service, const RunScript &script) {
+  if (!script.subject.starts_with(service.name)) return false;
+  const auto is_it = [&](const base::Rare<base::Command> &command) { return command && *command == script.command; };
+  if (script.subject == service.name) return is_it(service.quorum_up) || is_it(service.quorum_down);
+  return std::ranges::any_of(service.servers, [&](const ServerPlan &server) {
+    return (is_it(server.notify_up) || is_it(server.notify_down)) &&
+           script.subject == script_subject(service, server.name());
+  });
+}
 
 void VirtualServer::report_server_removed(const ServerPlan &server, bool alive, Effects &effects) const {
   log(effects, messages::server_gone, server.name());
@@ -40,7 +56,7 @@ void VirtualServer::notify_server(const ServerPlan &server, bool up, Effects &ef
 
 void VirtualServer::announce_server(const ServerPlan &server, bool up, Effects &effects) const {
   const auto name = server.name();
-  run(effects, plan_->name + ' ' + name, up ? server.notify_up : server.notify_down);
+  run(effects, script_subject(*plan_, name), up ? server.notify_up : server.notify_down);
   effects.emplace_back(WriteLine{fmt::format("RS {} {} {}", name, plan_->name, up_word(up))});
 }
 

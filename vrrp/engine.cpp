@@ -95,7 +95,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       pacer_{timers_, announcer_, monitor_.picture()},
       prober_{{io, timers_, monitor_.picture(), own_, announcer_, log},
               [this](const auto &instance, const auto &text) { report_link_wait(instance, text); }},
-      notify_scripts_{io, runner, timers_, log},
+      notify_scripts_{io, runner, timers_, log, {}, notify_callbacks()},
       notifier_{notify_scripts_, options.messenger, options.observer},
       state_counter_{io, options.report, [this](std::string_view name, State state) { note_state(name, state); }},
       services_{.io = io_,
@@ -290,15 +290,6 @@ DumpView Engine::view(const IndexedConfig &config) const {
           .settings = config.instances,
           .orders = orders_.standing(),
           .sysctls = host_setup_.settings()};
-}
-
-Engine::Failures Engine::failures() const {
-  Failures found{reconciler_.unremoved_vips(), host_setup_.retries(), scripts_.shortages(),
-                 host_setup_.lacks_filter_tables(), notify_scripts_.delays(base::Clock::now())};
-  for (const auto &texts :
-       {notify_scripts_.shortages(), trackers_.files().retries(), trackers_.processes().shortages()})
-    found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());
-  return found;
 }
 
 void Engine::announce(std::string_view instance) {

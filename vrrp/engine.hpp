@@ -110,6 +110,8 @@ class Engine {
     bool lacks_filter_tables = false;
     /// The notify scripts that have long been waiting for an earlier one.
     std::vector<std::string> delayed_scripts{};
+    /// The notify scripts that have failed. They are not tried again.
+    std::vector<std::string> failed_scripts{};
   };
 
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.
@@ -174,6 +176,8 @@ class Engine {
   std::vector<Instance *> reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
                                            base::Instant now);
   void start_added(Plan &plan, const PlanDiff &difference, base::Instant now);
+  event::NotifyFailures::Callbacks notify_callbacks();
+  bool has_notify_script(const std::string &subject, const base::Command &command) const;
   void repeat_states(const PlanDiff &difference);
 
   bool watch(const TrackerPlan &plan, bool at_start);

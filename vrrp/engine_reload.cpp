@@ -66,6 +66,7 @@ void Engine::change_instances(Plan plan) {
   }
   host_setup_.settle();
   orders_.retain();
+  notify_scripts_.on_reload();
   if (plan.repeats_states_at_reload) repeat_states(difference);
   keep(std::move(plan));
 }

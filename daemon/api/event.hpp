@@ -24,8 +24,10 @@ enum class EventKind : std::uint8_t {
   process,
   /// The number of events that were dropped because there were too many.
   lost,
+  /// A notify script has failed.
+  notify,
 };
-BOOST_DESCRIBE_ENUM(EventKind, decision, fault, second_master, check, server, bfd, reload, process, lost)
+BOOST_DESCRIBE_ENUM(EventKind, decision, fault, second_master, check, server, bfd, reload, process, lost, notify)
 
 struct EventRecord {
   /// A replayed decision has no id.

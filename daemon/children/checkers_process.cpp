@@ -119,7 +119,10 @@ base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(cons
       runner_,
       messenger_,
       [this](const checkers::ReportStateChange &change) { note(change); },
-      [this](const checkers::CheckLocation &place, const checkers::ProbeReport &report) { note(place, report); }};
+      [this](const checkers::CheckLocation &place, const checkers::ProbeReport &report) { note(place, report); },
+      [this](const std::string &subject, const std::string &text) {
+        events_.note({.at = base::Clock::now(), .kind = EventKind::notify, .name = subject, .text = text});
+      }};
   const checkers::Engine::Options options{.keep_table_at_stop = !options_.release_ipvs};
   return open_for_ipvs(config, [&] { return checkers::Engine::open(world, options); });
 }
@@ -186,6 +189,7 @@ std::vector<Problem> CheckersProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, engine_->shortages());
   add_warnings(all, ProblemKind::shortage, engine_->file_retries());
+  add_warnings(all, ProblemKind::notify_failed, engine_->failed_scripts());
   return all;
 }
 

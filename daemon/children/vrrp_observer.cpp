@@ -95,6 +95,7 @@ EventKind kind_of(vrrp::Remark::Kind kind) {
     case vrrp::Remark::Kind::fault: return EventKind::fault;
     case vrrp::Remark::Kind::second_master: return EventKind::second_master;
     case vrrp::Remark::Kind::decision: return EventKind::decision;
+    case vrrp::Remark::Kind::notify: return EventKind::notify;
     case vrrp::Remark::Kind::check: break;
   }
   return EventKind::check;

@@ -255,6 +255,7 @@ std::vector<Problem> VrrpProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
   add_warnings(all, ProblemKind::script_delayed, std::move(failures.delayed_scripts));
+  add_warnings(all, ProblemKind::notify_failed, std::move(failures.failed_scripts));
   if (failures.lacks_filter_tables)
     add_warnings(all, ProblemKind::filter_missing,
                  {"another program has removed our nftables rules; a reload restores them"});

@@ -2,6 +2,7 @@
 event_lib = static_library('event',
   'deadline_queue.cpp',
   'file_watch.cpp',
+  'notify_failures.cpp',
   'notify_scripts.cpp',
   'service_thread.cpp',
   'side_thread.cpp',

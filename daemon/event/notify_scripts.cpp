@@ -21,6 +21,7 @@ constexpr std::chrono::seconds long_notify_wait{10};
 struct NotifyScripts::Script {
   base::Command command;
   AtExit at_exit = AtExit::signalled;
+  NotifyFailures::Occasion occasion{};
   /// The number of its run, or 0 before its start.
   std::size_t run = 0;
   /// The errno that has kept it from starting, or 0.
@@ -45,9 +46,9 @@ class NotifyScripts::Queue {
   Queue(std::string name, Timers &timers, Alarm::Callback on_timeout)
       : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
 
-  void add(Commands commands, AtExit at_exit, std::size_t max_waiting) {
+  void add(Commands commands, AtExit at_exit, NotifyFailures::Occasion occasion, std::size_t max_waiting) {
     auto &event = waiting.emplace_back(Event{{}, role, base::Clock::now()});
-    for (auto &command : commands) event.scripts.push_back({std::move(command), at_exit});
+    for (auto &command : commands) event.scripts.push_back({std::move(command), at_exit, occasion});
     if (waiting.size() <= max_waiting) return;
     waiting.pop_front();
     ++skipped;
@@ -70,12 +71,19 @@ class NotifyScripts::Queue {
 };
 
 NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &runner, Timers &timers, base::Log log,
-                             NotifyLimits limits)
-    : runner_{runner}, timers_{timers}, log_{log}, limits_{limits}, retry_{io, [this] { run_postponed(); }} {}
+                             NotifyLimits limits, NotifyFailures::Callbacks callbacks)
+    : runner_{runner},
+      timers_{timers},
+      log_{log},
+      limits_{limits},
+      failures_{log, std::move(callbacks)},
+      retry_{io, [this] { run_postponed(); }} {}
 
 NotifyScripts::~NotifyScripts() = default;
 
 void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit, Role role) {
+  const bool keeps_state = role == Role::stays_active;
+  const auto occasion = failures_.on_event(subject, keeps_state, !commands.empty());
   if (closed_)
     for (const auto &command : commands) runner_.run_detached(command);
   if (closed_ || (commands.empty() && !queues_.contains(subject))) return;
@@ -84,10 +92,10 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit
     auto on_timeout = [this, &queue](base::Instant) { stop_waiting(*queue); };
     queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
   }
-  queue->role = role;
+  queue->role = keeps_state ? Role::active : role;
   if (commands.empty()) return;
   if (queue->waiting.empty()) queue->waiting_since = base::Clock::now();
-  queue->add(std::move(commands), at_exit, limits_.max_waiting);
+  queue->add(std::move(commands), at_exit, occasion, limits_.max_waiting);
   if (queue->current.empty()) return advance(*queue);
   if (queue->waiting.size() == 1 && !is_stopping()) log_wait(*queue);
   arm_wait_timer(*queue);
@@ -102,6 +110,7 @@ void NotifyScripts::log_wait(const Queue &queue) const {
 }
 
 void NotifyScripts::hurry(base::Duration wait, base::Duration late_wait) {
+  failures_.on_stop();
   limits_.max_wait = std::min(limits_.max_wait, wait);
   const auto now = base::Clock::now();
   waits_end_ = now + wait;
@@ -130,6 +139,7 @@ void NotifyScripts::release() {
 }
 
 void NotifyScripts::close() {
+  failures_.on_stop();
   release();
   closed_ = true;
 }
@@ -218,20 +228,18 @@ void NotifyScripts::start(Queue &queue, Script &script) {
   ++running_;
   queue.started_at = base::Clock::now();
   arm_wait_timer(queue);
-  auto done = lifeline_.guard(
-      [this, subject = queue.subject, run = script.run, command = script.command](const base::RunResult &result) {
-        --running_;
-        finished(subject, run, command, result);
-        if (idle() && on_idle_) on_idle_();
-      });
+  auto done = lifeline_.guard([this, subject = queue.subject, script](const base::RunResult &result) {
+    --running_;
+    failures_.on_result(subject, script.occasion, script.command, result);
+    finished(subject, script.run, script.command, result);
+    if (idle() && on_idle_) on_idle_();
+  });
   if (script.at_exit != AtExit::continues) return runner_.run_tied(script.command, std::move(done));
   runner_.run(script.command, base::Duration::zero(), std::move(done));
 }
 
 void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::Command &command,
                              const base::RunResult &result) {
-  if (result.is_unrunnable())
-    log_.warning("({}) cannot run notify script {}: {}", subject, command.path, base::why_not_run(result));
   const auto at = queues_.find(subject);
   const bool is_awaited = at != queues_.end() && std::ranges::count(at->second->current, run, &Script::run) > 0;
   if (!is_awaited) {

@@ -30,6 +30,7 @@
 #include "base/log.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"
+#include "event/notify_failures.hpp"
 #include "event/timers.hpp"
 
 namespace sempervivum::event {
@@ -53,11 +54,12 @@ class NotifyScripts {
     awaited_if_late,
     continues,
   };
-  /// Whether the subject serves after an event. A master is active.
-  enum class Role : std::uint8_t { unknown, active, inactive };
+  /// Whether the subject serves after an event. A master is active. An event of a master that is not a change of
+  /// state has `stays_active`.
+  enum class Role : std::uint8_t { unknown, active, inactive, stays_active };
 
   NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &runner, Timers &timers, base::Log log,
-                NotifyLimits limits = {});
+                NotifyLimits limits = {}, NotifyFailures::Callbacks callbacks = {});
   NotifyScripts(const NotifyScripts &) = delete;
   NotifyScripts &operator=(const NotifyScripts &) = delete;
   ~NotifyScripts();
@@ -89,6 +91,10 @@ class NotifyScripts {
   /// Returns a text for each subject whose next event has waited for ten seconds: "notify script /bin/x of VI_1 waits
   /// for /bin/y, which has run for 12 s".
   std::vector<std::string> delays(base::Instant now) const;
+  /// Returns a text for each script that has failed (notify_failures.hpp).
+  std::vector<std::string> failures() const { return failures_.texts(); }
+  /// Forgets the failures of the scripts that a reload has removed.
+  void on_reload() { failures_.on_reload(); }
   /// Sets a callback for each time the last script has ended.
   void when_idle(std::function<void()> callback) { on_idle_ = std::move(callback); }
 
@@ -115,6 +121,7 @@ class NotifyScripts {
   Timers &timers_;
   base::Log log_;
   NotifyLimits limits_;
+  NotifyFailures failures_;
   /// The subjects whose scripts hold back a later event, or would.
   std::map<std::string, std::unique_ptr<Queue>> queues_;
   /// The number of the last run.

@@ -1,13 +1,17 @@
 """`keepalivedctl health` names what the daemon has failed to do, for as long as that lasts."""
 
+import contextlib
 import pathlib
+import re
 import subprocess
 
 import pytest
 
+from balancer import ONE, Balancer, service
 from lab import config
 from lab.daemon import CONFIG
 from lab.namespace import children
+from status_test import ctl_beside
 
 ADDRESS = config.V3.virtual_address
 CTL = "/run/lab/keepalivedctl"
@@ -61,3 +65,38 @@ def test_a_vip_that_cannot_be_removed_is_critical_until_it_is_gone(lab, node, pe
             tracer.terminate()
     node.wait_lacks(ADDRESS)
     wait_health(node, "CRITICAL", lacking=True)
+
+
+@pytest.mark.parametrize("subject", ("VI_1", "group G"))
+def test_a_notify_script_that_fails_is_a_warning_until_a_reload_removes_it(node, subject):
+    def text(*lines):
+        if subject == "VI_1":
+            return config.pair(config.V3, 1, 150, *lines)
+        other = config.instance("advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.77/24"), name="VI_2", vrid=77)
+        return config.whole(config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"), *lines),
+                            config.pair_instance(config.V3, 1, 150), other)
+
+    node.start(text("notify /bin/true", "notify_master /bin/false"))
+    node.daemon.wait_said(rf"\({subject}\) notify script \S*/false failed: exit status 1")
+    warning = f"/false of {subject} failed: exit status 1"
+    wait_health(node, warning)
+    node.lab.watch.look(lambda: re.search(r"notify +\S*/false failed", node.run(CTL, "events")), 10, "the event", 0.1)
+    node.reload(text("notify_master /bin/false"))
+    node.daemon.wait_said("Reload complete")
+    assert warning in node.run(CTL, "health", check=False)
+    node.reload(text("notify /bin/true"))
+    wait_health(node, "OK")
+
+
+def test_a_failed_script_of_a_real_server_is_a_warning_until_the_next_one_succeeds(lab, binaries, tmp_path):
+    balancer = Balancer(lab, binaries["ours"], tmp_path, {CTL: ctl_beside(binaries["ours"])})
+    node = balancer.node
+    check = "notify_down /bin/false\n notify_up /bin/true\n FILE_CHECK {\n track_file number\n weight 0\n }"
+    with contextlib.closing(balancer.kernel):
+        balancer.start("track_file number {\n file /run/lab/number\n}\n" + service("192.0.2.1 80", check, ONE))
+        balancer.wait({ONE: 1})
+        node.namespace.write("/run/lab/number", "1\n")
+        wait_health(node, "/false of [192.0.2.1]:tcp:80 [127.0.1.1]:tcp:8001 failed: exit status 1")
+        lab.watch.look(lambda: re.search(r"notify +\S*/false failed", node.run(CTL, "events")), 10, "the event", 0.1)
+        node.namespace.write("/run/lab/number", "0\n")
+        wait_health(node, "OK")

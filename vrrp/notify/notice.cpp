@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -23,9 +24,6 @@ std::string_view words(const std::array<std::string_view, 2> &table, Subject::Ki
   return table[static_cast<std::size_t>(kind)];
 }
 
-/// Returns whether the event is not a change of state.
-bool keeps_state(Event event) { return event == Event::master_rx_lower_priority || event == Event::second_master; }
-
 std::string mail_subject(const Subject &subject, Event event) {
   const auto kind = words(mail_kinds, subject.kind);
   if (event == Event::deleted) return fmt::format("VRRP {} {} - Deleted", kind, subject.name);
@@ -39,6 +37,8 @@ std::string mail_body(const Subject &subject, Event event) {
 }
 
 }  // namespace
+
+bool keeps_state(Event event) { return event == Event::master_rx_lower_priority || event == Event::second_master; }
 
 Event reported(Event event, const NotifyPlan &plan) {
   return event == Event::deleted && !plan.reports_deleted ? Event::fault : event;
@@ -56,6 +56,14 @@ std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPla
                        std::string{words(event)}, std::to_string(notice.priority.value())});
   commands.push_back(std::move(command));
   return commands;
+}
+
+bool has_notify_command(const NotifyPlan &plan, const base::Command &command) {
+  if (!plan.scripts) return false;
+  if (std::ranges::find(plan.scripts->by_event, command) != plan.scripts->by_event.end()) return true;
+  const auto *any = plan.any();
+  return any != nullptr && any->path == command.path &&
+         std::ranges::mismatch(any->argv, command.argv).in1 == any->argv.end();
 }
 
 std::string fifo_line(const Notice &notice, const NotifyPlan &plan) {

@@ -29,12 +29,18 @@ struct Notice {
   base::Priority priority{0};
 };
 
+/// Returns whether the event is not a change of state.
+bool keeps_state(Event event);
+
 /// Returns the event to report: a deletion is reported as FAULT unless notify_deleted is configured.
 Event reported(Event event, const NotifyPlan &plan);
 
 /// Returns the scripts to run, in order: notify_STATE with only its configured arguments, then notify with
 /// INSTANCE|GROUP NAME STATE PRIORITY appended. An advert of a lower priority master runs only its own script.
 std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPlan &plan);
+
+/// Returns whether `command` is one that notify_commands() makes of this plan.
+bool has_notify_command(const NotifyPlan &plan, const base::Command &command);
 
 /// Returns a line such as `INSTANCE "VI_1" MASTER 150`.
 std::string fifo_line(const Notice &notice, const NotifyPlan &plan);

@@ -7,11 +7,6 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// An instance and a group may have the same name.
-std::string queue_name(const Subject &subject) {
-  return subject.kind == Subject::Kind::group ? fmt::format("group {}", subject.name) : std::string{subject.name};
-}
-
 /// The scripts of BACKUP and FAULT usually stop a service, which must not stay because they had to wait.
 event::NotifyScripts::AtExit at_exit(Event notified) {
   using enum event::NotifyScripts::AtExit;
@@ -21,12 +16,15 @@ event::NotifyScripts::AtExit at_exit(Event notified) {
 
 event::NotifyScripts::Role role_after(Event notified) {
   using enum event::NotifyScripts::Role;
-  const bool is_master =
-      notified == Event::master || notified == Event::master_rx_lower_priority || notified == Event::second_master;
-  return is_master ? active : inactive;
+  if (keeps_state(notified)) return stays_active;
+  return notified == Event::master ? active : inactive;
 }
 
 }  // namespace
+
+std::string queue_name(const Subject &subject) {
+  return subject.kind == Subject::Kind::group ? fmt::format("group {}", subject.name) : std::string{subject.name};
+}
 
 void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
   scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event),

@@ -13,6 +13,9 @@
 
 namespace sempervivum::vrrp {
 
+/// Returns the name of a subject for NotifyScripts. An instance and a group may have the same name.
+std::string queue_name(const Subject &subject);
+
 class Notifier {
  public:
   /// The arguments must outlive the Notifier.

@@ -16,7 +16,7 @@ class Instance;
 
 /// An event other than a router's decision, as text.
 struct Remark {
-  enum class Kind : std::uint8_t { fault, check, second_master, decision };
+  enum class Kind : std::uint8_t { fault, check, second_master, decision, notify };
   Kind kind = Kind::fault;
   /// The instance, or the script, file, process or session that is tracked.
   std::string name;

@@ -237,7 +237,8 @@ TEST_CASE("a script that lacks resources is tried again before the later ones, a
   site.runner.end({base::RunResult::Kind::exited, 127});
   CHECK(site.runner.started == Started{"/master", "/master", "/master", "/fault"});
   CHECK(site.notify_scripts.idle());
-  CHECK(site.book.lines.size() == 1);
+  CHECK(site.book.lines == Started{"(VI_1) cannot run notify script /master for now: Too many open files",
+                                   "(VI_1) notify script /fault failed: exit status 127"});
 }
 
 TEST_CASE("a release includes the scripts that lack resources") {
