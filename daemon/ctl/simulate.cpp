@@ -29,6 +29,13 @@ void print_errors(const parser::Loaded &node) {
       print_error(fmt::format("{}\n", parser::render_line(finding, node.source)));
 }
 
+void print_key_assumption(const std::vector<parser::Loaded> &nodes) {
+  if (std::ranges::all_of(nodes, [](const auto &node) { return parser::key_file_paths(node.config).empty(); })) return;
+  print_error(
+      "keepalivedctl: the key files of auth_hmac are not read, and are assumed to be usable; an instance that cannot "
+      "read its key is in FAULT, which `keepalived --check` on its node shows\n");
+}
+
 std::vector<ClusterForecast> forecast_clusters(const Invocation &invocation,
                                                const std::vector<parser::Loaded> &loaded) {
   const auto &files = invocation.arguments;
@@ -85,6 +92,7 @@ int simulate(const Invocation &invocation) {
   for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
   std::ranges::for_each(loaded, print_errors);
   if (!std::ranges::all_of(loaded, &parser::Loaded::runnable)) return exit_no;
+  print_key_assumption(loaded);
   auto outlooks = forecast_clusters(invocation, loaded);
   if (outlooks.empty()) return fail_with(exit_no, "these files share no virtual router");
   if (!invocation.event.empty() && !select_event(outlooks, invocation.event)) return exit_usage;

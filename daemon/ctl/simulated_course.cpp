@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "daemon/ctl/simulated_pages.hpp"
 
@@ -27,6 +28,12 @@ double last_change(const ClusterPlan &plan, const Timeline &course) {
   return base::in_seconds(last - course.event_at);
 }
 
+char mark_of(std::string_view state) {
+  if (state == "gone") return 'x';
+  if (state == failing_master) return '!';
+  return state == "BACKUP" ? 'b' : state.front();
+}
+
 /// Draws the timeline as text, with a fixed time for each character.
 class Lanes {
  public:
@@ -50,11 +57,7 @@ class Lanes {
   }
   std::string lane(const std::vector<Span> &spans) const {
     std::string line;
-    for (const auto &span : spans) {
-      const char mark =
-          span.state == "gone" ? 'x' : static_cast<char>(span.state == "BACKUP" ? 'b' : span.state.front());
-      line.resize(std::max(line.size(), column(span.to)), mark);
-    }
+    for (const auto &span : spans) line.resize(std::max(line.size(), column(span.to)), mark_of(span.state));
     return line;
   }
 
@@ -116,9 +119,28 @@ std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline 
   return all;
 }
 
+std::optional<double> fails_from(const Timeline &course, std::size_t node) {
+  if (!course.fails_from[node]) return std::nullopt;
+  return std::max(base::in_seconds(*course.fails_from[node] - course.event_at), -lead);
+}
+
+std::vector<std::vector<Span>> drawn_spans(const ClusterPlan &plan, const Timeline &course) {
+  auto all = spans_of(plan, course);
+  for (std::size_t node = 0; node < all.size(); ++node) {
+    const auto failure = fails_from(course, node);
+    if (!failure) continue;
+    for (const auto &span : std::exchange(all[node], {})) {
+      const double healthy_to = span.state == "MASTER" ? std::clamp(*failure, span.from, span.to) : span.to;
+      if (healthy_to > span.from) all[node].push_back({span.state, span.from, healthy_to});
+      if (healthy_to < span.to) all[node].push_back({failing_master, healthy_to, span.to});
+    }
+  }
+  return all;
+}
+
 std::string simulated_timeline(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast) {
   const auto &plan = outlook.plan;
-  const auto spans = spans_of(plan, forecast.worst);
+  const auto spans = drawn_spans(plan, forecast.worst);
   std::size_t widest = 0;
   for (const auto &node : plan.nodes) widest = std::max(widest, node.name.size());
   const double length = last_change(plan, forecast.worst) + 2;
@@ -126,13 +148,14 @@ std::string simulated_timeline(const simulation::ClusterForecast &outlook, const
   std::string text = fmt::format("{}: {}\n\n{:{}}  {}\n", title_of(outlook), title_of(plan, forecast.scenario), "",
                                  widest, lanes.ticks(length));
   for (const auto &place : plan.routers.front())
-    text += fmt::format("{:{}}  {}\n", plan.nodes[place.node].name, widest, lanes.lane(spans[place.node]));
-  text += "\nM master  b backup  F fault  I waits for its first checks  x gone\n\n";
+    text += fmt::format("{:{}}  {}{}\n", plan.nodes[place.node].name, widest, lanes.lane(spans[place.node]),
+                        forecast.is_outage_endless ? "..." : "");
+  text += "\nM master  ! master whose check fails  b backup  F fault  I waits for its first checks  x gone\n\n";
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
     text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
   const auto words = words_of(outlook, forecast);
   text += fmt::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters, words.after,
-                      words.nobody, words.two);
+                      words.outage, words.split_brain);
   return words.remark.empty() ? text : text + words.remark + "\n";
 }
 

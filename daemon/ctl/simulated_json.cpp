@@ -37,7 +37,10 @@ json::array course(const ClusterPlan &plan, const Forecast &forecast) {
     json::array spans;
     for (const auto &span : all[node])
       spans.push_back(json::object{{"state", span.state}, {"from", span.from}, {"to", span.to}});
-    nodes.push_back(json::object{{"node", plan.nodes[node].name}, {"spans", std::move(spans)}});
+    const auto failure = fails_from(forecast.worst, node);
+    nodes.push_back(json::object{{"node", plan.nodes[node].name},
+                                 {"spans", std::move(spans)},
+                                 {"check_fails_from", failure ? json::value(*failure) : json::value(nullptr)}});
   }
   return nodes;
 }
@@ -65,7 +68,10 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
           {"course", course(plan, forecast)},
           {"before", std::move(before)},
           {"happens", words(plan, scenario.event)},
-          {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(base::in_seconds(scenario.length))}};
+          {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(base::in_seconds(scenario.length))},
+          {"outage", forecast.is_outage_endless ? json::value(nullptr) : json::value(range(forecast.outage))},
+          {"outage_until_mended", forecast.is_outage_endless},
+          {"split_brain", forecast.has_split_brain()}};
 }
 
 json::array routers(const simulation::ClusterForecast &outlook) {

@@ -3,6 +3,7 @@
 
 #include <boost/json/value.hpp>
 #include <chrono>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -38,8 +39,8 @@ struct ForecastText {
   std::string masters;
   /// "2.6-3.7 s", or "-"
   std::string after;
-  std::string nobody;
-  std::string two;
+  std::string outage;
+  std::string split_brain;
   /// The reason why a failure causes no failover; otherwise empty.
   std::string remark;
 };
@@ -56,5 +57,11 @@ struct Span {
 inline constexpr double lead = 1;
 /// Returns each node's spans for the first virtual router, until two seconds after the last relevant change.
 std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &course);
+/// Returns the second since the event from which a check of the node fails, which is at least -`lead`.
+std::optional<double> fails_from(const simulation::Timeline &course, std::size_t node);
+/// The state of a span in which a node has the VIPs while its check fails. JSON does not use it.
+inline constexpr std::string_view failing_master = "FAILING";
+/// Returns spans_of(), with the state `failing_master` where it applies.
+std::vector<std::vector<Span>> drawn_spans(const simulation::ClusterPlan &plan, const simulation::Timeline &course);
 
 }  // namespace sempervivum::ctl

@@ -36,13 +36,17 @@ struct Colour {
   std::string_view light;
   std::string_view dark;
 };
-constexpr std::array colours{
-    Colour{".paper", "fill", "#fff", "#11161d"},           Colour{"text", "fill", "#1d2733", "#e7ecf2"},
-    Colour{".soft,.small", "fill", "#5f6b7a", "#9aa7b6"},  Colour{".bad,.none", "fill", "#c62f2f", "#ff7b72"},
-    Colour{".two,.both", "fill", "#8a4fc9", "#c79bf5"},    Colour{".MASTER,.early", "fill", "#2463c4", "#6ba4f5"},
-    Colour{".BACKUP,.INIT", "fill", "#c3d0e0", "#3d4c5f"}, Colour{".FAULT", "fill", "#d97a1a", "#f0a050"},
-    Colour{".grid", "stroke", "#e3e8ee", "#28313c"},       Colour{".now", "stroke", "#1d2733", "#e7ecf2"},
-    Colour{".gone", "stroke", "#5f6b7a", "#9aa7b6"}};
+constexpr std::array colours{Colour{".paper", "fill", "#fff", "#11161d"},
+                             Colour{"text", "fill", "#1d2733", "#e7ecf2"},
+                             Colour{".soft,.small", "fill", "#5f6b7a", "#9aa7b6"},
+                             Colour{".bad,.none,.FAILING,.endless", "fill", "#c62f2f", "#ff7b72"},
+                             Colour{".two,.both", "fill", "#8a4fc9", "#c79bf5"},
+                             Colour{".MASTER,.early", "fill", "#2463c4", "#6ba4f5"},
+                             Colour{".BACKUP,.INIT", "fill", "#c3d0e0", "#3d4c5f"},
+                             Colour{".FAULT", "fill", "#d97a1a", "#f0a050"},
+                             Colour{".grid", "stroke", "#e3e8ee", "#28313c"},
+                             Colour{".now", "stroke", "#1d2733", "#e7ecf2"},
+                             Colour{".gone", "stroke", "#5f6b7a", "#9aa7b6"}};
 
 constexpr std::string_view shapes =
     R"(text{font-size:13px;font-family:system-ui,"Segoe UI",Roboto,"DejaVu Sans",sans-serif}
@@ -126,7 +130,7 @@ std::string grid(const Scale &scale, double top, double bottom) {
   return drawn;
 }
 
-/// Shades the periods of outage and of split brain.
+/// Shades the periods of outage, in which no healthy node is master, and of split brain.
 std::string bands(const Spans &spans, const Scale &scale, double top, double height) {
   std::set<double> edges{0};
   for (const auto &lane : spans)
@@ -144,7 +148,7 @@ std::string bands(const Spans &spans, const Scale &scale, double top, double hei
   return drawn;
 }
 
-/// Draws a node's states: MASTER and FAULT at the full height of the lane, the others as thin lines.
+/// Draws a node's states: those of a master and FAULT at the full height of the lane, the others as thin lines.
 std::string lane(const std::vector<Span> &spans, const Scale &scale, double top) {
   constexpr double thin_height = 4;
   std::string drawn;
@@ -154,12 +158,18 @@ std::string lane(const std::vector<Span> &spans, const Scale &scale, double top)
     const double middle = top + lane_height / 2;
     if (span.state == "gone")
       drawn += line(from, middle, from + length, middle, "gone");
-    else if (span.state == "MASTER" || span.state == "FAULT")
+    else if (span.state == "MASTER" || span.state == "FAULT" || span.state == failing_master)
       drawn += bar(from, top, length, lane_height, span.state);
     else
       drawn += bar(from, middle - thin_height / 2, length, thin_height, span.state);
   }
   return drawn;
+}
+
+/// Draws an arrowhead after the lanes, for an outage that goes on.
+std::string arrowhead(const Scale &scale, double top, double height) {
+  return fmt::format("<path d=\"M{:.1f} {:.1f}l12 {:g}l-12 {:g}z\" class=\"endless\"/>\n", scale.at(scale.end) + 2, top,
+                     height / 2, height / 2);
 }
 
 /// Draws the period in which the new master may already have taken over, depending on timing.
@@ -189,8 +199,8 @@ std::vector<Caption> captions(const ClusterForecast &outlook, const Forecast &fo
     all.push_back(
         {"soft", words.after == "-" ? words.masters : fmt::format("{} after {}", words.masters, words.after)});
   if (!words.remark.empty()) all.push_back({"bad small", words.remark.substr(words.remark.find(": ") + 2)});
-  if (words.nobody != "-") all.push_back({"bad", fmt::format("outage: {}", words.nobody)});
-  if (words.two != "-" && words.two != "< 0.1 s") all.push_back({"two", fmt::format("split brain: {}", words.two)});
+  if (words.outage != "-") all.push_back({"bad", fmt::format("outage: {}", words.outage)});
+  if (words.split_brain != "-") all.push_back({"two", fmt::format("split brain: {}", words.split_brain)});
   return all;
 }
 
@@ -227,7 +237,7 @@ class Drawing {
     std::vector<Spans> courses;
     Scale shared{left_};
     for (const auto &forecast : outlook.forecasts) {
-      courses.push_back(spans_of(plan, forecast.worst));
+      courses.push_back(drawn_spans(plan, forecast.worst));
       if (const double end = end_of(courses.back()); end <= max_shared_seconds) shared.end = std::max(shared.end, end);
     }
     body_ += axis(shared, y_);
@@ -259,6 +269,7 @@ class Drawing {
     const double lanes = static_cast<double>(spans.size()) * lane_pitch;
     const double height = std::max(lanes, static_cast<double>(labels.size() + 1) * text_pitch);
     body_ += grid(scale, y_, y_ + lanes) + bands(spans, scale, y_, lanes);
+    if (forecast.is_outage_endless) body_ += arrowhead(scale, y_, lanes);
     body_ += earliest(forecast, spans, scale, y_ + 3);
     for (std::size_t node = 0; node < spans.size(); ++node) {
       const double top = y_ + 3 + static_cast<double>(node) * lane_pitch;
@@ -277,12 +288,13 @@ class Drawing {
       std::string_view words;
     };
     double x = margin;
-    for (const auto &[kind, words] :
-         {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"}, Entry{"BACKUP", "backup"},
-          Entry{"FAULT", "fault"}, Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
+    for (const auto &[kind, words] : {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"},
+                                      Entry{failing_master, "master, check fails"}, Entry{"BACKUP", "backup"},
+                                      Entry{"FAULT", "fault"}, Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
       body_ += bar(x, y_, 16, lane_height, kind) + text(x + 22, y_ + 10, "small", words);
       x += 42 + width_of(words, small_character);
     }
+    right_ = std::max(right_, x - margin);
     y_ += 30;
     body_ += text(margin, y_, "small", not_simulated);
     y_ += margin;

@@ -88,7 +88,7 @@ std::string router_name(const simulation::RouterName &router) {
 Row row_of(const ClusterForecast &outlook, const Forecast &forecast) {
   auto words = words_of(outlook, forecast);
   Row row{{title_of(outlook.plan, forecast.scenario), std::move(words.masters), std::move(words.after),
-           std::move(words.nobody), std::move(words.two)}};
+           std::move(words.outage), std::move(words.split_brain)}};
   if (!words.remark.empty()) row.notes.push_back(std::move(words.remark));
   return row;
 }
@@ -125,14 +125,13 @@ ForecastText words_of(const ClusterForecast &outlook, const Forecast &forecast) 
   const auto &plan = outlook.plan;
   ForecastText words{.masters = masters_of(plan, forecast),
                      .after = forecast.after && forecast.moves() ? range_text(*forecast.after) : "-",
-                     .nobody = brief(forecast.nobody),
-                     .two = brief(forecast.two),
+                     .outage = forecast.is_outage_endless ? std::string{until_fixed} : brief(forecast.outage),
+                     .split_brain = forecast.has_split_brain() ? brief(forecast.two) : "-",
                      .remark = {}};
-  if (forecast.may_end_with(0)) words.nobody = until_fixed;
   if (forecast.may_end_with(2))
-    words.two = forecast.worst.over_at ? fmt::format("until < {:.1f} s after it ends",
-                                                     std::ceil(base::in_seconds(forecast.two.most) * 10) / 10)
-                                       : std::string{until_fixed};
+    words.split_brain = forecast.worst.over_at ? fmt::format("until < {:.1f} s after it ends",
+                                                             std::ceil(base::in_seconds(forecast.two.most) * 10) / 10)
+                                               : std::string{until_fixed};
   if (!forecast.moves() && forecast.is_failure) words.remark = why_no_failover(plan, forecast);
   return words;
 }

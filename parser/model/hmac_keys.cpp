@@ -14,7 +14,6 @@
 namespace sempervivum::parser {
 namespace {
 
-constexpr std::size_t min_key_size = 32;
 constexpr std::size_t max_key_size = 64;
 constexpr std::string_view hex_key_prefix = "hex:";
 constexpr std::string_view file_key_prefix = "file:";
@@ -55,13 +54,19 @@ void locate_key_files(Config &config, const Source &source) {
   }
 }
 
-KeyFiles read_key_files(const Config &config, FileReader &reader) {
-  KeyFiles files;
+std::set<std::string> key_file_paths(const Config &config) {
+  std::set<std::string> paths;
   for (const auto &instance : config.instances) {
     if (!instance.auth_hmac) continue;
     for (const auto &key : instance.auth_hmac->key)
-      if (key.file && !files.contains(*key.file)) files.emplace(*key.file, reader.read_key(*key.file));
+      if (key.file) paths.insert(*key.file);
   }
+  return paths;
+}
+
+KeyFiles read_key_files(const Config &config, FileReader &reader) {
+  KeyFiles files;
+  for (const auto &path : key_file_paths(config)) files.emplace(path, reader.read_key(path));
   return files;
 }
 
@@ -78,8 +83,8 @@ base::Expected<KeyBytes, std::string> decode_key(const HmacKey &key, const KeyFi
   }
   auto bytes = decode_key_value(value);
   if (!bytes) return unusable("is not hexadecimal");
-  if (bytes->size() < min_key_size || bytes->size() > max_key_size)
-    return unusable(fmt::format("has {} bytes; it must have {} to {}", bytes->size(), min_key_size, max_key_size));
+  if (bytes->size() < min_hmac_key_size || bytes->size() > max_key_size)
+    return unusable(fmt::format("has {} bytes; it must have {} to {}", bytes->size(), min_hmac_key_size, max_key_size));
   return std::move(*bytes);
 }
 

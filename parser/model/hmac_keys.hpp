@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,12 +17,18 @@
 
 namespace sempervivum::parser {
 
+/// In bytes.
+inline constexpr std::size_t min_hmac_key_size = 32;
+
 /// By HmacKey::file.
 using KeyFiles = std::map<std::string, KeyFile>;
 using KeyBytes = std::vector<std::byte>;
 
 /// Sets HmacKey::file. A relative path begins in the directory of the configuration file that has the statement.
 void locate_key_files(Config &config, const Source &source);
+
+/// Returns each HmacKey::file once.
+std::set<std::string> key_file_paths(const Config &config);
 
 /// Reads each key file of the configuration once.
 KeyFiles read_key_files(const Config &config, FileReader &reader);

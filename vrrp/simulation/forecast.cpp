@@ -17,6 +17,8 @@ using base::Instant;
 constexpr std::array parts{0.0, 0.25, 0.5, 0.75, 1.0};
 /// An advert arrives within this time.
 constexpr std::chrono::milliseconds arrival{1};
+/// The longest overlap of an orderly move: an advert's way there and back, and the lag of the timers.
+constexpr std::chrono::milliseconds max_orderly_overlap{5};
 
 /// The timing of one run, as fractions of the advert and check intervals.
 struct Phases {
@@ -36,6 +38,8 @@ struct Outcome {
   std::optional<Duration> after;
   Duration nobody{0};
   Duration two{0};
+  Duration outage{0};
+  bool ends_in_outage = false;
 };
 
 bool is_check(const NodeEvent &node_event) {
@@ -91,6 +95,18 @@ void inject_events(Cluster &cluster, const std::vector<NodeEvent> &event, const 
   }
 }
 
+std::vector<std::optional<Instant>> check_failures(const ClusterPlan &plan, const Scenario &scenario,
+                                                   Instant event_at) {
+  std::vector<std::optional<Instant>> fails_from(plan.nodes.size());
+  const auto add = [&](const std::vector<NodeEvent> &events, Instant at) {
+    for (const auto &one : events)
+      if (!fails_from[one.node] && fails_check(plan, one)) fails_from[one.node] = at;
+  };
+  for (const auto &step : scenario.before) add(step, Instant{});
+  add(scenario.event, event_at);
+  return fails_from;
+}
+
 Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const Phases &phases) {
   Cluster cluster{plan};
   Timeline course;
@@ -98,6 +114,7 @@ Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const P
   cluster.favour(phases.favoured);
   await_phase(cluster, phases.advert);
   course.event_at = cluster.now();
+  course.fails_from = check_failures(plan, scenario, course.event_at);
   inject_events(cluster, scenario.event, phases);
   if (!scenario.end.empty()) {
     cluster.run_for(scenario.length);
@@ -130,6 +147,7 @@ class Observer {
     }
     begin();
     account_until(course_.end);
+    outcome_.ends_in_outage = !is_served();
     drop_transients();
     return outcome_;
   }
@@ -140,6 +158,11 @@ class Observer {
     if (!std::exchange(has_begun_, true)) outcome_.before = holders_;
   }
 
+  /// Returns whether a node whose checks pass has the VIPs. It is valid from the event on.
+  bool is_served() const {
+    return std::ranges::any_of(holders_, [this](std::size_t node) { return !course_.fails_from[node]; });
+  }
+
   /// Accounts for the time from the last change to `until`.
   void account_until(Instant until) {
     const auto from = std::max(since_, course_.event_at);
@@ -147,6 +170,7 @@ class Observer {
     if (until <= course_.event_at) return;
     note_succession(from, until);
     if (holders_.empty()) outcome_.nobody += until - from;
+    if (!is_served()) outcome_.outage += until - from;
     const auto counted = is_parting_ ? std::max(from, *course_.over_at) : from;
     if (holders_.size() > 1 && until > counted) outcome_.two += until - counted;
   }
@@ -214,9 +238,12 @@ void add(Forecast &forecast, const Outcome &outcome, bool first) {
     forecast.before = outcome.before;
     forecast.nobody = {outcome.nobody, outcome.nobody};
     forecast.two = {outcome.two, outcome.two};
+    forecast.outage = {outcome.outage, outcome.outage};
   }
   forecast.nobody.widen(outcome.nobody);
   forecast.two.widen(outcome.two);
+  forecast.outage.widen(outcome.outage);
+  forecast.is_outage_endless = forecast.is_outage_endless || outcome.ends_in_outage;
   if (outcome.after && !forecast.after) forecast.after = Range{*outcome.after, *outcome.after};
   if (outcome.after) forecast.after->widen(*outcome.after);
   if (std::ranges::find(forecast.masters, outcome.masters) == forecast.masters.end())
@@ -274,6 +301,8 @@ bool Forecast::may_end_with(std::size_t holders) const {
                              [holders](const Succession &one) { return !one.empty() && one.back().size() == holders; });
 }
 
+bool Forecast::has_split_brain() const { return may_end_with(2) || two.most > max_orderly_overlap; }
+
 bool Forecast::moves() const {
   return std::ranges::any_of(masters, [this](const Succession &one) { return one != Succession{before}; });
 }
@@ -287,7 +316,7 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
     for (const auto &router : plan.routers) {
       const auto outcome = Observer{router, course, scenario.is_partition}.watch();
       add(forecast, outcome, std::exchange(first, false));
-      const std::tuple length{outcome.nobody, outcome.after.value_or(Duration{0})};
+      const std::tuple length{outcome.outage, outcome.after.value_or(Duration{0})};
       if (length <= longest) continue;
       longest = length;
       forecast.worst = course;

@@ -43,6 +43,8 @@ struct Timeline {
   /// The time of the scenario's end, if it has one.
   std::optional<base::Instant> over_at;
   base::Instant end{};
+  /// By node: since when one of its checks fails, which is before the daemon notices. No scenario repairs a check.
+  std::vector<std::optional<base::Instant>> fails_from;
 };
 
 struct Forecast {
@@ -55,10 +57,14 @@ struct Forecast {
   std::vector<Succession> masters{};
   /// The time until another node has the VIPs; empty if none ever does.
   std::optional<Range> after{};
-  /// The duration of the outage.
+  /// The time in which no node has the VIPs.
   Range nobody{};
-  /// The duration of the split brain. For a partition it counts from the end of the partition.
+  /// The time in which two nodes have them. For a partition it counts from the end of the partition.
   Range two{};
+  /// The time in which no node whose checks pass has the VIPs. It includes `nobody`.
+  Range outage{};
+  /// The outage may last until the failure is repaired, so `outage` is limited only by the end of the run.
+  bool is_outage_endless = false;
   /// The run with the longest outage, or else with the slowest failover.
   Timeline worst{};
 
@@ -66,6 +72,8 @@ struct Forecast {
   bool moves() const;
   /// Returns whether the scenario may end with this number of holders.
   bool may_end_with(std::size_t holders) const;
+  /// Returns whether two nodes may have the VIPs for longer than the advert that ends the overlap needs to arrive.
+  bool has_split_brain() const;
 };
 
 Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario);

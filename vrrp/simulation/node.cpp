@@ -39,7 +39,11 @@ vrrp::Plan plan_of(const parser::Config &config) {
     return std::optional{
         base::Command{.path = command.argv.empty() ? std::string{} : command.argv.front(), .argv = command.argv}};
   };
-  return vrrp::make_plan(config, any_command);
+  // The key files are on the nodes, so each is assumed to hold a usable key.
+  parser::KeyFiles key_files;
+  for (const auto &path : parser::key_file_paths(config))
+    key_files[path].content.assign(parser::min_hmac_key_size, 'k');
+  return vrrp::make_plan(config, any_command, netlink::IprouteNames{}, key_files);
 }
 
 Node::Node(const vrrp::Plan &plan, std::vector<base::IpAddress> sources) : plan_{&plan}, sources_{std::move(sources)} {}
@@ -278,6 +282,7 @@ vrrp::Health Node::judge(std::size_t instance) const {
   if (const auto *order = orders_->standing().maintenance_of(plan.name))
     others.push_back({vrrp::FaultReason::maintenance, order->by});
   if (plan.fault_without_peer && !plan.unicast()) others.push_back({vrrp::FaultReason::no_unicast_peer, ""});
+  if (plan.key_problem) others.push_back({vrrp::FaultReason::no_key, *plan.key_problem});
   return vrrp::evaluate({.base_priority = plan.router.priority,
                          .interface = {.name = plan.base_interface.view(),
                                        .up = is_up(plan.base_interface.text()),

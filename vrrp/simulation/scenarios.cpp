@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "vrrp/protocol/file_number.hpp"
+
 namespace sempervivum::simulation {
 namespace {
 
@@ -21,6 +23,9 @@ struct Tracked {
   NodeEvent to_good;
   /// All instances track it with `reverse`, so the node is healthy while the object is bad.
   bool is_reversed = true;
+
+  /// The change that makes the node less healthy.
+  const NodeEvent &failure() const { return is_reversed ? to_good : to_bad; }
 };
 
 bool is_external_session(const NodePlan &node, const std::string &session) {
@@ -111,7 +116,7 @@ class ScenarioBuilder {
   /// Returns, for each tracked object, the change that makes the node less healthy.
   std::vector<NodeEvent> tracked_failures(std::size_t node) const {
     std::vector<NodeEvent> failures;
-    for (const auto &one : tracked_objects(plan_, node)) failures.push_back(one.is_reversed ? one.to_good : one.to_bad);
+    for (const auto &one : tracked_objects(plan_, node)) failures.push_back(one.failure());
     return failures;
   }
 
@@ -216,6 +221,17 @@ std::string title_of(const ClusterPlan &plan, const Scenario &scenario) {
   if (event.kind == Kind::freezes) return fmt::format("{} freezes for {} s", node, seconds);
   if (event.kind == Kind::cut_off && plan.nodes.size() == 2) return "network partition";
   return scenario.name;
+}
+
+bool fails_check(const ClusterPlan &plan, const NodeEvent &node_event) {
+  if (std::ranges::count(tracked_objects(plan, node_event.node), node_event, &Tracked::failure) == 0) return false;
+  if (node_event.kind != Kind::file_says_one) return true;
+  // With a positive weight the number raises the priority.
+  for (const auto &instance : plan.nodes[node_event.node].plan.instances)
+    for (const auto &[name, weight, reverse] : instance.files)
+      if (name == node_event.object && vrrp::file_track(name, weight, reverse, 1).verdict == vrrp::Verdict::bad)
+        return true;
+  return false;
 }
 
 Duration time_to_settle(const ClusterPlan &plan) {

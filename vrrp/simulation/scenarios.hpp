@@ -34,6 +34,9 @@ std::string words_of(const ClusterPlan &plan, const NodeEvent &node_event);
 /// Returns the title of a scenario in tables and diagrams.
 std::string title_of(const ClusterPlan &plan, const Scenario &scenario);
 
+/// Returns whether the event makes a check of its node fail: a tracked script, interface, process, file or BFD session.
+bool fails_check(const ClusterPlan &plan, const NodeEvent &node_event);
+
 /// Returns the time within which the cluster settles after any event.
 base::Duration time_to_settle(const ClusterPlan &plan);
 

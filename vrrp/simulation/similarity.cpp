@@ -28,6 +28,7 @@ Behaviour behaviour_of(const vrrp::Plan &plan, const vrrp::InstancePlan &instanc
   kept.router = instance.router;
   kept.router.vrid = {};
   kept.fault_without_peer = instance.fault_without_peer && !instance.unicast();
+  kept.key_problem = instance.key_problem;
   kept.track_primary = instance.track_primary;
   kept.scripts = instance.scripts;
   kept.interfaces = instance.interfaces;

@@ -33,14 +33,37 @@ std::string line_of(const std::string &table, const std::string &event) {
 TEST_CASE("the table of a pair shows masters and times") {
   const auto table = ctl::simulated_table(outlooks(tracked("weight -20", "100"), tracked("weight -20", "90")));
   CHECK(table.starts_with("10.0.0.51 (VI_1): lb1, then lb2\n"));
-  CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2         2.6-3.7 s  2.6-3.7 s  -");
-  CHECK(line_of(table, "lb1 comes back") == "lb1 comes back            lb1         3.6 s      -          < 0.1 s");
+  CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2         2.6-3.7 s  2.6-3.7 s    -");
+  CHECK(line_of(table, "lb1 comes back") == "lb1 comes back            lb1         3.6 s      -            -");
   CHECK(table.ends_with("\n\n" + std::string{ctl::not_simulated} + "\n"));
 }
 
 TEST_CASE("a failure that moves nothing says why") {
   const auto table = ctl::simulated_table(outlooks(tracked("weight 2", "200"), tracked("weight 2", "100")));
   CHECK(line_of(table, "chk fails on lb1").ends_with("\n      no failover: lb1 has priority 200, lb2 102"));
+}
+
+TEST_CASE("the time on a master whose check fails is an outage") {
+  const auto moves = outlooks(tracked("weight -20", "100"), tracked("weight -20", "90"));
+  const auto &fails =
+      *std::ranges::find(moves[0].forecasts, "chk fails on lb1", [](const auto &one) { return one.scenario.name; });
+  CHECK(fails.outage == fails.after);
+  CHECK(fails.nobody.most == base::Duration{0});
+  CHECK_FALSE(fails.is_outage_endless);
+  CHECK_FALSE(fails.has_split_brain());
+  CHECK_THAT(ctl::simulated_timeline(moves[0], fails), Catch::Contains("M!!!"));
+
+  const auto stays = outlooks(tracked("weight 2", "200"), tracked("weight 2", "100"));
+  CHECK_THAT(line_of(ctl::simulated_table(stays), "chk fails on lb1"), Catch::Contains("until fixed"));
+  CHECK_THAT(ctl::simulated_svg(stays), Catch::Contains("class=\"endless\""));
+}
+
+TEST_CASE("a key file is assumed to be usable, and a key that is too short is a fault") {
+  const auto with_key = [](const std::string &key) {
+    return instance("priority 200\n auth_hmac {\n key 1 " + key + "\n active_key 1\n }");
+  };
+  CHECK(outlooks(with_key("file:/key"), with_key("file:/key"))[0].at_rest.size() == 1);
+  CHECK(outlooks(with_key("short"), with_key("short"))[0].at_rest.empty());
 }
 
 TEST_CASE("a node in FAULT does not take over, whatever its priority") {
