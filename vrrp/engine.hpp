@@ -43,6 +43,7 @@
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/dump_view.hpp"
 #include "vrrp/examiner.hpp"
+#include "vrrp/fault_preview.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/instance.hpp"
@@ -127,6 +128,8 @@ class Engine {
   /// Calls `done` when the latest plan is in force and the kernel has answered its changes, unless stop() comes first.
   void when_applied(std::function<void()> done);
   bool has_waiting_scripts() const { return notify_scripts_.has_waiting(); }
+  /// Returns what the preview of a reload needs to know.
+  RunningResults running_results() const;
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
   /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a

@@ -123,4 +123,18 @@ void Engine::repeat_states(const PlanDiff &difference) {
   groups_.repeat_states();
 }
 
+RunningResults Engine::running_results() const {
+  RunningResults results;
+  for (const auto &[name, verdict] : scripts_.verdicts())
+    if (verdict != Verdict::unknown) results.scripts.emplace(name, verdict == Verdict::good);
+  for (const auto &session : plan_.trackers.sessions)
+    results.sessions.emplace(session.name, trackers_.is_session_up(session.name));
+  for (const auto &instance : instances_) {
+    const auto &name = instance->plan().name;
+    if (!instance->socket_trouble().empty() || orders_.standing().maintenance_of(name) != nullptr)
+      results.kept_in_fault.push_back(name);
+  }
+  return results;
+}
+
 }  // namespace sempervivum::vrrp

@@ -31,13 +31,6 @@ std::vector<std::string> without(const std::set<std::string> &all, const std::se
   return rest;
 }
 
-std::vector<std::string> scripts_at(Event event, const InstancePlan &instance) {
-  std::vector<std::string> paths;
-  const Notice notice{{Subject::Kind::instance, instance.name}, event, instance.router.priority};
-  for (const auto &command : notify_commands(notice, instance.notify)) paths.push_back(command.path);
-  return paths;
-}
-
 /// Returns whether `after` and a peer at `address` that is configured like `before` accept each other's adverts.
 bool exchanges_adverts(const InstancePlan &before, const InstancePlan &after, const base::IpAddress &address) {
   const auto old_source = before.source.value_or(after.source.value_or(base::IpAddress::any(before.family)));
@@ -79,6 +72,13 @@ InstanceChange change_of(InstanceChange::Kind kind, const InstancePlan *before, 
 }
 
 }  // namespace
+
+std::vector<std::string> scripts_at(Event event, const InstancePlan &instance) {
+  std::vector<std::string> paths;
+  const Notice notice{{Subject::Kind::instance, instance.name}, event, instance.router.priority};
+  for (const auto &command : notify_commands(notice, instance.notify)) paths.push_back(command.path);
+  return paths;
+}
 
 std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after) {
   using enum InstanceChange::Kind;

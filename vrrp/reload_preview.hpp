@@ -29,6 +29,9 @@ struct InstanceChange {
   std::vector<std::string> lost_peers = {};
 };
 
+/// Returns the paths of the notify scripts that an event of the instance runs.
+std::vector<std::string> scripts_at(Event event, const InstancePlan &instance);
+
 /// Unchanged instances are omitted. Both plans must outlive the result.
 std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after);
 

@@ -4,11 +4,16 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "daemon/api/record.hpp"
+#include "vrrp/fault_preview.hpp"
 
 namespace sempervivum::daemon {
+
+/// The command with which the parent asks the VRRP process for its vrrp::RunningResults. No socket serves it.
+inline constexpr std::string_view running_results_path = "running-results";
 
 /// Only a real server is `drained`: it keeps its connections for drain_timeout.
 enum class Change : std::uint8_t { added, removed, drained, changed };
@@ -71,8 +76,15 @@ struct ReloadPreview {
   std::vector<std::string> settings{};
   /// The numbers after the reload.
   std::uint64_t instance_count = 0, service_count = 0;
+  /// The instances that would enter or leave FAULT, including those whose own settings stay the same.
+  std::vector<vrrp::FaultChange> faults{};
+  /// Why `faults` could not be determined.
+  std::optional<std::string> faults_unknown{};
+  /// The tracked scripts that are new or have a new command, so that their result is unknown.
+  std::vector<std::string> new_scripts{};
 };
 BOOST_DESCRIBE_STRUCT(ReloadPreview, (),
-                      (ok, file, why, findings, changes, instances, services, settings, instance_count, service_count))
+                      (ok, file, why, findings, changes, instances, services, settings, instance_count, service_count,
+                       faults, faults_unknown, new_scripts))
 
 }  // namespace sempervivum::daemon

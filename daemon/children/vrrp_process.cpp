@@ -15,6 +15,7 @@
 #include "base/wall_time.hpp"
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
+#include "daemon/api/preview.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/children/link_json.hpp"
 #include "daemon/children/vrrp_orders.hpp"
@@ -209,6 +210,7 @@ vrrp::InstanceOverrides VrrpProcess::known_orders(const Configuration &configura
 }
 
 void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
+  if (order.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
   const auto read = parse_vrrp_command(order);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);

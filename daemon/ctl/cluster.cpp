@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "daemon/api/routes.hpp"
+#include "daemon/ctl/failing_master.hpp"
 
 namespace sempervivum::ctl {
 
@@ -62,6 +63,9 @@ struct View {
   /// A node whose processes hang has a page without instances.
   bool answers() const { return node->page && !hangs(*node->page); }
   bool is_master() const { return instance != nullptr && instance->is_master(); }
+  /// A page that was made from keepalived's dump has only the state.
+  bool is_complete() const { return node->page->daemon.pid.has_value(); }
+  NodeInstance node_instance() const { return {node->host, *instance, node->page->time}; }
   std::string vrid() const { return std::to_string(instance->vrid.value()); }
 };
 using Views = std::vector<View>;
@@ -163,19 +167,42 @@ std::vector<std::string> nodes_without_instance(const Views &views, bool answeri
   return names;
 }
 
-/// Returns the reasons why the VIP might not survive the next failure, from each node's health of its instance.
-std::vector<std::string> redundancy_problems(const Views &views) {
-  std::vector<std::string> found;
+std::string node_problem(const NodeAnswer &node, const daemon::Problem &problem) {
+  return fmt::format("{}: {}", node.host, problem.text);
+}
+
+/// Warns if the VIP might not survive the next failure, from each node's health of its instance.
+void evaluate_redundancy(const Views &views, SharedAddress &address) {
+  std::vector<std::string> all;
   const auto is_backup = [](const View &view) { return view.instance->state == vrrp::State::backup; };
-  if (views.size() > 1 && std::ranges::none_of(views, is_backup)) found.emplace_back("no backup can take over");
+  if (views.size() > 1 && std::ranges::none_of(views, is_backup)) all.emplace_back("no backup can take over");
+  auto not_repeated = all;
   for (const auto &view : views) {
-    // A page that was made from keepalived's dump has only the state.
-    const bool is_complete = view.node->page->daemon.pid || view.instance->state == vrrp::State::fault;
-    const auto health = daemon::instance_health(*view.node->page, *view.instance);
-    if (is_complete && !health.problems.empty())
-      found.push_back(fmt::format("{}: {}", view.node->host, health.problems.front().text));
+    const auto &page = *view.node->page;
+    const auto problems = daemon::instance_health(page, *view.instance).problems;
+    if (problems.empty() || (!view.is_complete() && view.instance->state != vrrp::State::fault)) continue;
+    all.push_back(node_problem(*view.node, problems.front()));
+    if (std::ranges::count(page.problems, problems.front().text, &daemon::Problem::text) == 0)
+      not_repeated.push_back(all.back());
   }
-  return found;
+  if (all.empty()) return;
+  address.level = HealthLevel::warning;
+  address.verdict = fmt::format("{}", fmt::join(all, "; "));
+  address.problem = fmt::format("{}", fmt::join(not_repeated, "; "));
+}
+
+std::optional<std::string> why_master_stays(const View &master, const Views &views) {
+  std::vector<NodeInstance> others;
+  for (const auto &view : views)
+    if (view.instance != nullptr && !view.is_master() && view.is_complete()) others.push_back(view.node_instance());
+  return why_vip_stays(master.node_instance(), others);
+}
+
+std::vector<std::string> failed_check_problems(const View &view) {
+  std::vector<std::string> texts;
+  for (const auto &problem : daemon::instance_health(*view.node->page, *view.instance).problems)
+    if (problem.kind == daemon::ProblemKind::check_fails) texts.push_back(node_problem(*view.node, problem));
+  return texts;
 }
 
 void evaluate_vip(const Views &views, SharedAddress &address) {
@@ -185,7 +212,7 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
   const auto lacking = nodes_without_instance(views, true);
   const auto conclude_with = [&](HealthLevel level, std::string verdict) {
     address.level = level;
-    address.verdict = std::move(verdict);
+    address.verdict = address.problem = std::move(verdict);
   };
   if (masters.size() > 1) return conclude_with(HealthLevel::critical, describe_split_brain(views, masters));
   if (masters.empty() && silent.empty()) return conclude_with(HealthLevel::critical, describe_no_master(views));
@@ -195,13 +222,17 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
   if (masters.empty() && !has_adverts)
     return conclude_with(HealthLevel::critical,
                          fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));
+  if (const auto why = masters.empty() ? std::nullopt : why_master_stays(masters.front(), views)) {
+    address.quoted = failed_check_problems(masters.front());
+    return conclude_with(HealthLevel::critical,
+                         fmt::format("stays on a failing node ({}): {}", fmt::join(address.quoted, ", "), *why));
+  }
   if (vrids_of(views).size() > 1) return conclude_with(HealthLevel::warning, different_vrids(views));
   if (!lacking.empty())
     return conclude_with(HealthLevel::warning, fmt::format("not configured on {}", fmt::join(lacking, ", ")));
-  if (!silent.empty())
-    return conclude_with(HealthLevel::warning, fmt::format("{} does not answer", fmt::join(silent, ", ")));
-  if (const auto found = redundancy_problems(views); !found.empty())
-    conclude_with(HealthLevel::warning, fmt::format("{}", fmt::join(found, "; ")));
+  if (silent.empty()) return evaluate_redundancy(views, address);
+  address.level = HealthLevel::warning;
+  address.verdict = fmt::format("{} does not answer", fmt::join(silent, ", "));
 }
 
 SharedAddress to_shared_address(const Address &address) {
@@ -252,16 +283,20 @@ std::vector<SharedAddress> join(const std::vector<NodeAnswer> &nodes, const std:
 std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
                                          const std::vector<SharedAddress> &addresses) {
   std::vector<daemon::Problem> all;
-  for (const auto &address : addresses)
-    if (address.level != HealthLevel::ok)
-      all.push_back({address.level, fmt::format("{}: {}", address.address, address.verdict)});
+  std::set<std::string> quoted;
+  for (const auto &address : addresses) {
+    if (!address.problem.empty())
+      all.push_back({address.level, fmt::format("{}: {}", address.address, address.problem)});
+    quoted.insert(address.quoted.begin(), address.quoted.end());
+  }
   for (const auto &node : nodes) {
     if (!node.page) {
       all.push_back({HealthLevel::warning, fmt::format("{} does not answer: {}", node.host, node.why)});
       continue;
     }
     for (const auto &problem : node.page->problems)
-      all.push_back({problem.level, fmt::format("{}: {}", node.host, problem.text)});
+      if (auto text = node_problem(node, problem); !quoted.contains(text))
+        all.push_back({problem.level, std::move(text)});
   }
   std::ranges::stable_sort(all, std::ranges::greater{}, &daemon::Problem::level);
   return all;

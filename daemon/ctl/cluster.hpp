@@ -37,12 +37,16 @@ struct SharedAddress {
   daemon::HealthLevel level = daemon::HealthLevel::ok;
   /// "two masters for 41s, lb2 drops lb1's adverts: wrong password"; empty if the VIP is healthy.
   std::string verdict;
+  /// The verdict without the parts that the nodes' own problems repeat.
+  std::string problem{};
+  /// The nodes' problems that `problem` quotes: "lb1: chk fails".
+  std::vector<std::string> quoted{};
 };
 
 /// Returns every VIP that any of the nodes has, in the order of their configurations.
 std::vector<SharedAddress> join(const std::vector<NodeAnswer> &nodes, const std::vector<std::string> &only = {});
 
-/// Returns the problems of the VIPs and of the nodes, the worst first.
+/// Returns the problems of the VIPs and of the nodes, each once, the worst first.
 std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
                                          const std::vector<SharedAddress> &addresses);
 

@@ -50,7 +50,7 @@ std::string difference(std::string_view keyword, const json::value &before, cons
   if (!old.empty() && !fresh.empty()) return fmt::format("{} {} -> {}", keyword, old, fresh);
   if (after.is_null()) return fmt::format("{} is removed", keyword);
   if (before.is_null()) return fmt::format("{}{}{} is new", keyword, fresh.empty() ? "" : " ", fresh);
-  return std::string{keyword};
+  return fmt::format("{} changes", keyword);
 }
 
 void compare_blocks(std::string_view keyword, const json::object &before, const json::object &after,

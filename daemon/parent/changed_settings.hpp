@@ -13,7 +13,7 @@
 namespace sempervivum::daemon {
 
 /// Lists the members that differ between two blocks, such as "advert_int 1 -> 2" or "nopreempt true is new". A nested
-/// block or list that has changed is only named, such as "track_script".
+/// block or list that has changed is only named: "track_script changes".
 std::vector<std::string> changed_settings(const boost::json::object &before, const boost::json::object &after);
 
 /// Lists the differences of all top-level blocks except those of the keywords in `except`, such as "vrrp_script chk:

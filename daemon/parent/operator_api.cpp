@@ -75,7 +75,19 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
   }
 }
 
+/// If the VRRP process does not answer, the results of its scripts and BFD sessions are unknown.
 void OperatorApi::preview(const HttpRequest &request, const HttpServer::Respond &respond) {
+  const auto &child = children_[ChildKind::vrrp];
+  orders_.submit(ChildKind::vrrp, child.running() && child.started ? child.channel.get() : nullptr,
+                 {std::string{running_results_path}, {}, {}}, [this, request, respond](const CommandReply &reply) {
+                   if (children_.is_stopping()) return respond({503, "keepalived is shutting down\n"});
+                   const auto results = record::from_json<vrrp::RunningResults>(reply.body);
+                   begin_preview(request, results.value_or(vrrp::RunningResults{}), respond);
+                 });
+}
+
+void OperatorApi::begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
+                                const HttpServer::Respond &respond) {
   const auto body = read_json(request.body);
   const std::string file{get_string(as_object(body), "file")};
   auto answer = [respond](std::optional<std::string> result) {
@@ -84,7 +96,10 @@ void OperatorApi::preview(const HttpRequest &request, const HttpServer::Respond 
   };
   const auto number = ++last_preview_;
   auto begun = SideProcess::begin(
-      io_, [this, file, rule = reload_rule(request)] { return preview_(configurations_.running(), file, rule); },
+      io_,
+      [this, file, results, rule = reload_rule(request)] {
+        return preview_(configurations_.running(), file, rule, results);
+      },
       preview_timeout,
       [this, number, answer](std::optional<std::string> result) {
         previews_.erase(number);

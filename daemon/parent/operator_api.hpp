@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/preview.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/order.hpp"
 #include "daemon/ipc/side_process.hpp"
@@ -32,7 +33,8 @@ struct OperatorSockets {
 class OperatorApi {
  public:
   /// Returns, as JSON, what a reload of `file` would change. It is called in a side process.
-  using Preview = std::function<std::string(const Configuration &running, const std::string &file, ReloadRule rule)>;
+  using Preview = std::function<std::string(const Configuration &running, const std::string &file, ReloadRule rule,
+                                            const vrrp::RunningResults &results)>;
 
   OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
               const Configurations &configurations, Children &children, const VipGuard &guard, Preview preview,
@@ -71,6 +73,8 @@ class OperatorApi {
   void send_own_status();
   void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
   void preview(const HttpRequest &request, const HttpServer::Respond &respond);
+  void begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
+                     const HttpServer::Respond &respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
   void request_events(std::string_view after);
   void send_new_events();

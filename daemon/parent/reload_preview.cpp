@@ -13,6 +13,7 @@
 #include "daemon/config/host_facts.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/parent/changed_settings.hpp"
+#include "daemon/parent/fault_probe.hpp"
 #include "daemon/tools/check_command.hpp"
 #include "parser/output/dump.hpp"
 #include "vrrp/reload_preview.hpp"
@@ -91,7 +92,18 @@ std::string missing_interface(const parser::Config &running, const parser::Confi
   return {};
 }
 
-void compare(const Configuration &running, const Configuration &fresh, ReloadPreview &preview) {
+void add_faults(const vrrp::Plan &before, const vrrp::Plan &after, const vrrp::RunningResults &results,
+                ReloadPreview &preview) {
+  const auto scripts = vrrp::new_scripts(before, after);
+  preview.new_scripts.assign(scripts.begin(), scripts.end());
+  if (auto faults = probe_faults(before, after, results))
+    preview.faults = std::move(*faults);
+  else
+    preview.faults_unknown = "cannot " + faults.error().message();
+}
+
+void compare(const Configuration &running, const Configuration &fresh, const vrrp::RunningResults &results,
+             ReloadPreview &preview) {
   const Dump before{running.config};
   const Dump after{fresh.config};
   const auto vrrp_before = VrrpProcess::plan(running);
@@ -105,19 +117,20 @@ void compare(const Configuration &running, const Configuration &fresh, ReloadPre
   preview.changes = preview.instances.size() + preview.services.size() + preview.settings.size();
   preview.instance_count = vrrp_after.instances.size();
   preview.service_count = checkers_after.services.size();
+  if (vrrp_before != vrrp_after) add_faults(vrrp_before, vrrp_after, results, preview);
 }
 
 }  // namespace
 
 std::string reload_preview(const Options &options, const Configuration &running, const std::string &file,
-                           ReloadRule rule) {
+                           ReloadRule rule, const vrrp::RunningResults &results) {
   auto chosen = options;
   if (!file.empty()) chosen.config_file = file;
   const auto loaded = load_configuration(chosen, {}, &running);
   auto why = reason_to_refuse(running, loaded, rule);
   if (why.empty()) why = missing_interface(running.config, loaded.configuration->config);
   ReloadPreview preview{.ok = why.empty(), .file = chosen.config_file, .why = why, .findings = findings_of(chosen)};
-  if (preview.ok) compare(running, *loaded.configuration, preview);
+  if (preview.ok) compare(running, *loaded.configuration, results, preview);
   return record::to_json(preview);
 }
 

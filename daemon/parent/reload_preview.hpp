@@ -5,11 +5,12 @@
 
 #include "daemon/config/configuration.hpp"
 #include "daemon/options/options.hpp"
+#include "vrrp/fault_preview.hpp"
 
 namespace sempervivum::daemon {
 
 /// Reads `file`, or the daemon's own if it is empty, as a reload does. May wait for disks and name services.
 std::string reload_preview(const Options &options, const Configuration &running, const std::string &file,
-                           ReloadRule rule);
+                           ReloadRule rule, const vrrp::RunningResults &results);
 
 }  // namespace sempervivum::daemon

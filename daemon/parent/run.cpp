@@ -261,9 +261,8 @@ class Parent {
                         {.path = control_socket_path(options_, process)}},
         log_, logging_.syslog(), manager_, configuration,
         [this, names = configuration->names](const Configuration &running) { return load_again(names, running); },
-        [this](const Configuration &running, const std::string &file, ReloadRule rule) {
-          return reload_preview(options_, running, file, rule);
-        });
+        [this](const Configuration &running, const std::string &file, ReloadRule rule,
+               const vrrp::RunningResults &results) { return reload_preview(options_, running, file, rule, results); });
     return std::nullopt;
   } catch (const std::system_error &error) {
     if (!base::is_shortage(error.code().value())) throw;

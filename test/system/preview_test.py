@@ -69,6 +69,44 @@ def test_what_a_reload_would_refuse_is_refused(node, change, why):
     assert (status, said) == (1, "") and why in error
 
 
+def test_each_known_cause_of_a_fault_is_predicted(node):
+    objects = (config.block("vrrp_script bad", "script /bin/false", "weight -5"), config.block("track_file one", "file /run/lab/one"),
+               config.block("vrrp_track_process gone", "process no-such-name"))
+    group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
+
+    def text(*lines, more=""):
+        other = config.instance("advert_int 0.1", config.block("track_script", "bad"), config.block("virtual_ipaddress", "10.9.0.77/24"),
+                                name="VI_2", vrid=77)
+        return config.whole(*objects, more, config.pair_instance(config.V3, 1, 200, *lines), other)
+
+    node.run("ip", "link", "add", "uplink", "type", "veth", "peer", "name", "far")
+    node.namespace.write("/run/lab/one", "1\n")
+    started(node, text())
+    node.wait_holds(ADDRESS)
+    node.daemon.wait_said(r"VRRP_Script\(bad\) failed")
+    uplink = config.block("track_interface", "uplink")
+    enters = "VI_1  enters FAULT and releases its VIPs: "
+    for changed, expected in (
+            (text(uplink), enters + "tracked interface down (uplink)"),
+            (text(config.block("track_file", "one weight 0")), enters + "tracked file (one)"),
+            (text(config.block("track_process", "gone")), enters + "tracked process (gone)"),
+            (text(config.block("track_script", "bad weight 0")), enters + "tracked script failed (bad)"),
+            (text(config.block("track_bfd", "b1"), more=config.bfd_session("10.9.0.2")), enters + "the new BFD session b1 is down"),
+            (text().replace("interface eth0", "interface uplink", 1), "VI_1  starts in FAULT: interface down (uplink), no source address"),
+            (text(uplink, more=group), "fault of VI_1 in sync group G"),
+            (text(config.block("track_script", "new"), more=config.block("vrrp_script new", "script /bin/true")),
+             "VI_1  unknown whether it will be in FAULT"),
+            (text().replace("/bin/false", "/bin/true"),
+             "vrrp_script bad: script changes\nvrrp_script bad: its result is unknown until it has run\n1 setting changes\n")):
+        assert expected in preview(node, changed)[1]
+    for harmless in (text("use_vmac"), text(config.block("track_interface", "uplink weight -5"))):
+        status, said, _ = preview(node, harmless)
+        assert status == 0 and "FAULT" not in said
+    node.reload(text(uplink))
+    node.daemon.wait_said("VI_1.* FAULT")
+    assert "VI_1  leaves FAULT" in preview(node, text())[1]
+
+
 def test_a_missing_file_is_named(node):
     started(node)
     status, _, error = ctl(node, "reload", "--dry-run", "/run/lab/none.conf")

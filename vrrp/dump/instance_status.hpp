@@ -196,6 +196,9 @@ struct InstanceStatus {
   std::vector<std::string> dropped_trackers{};
   /// For a master: what the daemon's last examination has found.
   std::vector<FindingStatus> findings{};
+  /// The settings that keep a backup from preempting.
+  bool nopreempt = false;
+  double preempt_delay = 0;
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -208,6 +211,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
-                       findings))
+                       findings, nopreempt, preempt_delay))
 
 }  // namespace sempervivum::vrrp

@@ -129,6 +129,8 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.refused = instance.refusals();
   status.waits = !instance.health().ready || instance.router().awaits_link();
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
+  status.nopreempt = plan.router.nopreempt;
+  status.preempt_delay = base::in_seconds(plan.router.preempt_delay);
   status.held = override_status(view.orders.hold_of(plan.name));
   status.maintenance = override_status(view.orders.maintenance_of(plan.name));
   add_peer_status(status, instance);

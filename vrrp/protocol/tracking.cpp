@@ -19,8 +19,6 @@ bool is_fault(const Track &track) {
   return track.verdict == Verdict::bad || track.verdict == Verdict::assumed_bad;
 }
 
-bool is_pending(const Track &track) { return track.weight == 0 && track.verdict == Verdict::unknown; }
-
 bool is_sound(const Track &track) { return track.verdict == (track.reverse ? Verdict::bad : Verdict::good); }
 
 int sum(const Facts &facts) {
@@ -98,6 +96,8 @@ void ScriptTracker::recall(Verdict verdict) {
     default: result_ = rise_ - 1;
   }
 }
+
+bool is_pending(const Track &track) { return track.weight == 0 && track.verdict == Verdict::unknown; }
 
 Health evaluate(const Facts &facts) {
   const int total = sum(facts);

@@ -61,6 +61,9 @@ struct Track {
   Verdict verdict = Verdict::unknown;
 };
 
+/// Returns whether the tracker has no result yet, and its result decides about a fault.
+bool is_pending(const Track &track);
+
 /// The instance's own interface.
 struct InterfaceFacts {
   std::string_view name;

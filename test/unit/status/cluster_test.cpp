@@ -1,5 +1,7 @@
 #include "daemon/ctl/cluster.hpp"
 
+#include <algorithm>
+
 #include "catch.hpp"
 #include "status/pages.hpp"
 
@@ -96,6 +98,29 @@ TEST_CASE("keepalived's dump reads as a status page") {
   CHECK(all[0].roles[0]->state == vrrp::State::master);
   CHECK(all[0].roles[0]->priority.value() == 70);
   CHECK_FALSE(ctl::page_from_dump(R"("no")"));
+}
+
+TEST_CASE("a VIP that stays on a failing master is critical, with the reason") {
+  const std::string passes = R"("tracked":[{"name":"web","ok":true}])";
+  const std::string fails = R"("tracked":[{"name":"web","ok":false}])";
+  const auto [members, priority, reason] = GENERATE_COPY(table<std::string, int, std::string>({
+      {passes + R"(,"nopreempt":true)", 110, "lb2 has nopreempt"},
+      {passes, 90, "lb2 has priority 90, and lb1 still has 100"},
+      {passes + R"(,"preempt_delay":300)", 110, "lb2 waits for its preempt_delay of 300 s"},
+      {passes, 110, ""},
+      {fails, 90, ""},
+  }));
+  std::vector nodes{node("lb1", "MASTER", fails), node("lb2", "BACKUP", members)};
+  nodes[1].page->instances[0].priority.effective = base::Priority{static_cast<std::uint8_t>(priority)};
+  for (auto &one : nodes) {
+    one.page->daemon.pid = 1;
+    one.page->problems = daemon::evaluate_health(*one.page, test::now).problems;
+  }
+  const auto found = only_one(nodes);
+  CHECK(found.level == (reason.empty() ? HealthLevel::warning : HealthLevel::critical));
+  if (!reason.empty()) CHECK(found.verdict == "stays on a failing node (lb1: web fails): " + reason);
+  const auto names_it = [](const daemon::Problem &one) { return one.text.find("lb1: web fails") != std::string::npos; };
+  CHECK(std::ranges::count_if(ctl::problems_of(nodes, {found}), names_it) == 1);
 }
 
 }  // namespace cluster_test

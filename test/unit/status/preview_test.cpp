@@ -70,13 +70,13 @@ TEST_CASE("settings are compared keyword by keyword, and secrets are not shown")
       page_with(R"("advert_int":1,"nopreempt":true,"auth_pass":"a","script":"\"/x secret\"","same":[1])");
   const auto after = page_with(R"("advert_int":2,"auth_pass":"b","script":"\"/y secret\"","same":[1],"debug":3)");
   CHECK(daemon::changed_settings(before, after) ==
-        Texts{"advert_int 1 -> 2", "nopreempt is removed", "auth_pass", "script", "debug 3 is new"});
+        Texts{"advert_int 1 -> 2", "nopreempt is removed", "auth_pass changes", "script changes", "debug 3 is new"});
 }
 
 TEST_CASE("the schema says which settings are secret, not their names") {
   CHECK(daemon::changed_settings(page_with(R"("payload":"5e5a","active_key":1)"),
                                  page_with(R"("payload":"5e5b","active_key":2)")) ==
-        Texts{"payload", "active_key 1 -> 2"});
+        Texts{"payload changes", "active_key 1 -> 2"});
 }
 
 TEST_CASE("blocks are known by their names") {
