@@ -43,6 +43,7 @@
 #include "vrrp/deferred_effects.hpp"
 #include "vrrp/dump_view.hpp"
 #include "vrrp/examiner.hpp"
+#include "vrrp/fault_preview.hpp"
 #include "vrrp/group.hpp"
 #include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/instance.hpp"
@@ -110,6 +111,8 @@ class Engine {
     bool lacks_filter_tables = false;
     /// The notify scripts that have long been waiting for an earlier one.
     std::vector<std::string> delayed_scripts{};
+    /// The notify scripts that have failed. They are not tried again.
+    std::vector<std::string> failed_scripts{};
   };
 
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.
@@ -125,6 +128,8 @@ class Engine {
   /// Calls `done` when the latest plan is in force and the kernel has answered its changes, unless stop() comes first.
   void when_applied(std::function<void()> done);
   bool has_waiting_scripts() const { return notify_scripts_.has_waiting(); }
+  /// Returns what the preview of a reload needs to know.
+  RunningResults running_results() const;
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
   /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a
@@ -174,6 +179,8 @@ class Engine {
   std::vector<Instance *> reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
                                            base::Instant now);
   void start_added(Plan &plan, const PlanDiff &difference, base::Instant now);
+  event::NotifyFailures::Callbacks notify_callbacks();
+  bool has_notify_script(const std::string &subject, const base::Command &command) const;
   void repeat_states(const PlanDiff &difference);
 
   bool watch(const TrackerPlan &plan, bool at_start);

@@ -66,6 +66,7 @@ void Engine::change_instances(Plan plan) {
   }
   host_setup_.settle();
   orders_.retain();
+  notify_scripts_.on_reload();
   if (plan.repeats_states_at_reload) repeat_states(difference);
   keep(std::move(plan));
 }
@@ -120,6 +121,20 @@ void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant n
 void Engine::repeat_states(const PlanDiff &difference) {
   for (const auto &[old, fresh] : difference.kept) instances_[fresh]->repeat_state();
   groups_.repeat_states();
+}
+
+RunningResults Engine::running_results() const {
+  RunningResults results;
+  for (const auto &[name, verdict] : scripts_.verdicts())
+    if (verdict != Verdict::unknown) results.scripts.emplace(name, verdict == Verdict::good);
+  for (const auto &session : plan_.trackers.sessions)
+    results.sessions.emplace(session.name, trackers_.is_session_up(session.name));
+  for (const auto &instance : instances_) {
+    const auto &name = instance->plan().name;
+    if (!instance->socket_trouble().empty() || orders_.standing().maintenance_of(name) != nullptr)
+      results.kept_in_fault.push_back(name);
+  }
+  return results;
 }
 
 }  // namespace sempervivum::vrrp

@@ -15,6 +15,7 @@
 #include "base/wall_time.hpp"
 #include "daemon/api/life_json.hpp"
 #include "daemon/api/order_record.hpp"
+#include "daemon/api/preview.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/children/link_json.hpp"
 #include "daemon/children/vrrp_orders.hpp"
@@ -209,6 +210,7 @@ vrrp::InstanceOverrides VrrpProcess::known_orders(const Configuration &configura
 }
 
 void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
+  if (order.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
   const auto read = parse_vrrp_command(order);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);
@@ -255,6 +257,7 @@ std::vector<Problem> VrrpProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
   add_warnings(all, ProblemKind::script_delayed, std::move(failures.delayed_scripts));
+  add_warnings(all, ProblemKind::notify_failed, std::move(failures.failed_scripts));
   if (failures.lacks_filter_tables)
     add_warnings(all, ProblemKind::filter_missing,
                  {"another program has removed our nftables rules; a reload restores them"});

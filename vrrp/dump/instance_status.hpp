@@ -202,7 +202,9 @@ struct InstanceStatus {
   std::vector<std::string> dropped_trackers{};
   /// For a master: what the daemon's last examination has found.
   std::vector<FindingStatus> findings{};
+  /// The settings that keep a backup from preempting.
   bool nopreempt = false;
+  double preempt_delay = 0;
   VipTraffic vip_traffic = VipTraffic::accepted;
   std::optional<WithoutVip> without_vip{};
   /// A VIP that the host has although the instance is not master.
@@ -219,6 +221,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
-                       findings, nopreempt, vip_traffic, without_vip, stray_vip))
+                       findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip))
 
 }  // namespace sempervivum::vrrp
