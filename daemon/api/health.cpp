@@ -115,8 +115,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   const auto since = instance.since.value_or(started_);
   if (const auto &command = instance.maintenance) {
     health_.ready = false;
-    return warn(Kind::maintenance,
-                fmt::format("maintenance since {}, ordered by {}", time_text(*command), command->by));
+    return warn(Kind::maintenance, fmt::format("maintenance since {}, set by {}", time_text(*command), command->by));
   }
   for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name));
   if (instance.state == State::fault) return fault(instance);

@@ -45,7 +45,7 @@ constexpr std::array command_table{
     Command{Group::diagnose, "try", "FILE SERVICE SERVER", 3, 3,
             "run the checks of a real server once and show requests and replies", trial, "j"},
     Command{Group::diagnose, "doctor", "[FILE]", 0, 1,
-            "find the cause of two masters or of a VIP that does not answer; requires root", doctor, "j"},
+            "find out why the VIP or the service is lost, or why there are two masters; requires root", doctor, "j"},
     Command{Group::diagnose, "simulate", "FILE...", 0, any,
             "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregLQ"},
     Command{Group::other, "report", "[FILE]", 0, 1, "write a support report without secrets; requires root", report,

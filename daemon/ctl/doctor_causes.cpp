@@ -78,6 +78,17 @@ std::string fault_help(const InstanceStatus &instance) {
   return help;
 }
 
+std::string failing_master_help(const InstanceStatus &instance) {
+  const auto why =
+      instance.nopreempt
+          ? std::string{"this node has nopreempt, and a peer that has it too ignores a lowered priority"}
+          : fmt::format("a peer takes over only with a priority above {}", instance.priority.effective.value());
+  return why +
+         "; without a weight a failure always moves the VIP\n"
+         "the peers cannot be seen from this host: keepalivedctl -H HOST,... shows them, and keepalivedctl failover "
+         "moves the VIP";
+}
+
 bool is_about_adverts(FindingKind kind) {
   return kind == FindingKind::advert_refused || kind == FindingKind::other_vrid ||
          kind == FindingKind::not_heard_there || kind == FindingKind::address_in_use ||
@@ -91,6 +102,7 @@ class CauseList {
   void add_instance(const vrrp::ExaminedInstance &instance, const vrrp::Diagnosis &diagnosis) {
     const auto &name = instance.plan.name;
     for (const auto &finding : diagnosis.findings) {
+      if (finding.kind == FindingKind::adverts_do_not_leave && daemon_hangs()) continue;
       add({std::string{to_words(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
            finding.text, finding.help, CauseSource::network, rank_of(finding)});
       if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
@@ -134,6 +146,11 @@ class CauseList {
             std::string{help_for(problem.kind)},
             CauseSource::health,
             rank_of(problem, lacks_master)};
+  }
+
+  bool daemon_hangs() const {
+    const auto &[presence, page] = evidence_.daemon;
+    return presence == Presence::hangs || (page && !page->live);
   }
 
   bool has_strict_finding() const {
@@ -196,10 +213,7 @@ class CauseList {
         cause.rank = Rank::state;
         cause.text +=
             fmt::format(", and this node is still master with priority {}", status.priority.effective.value());
-        cause.help +=
-            "why no peer takes over cannot be seen from this host: it may be down, fail too, or have nopreempt or a "
-            "lower priority\n"
-            "keepalivedctl -H HOST,... compares the nodes, and keepalivedctl failover moves the VIP";
+        cause.help += failing_master_help(status);
       }
       add(std::move(cause));
     }

@@ -36,6 +36,7 @@ Explains explained_by(FindingId id) {
     case FindingId::address_family:
     case FindingId::repeated_address: return Explains::missing_vip;
     case FindingId::foreign_source:
+    case FindingId::vip_is_only_address:
     case FindingId::unknown_interface:
     case FindingId::no_such_interface:
     case FindingId::interface_alias:
@@ -135,7 +136,9 @@ bool has_error(std::span<const FileFinding> findings) { return std::ranges::any_
 std::vector<Cause> file_causes(std::span<const FileFinding> findings, const Symptoms &symptoms) {
   std::vector<Cause> causes;
   std::size_t unexplaining = 0;
-  for (const auto &finding : findings) {
+  std::vector ordered(findings.begin(), findings.end());
+  std::ranges::stable_partition(ordered, is_file_error);
+  for (const auto &finding : ordered) {
     const auto rank = rank_among(symptoms, finding);
     if (!rank && !is_file_error(finding) && !can_hide_an_outage(finding.id)) continue;
     if (!rank && ++unexplaining > max_unexplaining) continue;

@@ -41,11 +41,11 @@ def ctl(node, *words, before=()):
 
 
 def doctor(node):
-    """Returns the exit status, the names of the findings and the whole report."""
+    """Returns the exit status, the names of the findings about the network, and the whole report."""
     status, text = ctl(node, "doctor", "--json", CONFIG)
     assert status in (0, 1), text
     report = json.loads(text)
-    return status, [finding["name"] for finding in report["findings"]], report
+    return status, [finding["name"] for finding in report["findings"] if finding["source"] == "network"], report
 
 
 def drop_adverts(place, hook, family="inet"):
@@ -153,7 +153,8 @@ def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
     site.a.wait_holds(protocol.virtual_address)
     assert doctor(site.a)[:2] == (0, [])
     status, names, report = doctor(site.b)
-    assert (status, names, report["notes"]) == (0, [], [])
+    assert (status, report["findings"]) == (0, [])
+    assert ["no_accept" in note["text"] for note in report["notes"] if note["instance"]] == [True] * ("no_accept" in lines)
     assert [(router["from"], router["priority"], router["instance"]) for router in report["routers"]] == [
         (protocol.address(1), 200, "VI_1")]
     assert not site.a.daemon.said("split brain|as well") and site.b.daemon.states() == ["BACKUP"]
@@ -165,7 +166,7 @@ def test_a_lone_node_has_no_finding_whatever_it_runs(host, texts):  # noqa: F811
     for text in texts:
         daemon = host.start(text)
         daemon.wait_said("Entering (MASTER|FAULT) STATE")
-        assert doctor(host)[:2] == (0, []), text
+        assert set(doctor(host)[1]) <= ({"no-master"} if daemon.said("Entering FAULT") else set()), text
         assert daemon.stop() == 0 and not daemon.said("split brain|as well"), text
 
 
@@ -175,7 +176,7 @@ def test_the_text_lists_the_routers_without_a_daemon(lab, binaries):
     status, text = ctl(site.b, "doctor", CONFIG)
     assert status == 0 and [line.split() for line in text.splitlines()[:2]] == [
         "INTERFACE VRID FROM PRIORITY VERSION EVERY ADDRESSES INSTANCE".split(), "eth0 51 10.9.0.1 200 3 0.1 s 10.9.0.100 VI_1".split()]
-    assert "nothing wrong was seen in 1.2 s" in text and not lab.capture.adverts(node="b")
+    assert "warning: keepalived does not run on this host [not-running]" in text and not lab.capture.adverts(node="b")
 
 
 def test_a_vip_that_is_the_hosts_own_address_does_not_make_it_a_silent_master(node):
@@ -189,7 +190,16 @@ def test_it_reports_when_it_cannot_examine_the_host(node):
     assert status == 3 and "CAP_NET_RAW" in text
     assert ctl(node, "doctor", "/run/lab/missing.conf")[0] == 3
     node.run("ip", "link", "set", "eth0", "down")
-    assert "VI_1: note: not examined: eth0 is down or missing" in ctl(node, "doctor", CONFIG)[1]
+    status, text = ctl(node, "doctor", CONFIG)
+    assert status == 3 and "VI_1: note: not examined: eth0 is down or missing" in text and "nothing wrong" not in text
+
+
+def test_it_finds_the_file_of_keepalived_on_its_command_line(lab, binaries):
+    node = with_ctl(lab, binaries, "a", "keepalived")
+    node.start(config.pair(V4, 1, 200))
+    node.wait_holds(V4.virtual_address)
+    status, text = ctl(node, "doctor")
+    assert status == 0 and f"  {CONFIG}\n" in text and "the daemon's state, checks and scripts" in text.split("not examined:")[1]
 
 
 @pytest.mark.parametrize("mode", [case(mode, quick=mode == "ipv6", name=mode) for mode in MODES])

@@ -192,7 +192,7 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
         assert "VI_1: in maintenance for " in ctl(node, "maintenance")[1]
         assert node.daemon.said(r"\(VI_1\) fault: maintenance, set by root")
         status, text = ctl(node, "health")
-        assert status == 1 and re.match(r"WARNING, maintenance since \d{4}-\d\d-\d\d \d\d:\d\d, ordered by root\n", text)
+        assert status == 1 and re.match(r"WARNING, maintenance since \d{4}-\d\d-\d\d \d\d:\d\d, set by root\n", text)
         assert (ctl(node, "health", "live")[0], ctl(node, "health", "ready")[0]) == (0, 1)
         assert 'keepalived_vrrp_maintenance{iname="VI_1",intf="eth0",vrid="51"} 1' in ctl(node, "metrics")[1]
         assert page(node)["instances"][0]["maintenance"]["by"] == "root"

@@ -201,14 +201,18 @@ class RouterCheck {
   /// Returns whether the daemon would drop the router's adverts, and reports why.
   bool is_refused() {
     const auto &destination = router_.arrival.destination;
+    const bool is_other_group = destination.is_multicast() && destination != plan_.multicast_group;
     std::string refused;
     if (const auto reason = refusal_of(plan_, router_))
       refused = describe(*reason).words;
-    else if (destination.is_multicast() && destination != plan_.multicast_group)
+    else if (is_other_group)
       refused = fmt::format("they go to the multicast group {}", destination.to_string());
     if (refused.empty()) return false;
+    // The daemon reports the adverts that reach its socket by itself.
+    const bool is_unheard = is_other_group || router_.protocol != advert_protocol(plan_);
     report(FindingKind::advert_refused, fmt::format("adverts of {} are refused: {}", sender_, refused),
-           fmt::format("{}; compare the nodes' files with keepalivedctl check FILE FILE", refused));
+           fmt::format("{}; compare the nodes' files with keepalivedctl check FILE FILE", refused),
+           is_unheard && shared_vip(plan_, router_) ? "its adverts are refused: " + refused : "");
     return true;
   }
 

@@ -75,6 +75,51 @@ TEST_CASE("a node that cannot serve is critical but live, because a restart woul
         "live unready CRITICAL: [10.0.0.1]:tcp:80 has lost its quorum");
 }
 
+TEST_CASE("errors in the running configuration are a warning that leaves the node ready") {
+  CHECK(verdict(status_with(R"("reload":{"ok":true,"skipped_errors":0,"errors":2})")) ==
+        "live ready WARNING: the running configuration has 2 errors; see 'keepalivedctl check'");
+  CHECK(verdict(status_with(R"("reload":{"ok":true,"skipped_errors":1})")).starts_with("live ready WARNING"));
+}
+
+TEST_CASE("a master without a VIP is critical unless that is intended") {
+  const std::string critical = "live unready CRITICAL: VI_1 is master, and has no VIP configured";
+  CHECK(verdict(page_of("MASTER", R"("without_vip":"unexplained")")) == critical);
+  auto page = page_of("MASTER", R"("without_vip":"implied")");
+  CHECK(verdict(page) == "live ready OK");
+  page.reload.errors = 1;
+  CHECK(verdict(page) == critical);
+  page.instances.front().without_vip = vrrp::WithoutVip::declared;
+  CHECK(verdict(page).starts_with("live ready WARNING"));
+}
+
+TEST_CASE("a backup warns of its master's other VIPs, and of a VIP that it has itself") {
+  const std::string heard = hears_a_master;
+  CHECK(verdict(page_of("BACKUP", heard + R"(,"heard":[{"address":"10.0.0.7","other_vips":true}])")) ==
+        "live ready WARNING: the master 10.0.0.7 advertises other VIPs than VI_1 has here");
+  CHECK(verdict(page_of("BACKUP", heard + R"(,"heard":[{"address":"10.0.0.9","other_vips":true}])")) ==
+        "live ready OK");
+  auto page = page_of("BACKUP", heard + R"(,"stray_vip":"10.0.0.100")");
+  CHECK(verdict(page) == "live ready WARNING: VI_1 is backup, and this host has its VIP 10.0.0.100");
+  page.instances.front().since = test::now - 1;
+  CHECK(verdict(page) == "live ready OK");
+}
+
+TEST_CASE("strict mode is a warning only in front of a service") {
+  CHECK(verdict(page_of("MASTER", R"("vip_traffic":"dropped")")) == "live ready OK");
+  CHECK(verdict(page_of("MASTER", R"("vip_traffic":"service_blocked")")) ==
+        "live ready WARNING: strict mode drops the packets to the VIPs of VI_1");
+}
+
+TEST_CASE("a hold is a warning only if the node would take over without it") {
+  const auto level = [](const std::string &more) {
+    const auto page = page_of("BACKUP", std::string{hears_a_master} + R"(,"held":{"by":"root"},)" + more);
+    return daemon::evaluate_health(page, test::now).level();
+  };
+  CHECK(level(R"("priority":{"base":150,"effective":150})") == HealthLevel::warning);
+  CHECK(level(R"("priority":{"base":150,"effective":150},"nopreempt":true)") == HealthLevel::ok);
+  CHECK(level(R"("priority":{"base":90,"effective":90})") == HealthLevel::ok);
+}
+
 TEST_CASE("an override of a real server is a warning") {
   CHECK(
       verdict(status_with(
@@ -94,7 +139,7 @@ TEST_CASE("maintenance is reported as one warning, whatever else is wrong") {
   REQUIRE(health.problems.size() == 1);
   CHECK(health.level() == HealthLevel::warning);
   CHECK(health.problems.front().text.starts_with("maintenance since 2001-09-"));
-  CHECK(health.problems.front().text.ends_with(", ordered by root (login anna)"));
+  CHECK(health.problems.front().text.ends_with(", set by root (login anna)"));
 }
 
 TEST_CASE("a process that hangs is not alive") {

@@ -129,7 +129,55 @@ const Case cases[] = {
     {"an input filter under unicast", [](Scene &s) { s.unicast().filtered(); }, "filtered-here"},
     {"one filtered advert", [](Scene &s) { s.filtered().router().count = 1; }, ""},
     {"no raw socket", [](Scene &s) { s.filtered().seen.not_listened_for = {"VI_1"}; }, "note"},
-    {"an output filter", [](Scene &s) { s.master(0); }, "adverts-do-not-leave"},
+    {"an output filter", [](Scene &s) { s.master(0).us.plan.router.priority = base::Priority{200}; },
+     "adverts-do-not-leave"},
+    {"the VIP beside a better master", [](Scene &s) { s.master(0); }, "stray-vip"},
+    {"the VIP on a reported backup", [](Scene &s) { s.alone().master(0).us.reported = {vrrp::State::backup}; },
+     "stray-vip"},
+    {"no master", [](Scene &s) { s.alone(); }, "no-master"},
+    {"a master with a long interval",
+     [](Scene &s) {
+       s.unheard().us.reported = {vrrp::State::backup, true};
+     },
+     ""},
+    {"a VIP that answers no probe", [](Scene &s) { s.seen.holders.clear(); }, "vip-unanswered"},
+    {"a routed VIP",
+     [](Scene &s) {
+       s.unicast().seen.holders.clear();
+       s.router().arrival.ttl = 250;
+     },
+     "note"},
+    {"a mistyped peer of a master",
+     [](Scene &s) {
+       s.unicast().master(0).us.plan.peers = {{s.host(22)}};
+       s.us.plan.router.priority = base::Priority{200};
+     },
+     "peer-not-listed"},
+    {"a mistyped peer of a backup", [](Scene &s) { s.unicast().us.plan.peers = {{s.host(22)}}; }, "note"},
+    {"a listed peer with another VIP", [](Scene &s) { s.unicast().other_vip(); }, "vips-differ"},
+    {"a VIP that the master lacks",
+     [](Scene &s) { s.us.plan.addresses.push_back(test::planned(s.host(101).to_string())); }, "vips-differ"},
+    {"the peer's source address",
+     [](Scene &s) {
+       s.unicast().us.plan.source = s.host(2);
+       s.us.has_source = false;
+     },
+     "source-in-use"},
+    {"our source address on the peer", [](Scene &s) { s.master().router().impostor = s.seen.holders.front().hardware; },
+     "source-in-use"},
+    {"our own advert, reflected",
+     [](Scene &s) {
+       s.master().router().impostor = base::HardwareAddress{};
+       s.seen.holders.clear();
+     },
+     ""},
+    {"keepalived, addressed at a second address", [](Scene &s) { s.unicast().master().us.first_address = s.host(9); },
+     "advert-refused"},
+    {"sshd at the own address only",
+     [](Scene &s) {
+       s.alone().master().seen.listeners = {{s.host(1), 22}};
+     },
+     ""},
     {"unicast peers that are down", [](Scene &s) { s.unicast().alone().master(0); }, "note"},
     {"a VIP left by a killed daemon", [](Scene &s) { s.unicast().alone().master(0).seen.daemon_runs = false; },
      "adverts-do-not-leave"},
@@ -143,12 +191,12 @@ const Case cases[] = {
        s.other_vip().seen.holders.clear();
        s.us.plan.peers = {{s.host(3)}};
      },
-     ""},
-    {"another cluster", [](Scene &s) { s.other_vip().other_vrid().seen.holders.clear(); }, ""},
+     "no-master"},
+    {"another cluster", [](Scene &s) { s.other_vip().other_vrid().master().seen.holders.clear(); }, ""},
     {"our VRID on another interface",
      [](Scene &s) {
        s.other_vip().seen.holders.clear();
-       s.router().link = base::InterfaceIndex{3};
+       s.master().router().link = base::InterfaceIndex{3};
      },
      ""},
     {"another version", [](Scene &s) { s.their([](auto &plan) { plan.router.version = vrrp::Version::v2; }); },

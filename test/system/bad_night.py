@@ -1,0 +1,476 @@
+"""An ordinary pair of web servers with a client, and the ways in which it loses its VIP or its service."""
+
+import dataclasses
+import os
+import pathlib
+import signal
+import socket
+from collections.abc import Callable
+
+from lab import config
+from lab.namespace import children
+
+CTL, CHECK, NOTIFY = "/run/lab/bin/keepalivedctl", "/run/lab/bin/check", "/run/lab/bin/notify"
+VIP, SECOND_VIP = "10.9.0.100", "10.9.0.101"
+FILE = f"""global_defs {{
+    vrrp_version 3
+    script_user root
+    enable_script_security
+}}
+vrrp_script web {{
+    script "{CHECK}"
+    interval 0.3
+    timeout 10
+}}
+vrrp_instance VI_1 {{
+    state BACKUP
+    interface eth0
+    virtual_router_id 51
+    priority PRIORITY
+    advert_int 0.3
+    track_script {{
+        web
+    }}
+    virtual_ipaddress {{
+        {VIP}/24
+    }}
+}}
+"""
+VERSION_2 = ("vrrp_version 3", "vrrp_version 2", "advert_int 0.3", "advert_int 1")
+
+
+class Pair:
+    """Node `a` has the priority 150 and node `b` 100. Both serve port 80, and check it."""
+
+    def __init__(self, lab, daemon):
+        self.lab = lab
+        binds = {CTL: pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"}
+        self.a, self.b = self.nodes = [lab.node(name, daemon, binds=binds, layers=("/var/lib",)) for name in "ab"]
+        self.client = lab.node("client")
+        self.files = {self.a: FILE.replace("PRIORITY", "150"), self.b: FILE.replace("PRIORITY", "100")}
+        self.address = VIP
+        self._services = {}
+        for node in self.nodes:
+            self.serve(node)
+            self.script(node, "#!/bin/bash\nexec 3</dev/tcp/127.0.0.1/80\n")
+
+    def serve(self, node, address=""):
+        with node.namespace.network():
+            self._services[node] = socket.create_server((address, 80), backlog=4096)
+
+    def stop_service(self, *nodes):
+        for node in nodes:
+            self._services.pop(node).close()
+
+    def script(self, node, text, path=CHECK, mode=0o755):
+        node.namespace.write(path, text, mode)
+
+    def edit(self, node, *changes):
+        """`changes` are an old text and its replacement in turn. With None for `node`, it edits both files."""
+        for one in [node] if node else self.nodes:
+            for old, new in zip(changes[::2], changes[1::2]):
+                assert old in self.files[one]
+                self.files[one] = self.files[one].replace(old, new)
+
+    def add(self, node, *lines):
+        self.edit(node, "    state BACKUP\n", "".join(f"    {line}\n" for line in ("state BACKUP", *lines)))
+
+    def unicast(self, node, source, peer):
+        self.add(node, f"unicast_src_ip 10.9.0.{source}", config.block("unicast_peer", f"10.9.0.{peer}"))
+
+    def start(self, *states):
+        """Starts the nodes one after the other, and waits for these states. None does not wait for a state."""
+        for node, state in zip(self.nodes, states or ("MASTER", "BACKUP")):
+            daemon = node.start(self.files[node])
+            if state:
+                daemon.wait_state(state)
+
+    def answers(self):
+        with self.client.namespace.network(), socket.socket() as client:
+            client.settimeout(0.5)
+            return client.connect_ex((self.address, 80)) == 0
+
+    def is_split(self):
+        return all(node.holds(VIP) for node in self.nodes)
+
+    def close(self):
+        self.stop_service(*list(self._services))
+
+
+def drop(place, hook, match="meta l4proto 112", family="inet"):
+    place.run("nft", f"add table {family} site; add chain {family} site {hook} {{ type filter hook {hook} priority 0; }}; "
+                     f"add rule {family} site {hook} {match} drop")
+
+
+def switch_drops(pair, match):
+    drop(pair.lab.network.namespace, "forward", match, "bridge")
+
+
+def password(word):
+    return config.block("authentication", "auth_type PASS", f"auth_pass {word}")
+
+
+@dataclasses.dataclass(frozen=True)
+class Way:
+    arrange: Callable[[Pair], None]
+    # The names of doctor's findings on each node, in their order.
+    on_a: list[str]
+    on_b: list[str]
+    # A text in the output of one node.
+    says: str
+    # Both nodes have the VIP; otherwise the client gets no answer.
+    splits: bool
+    # False if nothing that the daemons know shows the outage, so that `health` stays OK.
+    is_known: bool
+
+
+WAYS = {}
+
+
+def way(a="", b="", says="", splits=False, is_known=True):
+    def register(arrange):
+        WAYS[arrange.__name__] = Way(arrange, a.split(), b.split(), says, splits, is_known)
+    return register
+
+
+# The configuration.
+
+@way(a="unknown-keyword no-vip", b="vips-differ", says="did you mean `virtual_ipaddress`")
+def misspelt_address_block(pair):
+    pair.edit(None, *VERSION_2)
+    pair.edit(pair.a, "virtual_ipaddress", "virtual_ipadress")
+    pair.start()
+
+
+@way(a="no-virtual-address no-vip", b="vips-differ", says="there is no virtual address")
+def empty_address_block(pair):
+    pair.edit(None, *VERSION_2)
+    pair.edit(pair.a, f"{VIP}/24", "")
+    pair.start()
+
+
+@way(a="bad-address", b="vips-differ", says=f"does not advertise {SECOND_VIP}")
+def mistyped_second_vip(pair):
+    pair.edit(pair.a, f"{VIP}/24", f"{VIP}/24\n10.9.0.1O1/24")
+    pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
+    pair.address = SECOND_VIP
+    pair.start()
+
+
+@way(b="vips-differ", says=f"does not advertise {SECOND_VIP}")
+def vip_added_on_one_node(pair):
+    pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
+    pair.address = SECOND_VIP
+    pair.start()
+
+
+@way(b="vrid-in-use", says="uses VRID 51 on eth0 for 10.9.0.200")
+def vrid_of_another_cluster(pair):
+    pair.edit(pair.a, VIP, "10.9.0.200")
+    pair.start()
+
+
+@way(a="strict-unreachable", b="strict-unreachable", says="remove vrrp_strict")
+def strict_mode(pair):
+    pair.edit(None, "script_user", "vrrp_strict\nscript_user")
+    pair.start()
+
+
+@way(a="other-vrid", b="other-vrid", says="with VRID 52, and ours is 51", splits=True)
+def different_vrids(pair):
+    pair.edit(pair.b, "id 51", "id 52")
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="advert-refused", b="advert-refused", says="wrong password", splits=True)
+def different_passwords(pair):
+    pair.edit(None, *VERSION_2)
+    pair.add(pair.a, password("one"))
+    pair.add(pair.b, password("other"))
+    pair.start(None, None)
+
+
+@way(a="advert-refused", b="advert-refused unknown-keyword", says="did you mean `authentication`", splits=True)
+def misspelt_authentication(pair):
+    pair.edit(None, *VERSION_2)
+    pair.add(None, password("one"))
+    pair.edit(pair.b, "authentication", "authentification")
+    pair.start(None, None)
+
+
+@way(a="advert-refused", b="advert-refused", says="wrong VRRP version", splits=True)
+def different_versions(pair):
+    pair.edit(pair.a, *VERSION_2)
+    pair.edit(pair.b, *VERSION_2[2:])
+    pair.start(None, None)
+
+
+@way(a="advert-refused", b="advert-refused", says="multicast/unicast mismatch", splits=True)
+def unicast_on_one_node(pair):
+    pair.unicast(pair.b, 2, 1)
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="advert-refused", b="advert-refused", says="multicast group 224.0.0.19", splits=True)
+def different_multicast_groups(pair):
+    pair.add(pair.b, "mcast_dst_ip 224.0.0.19")
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="peer-not-listed", b="address-in-use", says="write 10.9.0.2 into unicast_peer", splits=True)
+def mistyped_unicast_peer(pair):
+    pair.unicast(pair.a, 1, 22)
+    pair.unicast(pair.b, 2, 1)
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="fault no-master", b="foreign-source fault no-master", says="source address 10.9.0.1 is not on this host")
+def copied_unicast_source(pair):
+    pair.unicast(pair.a, 1, 2)
+    pair.unicast(pair.b, 1, 2)
+    pair.start("MASTER", "FAULT")
+    pair.stop_service(pair.a)
+    pair.a.daemon.wait_state("FAULT")
+
+
+@way(a="source-in-use", b="source-in-use", says="set mcast_src_ip to this host's own address", splits=True)
+def copied_multicast_source(pair):
+    pair.add(None, "mcast_src_ip 10.9.0.1")
+    pair.edit(pair.b, "priority 100", "priority 200")
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="fault no-master", b="fault no-master", says="tracked interface down (eth1)")
+def tracked_interface_that_is_down(pair):
+    for node in pair.nodes:
+        node.run("ip", "link", "add", "eth1", "type", "veth", "peer", "far")
+    pair.add(None, config.block("track_interface", "eth1"))
+    pair.start("FAULT", "FAULT")
+
+
+@way(a="fault", b="fault", says="interface missing (ens3)")
+def interface_of_another_host(pair):
+    pair.edit(None, "eth0", "ens3", "script_user", "dynamic_interfaces\nscript_user")
+    pair.start("FAULT", "FAULT")
+
+
+@way(a="unknown-keyword unused-script", says="did you mean `track_script`")
+def misspelt_track_script(pair):
+    pair.edit(pair.a, "track_script", "track_scirpt")
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="check-fails", says="a peer takes over only with a priority above 130")
+def weight_that_is_too_small(pair):
+    pair.edit(None, "timeout 10", "timeout 10\nweight -20")
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="check-fails", says="this node has nopreempt")
+def weight_with_nopreempt(pair):
+    pair.edit(None, "timeout 10", "timeout 10\nweight -60")
+    pair.add(None, "nopreempt")
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="file-changed", b="file-changed", says="newer than what runs")
+def new_vip_without_a_reload(pair):
+    pair.start()
+    pair.edit(None, VIP, SECOND_VIP)
+    pair.address = SECOND_VIP
+    for node in pair.nodes:
+        node.namespace.write("/run/lab/keepalived.conf", pair.files[node])
+
+
+@way(a="reload-refused file-changed", says="the last reload was refused")
+def new_vip_in_a_refused_reload(pair):
+    pair.start()
+    pair.edit(pair.a, VIP, SECOND_VIP, "virtual_router_id 51", "")
+    pair.address = SECOND_VIP
+    pair.a.reload(pair.files[pair.a])
+    pair.a.daemon.wait_said("Reload refused")
+
+
+# The scripts.
+
+@way(a="fault no-master", b="fault no-master", says="exit status 127")
+def check_calls_a_missing_program(pair):
+    for node in pair.nodes:
+        pair.script(node, "#!/bin/sh\nno-such-program\n")
+    pair.start("FAULT", "FAULT")
+
+
+@way(a="fault no-master", b="fault no-master", says="timed out")
+def check_hangs(pair):
+    pair.edit(None, "timeout 10", "timeout 0.3")
+    for node in pair.nodes:
+        pair.script(node, "#!/bin/sh\nexec sleep 60\n")
+    pair.start("FAULT", "FAULT")
+
+
+@way(a="fault no-master", b="fault no-master", says="keepalivedctl try web")
+def check_needs_root(pair):
+    pair.edit(None, "script_user root", "script_user nobody")
+    for node in pair.nodes:
+        pair.script(node, "#!/bin/sh\ntest -w /run/lab/keepalived.conf\n")
+    pair.start("FAULT", "FAULT")
+
+
+@way(a="shell-syntax fault no-master", b="shell-syntax fault no-master", says="shell")
+def check_with_a_pipeline(pair):
+    pair.edit(None, CHECK, "/usr/bin/ss -tln | grep -q :80")
+    pair.start("FAULT", "FAULT")
+
+
+@way(a="script-not-found check-dropped", says="is configured but not tracked")
+def check_is_missing(pair):
+    pair.a.namespace.path(CHECK).unlink()
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="interpreter-not-found check-dropped", says="CR LF")
+def check_with_windows_line_ends(pair):
+    pair.script(pair.a, "#!/bin/sh\r\nexit 1\r\n")
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="script-unsafe check-dropped", says="is configured but not tracked")
+def check_that_others_may_write(pair):
+    pair.a.namespace.path(CHECK).chmod(0o777)
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="notify-failed", says="exit status 3")
+def notify_master_fails_to_start_the_service(pair):
+    pair.script(pair.a, "#!/bin/sh\nexit 3\n", NOTIFY)
+    pair.script(pair.a, "#!/bin/sh\n")
+    pair.add(pair.a, f"notify_master {NOTIFY}")
+    pair.stop_service(pair.a)
+    pair.start()
+
+
+# The packet filter.
+
+@way(a="not-heard-there", b="filtered-here", says="nft insert rule inet site input", splits=True)
+def input_filter(pair):
+    drop(pair.b, "input")
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="adverts-do-not-leave", b="address-in-use", says="through the output filter", splits=True)
+def output_filter(pair):
+    drop(pair.a, "output")
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="not-heard-there", b="rp-filter", says="the route to 10.9.0.1 leaves by eth1", splits=True)
+def reverse_path_filter(pair):
+    pair.b.run("sh", "-ec", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter; ip link add eth1 up type veth peer name far;"
+                            "ip link set far up; ip route add 10.9.0.1 dev eth1")
+    pair.start("MASTER", "MASTER")
+
+
+@way(says="whether this host's packet filter lets clients reach those ports", is_known=False)
+def filter_in_front_of_the_service(pair):
+    drop(pair.a, "input", "iifname eth0 tcp dport 80")
+    pair.start()
+
+
+# The network.
+
+@way(a="address-in-use", b="address-in-use", says="a switch drops multicast", splits=True)
+def switch_drops_multicast(pair):
+    switch_drops(pair, "ip protocol 112")
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="address-in-use", b="address-in-use", says="the network drops IP protocol 112", splits=True)
+def security_group_drops_unicast(pair):
+    switch_drops(pair, "ip protocol 112")
+    pair.unicast(pair.a, 1, 2)
+    pair.unicast(pair.b, 2, 1)
+    pair.start("MASTER", "MASTER")
+
+
+@way(a="fault", b="fault", says="interface down (eth0)")
+def switch_is_off(pair):
+    pair.start()
+    for node in pair.nodes:
+        node.cut()
+        node.daemon.wait_state("FAULT")
+
+
+@way(a="address-in-use", b="stray-vip", says="this host is not master, and has the VIP", splits=True)
+def vip_is_a_static_address_of_the_backup(pair):
+    pair.start()
+    pair.b.run("ip", "address", "add", f"{VIP}/24", "dev", "eth0")
+
+
+@way(b="vip-unanswered", says="the network drops ARP", is_known=False)
+def port_security_drops_the_vip(pair):
+    switch_drops(pair, f"arp saddr ip {VIP}")
+    pair.start()
+
+
+# The service, the daemon and the operator.
+
+@way(a="fault no-master", b="fault no-master", says="tracked script failed (web)")
+def service_is_down_on_both(pair):
+    pair.start()
+    pair.stop_service(*pair.nodes)
+    for node in pair.nodes:
+        node.daemon.wait_state("FAULT")
+
+
+@way(a="maintenance no-master", b="fault no-master", says="keepalivedctl maintenance off")
+def forgotten_maintenance(pair):
+    pair.start()
+    pair.a.run(CTL, "maintenance", "on", "--force")
+    pair.stop_service(pair.b)
+    pair.b.daemon.wait_state("FAULT")
+
+
+@way(a="fault no-master", b="not-running no-master", says="keepalived does not run on this host")
+def backup_was_never_started(pair):
+    pair.b.namespace.write("/run/lab/keepalived.conf", pair.files[pair.b])
+    pair.stop_service(pair.a)
+    pair.start("FAULT")
+
+
+@way(a="adverts-do-not-leave not-running", b="address-in-use", says="remove the address that it has left behind", splits=True)
+def killed_master_leaves_the_vip(pair):
+    pair.start()
+    pair.a.daemon.kill()
+    pair.b.daemon.wait_state("MASTER")
+
+
+@way(a="process-hangs process-hangs", b="address-in-use", says="has not answered", splits=True)
+def frozen_master_keeps_the_vip(pair):
+    pair.start()
+    pair.a.run(CTL, "health")
+    parent = pair.a.daemon.pid
+    vrrp = next(one for one in children(parent) if "status" not in pathlib.Path(f"/proc/{one}/comm").read_text())
+    for process in (parent, vrrp):
+        os.kill(process, signal.SIGSTOP)
+    pair.b.daemon.wait_state("MASTER")
+
+
+@way(a="listens-elsewhere", says="TCP port 80 is open at 10.9.0.1", is_known=False)
+def service_listens_on_the_own_address(pair):
+    pair.stop_service(pair.a)
+    pair.serve(pair.a, "10.9.0.1")
+    pair.script(pair.a, "#!/bin/bash\nexec 3</dev/tcp/10.9.0.1/80\n")
+    pair.start()
+
+
+@way(says=f"which no check tracks; TCP ports open at {VIP}: none", is_known=False)
+def service_dies_without_a_check(pair):
+    pair.edit(None, "    track_script {\n        web\n    }\n", "", FILE[FILE.index("vrrp_script"):FILE.index("vrrp_instance")], "")
+    pair.start()
+    pair.stop_service(pair.a)

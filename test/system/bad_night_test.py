@@ -1,0 +1,70 @@
+"""However an ordinary pair loses its VIP or its service, `health` says so, and `doctor` names the cause or its limits."""
+
+import concurrent.futures
+import json
+import subprocess
+
+import pytest
+from bad_night import CTL, WAYS, Pair
+
+from lab.daemon import CONFIG
+
+# These findings name a symptom whose cause is elsewhere.
+UNSEEN = {"not-heard-there", "address-in-use", "vip-unanswered", "no-master"}
+
+
+@pytest.fixture
+def pair(lab, binaries):
+    made = Pair(lab, binaries["ours"])
+    yield made
+    made.close()
+    for node in made.nodes:
+        if node.daemons and node.daemon.exit_code is None:
+            node.daemon.thaw()
+
+
+def ctl(node, *words):
+    done = subprocess.run(node.namespace.command(CTL, *words), capture_output=True, text=True, timeout=60, check=False)
+    return done.returncode, done.stdout + done.stderr
+
+
+def doctors(pair):
+    """Returns the exit status and the report of each node. A daemon that answers tells doctor which file to read."""
+    def examine(node):
+        runs = node.daemons and node.daemon.exit_code is None
+        status, text = ctl(node, "doctor", "--json", *(() if runs else (CONFIG,)))
+        assert text.startswith("{"), text
+        return status, json.loads(text)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        return list(pool.map(examine, pair.nodes))
+
+
+@pytest.mark.parametrize("name", WAYS)
+def test_health_and_doctor_explain_the_outage(pair, name):
+    way, watch = WAYS[name], pair.lab.watch
+    way.arrange(pair)
+    watch.look(pair.is_split if way.splits else lambda: not pair.answers(), 15, "the harm")
+    if way.is_known:
+        watch.look(lambda: any(ctl(node, "health")[0] != 0 for node in pair.nodes), 15, "health is not OK on a node")
+    results = doctors(pair)
+    reports = [report for _, report in results]
+    shown = json.dumps(reports, indent=1)
+    assert [[one["name"] for one in report["findings"]] for report in reports] == [way.on_a, way.on_b], shown
+    assert way.says in shown.replace('\\"', '"')
+    for status, report in results:
+        assert (status == 1) == any(one["level"] == "error" for one in report["findings"])
+        assert all("cannot be seen from this host" in one["help"] for one in report["findings"] if one["name"] in UNSEEN)
+    assert pair.is_split() if way.splits else not pair.answers()
+
+
+def test_the_table_has_thirty_ways_that_health_knows():
+    assert sum(way.is_known for way in WAYS.values()) >= 30
+
+
+def test_the_same_pair_without_a_fault_is_well(pair):
+    pair.start()
+    pair.lab.watch.look(lambda: pair.answers() and ctl(pair.b, "health", "ready")[0] == 0, 15, "the pair serves")
+    assert [ctl(node, "health")[0] for node in pair.nodes] == [0, 0]
+    assert [(status, report["findings"], report["file"]) for status, report in doctors(pair)] == [(0, [], CONFIG)] * 2
+    text = ctl(pair.a, "doctor")[1]
+    assert text.startswith("this host is master") and "nothing wrong was seen" in text and "\nnot examined:\n" in text
