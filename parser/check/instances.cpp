@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bitset>
 #include <map>
 #include <tuple>
 #include <vector>
@@ -46,10 +47,21 @@ class InstanceCheck {
                      std::move(help));
   }
 
+  /// Returns the lowest ID that no instance has.
+  unsigned unused_router_id() const {
+    std::bitset<256> used;
+    for (const auto &other : config_.instances)
+      if (other.virtual_router_id) used.set(other.virtual_router_id->value());
+    unsigned id = 1;
+    while (id + 1 < used.size() && used.test(id)) ++id;
+    return id;
+  }
+
   void identity() {
     if (!instance_.virtual_router_id)
       missing(FindingId::no_virtual_router_id, "virtual_router_id", "the virtual router ID is not set",
-              "add `virtual_router_id 1..255`");
+              fmt::format("add a line such as `virtual_router_id {}`, with the same ID (1..255) on all nodes",
+                          unused_router_id()));
     if (!instance_.interface && !instance_.unicast_src_ip)
       missing(FindingId::no_interface, "interface", "no interface is named", "add a line such as `interface eth0`");
   }

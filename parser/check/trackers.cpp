@@ -15,8 +15,6 @@ namespace sempervivum::parser {
 
 namespace {
 
-constexpr int largest_weight = 253;
-
 void check_weight(const Weight &weight, SourceSpan span, Diagnostics &diagnostics) {
   if (std::abs(weight.value) > largest_weight)
     diagnostics.add(

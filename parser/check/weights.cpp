@@ -14,7 +14,6 @@ namespace sempervivum::parser {
 
 namespace {
 
-constexpr base::Priority largest_priority{254};
 constexpr base::Priority smallest_priority{1};
 
 class WeightCheck {

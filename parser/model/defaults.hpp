@@ -10,6 +10,11 @@
 
 namespace sempervivum::parser {
 
+/// The highest priority of a node that does not own the addresses.
+inline constexpr base::Priority largest_priority{254};
+/// The largest weight that every kind of tracker accepts.
+inline constexpr int largest_weight = 253;
+
 /// Returns the address family of the instance's first VIP, or else of its source addresses and peers.
 base::Family deduced_family(const VrrpInstance &instance);
 

@@ -6,12 +6,14 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <charconv>
 #include <cstdint>
 #include <utility>
 #include <vector>
 
 #include "base/address.hpp"
 #include "parser/findings/invisible.hpp"
+#include "parser/schema/atoms.hpp"
 #include "parser/schema/tree.hpp"
 #include "parser/source/fragment.hpp"
 
@@ -139,6 +141,25 @@ bool has_decimal_comma(std::string_view word) {
          word.find_first_not_of("0123456789,") == std::string_view::npos && word.find(',', comma + 1) == word.npos;
 }
 
+/// Converts a time such as 500ms to the unit of its keyword. Returns an empty string if the unit is the same or
+/// unknown.
+std::string unit_advice(std::string_view word, const Argument &takes) {
+  using Unit = std::pair<std::string_view, std::int64_t>;
+  constexpr std::int64_t second = 1000;
+  constexpr auto units =
+      std::to_array<Unit>({{"ms", 1}, {"s", second}, {"m", 60 * second}, {"min", 60 * second}, {"h", 3600 * second}});
+  const bool in_seconds = takes.shown == "SECONDS";
+  if (!in_seconds && takes.shown != "MILLISECONDS") return {};
+  std::uint32_t count = 0;
+  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), count);
+  const auto unit = std::ranges::find(units, word.substr(static_cast<std::size_t>(end - word.data())), &Unit::first);
+  if (error != std::errc{} || unit == units.end() || unit->second == (in_seconds ? second : 1)) return {};
+  const auto milliseconds = count * unit->second;
+  if (!in_seconds) return fmt::format("the value is in milliseconds: write `{}`", milliseconds);
+  if (takes.places == 0 && milliseconds % second != 0) return "the value is in whole seconds";
+  return fmt::format("the value is in seconds: write `{}`", write_decimal(milliseconds, 3));
+}
+
 }  // namespace
 
 bool begins_with_typographic_quote(std::string_view word) { return is_typographic_quote(word); }
@@ -160,17 +181,38 @@ std::string value_advice(std::string_view word, std::string otherwise) {
   if (word.ends_with(',')) return "remove the `,`: blanks or lines separate values";
   if (is_placeholder(word)) return "this is a placeholder that was not filled in";
   if (word.starts_with('\'')) return "a single quote is an ordinary character; use \" or leave it out";
-  if (has_decimal_comma(word))
-    return fmt::format("write `{}.{}`", word.substr(0, word.find(',')), word.substr(word.find(',') + 1));
   if (auto typographic = typographic_advice(word); !typographic.empty()) return typographic;
   if (word.starts_with('=')) return "remove the `=`: the value follows its keyword";
   if (word.starts_with('$')) return parameter_advice(word);
   if (word.find('$') != std::string_view::npos) return "within a word a parameter is written `${NAME}`";
-  if (has_port(word)) {
-    const auto colon = word.find(':');
-    return fmt::format("separate the port with a space: `{} {}`", word.substr(0, colon), word.substr(colon + 1));
-  }
   return otherwise;
+}
+
+std::string number_advice(std::string_view word, const Argument &takes, std::string otherwise) {
+  if (auto converted = unit_advice(word, takes); !converted.empty()) return converted;
+  if (!has_decimal_comma(word)) return value_advice(word, std::move(otherwise));
+  const auto before = word.substr(0, word.find(','));
+  const auto after = word.substr(before.size() + 1);
+  if (takes.places > 0) return fmt::format("write `{}.{}`", before, after);
+  const bool separates_thousands = after.size() == 3 && !before.starts_with('0');
+  return separates_thousands ? fmt::format("write `{}{}`", before, after) : "write a whole number";
+}
+
+std::string address_advice(std::string_view word, const Keyword &row, std::string otherwise) {
+  if (!has_port(word)) return value_advice(word, std::move(otherwise));
+  const auto address = word.substr(0, word.find(':'));
+  const auto port = word.substr(address.size() + 1);
+  if (row.name == "connect_ip" || row.name == "bindto")
+    return fmt::format("write `{}`, and `{} {}` on a line of its own", address,
+                       row.name == "bindto" ? "bind_port" : "connect_port", port);
+  if (row.takes.kind == Argument::Kind::address || row.takes.kind == Argument::Kind::prefix)
+    return fmt::format("this address takes no port: write `{}`", address);
+  return fmt::format("separate the port with a space: `{} {}`", address, port);
+}
+
+std::string netmask_advice(std::string_view address, std::string_view mask) {
+  const auto length = netmask_length(mask);
+  return length ? fmt::format("write `{}/{}`", address.substr(0, address.find('/')), *length) : std::string{};
 }
 
 std::string choice_advice(std::string_view word, std::span<const std::string_view> choices) {

@@ -24,9 +24,15 @@ std::string_view nearest(std::string_view word, std::span<const std::string_view
 /// "did you mean `priority`?", or empty.
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates);
 
-/// Returns a hint for an invalid value that uses the syntax of another language (a `;`, an `=`, an undefined `$NAME`, a
-/// port after a colon), or else `otherwise`.
+/// Returns a hint for an invalid value that uses the syntax of another language (a `;`, an `=`, an undefined `$NAME`),
+/// or else `otherwise`.
 std::string value_advice(std::string_view word, std::string otherwise);
+/// As value_advice(), for a number, which may have a comma or a unit of time.
+std::string number_advice(std::string_view word, const Argument &takes, std::string otherwise);
+/// As value_advice(), for an address, which may have a port after a colon.
+std::string address_advice(std::string_view word, const Keyword &row, std::string otherwise);
+/// Proposes the address with the prefix length of `mask`. Returns an empty string if `mask` is no netmask.
+std::string netmask_advice(std::string_view address, std::string_view mask);
 
 /// Whether the word begins with a typographic quote. Such quotes do not group words.
 bool begins_with_typographic_quote(std::string_view word);

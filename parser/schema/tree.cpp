@@ -106,7 +106,8 @@ class TreeBuilder {
     --missing_closes_;
     ++ignored_opens_;
     if (frame().table)
-      diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing", "remove it");
+      diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing",
+                       missing_closes_ >= 0 ? "remove it" : "remove it and its `}`");
   }
 
   void close() {
@@ -204,7 +205,7 @@ class TreeBuilder {
   void superfluous_block(const Keyword &keyword) {
     take_brace();
     diagnostics_.add(FindingId::extra_open_brace, span_of(at_), fmt::format("`{}` takes no block", keyword.name),
-                     "remove the `{`");
+                     missing_closes_ > 0 ? "remove the `{`" : "remove the `{` and its `}`");
     const auto next = at_ + 1 < lines_.size() ? lines_[at_ + 1].text : std::string_view{};
     if (find_keyword(*frame().table, first_word(next))) {
       --missing_closes_;
@@ -237,15 +238,22 @@ class TreeBuilder {
     if (frame().table || frame().shape == Shape::words) add(nullptr);
   }
 
+  /// Returns the keyword of the blocks that a list refers to, or an empty string.
+  static std::string_view defining_keyword(std::string_view list) {
+    if (list == "track_script") return "vrrp_script";
+    if (list == "track_process") return "vrrp_track_process";
+    if (list == "track_bfd") return "bfd_instance";
+    return list == "track_file" ? list : std::string_view{};
+  }
+
   /// A list cannot contain blocks. The block is skipped together with the item that opens it.
   void block_in_list(std::string_view word) {
     const auto list = first_word(lines_[frame().opened_at].text);
-    const auto home = fmt::format("vrrp_{}", list);
-    const bool has_home = find_keyword(*frames_.front().table, home) != nullptr;
+    const auto home = defining_keyword(list);
     diagnostics_.add(FindingId::extra_open_brace, word_span(at_), fmt::format("`{}` takes no blocks, only names", list),
-                     has_home
+                     !home.empty()
                          ? fmt::format("put the block into `{} {} {{ }}` above, and only its name here", home, word)
-                         : "remove the braces");
+                         : fmt::format("remove the braces, and write the options on the line of `{}`", word));
     skip_block();
   }
 

@@ -31,8 +31,9 @@ void skip_unknown_option(Arguments &arguments, std::span<const Word> line, const
   const auto &word = *arguments.take();
   if (begins_foreign_comment(word.text)) return report_foreign_comment(rest, table, owner, diagnostics);
   const auto names = names_of(table);
-  const auto netmask = table.addresses ? netmask_length(word.text) : std::nullopt;
-  auto help = netmask ? fmt::format("write `{}/{}`", line.front().text, *netmask) : option_advice(word.text, names);
+  const auto &mask = is_netmask_keyword(word.text) && rest.size() > 1 ? rest[1] : word;
+  auto help = table.addresses ? netmask_advice(line.front().text, mask.text) : std::string{};
+  if (help.empty()) help = option_advice(word.text, names);
   diagnostics.add(FindingId::unknown_option, word.span,
                   fmt::format("`{}` is not an option of `{}`", word.text, owner.name), std::move(help));
   const auto meant = nearest(word.text, names);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "parser/model/defaults.hpp"
 #include "parser/schema/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 
@@ -44,20 +45,25 @@ bool acceptable(const Number &number, const Word &word, const ReadContext &readi
   if (accepts_malformed(number, word, reading)) {
     reading.report_finding(FindingId::lenient_number, word.span,
                            fmt::format("`{}` is taken as {}", word.text, write_decimal(number.value, takes.places)),
-                           value_advice(word.text, "write the number alone; `-t` refuses this"));
+                           number_advice(word.text, takes, "write the number alone; `-t` refuses this"));
     return true;
   }
   reading.report_finding(FindingId::bad_number, word.span,
                          fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
-                         value_advice(word.text, fmt::format("expected {}", describe(takes))));
+                         number_advice(word.text, takes, fmt::format("expected {}", describe(takes))));
   return false;
 }
 
 std::string range_advice(std::int64_t value, const Keyword &row) {
   const auto &takes = row.takes;
   if (value == 0 && row.name == "retry") return "only a check accepts 0: move the line into each check";
-  return value < takes.min ? fmt::format("at least {}", write_decimal(takes.min, takes.places))
-                           : fmt::format("at most {}", write_decimal(takes.max, takes.places));
+  if (row.name == "priority" && takes.max == largest_priority.value() + 1 && value > takes.max)
+    return fmt::format("at most {}; {} is for the owner of the addresses", largest_priority.value(), takes.max);
+  // The largest weight that is read may still be refused later.
+  const auto bound = std::clamp(value, takes.min, takes.max);
+  const auto advised =
+      takes.kind == Kind::weight ? std::clamp<std::int64_t>(bound, -largest_weight, largest_weight) : bound;
+  return fmt::format("at {} {}", value < takes.min ? "least" : "most", write_decimal(advised, takes.places));
 }
 
 std::optional<std::int64_t> read_bounded(const Word &word, const Number &number, const ReadContext &reading) {
@@ -219,8 +225,9 @@ std::optional<base::IpAddress> read_address(const Word &word, const ReadContext 
       reading.keyword->takes.exact ? word.text.size() : std::min(word.text.find_first_of("/-"), word.text.size());
   const auto address = base::IpAddress::parse(word.text.substr(0, end));
   if (!address)
-    reading.report_finding(FindingId::bad_address, word.span, fmt::format("`{}` is not an IP address", word.text),
-                           value_advice(word.text, "a numeric address such as 192.0.2.1 or 2001:db8::1"));
+    reading.report_finding(
+        FindingId::bad_address, word.span, fmt::format("`{}` is not an IP address", word.text),
+        address_advice(word.text, *reading.keyword, "a numeric address such as 192.0.2.1 or 2001:db8::1"));
   else if (end < word.text.size())
     reading.report_finding(
         FindingId::superfluous_word, word.span,
@@ -252,16 +259,19 @@ bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value) {
   if (!word) return false;
   const auto prefix = read_prefix(word->text);
   if (!prefix.address) {
-    reading.report_finding(FindingId::bad_address, word->span, fmt::format("`{}` is not an IP address", word->text),
-                           value_advice(word->text, "an address such as 192.0.2.1/24 or 2001:db8::1/64"));
+    reading.report_finding(
+        FindingId::bad_address, word->span, fmt::format("`{}` is not an IP address", word->text),
+        address_advice(word->text, *reading.keyword, "an address such as 192.0.2.1/24 or 2001:db8::1/64"));
     return false;
   }
   value = {*prefix.address, prefix.length};
   if (!prefix.bad_length) return true;
   value.length = base::full_prefix(prefix.address->family());
+  auto help = netmask_advice(word->text, word->text.substr(word->text.find('/') + 1));
+  if (help.empty()) help = value_advice(word->text, fmt::format("at most {}", *value.length));
   reading.report_finding(FindingId::bad_address, word->span,
                          fmt::format("`{}` has a bad prefix length; {} is used", word->text, *value.length),
-                         value_advice(word->text, fmt::format("at most {}", *value.length)));
+                         std::move(help));
   return true;
 }
 
