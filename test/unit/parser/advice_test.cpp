@@ -29,6 +29,11 @@ struct Entry {
   std::vector<Step> steps{};
 
   bool has(std::string_view verb) const { return std::ranges::find(steps, verb, &Step::verb) != steps.end(); }
+  /// Returns the text of the first step with this verb, or an empty string.
+  std::string text_of(std::string_view verb) const {
+    const auto step = std::ranges::find(steps, verb, &Step::verb);
+    return step == steps.end() ? std::string{} : step->text;
+  }
 };
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {
@@ -37,7 +42,9 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
-std::string as_lines(const std::string &text) { return replaced(replaced(text, " ; ", "\n"), "<NBSP>", "\xc2\xa0"); }
+std::string as_lines(const std::string &text) {
+  return replaced(replaced(replaced(text, " ; ", "\n"), "<NBSP>", "\xc2\xa0"), "<NUL>", {"\0", 1});
+}
 
 Step step_of(const std::string &line) {
   const auto begin = line.find_first_not_of(' ');
@@ -111,6 +118,33 @@ Files intended_files(const Entry &entry) {
   return files;
 }
 
+/// Returns the bytes that are on the disk after a step `saved`.
+std::string saved_as(const std::string &form, const std::string &text) {
+  if (form == "with byte order mark") return "\xef\xbb\xbf" + text;
+  if (form == "with carriage returns") return replaced(text, "\n", "\r");
+  if (form == "as NUL bytes") return std::string(text.size(), '\0');
+  REQUIRE(form == "as UTF-16");
+  std::string wide = "\xff\xfe";
+  for (const char character : text) wide += {character, '\0'};
+  return wide;
+}
+
+/// The files of a case, of which one may be executable.
+class CaseFiles final : public FileReader {
+ public:
+  CaseFiles(const std::string &text, std::string executable) : files_{text}, executable_{std::move(executable)} {}
+  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
+    if (path == executable_) return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::executable, 0});
+    return files_.read(path);
+  }
+  KeyFile read_key(const std::string &path) override { return files_.read_key(path); }
+  std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
+
+ private:
+  parse::SomeFiles files_;
+  std::string executable_;
+};
+
 struct Outcome {
   /// The findings that are shown; of a pair, those of both files and of their comparison.
   std::vector<Finding> findings;
@@ -125,11 +159,11 @@ struct Outcome {
 };
 
 /// As with --check, only a single file is checked against the host.
-Outcome check(const Files &files, const Entry &entry) {
+Outcome check(const Files &files, const Entry &entry, const std::string &executable = {}) {
   const parse::SomeHost host;
   Outcome outcome;
   for (const auto &text : files) {
-    parse::SomeFiles reader{text};
+    CaseFiles reader{text, executable};
     LoadOptions options;
     options.source.file = "main.conf";
     options.host = files.size() == 1 ? &host : nullptr;
@@ -169,9 +203,11 @@ void follow(const Entry &entry) {
   const auto intended = check(files, entry);
   for (const auto &step : entry.steps)
     if (step.verb.starts_with("spoil")) edit(files, step);
-  const auto before = check(files, entry);
+  auto executable = entry.text_of("executable");
+  const auto before =
+      check(entry.has("saved") ? Files{saved_as(entry.text_of("saved"), files.front())} : files, entry, executable);
   CAPTURE(before.rendered);
-  const std::regex pattern{std::ranges::find(entry.steps, "help", &Step::verb)->text};
+  const std::regex pattern{entry.text_of("help")};
   std::smatch help;
   const auto has_that_help = [&](const Finding &finding) {
     return finding.kind().name == kind && std::regex_match(finding.help, help, pattern);
@@ -181,7 +217,8 @@ void follow(const Entry &entry) {
 
   for (const auto &step : entry.steps)
     if (step.verb.starts_with("fix")) edit(files, step, &help);
-  const auto after = check(files, entry);
+  if (help.format(entry.text_of("chmod")) == executable) executable.clear();
+  const auto after = check(files, entry, executable);
   CAPTURE(after.rendered);
   for (const auto &finding : after.findings) {
     CHECK(finding.kind().name != kind);
@@ -192,7 +229,8 @@ void follow(const Entry &entry) {
 }
 
 bool is_known_verb(const Step &step) {
-  return slots.contains(step.verb) || std::regex_match(step.verb, std::regex{"pair|help|means|(spoil|fix)[12]?"});
+  static const std::regex verbs{"pair|saved|executable|chmod|help|means|(spoil|fix)[12]?"};
+  return slots.contains(step.verb) || std::regex_match(step.verb, verbs);
 }
 
 }  // namespace
