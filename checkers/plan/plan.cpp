@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/plan_check.hpp"
+#include "parser/model/defaults.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -97,12 +98,6 @@ IpvsServiceKey key_of(const base::IpAddress &address, std::uint16_t port) {
 
 IpvsServiceKey key_of(std::uint32_t fwmark, base::Family family) {
   return {.family = family, .fwmark = fwmark, .address = {}};
-}
-
-/// The family of a firewall mark is ip_family, or else that of the first real server.
-base::Family mark_family(const parser::VirtualServer &server) {
-  if (server.ip_family) return *server.ip_family;
-  return server.real_server.empty() ? base::Family::ipv4 : server.real_server.front().service.address.family();
 }
 
 void add_range(const parser::GroupEntry &entry, std::vector<IpvsServiceKey> &keys) {

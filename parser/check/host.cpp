@@ -191,7 +191,7 @@ class NetworkCheck {
   }
 
  private:
-  enum class Use : std::uint8_t { own, other };
+  enum class Use : std::uint8_t { own, address, other };
 
   /// A missing interface and its first use.
   struct Missing {
@@ -220,23 +220,29 @@ class NetworkCheck {
     diagnostics_.add(primary.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
                      fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
                                  own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
-                     advice(name, primary, own));
+                     advice(name, primary, missing.use));
   }
 
-  static std::string advice(const std::string &name, const std::string &primary, bool own) {
+  static std::string advice(const std::string &name, const std::string &primary, Use use) {
     if (primary.empty()) return "name an existing one, or set dynamic_interfaces in global_defs";
     if (name.find(':') == std::string::npos)
       return fmt::format("it is an alternative name of {0}; write `{0}`", primary);
-    return own ? fmt::format("an alias is not an interface; write `interface {}`", primary)
-               : fmt::format("an alias is not an interface; did you mean `dev {} label {}`?", primary, name);
+    if (use == Use::address)
+      return fmt::format("an alias is not an interface; did you mean `dev {} label {}`?", primary, name);
+    return fmt::format("an alias is not an interface; write `{}{}`", use == Use::own ? "interface " : "", primary);
   }
 
   void optional(std::string_view owner, const std::optional<std::string> &name, SourceSpan span) {
     if (name) use(owner, *name, span);
   }
 
+  /// Only an IPv4 address can have a label.
+  static Use use_by(const VirtualAddress &address) {
+    return address.prefix.address.family() == base::Family::ipv4 ? Use::address : Use::other;
+  }
+
   void static_address(const StaticAddress &address) {
-    if (address.dev) return use("static_ipaddress", *address.dev, address.span);
+    if (address.dev) return use("static_ipaddress", *address.dev, address.span, use_by(address));
     const auto otherwise = config_.global.default_interface.value_or("eth0");
     if (!known(otherwise))
       diagnostics_.add(
@@ -253,7 +259,8 @@ class NetworkCheck {
 
   void instance(const VrrpInstance &instance) {
     for (const auto &track : instance.track_interface) use(instance.name, track.name, track.span);
-    for (const auto *address : all_addresses(instance)) optional(instance.name, address->dev, address->span);
+    for (const auto *address : all_addresses(instance))
+      if (address->dev) use(instance.name, *address->dev, address->span, use_by(*address));
     for (const auto &line : instance.virtual_routes) route(instance.name, line);
     for (const auto &line : instance.virtual_rules) rule(instance.name, line);
     if (instance.vrf) use(instance.name, *instance.vrf, places_.of(instance.span, "vrf"));

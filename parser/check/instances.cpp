@@ -18,6 +18,14 @@ std::string in_seconds(base::Duration duration) {
   return write_decimal(std::chrono::duration_cast<std::chrono::microseconds>(duration).count(), 6);
 }
 
+/// A line in track_interface does not undo dont_track_primary, and an empty block is a finding of its own.
+std::string own_interface_advice(const VrrpInstance &instance) {
+  const std::string_view what = instance.track_interface.size() == 1 ? "the `track_interface` block" : "it";
+  return instance.dont_track_primary
+             ? fmt::format("remove {}, and `dont_track_primary` too if the interface is to be tracked", what)
+             : fmt::format("remove {}: an instance always tracks its own interface", what);
+}
+
 class InstanceCheck {
  public:
   InstanceCheck(const Config &config, const VrrpInstance &instance, const SettingLocator &places, const HostFacts *host,
@@ -101,7 +109,9 @@ class InstanceCheck {
           "use `state BACKUP` and a priority below 255 on all nodes");
     if (delayed && (master || (owner && !instance_.state)))
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect in initial state MASTER",
-          "use `state BACKUP` on all nodes");
+          instance_.nopreempt ? "remove it: with nopreempt it has no effect in `state BACKUP` either"
+          : owner             ? "use `state BACKUP` and a priority below 255 on all nodes"
+                              : "use `state BACKUP` on all nodes");
     else if (delayed && instance_.nopreempt)
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect with nopreempt",
           "remove one of the two");
@@ -176,9 +186,13 @@ class InstanceCheck {
         diagnostics_.add(FindingId::strict_unreachable, first.span,
                          fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses",
                                      instance_.name, first.prefix.address.to_string()),
-                         fmt::format("remove {}; or use `version 3` and `accept` on all nodes",
-                                     instance_.strict_mode ? "strict_mode" : "vrrp_strict"));
+                         fmt::format("remove {}; or use `version 3` and `accept` on all nodes", strict_keywords()));
     finding.implied = finding.implied || reported;
+  }
+
+  std::string_view strict_keywords() const {
+    if (!instance_.strict_mode) return "vrrp_strict";
+    return config_.global.vrrp_strict ? "strict_mode and vrrp_strict" : "strict_mode";
   }
 
   /// The daemon adds a static address itself.
@@ -253,8 +267,9 @@ class InstanceCheck {
       if (track.name == instance_.interface)
         diagnostics_.add(
             FindingId::own_interface_tracked, track.span,
-            fmt::format("({}) {} is the instance's own interface and tracked anyway", instance_.name, track.name),
-            "remove it: an instance always tracks its own interface");
+            fmt::format("({}) {} is the instance's own interface{}", instance_.name, track.name,
+                        instance_.dont_track_primary ? ", so this line is ignored" : " and tracked anyway"),
+            own_interface_advice(instance_));
   }
 
   const Config &config_;

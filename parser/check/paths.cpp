@@ -65,7 +65,9 @@ class PathCheck {
   }
 
   void no_directory(FindingId id, SourceSpan span, const std::string &path) {
-    diagnostics_.add(id, span, fmt::format("there is no directory {}", path), "create it, or name another one");
+    diagnostics_.add(id, span, fmt::format("there is no directory {}", path),
+                     host_.path_kind(path) == PathKind::missing ? "create it, or name another one"
+                                                                : "a file has that name; name a directory");
   }
 
   const GlobalDefs &global_;

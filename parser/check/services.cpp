@@ -259,6 +259,8 @@ class ServiceCheck {
 /// Returns the key that identifies a service in IPVS.
 std::string key_of(const VirtualServer &server) {
   const auto protocol = static_cast<int>(server.protocol.value_or(Protocol::udp));
+  if (server.service.kind == Service::Kind::fwmark)
+    return fmt::format("{} {}", name_of(server.service), static_cast<int>(mark_family(server)));
   return server.service.kind == Service::Kind::address ? fmt::format("{} {}", name_of(server.service), protocol)
                                                        : name_of(server.service);
 }

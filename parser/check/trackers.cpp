@@ -223,7 +223,8 @@ void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Di
       diagnostics.add(
           FindingId::own_interface_tracked, own->span,
           fmt::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
-          "remove it: an instance always tracks its own interface");
+          fmt::format("remove {}: an instance always tracks its own interface",
+                      group.track_interface.size() == 1 ? "the `track_interface` block" : "it"));
     for (const auto &track : found->second->track_interface)
       if (std::ranges::find(group.track_interface, track.name, &Track::name) != group.track_interface.end())
         diagnostics.add(FindingId::ignored_setting, track.span,

@@ -62,6 +62,16 @@ SourceSpan place_of_address(const Member &member, const base::IpAddress &address
   return member.at("virtual_ipaddress");
 }
 
+/// The whole line is needed, because it has the prefix length and the interface.
+std::string copy_advice(const AddressSet &set, const Member &owner, const Member &lacking) {
+  const auto excluded = without(set, advertised_set(*owner.instance)).size();
+  const std::string_view list = excluded == 0            ? "`virtual_ipaddress`"
+                                : excluded == set.size() ? "`virtual_ipaddress_excluded`"
+                                                         : "the same lists";
+  return fmt::format("copy the {} of {} to {} on {}, or remove {} on {}", set.size() > 1 ? "lines" : "line",
+                     list_of(set), list, lacking.name(), set.size() > 1 ? "them" : "it", owner.name());
+}
+
 class AddressComparison {
  public:
   AddressComparison(const VirtualRouter &router, Diagnostics &diagnostics)
@@ -106,11 +116,9 @@ class AddressComparison {
                                            : gone(missing, other, member);
     const auto place = more.empty() ? member.at("virtual_ipaddress") : place_of_address(member, *more.begin());
     const auto there = missing.empty() ? other.at("virtual_ipaddress") : place_of_address(other, *missing.begin());
-    const auto advice =
-        both ? std::string{"give all nodes the same virtual addresses"}
-             : fmt::format("add {} to `virtual_ipaddress` on {}, or remove it on {}",
-                           list_of(missing.empty() ? more : missing), missing.empty() ? other.name() : member.name(),
-                           missing.empty() ? member.name() : other.name());
+    const auto advice = both              ? std::string{"give all nodes the same virtual addresses"}
+                        : missing.empty() ? copy_advice(more, member, other)
+                                          : copy_advice(missing, other, member);
     add(FindingId::addresses_differ, place, member, message, advice)
         .related.push_back({there, fmt::format("{}'s are here", other.name())});
   }

@@ -262,6 +262,11 @@ void resolve(const Config &config, const KnownNames &known, SyncGroup &group) {
 
 }  // namespace
 
+base::Family mark_family(const VirtualServer &server) {
+  if (server.ip_family) return *server.ip_family;
+  return server.real_server.empty() ? base::Family::ipv4 : server.real_server.front().service.address.family();
+}
+
 base::Family deduced_family(const VrrpInstance &instance) {
   if (!instance.virtual_ipaddress.empty()) return instance.virtual_ipaddress.front().prefix.address.family();
   if (instance.unicast_src_ip) return instance.unicast_src_ip->family();

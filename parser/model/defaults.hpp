@@ -12,6 +12,8 @@ namespace sempervivum::parser {
 
 /// Returns the address family of the instance's first VIP, or else of its source addresses and peers.
 base::Family deduced_family(const VrrpInstance &instance);
+/// The family of a firewall mark is ip_family, or else that of the first real server.
+base::Family mark_family(const VirtualServer &server);
 
 /// Returns the configured version. The default is 3 for IPv6, otherwise the global version. In strict mode IPv6 always
 /// uses 3.
