@@ -32,3 +32,75 @@ def test_a_vip_that_is_the_only_address_is_reported(node):
     assert "[vip-is-only-address]" in findings(node, text)
     node.run("ip", "address", "add", "192.0.2.2/24", "dev", "one")
     assert "[vip-is-only-address]" not in findings(node, text)
+
+
+SCRIPT, KEY_FILE = "/run/lab/advised.sh", "/run/lab/advised.key"
+SOUND_SCRIPT = "#!/bin/sh\nexit 0\n"
+AS_NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
+WITH_KEY_FILE = config.pair(config.V3, 1, 100, config.block("auth_hmac", f"key 1 file:{KEY_FILE}", "active_key 1"))
+
+
+def advice(said, kind):
+    found = re.search(rf"\[{kind}\]\n(?:    .*\n)*  help: (.*)", said)
+    assert found, said
+    return found[1]
+
+
+def assert_sound(node, text):
+    said = findings(node, text)
+    assert not re.search("error|warning", said), said
+
+
+def running(command, role="script"):
+    """Returns a configuration that runs the command as a tracked script or as a notify script."""
+    secure = ("enable_script_security", "script_user root")
+    if role == "script":
+        return tracking(command=command, globals_=secure)
+    return config.whole(config.pair_instance(config.V3, 1, 100, f"notify {command}"), globals_=secure)
+
+
+def test_advice_on_the_file_of_a_script_makes_it_run(node):
+    # Each row has the finding, the script's role, a command that causes it, the advice, and a command that follows it.
+    for kind, role, spoil, words, fix in (
+        ("script-not-executable", "script", "chmod 644", "chmod +x", "chmod +x"),
+        ("script-unsafe", "script", "chown 65534", "owned by root", "chown root"),
+        ("script-unsafe", "script", "chmod o+w", "not writable by others", "chmod go-w"),
+        ("notify-unsafe", "notify", "chmod o+w", "not writable by others", "chmod go-w"),
+        ("script-without-shebang", "script", "sed -i 1d", "make `#!/bin/sh`", "sed -i '1i #!/bin/sh'"),
+        ("interpreter-not-found", "script", "sed -i s,/bin,/no,", "correct the script's first", "sed -i s,/no,/bin,"),
+        # The tests do not require dos2unix, so sed removes the carriage returns.
+        ("interpreter-not-found", "script", r"sed -i 's/$/\r/'", f"dos2unix {SCRIPT}", r"sed -i 's/\r$//'"),
+    ):
+        node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
+        node.run(*shlex.split(spoil), SCRIPT)
+        assert words in advice(findings(node, running(SCRIPT, role)), kind)
+        node.run(*shlex.split(fix), SCRIPT)
+        assert_sound(node, running(SCRIPT, role))
+        node.run(SCRIPT)
+
+
+def test_advice_on_the_name_of_a_script_finds_it(node):
+    node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
+    for kind, role, written, words, advised in (
+        ("script-not-found", "script", "advised.sh", "use the full path", SCRIPT),
+        ("notify-not-found", "notify", "advised.sh", "use the full path", SCRIPT),
+        ("notify-not-found", "notify", f"{SCRIPT} up", "arguments in quotes", f'"{SCRIPT} up"'),
+        ("unknown-user", "script", f"{SCRIPT}\nuser nemo", "name an existing", f"{SCRIPT}\nuser root"),
+    ):
+        assert words in advice(findings(node, running(written, role)), kind)
+        assert_sound(node, running(advised, role))
+
+
+def test_the_proposed_command_protects_a_key_file(node):
+    node.namespace.write(KEY_FILE, "k" * 32, 0o644)
+    node.run(*shlex.split(advice(findings(node, WITH_KEY_FILE), "hmac-key-exposed")))
+    assert_sound(node, WITH_KEY_FILE)
+
+
+def test_root_checks_what_another_user_is_advised_to_leave_to_root(node):
+    node.namespace.write(KEY_FILE, "k" * 32, 0o600)
+    node.run("ip", "netns", "add", "inner")
+    for kind, text in (("hmac-key-unread", WITH_KEY_FILE), ("hidden-namespace", "net_namespace inner\n")):
+        assert kind not in findings(node, text)
+        assert advice(node.run(*AS_NOBODY, BINARY, "--check", CONFIG, check=False), kind).endswith("as root")
+        assert_sound(node, text)

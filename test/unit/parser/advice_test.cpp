@@ -213,7 +213,7 @@ TEST_CASE("every kind of finding has a case that follows its advice, or a reason
   for (const auto &entry : read_entries()) {
     const auto [kind, reason] = step_of(entry.head.text);
     CAPTURE(entry.place);
-    CHECK(std::set<std::string>{"case", "not-followed", "no-fix"}.contains(entry.head.verb));
+    CHECK(std::set<std::string>{"case", "followed-in", "not-followed", "no-fix"}.contains(entry.head.verb));
     CHECK(reason.empty() == (entry.head.verb == "case"));
     verbs[kind].insert(entry.head.verb);
   }
