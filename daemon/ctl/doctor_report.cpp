@@ -4,7 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
+#include <set>
 #include <sstream>
 
 #include "base/escape.hpp"
@@ -75,6 +77,23 @@ void describe_daemon(Presence presence, DoctorReport &report) {
   report.not_examined.push_back(what + "no daemon answers on a status socket");
 }
 
+std::string port_list(const std::set<std::uint16_t> &ports) {
+  if (ports.empty()) return "none";
+  const std::vector listed(ports.begin(), std::next(ports.begin(), std::min(std::ssize(ports), max_listed_ports)));
+  return fmt::format("{}{}", fmt::join(listed, " "), listed.size() < ports.size() ? " and more" : "");
+}
+
+/// This is only a note, because a router, a director or a service on UDP needs no TCP port.
+std::string no_port_note(const base::IpAddress &vip, const vrrp::Observation &seen) {
+  std::set<std::uint16_t> elsewhere;
+  for (const auto &listener : seen.listeners)
+    if (listener.port != vrrp::ssh_port) elsewhere.insert(listener.port);
+  const auto text = fmt::format("no service listens for TCP at {}; if one should, it is down", vip.to_string());
+  return elsewhere.empty()
+             ? text
+             : fmt::format("{}, or bound to another address as these ports are: {}", text, port_list(elsewhere));
+}
+
 /// Says what is known about the service of the first instance that has its VIP here.
 void describe_service(const Evidence &evidence, DoctorReport &report) {
   const auto master = std::ranges::find_if(
@@ -84,13 +103,13 @@ void describe_service(const Evidence &evidence, DoctorReport &report) {
   const auto &plan = master->plan;
   const auto &vip = plan.addresses.back().address.address;
   const auto ports = vrrp::open_ports(vip, evidence.seen);
-  const std::vector listed(ports.begin(), std::next(ports.begin(), std::min(std::ssize(ports), max_listed_ports)));
-  const auto open = ports.empty()
-                        ? std::string{"none"}
-                        : fmt::format("{}{}", fmt::join(listed, " "), listed.size() < ports.size() ? " and more" : "");
-  const bool is_tracked = !plan.scripts.empty() || !plan.processes.empty() || !plan.files.empty();
+  // The plan was made without running any script, so it counts them as dropped.
+  const bool is_tracked = !plan.dropped_trackers.empty() || !plan.processes.empty() || !plan.files.empty();
   report.not_examined.push_back(fmt::format("whether the service answers{}; TCP ports open at {}: {}",
-                                            is_tracked ? "" : ", which no check tracks", vip.to_string(), open));
+                                            is_tracked ? "" : ", which no check tracks", vip.to_string(),
+                                            port_list(ports)));
+  if (plan.vip_use.traffic == vrrp::VipTraffic::accepted && ports.size() == ports.count(vrrp::ssh_port))
+    report.notes.push_back({plan.name, no_port_note(vip, evidence.seen)});
   report.not_examined.emplace_back("whether this host's packet filter lets clients reach those ports");
 }
 

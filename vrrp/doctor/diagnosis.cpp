@@ -13,9 +13,6 @@ namespace {
 
 using base::IpAddress;
 
-/// Many hosts bind sshd to their own address on purpose.
-constexpr std::uint16_t ssh_port = 22;
-
 class Diagnostician {
  public:
   Diagnostician(const ExaminedInstance &instance, const Observation &seen)

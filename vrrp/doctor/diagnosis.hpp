@@ -14,6 +14,9 @@
 
 namespace sempervivum::vrrp {
 
+/// sshd is not the service of a VIP, and many hosts bind it to their own address on purpose.
+inline constexpr std::uint16_t ssh_port = 22;
+
 struct Diagnosis {
   std::vector<DoctorFinding> findings{};
   /// What could not be checked, and why.
