@@ -18,6 +18,10 @@ using vrrp::FindingKind;
 using vrrp::FindingLevel;
 using vrrp::InstanceStatus;
 
+/// A router has other open ports as well, such as those of ssh, DNS and BGP.
+constexpr std::uint16_t http_port = 80;
+constexpr std::uint16_t https_port = 443;
+
 Rank rank_of(const vrrp::DoctorFinding &finding) {
   switch (finding.kind) {
     case FindingKind::adverts_do_not_leave:
@@ -89,6 +93,15 @@ std::string failing_master_help(const InstanceStatus &instance) {
          "moves the VIP";
 }
 
+bool is_service_blocked(const vrrp::InstancePlan &plan, const vrrp::Observation &seen) {
+  if (plan.vip_use.traffic != vrrp::VipTraffic::dropped)
+    return plan.vip_use.traffic == vrrp::VipTraffic::service_blocked;
+  return std::ranges::any_of(plan.addresses, [&](const vrrp::PlannedAddress &vip) {
+    const auto ports = vrrp::open_ports(vip.address.address, seen);
+    return ports.contains(http_port) || ports.contains(https_port);
+  });
+}
+
 bool is_about_adverts(FindingKind kind) {
   return kind == FindingKind::advert_refused || kind == FindingKind::other_vrid ||
          kind == FindingKind::not_heard_there || kind == FindingKind::address_in_use ||
@@ -110,7 +123,7 @@ class CauseList {
     }
     lacks_master_ = lacks_master_ || diagnosis.has(FindingKind::no_master);
     if (!instance.link_is_up || !instance.has_source) symptoms_.in_fault.insert(name);
-    if (instance.plan.vip_use.traffic != vrrp::VipTraffic::refused) symptoms_.must_answer.insert(name);
+    symptoms_.is_service_blocked = symptoms_.is_service_blocked || is_service_blocked(instance.plan, evidence_.seen);
     if (const auto *status = status_of(evidence_.daemon, instance.plan)) add_health(*status, diagnosis);
   }
 

@@ -83,7 +83,7 @@ std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &find
   const auto &instance = finding.instance;
   const auto certain = [](bool holds) { return holds ? std::optional{Rank::mistake} : std::nullopt; };
   switch (explained_by(finding.id)) {
-    case Explains::silent_vip: return certain(symptoms.must_answer.contains(instance));
+    case Explains::silent_vip: return certain(symptoms.is_service_blocked);
     case Explains::missing_vip: return certain(symptoms.lacks_vip.contains(instance));
     case Explains::fault: return certain(symptoms.in_fault.contains(instance));
     case Explains::broken_script: return certain(symptoms.broken_scripts.contains(finding.script));
@@ -146,6 +146,9 @@ std::vector<Cause> file_causes(std::span<const FileFinding> findings, const Symp
                       rank == Rank::mistake ? vrrp::FindingLevel::error : vrrp::FindingLevel::warning, finding.instance,
                       finding.text, finding.help, CauseSource::file, rank.value_or(Rank::other)});
   }
+  for (auto &cause : causes)
+    if (cause.name == kind_of(FindingId::strict_unreachable).name)
+      cause.help += "\nif the VIP is only the gateway of a router, write no_accept";
   return causes;
 }
 

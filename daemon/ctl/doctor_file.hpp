@@ -20,10 +20,10 @@ bool has_error(std::span<const FileFinding> findings);
 struct Symptoms {
   /// The names of instances.
   std::set<std::string> lacks_vip, in_fault, two_masters, failing_master;
-  /// The instances whose VIPs are meant to answer, because they do not have no_accept.
-  std::set<std::string> must_answer;
   /// The names of trackers that fail or do not run, and of those that fail on a master.
   std::set<std::string> broken_scripts, failing_on_master;
+  /// Strict mode drops the packets to a VIP at which there is a service.
+  bool is_service_blocked = false;
 };
 
 /// A finding that explains a symptom is reported with it. Without one only the errors are reported, and the findings

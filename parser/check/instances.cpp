@@ -188,7 +188,7 @@ class InstanceCheck {
     const bool accepts = instance_.accept && deduced_version(config_, instance_) == VrrpVersion::v3;
     if (instance_.accept && !accepts && !owner)
       add(FindingId::strict_mode, "accept", "in strict mode `accept` has no effect in VRRP version 2");
-    if (!accepts && !owner && first != nullptr) unreachable(*first);
+    if (!accepts && !owner && !instance_.no_accept && first != nullptr) unreachable(*first);
   }
 
   /// With the global vrrp_strict this is shown once, however many instances there are.

@@ -254,6 +254,13 @@ def interface_of_another_host(pair):
     pair.start("FAULT", "FAULT")
 
 
+@way(a="other-subnet", b="address-in-use", says="write interface eth0", splits=True)
+def wrong_interface_on_one_node(pair):
+    pair.a.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 192.0.2.1/24 dev eth1")
+    pair.edit(pair.a, "eth0", "eth1")
+    pair.start("MASTER", "MASTER")
+
+
 @way(a="unknown-keyword unused-script", says="did you mean `track_script`")
 def misspelt_track_script(pair):
     pair.edit(pair.a, "track_script", "track_scirpt")
@@ -374,6 +381,14 @@ def reverse_path_filter(pair):
     pair.b.run("sh", "-ec", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter; ip link add eth1 up type veth peer name far;"
                             "ip link set far up; ip route add 10.9.0.1 dev eth1")
     pair.start("MASTER", "MASTER")
+
+
+@way(a="not-heard-there", b="rp-filter", says="net.ipv4.conf.all.rp_filter=0", splits=True)
+def reverse_path_filter_with_a_vmac(pair):
+    pair.add(None, "use_vmac")
+    pair.start()
+    pair.b.run("sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1")
+    pair.b.daemon.wait_state("MASTER")
 
 
 @way(says="whether this host's packet filter lets clients reach those ports", is_known=False)

@@ -127,9 +127,11 @@ class RouterCheck {
     const bool answers = std::ranges::count(seen_.holders, hardware, &AddressHolder::hardware) > 0;
     if (router_.vrid != plan_.router.vrid || !shared_vip(plan_, router_) || !answers) return;
     const auto what = fmt::format("sends its adverts from {}, which is this host's address", sender_);
-    result_.add({FindingKind::source_in_use, true, hardware.to_string(),
-                 fmt::format("{} {}", hardware.to_string(), what), "it " + what,
-                 fmt::format("on that node, set {} to its own address", source_keyword())});
+    result_.add(
+        {FindingKind::source_in_use, true, hardware.to_string(), fmt::format("{} {}", hardware.to_string(), what),
+         "it " + what,
+         fmt::format("if both hosts have that address, change one; otherwise set {} on that node to its own address",
+                     source_keyword())});
   }
 
   void report_copied_source() {
@@ -182,20 +184,26 @@ class RouterCheck {
     return true;
   }
 
-  void report_filter() {
+  /// Returns the remedy if rp_filter has dropped the router's adverts, and otherwise nothing.
+  std::optional<std::string> reverse_path_help() const {
+    if (plan_.family != base::Family::ipv4 || seen_.reverse_path_drops + 1 < router_.count) return std::nullopt;
     const auto &link = router_.link_name;
-    const bool by_route = plan_.family == base::Family::ipv4 && seen_.reverse_path_drops + 1 >= router_.count &&
-                          router_.route_back != link;
-    const auto what = fmt::format("reach {}, and {} drops them", link,
-                                  by_route ? "the reverse path filter (rp_filter)" : "this host's packet filter");
-    const auto route = router_.route_back.empty()
-                           ? fmt::format("there is no route to {}", sender_)
-                           : fmt::format("the route to {} leaves by {}", sender_, router_.route_back);
-    report(by_route ? FindingKind::rp_filter : FindingKind::filtered_here,
-           fmt::format("adverts of {} {}", sender_, what),
-           by_route ? fmt::format("{}; route it by {}, or turn rp_filter off", route, link)
-                    : filter_help(seen_.chains, router_),
-           "its adverts " + what);
+    if (router_.route_back.empty())
+      return fmt::format("there is no route to {}; route it by {}, or turn rp_filter off", sender_, link);
+    if (router_.route_back != link)
+      return fmt::format("the route to {} leaves by {}; route it by {}, or turn rp_filter off", sender_,
+                         router_.route_back, link);
+    if (instance_.virtual_links.empty() || !seen_.is_rp_filter_forced) return std::nullopt;
+    return "a VMAC needs it off: sysctl -w net.ipv4.conf.all.rp_filter=0, and correct the file in sysctl.d that sets "
+           "it";
+  }
+
+  void report_filter() {
+    const auto help = reverse_path_help();
+    const auto what = fmt::format("reach {}, and {} drops them", router_.link_name,
+                                  help ? "the reverse path filter (rp_filter)" : "this host's packet filter");
+    report(help ? FindingKind::rp_filter : FindingKind::filtered_here, fmt::format("adverts of {} {}", sender_, what),
+           help ? *help : filter_help(seen_.chains, router_), "its adverts " + what);
   }
 
   /// Returns whether the daemon would drop the router's adverts, and reports why.

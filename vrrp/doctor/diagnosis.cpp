@@ -28,6 +28,7 @@ class Diagnostician {
     if (!sees_master()) check_holders();
     if (!instance_.has_any_vip && !instance_.has_vip && sent_ == 0 && !seen_.answer_flood) check_absence();
     if (instance_.has_vip || sent_ >= 2) check_listeners();
+    if (!sees_master()) check_subnets();
     if (instance_.probes.empty() && !plan_.addresses.empty())
       result_.notes.emplace_back("no probes were sent: its VIPs are on no interface with ARP or neighbour discovery");
     if (seen_.answer_flood) result_.notes.emplace_back("a flood of ARP may hide another host that has its VIPs");
@@ -142,6 +143,16 @@ class Diagnostician {
     if (!instance_.probes.empty()) text += ", and nobody answers for " + instance_.probes.front().address.to_string();
     report(FindingKind::no_master, seen_.daemon_runs, std::move(text),
            "why the other nodes do not take over cannot be seen from this host: run keepalivedctl doctor on each");
+  }
+
+  void check_subnets() {
+    for (const auto &probe : instance_.probes)
+      if (!probe.subnet_link.empty())
+        report(FindingKind::other_subnet, false,
+               fmt::format("{} is configured on {}, and is in the subnet of {}", probe.address.to_string(),
+                           probe.link_name, probe.subnet_link),
+               fmt::format("if its clients are there, write interface {0}, or dev {0} after the address",
+                           probe.subnet_link));
   }
 
   void check_listeners() {

@@ -25,15 +25,17 @@ enum class FindingKind : std::uint8_t {
   vips_differ,
   vip_unanswered,
   no_master,
+  other_subnet,
 };
-inline constexpr std::size_t finding_kind_count = static_cast<std::size_t>(FindingKind::no_master) + 1;
+inline constexpr std::size_t finding_kind_count = static_cast<std::size_t>(FindingKind::other_subnet) + 1;
 
 /// Returns the name in the output, which scripts rely on.
 constexpr std::string_view to_words(FindingKind kind) {
   constexpr std::array<std::string_view, finding_kind_count> names{
       "filtered-here",   "rp-filter",      "adverts-do-not-leave", "not-heard-there",   "other-vrid",
       "vrid-in-use",     "advert-refused", "address-in-use",       "listens-elsewhere", "source-in-use",
-      "peer-not-listed", "stray-vip",      "vips-differ",          "vip-unanswered",    "no-master"};
+      "peer-not-listed", "stray-vip",      "vips-differ",          "vip-unanswered",    "no-master",
+      "other-subnet"};
   return names[static_cast<std::size_t>(kind)];
 }
 

@@ -67,6 +67,12 @@ std::uint64_t reverse_path_drops() {
   return 0;
 }
 
+bool is_rp_filter_forced() {
+  int mode = 0;
+  std::ifstream{"/proc/sys/net/ipv4/conf/all/rp_filter"} >> mode;
+  return mode == 1;
+}
+
 std::string name_of_link(base::InterfaceIndex link) {
   std::array<char, IF_NAMESIZE> name{};
   return if_indextoname(link.value(), name.data()) == nullptr ? "" : name.data();

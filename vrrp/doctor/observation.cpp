@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "vrrp/kernel/primary_address.hpp"
+
 namespace sempervivum::vrrp {
 namespace {
 
@@ -20,12 +22,30 @@ const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> 
   return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? picture.link(link->lower) : link;
 }
 
+bool has_subnet_of(const Link &link, const base::IpAddress &vip, const Picture &picture, const OwnAddresses &own) {
+  return picture.first_address(link.index, [&](const netlink::Address &one) {
+    const netlink::Address beside{.link = link.index, .address = vip, .prefix_length = one.prefix_length};
+    return one.address.family() == vip.family() && !own.is_virtual(one) && network_of(one) == network_of(beside);
+  }) != nullptr;
+}
+
+std::string other_link_with_subnet(const Link &link, const base::IpAddress &vip, const Picture &picture,
+                                   const OwnAddresses &own) {
+  std::string name;
+  if (vip.is_link_local() || has_subnet_of(link, vip, picture, own)) return name;
+  picture.for_each_link([&](const Link &other) {
+    if (!other.has(LinkFlag::loopback) && has_subnet_of(other, vip, picture, own)) name = other.name;
+  });
+  return name;
+}
+
 std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const Picture &picture,
                                       const OwnAddresses &own) {
   if (link == nullptr || !link->is_up() || link->has(LinkFlag::no_arp) || link->hardware_type != ARPHRD_ETHER ||
       is_virtual_mac(link->address))
     return std::nullopt;
-  AddressProbe probe{address, link->index, link->name, link->address, {}};
+  AddressProbe probe{address,       link->index, link->name,
+                     link->address, {},          other_link_with_subnet(*link, address, picture, own)};
   if (address.family() == base::Family::ipv4) return probe;
   // A solicitation from :: would make another host's duplicate address detection fail.
   const auto *source = picture.first_address(link->index, [&](const netlink::Address &one) {

@@ -27,6 +27,8 @@ struct AddressProbe {
   base::HardwareAddress hardware;
   /// 0.0.0.0, or the interface's link-local address.
   base::IpAddress source;
+  /// The other interface in whose subnet the VIP is, if it is in none of `link`.
+  std::string subnet_link{};
 
   bool operator==(const AddressProbe &) const = default;
 };
@@ -161,6 +163,8 @@ struct Observation {
   std::set<base::InterfaceIndex> reflecting{};
   /// The increase of the kernel's counter IPReversePathFilter.
   std::uint64_t reverse_path_drops = 0;
+  /// rp_filter is strict on all interfaces. It is looked up only if it has dropped packets.
+  bool is_rp_filter_forced = false;
   /// More packets arrived than one examination reads.
   bool advert_flood = false;
   bool answer_flood = false;
