@@ -142,6 +142,8 @@ class Engine {
   /// Returns the view for the dumps. `config` is the running configuration.
   DumpView view(const IndexedConfig &config) const;
   Failures failures() const;
+  /// Returns the vrrp_scripts that run.
+  const std::vector<ScriptPlan> &tracked_scripts() const { return plan_.scripts; }
   /// Returns the recent inputs of the routers.
   std::vector<RecordedRun> recorded_runs() const { return inputs_.lives(); }
   void clear_counters();

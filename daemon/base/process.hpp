@@ -72,6 +72,9 @@ struct SpawnRequest {
   bool want_pidfd = true;
   /// May be null.
   StartingChild *starting = nullptr;
+  /// If they are open, `input` replaces /dev/null on 0, and `output` on 1 and 2.
+  Fd input{};
+  Fd output{};
 };
 
 struct Spawned {

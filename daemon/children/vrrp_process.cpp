@@ -17,6 +17,7 @@
 #include "daemon/api/order_record.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/api/report_names.hpp"
+#include "daemon/api/script_trial.hpp"
 #include "daemon/children/link_json.hpp"
 #include "daemon/children/vrrp_orders.hpp"
 #include "daemon/dump/global_dump.hpp"
@@ -60,7 +61,7 @@ vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
 
 }  // namespace
 
-VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
+VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunner &runner, Messenger &messenger,
                          const Options &options, VrrpDescriptors descriptors)
     : io_{io}, log_{log}, runner_{runner}, messenger_{messenger}, options_{options}, descriptors_{descriptors} {}
 
@@ -211,6 +212,7 @@ vrrp::InstanceOverrides VrrpProcess::known_orders(const Configuration &configura
 
 void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
   if (order.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
+  if (order.path == script_trial_path) return trials_.begin(order, engine_->tracked_scripts(), answer);
   const auto read = parse_vrrp_command(order);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);
@@ -219,6 +221,7 @@ void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer)
 }
 
 void VrrpProcess::stop(std::function<void()> done) {
+  trials_.stop();
   // Connections must be synchronised for as long as this node receives traffic.
   auto end = [this, done = std::move(done)] { sync_.stop(done); };
   if (engine_) return engine_->stop(hold_, std::move(end));

@@ -14,8 +14,8 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
-#include "base/script.hpp"
 #include "daemon/children/child_process.hpp"
+#include "daemon/children/script_trials.hpp"
 #include "daemon/children/sync_daemon.hpp"
 #include "daemon/children/vrrp_observer.hpp"
 #include "daemon/children/vrrp_reporter.hpp"
@@ -36,7 +36,7 @@ struct VrrpDescriptors {
 class VrrpProcess final : public Engine {
  public:
   /// This class configures `messenger`, and passes it to vrrp::Engine.
-  VrrpProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
+  VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunner &runner, Messenger &messenger,
               const Options &options, VrrpDescriptors descriptors);
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
@@ -75,7 +75,7 @@ class VrrpProcess final : public Engine {
 
   boost::asio::io_context &io_;
   base::Log log_;
-  base::ScriptRunner &runner_;
+  ScriptRunner &runner_;
   Messenger &messenger_;
   const Options &options_;
   VrrpDescriptors descriptors_;
@@ -92,6 +92,7 @@ class VrrpProcess final : public Engine {
   /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::optional<vrrp::IndexedConfig> indexed_config_;
+  ScriptTrials trials_{io_, runner_};
   DumpWriter dumps_{io_, log_};
   VrrpReporter reporter_{io_, [this] { return engine_->view(*indexed_config_); }};
   boost::asio::steady_timer trim_timer_{io_};

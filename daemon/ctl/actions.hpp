@@ -24,6 +24,8 @@ int server(const Invocation &invocation);
 int check(const Invocation &invocation);
 int doctor(const Invocation &invocation);
 int trial(const Invocation &invocation);
+/// `try` with one argument.
+int try_script(const Invocation &invocation);
 int failover(const Invocation &invocation);
 int maintenance(const Invocation &invocation);
 

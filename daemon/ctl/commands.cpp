@@ -42,8 +42,10 @@ constexpr std::array command_table{
     Command{Group::diagnose, "check", "[FILE...]", 0, any,
             "check the daemon's configuration or each FILE, and compare the FILEs of a cluster's nodes; starts nothing",
             check, "jQ"},
-    Command{Group::diagnose, "try", "FILE SERVICE SERVER", 3, 3,
-            "run the checks of a real server once and show requests and replies", trial, "j"},
+    Command{Group::diagnose, "try", "SCRIPT | FILE SERVICE SERVER", 1, 3,
+            "have the daemon run the vrrp_script with this name once, and show its output; requires root. With three "
+            "arguments, run the checks of a real server once and show requests and replies",
+            trial, "j"},
     Command{Group::diagnose, "doctor", "[FILE]", 0, 1,
             "find the cause of two masters or of a VIP that does not answer; requires root", doctor, "j"},
     Command{Group::diagnose, "simulate", "FILE...", 0, any,

@@ -93,10 +93,17 @@ std::string heard(const InstanceStatus &instance, double now, bool raw) {
   return or_none(fmt::format("{}", fmt::join(all, ", ")));
 }
 
+std::string try_advice(const vrrp::TrackerStatus &script) {
+  return fmt::format("; 'keepalivedctl try {}' shows more", script.name);
+}
+
 std::string failing(const vrrp::TrackerStatus &tracker, double now) {
   auto text = tracker.name + " fails";
   if (tracker.since) text += " for " + age(tracker.since, now);
-  return tracker.why.empty() ? text : text + ": " + tracker.why;
+  if (!tracker.why.empty()) text += ": " + tracker.why;
+  // Only the script's output names the command that its shell could not run.
+  const bool lacks_command = tracker.why.starts_with("exit status 126") || tracker.why.starts_with("exit status 127");
+  return lacks_command ? text + try_advice(tracker) : text;
 }
 
 /// Returns a line for each problem of the instance.
@@ -113,7 +120,8 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) lines.push_back(failing(tracker, now));
   for (const auto &tracker : instance.tracked)
-    if (tracker.cannot_run) lines.push_back(fmt::format("{} cannot be run: {}", tracker.name, *tracker.cannot_run));
+    if (tracker.cannot_run)
+      lines.push_back(fmt::format("{} cannot be run: {}{}", tracker.name, *tracker.cannot_run, try_advice(tracker)));
   for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(page, name));
   lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
   for (const auto &router : instance.heard)

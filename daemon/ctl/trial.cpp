@@ -26,9 +26,19 @@ std::string daemon_program() {
   return {};
 }
 
+/// A single path is a FILE whose other arguments are missing, unless a daemon runs that can look it up as a name.
+bool names_script(const Invocation &invocation) {
+  if (invocation.arguments.size() != 1) return false;
+  return invocation.arguments.front().find('/') == std::string::npos ||
+         daemon_pid_for(control_socket(invocation.socket)) != 0;
+}
+
 }  // namespace
 
 int trial(const Invocation &invocation) {
+  if (names_script(invocation)) return try_script(invocation);
+  if (invocation.arguments.size() != 3)
+    return fail_with(exit_usage, "try needs the name of a vrrp_script, or FILE SERVICE SERVER");
   const auto program = daemon_program();
   if (program.empty())
     return fail_with(exit_no_answer,

@@ -80,6 +80,10 @@ ReloadRule reload_rule(const HttpRequest &request) {
   return get_bool(as_object(body), "force").value_or(false) ? ReloadRule::tolerant : ReloadRule::strict;
 }
 
+HttpAnswer to_http(const CommandReply &reply) {
+  return {reply.status, reply.body, reply.body.starts_with('{') ? "application/json" : "text/plain; charset=utf-8"};
+}
+
 std::string to_json(const ReloadResult &result) {
   parser::JsonWriter json;
   json.begin_object().key("ok").boolean(result.taken).key("problems").begin_array();
@@ -136,10 +140,7 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   if (!reloads)
     return name_client(request, [this, route, request, respond](std::string client) {
       execute_(route->kind, {request.target, request.body, std::move(client), request.process, request.ssh_logins},
-               [respond](const CommandReply &answer) {
-                 const bool is_json = answer.body.starts_with('{');
-                 respond({answer.status, answer.body, is_json ? "application/json" : "text/plain; charset=utf-8"});
-               });
+               [respond](const CommandReply &answer) { respond(to_http(answer)); });
     });
   reload_(reload_rule(request), [respond = std::move(respond)](const ReloadResult &result) {
     respond({result.taken ? 200U : 409U, to_json(result), "application/json"});

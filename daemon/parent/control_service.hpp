@@ -72,6 +72,8 @@ class ControlService {
 /// Returns the rule for a reload or dry run request, which is tolerant with {"force":true}.
 ReloadRule reload_rule(const HttpRequest &request);
 
+HttpAnswer to_http(const CommandReply &reply);
+
 /// {"ok":true,"problems":[]}
 std::string to_json(const ReloadResult &result);
 

@@ -10,8 +10,10 @@
 #include "daemon/api/json.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/api/report_names.hpp"
+#include "daemon/api/script_trial.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/options/version.hpp"
+#include "daemon/parent/trial_refusal.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -54,6 +56,9 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
   control_service_.serve(running_source_path, "", [this](const HttpRequest &, const HttpServer::Respond &respond) {
     respond({200, std::string{source_of(configurations_.running())}, "application/octet-stream"});
   });
+  control_service_.serve(
+      std::string{script_trial_path}, "Try",
+      [this](const HttpRequest &request, const HttpServer::Respond &respond) { try_script(request, respond); });
   control_service_.serve("/v1/report", "Report", [this](const HttpRequest &, HttpServer::Respond respond) {
     report_writer_.request(children_[ChildKind::vrrp], std::move(respond));
   });
@@ -174,10 +179,24 @@ void OperatorApi::send_own_status() {
   status_service_.pass_on("parent", record::to_json(report));
 }
 
-void OperatorApi::execute(ChildKind kind, ControlCommand order, ReplyCallback answer) {
+ControlChannel *OperatorApi::command_channel(ChildKind kind) const {
   const auto &child = children_[kind];
   const bool runs = child.running() && child.started && !child.retired && !children_.is_stopping();
-  orders_.submit(kind, runs ? child.channel.get() : nullptr, std::move(order),
+  return runs ? child.channel.get() : nullptr;
+}
+
+void OperatorApi::try_script(const HttpRequest &request, const HttpServer::Respond &respond) {
+  const auto body = read_json(request.body);
+  const std::string name{get_string(as_object(body), "script")};
+  const auto answer = [respond](const CommandReply &reply) { respond(to_http(reply)); };
+  if (const auto refusal = trial_refusal(configurations_.running(), name)) return answer(*refusal);
+  if (!children_.is_needed(ChildKind::vrrp)) return answer({409, untracked_script_text(name)});
+  orders_.submit(ChildKind::vrrp, command_channel(ChildKind::vrrp), {request.target, name, {}, request.process},
+                 answer);
+}
+
+void OperatorApi::execute(ChildKind kind, ControlCommand order, ReplyCallback answer) {
+  orders_.submit(kind, command_channel(kind), std::move(order),
                  [this, answer = std::move(answer)](const CommandReply &reply) {
                    status_service_.pass_on(outdated_name, {});
                    order_store_.when_written([answer, reply](bool written) {

@@ -71,7 +71,10 @@ class OperatorApi {
   void on_status(Child &child, const std::string &what, std::string report);
   std::vector<Problem> problems_with(const Child &child) const;
   void send_own_status();
+  /// Returns null if the child cannot take a command.
+  ControlChannel *command_channel(ChildKind kind) const;
   void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
+  void try_script(const HttpRequest &request, const HttpServer::Respond &respond);
   void preview(const HttpRequest &request, const HttpServer::Respond &respond);
   void begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
                      const HttpServer::Respond &respond);

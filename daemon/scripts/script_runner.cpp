@@ -66,6 +66,7 @@ struct ScriptRunner::Run {
   std::optional<base::Instant> timed_out;
   bool by_shell = false;
   bool is_tied = false;
+  bool is_redirected = false;
   std::unique_ptr<CrashSignal> crash_signal;
   base::Descriptor pidfd;
   boost::asio::steady_timer timer;
@@ -86,9 +87,22 @@ ScriptRunner::~ScriptRunner() {
 }
 
 void ScriptRunner::run(const base::Command &command, base::Duration timeout, Done done) {
+  submit(command, timeout, {}, std::move(done));
+}
+
+void ScriptRunner::run_redirected(const base::Command &command, base::Duration timeout, Redirections streams,
+                                  Done done) {
+  submit(command, timeout, std::move(streams), std::move(done))->is_redirected = true;
+}
+
+ScriptRunner::Position ScriptRunner::submit(const base::Command &command, base::Duration timeout, Redirections streams,
+                                            Done done) {
   const auto run = runs_.emplace(runs_.end(), io_, command, timeout, std::move(done));
-  run->start = starter_.start(request_for(command, timeout), on_started(run));
+  auto request = request_for(command, timeout);
+  request.streams = std::move(streams);
+  run->start = starter_.start(std::move(request), on_started(run));
   if (timeout > base::Duration::zero()) arm(run, timeout, SIGTERM);
+  return run;
 }
 
 void ScriptRunner::run_tied(const base::Command &command, Done done) {
@@ -191,7 +205,7 @@ bool ScriptRunner::collect(Position run) {
 void ScriptRunner::finish(Position run, base::RunResult result) {
   if (run->timed_out && !has_survived_timeout(result, base::Clock::now() - *run->timed_out))
     result.kind = base::RunResult::Kind::timed_out;
-  unrunnable_.note(run->script, result);
+  if (!run->is_redirected) unrunnable_.note(run->script, result);
   const auto done = std::move(run->done);
   runs_.erase(run);
   if (done) done(result);

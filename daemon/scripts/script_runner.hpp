@@ -51,6 +51,8 @@ class ScriptRunner final : public base::ScriptRunner {
   void run(const base::Command &command, base::Duration timeout, Done done) override;
   void run_tied(const base::Command &command, Done done) override;
   void run_detached(const base::Command &command) override;
+  /// Like run(), with other standard streams than /dev/null. The result does not change unrunnable().
+  void run_redirected(const base::Command &command, base::Duration timeout, Redirections streams, Done done);
   /// Lets the scripts of run_tied() outlive this process, whose instances another one continues.
   void untie();
 
@@ -66,6 +68,7 @@ class ScriptRunner final : public base::ScriptRunner {
   struct Run;
   using Position = std::list<Run>::iterator;
 
+  Position submit(const base::Command &command, base::Duration timeout, Redirections streams, Done done);
   StartRequest request_for(const base::Command &command, base::Duration timeout) const;
   ScriptStarter::Started on_started(Position run);
   void begin(Position run, base::Spawned spawned);

@@ -28,8 +28,9 @@ base::SystemResult<void> StartContext::open() {
 StartResult StartContext::spawn(base::Spawner &spawner, const StartRequest &request,
                                 base::StartingChild *starting) const {
   if (const auto probed = base::probe_for_shortage(); !probed) return base::unexpected(probed.error());
-  return spawner.spawn(
-      {&request.command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, starting});
+  const auto borrow = [](const SharedFd &stream) { return stream ? stream->borrow() : base::Fd{}; };
+  return spawner.spawn({&request.command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd,
+                        starting, borrow(request.streams.input), borrow(request.streams.output)});
 }
 
 /// `request` and `result` belong to the thread from the post of `wakeup` until it sets `has_result`.
@@ -47,6 +48,7 @@ struct StarterThread::Shared {
       if (sem_wait(&wakeup) != 0) continue;
       if (closed) return;
       result = context->spawn(spawner, request, &child);
+      request.streams = {};
       has_result = true;
       while (eventfd_write(context->done.number(), 1) != 0 && !closed)
         std::this_thread::sleep_for(base::Retry::first_delay);

@@ -16,11 +16,21 @@
 
 namespace sempervivum::daemon {
 
+/// A start keeps its descriptors open for as long as its thread needs them.
+using SharedFd = std::shared_ptr<const base::UniqueFd>;
+
+/// Each is null for /dev/null.
+struct Redirections {
+  SharedFd input{};
+  SharedFd output{};
+};
+
 /// base::SpawnRequest describes the members.
 struct StartRequest {
   base::Command command;
   std::chrono::seconds time_limit{0};
   bool want_pidfd = true;
+  Redirections streams{};
 };
 
 using StartResult = base::SystemResult<base::Spawned>;

@@ -135,6 +135,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (result.lacked_resources()) return postpone(result.code);
     // The file may be in the middle of its replacement, so the first run that finds it unusable has no result.
     const auto before = std::exchange(last_run_, result);
+    if (result.is_unrunnable() && before != result)
+      monitor_.log_.warning("Track script {0} checks nothing; 'keepalivedctl try {0}' shows why", plan_.name);
     if (result.is_unrunnable() && before && !before->is_unrunnable()) return;
     report(result.is_unrunnable() ? base::RunResult{} : result);
   }
@@ -154,7 +156,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code)) {
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
       if (!shell_status_meaning(result).empty())
-        monitor_.log_.warning("Track script {}: {}", plan_.name, describe(result));
+        monitor_.log_.warning("Track script {0}: {1}; 'keepalivedctl try {0}' shows its output", plan_.name,
+                              describe(result));
     }
     result_from_ = began_;
     if (tracker_.report(result.ok())) report_change(result);

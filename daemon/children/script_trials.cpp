@@ -1,0 +1,110 @@
+#include "daemon/children/script_trials.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <utility>
+
+#include "daemon/api/script_trial.hpp"
+#include "daemon/scripts/output_pipe.hpp"
+#include "vrrp/track/script_monitor.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+TrialEnd trial_end(const base::RunResult &run) {
+  using Kind = base::RunResult::Kind;
+  switch (run.kind) {
+    case Kind::exited: return TrialEnd::exited;
+    case Kind::signalled: return TrialEnd::signalled;
+    case Kind::timed_out: return TrialEnd::timed_out;
+    case Kind::not_started:
+    case Kind::shell_failed: break;
+  }
+  return TrialEnd::not_run;
+}
+
+CommandReply trial_shortage_reply(const base::SystemError &error) { return {503, "cannot " + error.message() + "\n"}; }
+
+}  // namespace
+
+class ScriptTrials::Trial {
+ public:
+  Trial(boost::asio::io_context &io, ScriptRunner &runner, const vrrp::ScriptPlan &script, ReplyCallback answer)
+      : result_{.script = script.name,
+                .path = script.command.path,
+                .uid = script.command.user,
+                .gid = script.command.group,
+                .timeout = std::chrono::duration<double>{script.timeout}.count()},
+        answer_{std::move(answer)},
+        pipe_{io, runner, script.command},
+        wait_limit_{io} {}
+
+  bool is_running() const { return is_running_; }
+  bool is_over() const { return !is_running_ && !pipe_.is_open(); }
+
+  void begin(ScriptRunner &runner, const vrrp::ScriptPlan &script) {
+    auto output = pipe_.open();
+    if (!output) return std::exchange(answer_, nullptr)(trial_shortage_reply(output.error()));
+    is_running_ = true;
+    runner.run_redirected(script.command, script.timeout, {.output = std::move(*output)},
+                          lifeline_.guard([this](const base::RunResult &run) { on_end(run); }));
+    lifeline_.call_after(wait_limit_, script_trial_wait, [this] { reply("it still runs, and try waits no longer"); });
+  }
+
+  /// Does nothing if the client has its reply.
+  void reply(std::string text) {
+    if (!answer_) return;
+    auto output = pipe_.release();
+    if (output.omitted == 0) output.start += std::exchange(output.end, {});
+    auto result = std::exchange(result_, {});
+    result.seconds = std::chrono::duration<double>{base::Clock::now() - began_}.count();
+    result.text = std::move(text);
+    result.output = std::move(output.start);
+    result.omitted_bytes = output.omitted;
+    result.output_end = std::move(output.end);
+    std::exchange(answer_, nullptr)({200, record::to_json(result)});
+  }
+
+ private:
+  void on_end(const base::RunResult &run) {
+    is_running_ = false;
+    wait_limit_.cancel();
+    if (answer_ && run.lacked_resources())
+      return std::exchange(answer_, nullptr)(trial_shortage_reply({run.code, "start " + result_.path}));
+    result_.ok = run.ok();
+    result_.result = trial_end(run);
+    if (result_.result == TrialEnd::exited) result_.exit_status = run.code;
+    if (result_.result == TrialEnd::signalled) result_.signal = run.code;
+    reply(vrrp::describe(run));
+  }
+
+  ScriptTrial result_;
+  ReplyCallback answer_;
+  base::Instant began_ = base::Clock::now();
+  bool is_running_ = false;
+  OutputPipe pipe_;
+  boost::asio::steady_timer wait_limit_;
+  base::Lifeline lifeline_;
+};
+
+ScriptTrials::ScriptTrials(boost::asio::io_context &io, ScriptRunner &runner) : io_{io}, runner_{runner} {}
+
+ScriptTrials::~ScriptTrials() = default;
+
+void ScriptTrials::begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts,
+                         const ReplyCallback &answer) {
+  const auto script = std::ranges::find(scripts, order.body, &vrrp::ScriptPlan::name);
+  if (script == scripts.end()) return answer({409, untracked_script_text(order.body)});
+  trials_.remove_if([](const Trial &trial) { return trial.is_over(); });
+  if (std::cmp_greater_equal(std::ranges::count_if(trials_, &Trial::is_running), max_running))
+    return answer({503, fmt::format("{} scripts are being tried already: wait until one has ended\n", max_running)});
+  trials_.emplace_back(io_, runner_, *script, answer).begin(runner_, *script);
+}
+
+void ScriptTrials::stop() {
+  for (auto &trial : trials_) trial.reply("it still runs, but the VRRP process stops");
+}
+
+}  // namespace sempervivum::daemon

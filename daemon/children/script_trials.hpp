@@ -1,0 +1,42 @@
+/// Runs a vrrp_script once for `keepalivedctl try SCRIPT`, and replies with its output and its result.
+///
+/// The run uses the runner, the command and the timeout of the ordinary runs, but no tracker sees its result. Neither a
+/// reload nor a client that goes away ends it, because a script that is interrupted may leave its work half done.
+///
+/// Thread: that of the io_context.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <cstddef>
+#include <list>
+#include <span>
+
+#include "daemon/ipc/order.hpp"
+#include "daemon/scripts/script_runner.hpp"
+#include "vrrp/plan/plan.hpp"
+
+namespace sempervivum::daemon {
+
+class ScriptTrials {
+ public:
+  /// Each trial holds a connection of control.sock, and half of those stay free for other commands.
+  static constexpr std::size_t max_running = 4;
+
+  ScriptTrials(boost::asio::io_context &io, ScriptRunner &runner);
+  ~ScriptTrials();
+
+  /// The body of `order` is the script's name. `scripts` are those that the process runs.
+  void begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts, const ReplyCallback &answer);
+  /// Replies for the scripts that still run, with their output so far.
+  void stop();
+
+ private:
+  class Trial;
+
+  boost::asio::io_context &io_;
+  ScriptRunner &runner_;
+  /// A trial stays for as long as its script runs or its pipe is open, and is removed by a later begin().
+  std::list<Trial> trials_;
+};
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,101 @@
+"""keepalivedctl try SCRIPT: the daemon runs a vrrp_script once as it always does, and the run does not count."""
+
+import json
+
+import pytest
+
+from failover_test import Command
+from lab import config
+from status_test import CTL, ctl, ctl_beside
+
+SCRIPT = "/run/lab/check"
+# Only the output of a try is a pipe, so an ordinary run ends at this line.
+ONLY_IN_A_TRY = "[ -p /dev/stdout ] || exit 0\n"
+CONTEXT = "id; env; pwd; umask; nice; cat /proc/self/limits; grep -E '^(Cap|SigIgn)' /proc/self/status; readlink /proc/self/ns/net"
+
+
+@pytest.fixture
+def node(lab, binaries):
+    return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
+
+
+def start(node, body, *lines, others=()):
+    node.namespace.write(SCRIPT, "#!/bin/sh\n" + body, mode=0o755)
+    script = config.block("vrrp_script chk", f"script {SCRIPT}", "interval 60", "user nobody", *lines)
+    node.start(config.whole(script, *others, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"))))
+    node.daemon.wait_state("MASTER")
+
+
+def wait_for_file(node, name):
+    node.lab.watch.look(node.namespace.path(name).exists, 5, name)
+
+
+def test_a_try_runs_like_an_ordinary_run_and_does_not_count(node):
+    start(node, f"context=$({CONTEXT})\n"
+                '[ -p /dev/stdout ] || { echo "$context" >/tmp/ordinary; exit 0; }\n'
+                'echo "$context"; echo failed >/dev/stderr; exit 7\n')
+    status, text, _ = ctl(node, "try", "chk", "--json")
+    run = json.loads(text)
+    assert (status, run["ok"], run["result"], run["exit_status"]) == (1, False, "exited", 7)
+    assert "(nobody)" in run["output"]
+    assert run["output"] == node.namespace.path("/tmp/ordinary").read_text() + "failed\n"
+    instance = json.loads(ctl(node, "--json")[1])["instances"][0]
+    assert (instance["state"], instance["tracked"][0]["ok"]) == ("MASTER", True)
+    assert ctl(node, "try", "chk", user=65534) == (1, "", "keepalivedctl: permission denied: this command requires root\n")
+
+
+def test_long_output_is_cut_and_escaped(node):
+    start(node, ONLY_IN_A_TRY + r"printf '\033[2Jfirst\n'; yes | head -c 20000000; echo last")
+    status, text, _ = ctl(node, "try", "chk")
+    assert status == 0 and len(text) < 300_000
+    assert "  | \\x1b[2Jfirst\n" in text and "bytes are left out" in text and "  | last\nsucceeds after" in text
+
+
+def test_a_script_times_out_in_spite_of_endless_output(node):
+    start(node, ONLY_IN_A_TRY + "exec yes", "timeout 0.3")
+    status, text, _ = ctl(node, "try", "chk", "--json")
+    assert (status, json.loads(text)["result"]) == (1, "timed_out")
+
+
+@pytest.mark.parametrize("ending, status", (("&", 0), ("", 3)), ids=("a service", "the script"))
+def test_a_writer_outlives_the_daemon(node, ending, status):
+    start(node, ONLY_IN_A_TRY + "(touch /tmp/began; until [ -e /tmp/go ]; do sleep 0.02; done\n"
+                f"head -c 5000000 /dev/zero && touch /tmp/written) {ending}\n")
+    command = Command(node, "try", "chk")
+    wait_for_file(node, "/tmp/began")
+    if ending:
+        command.result()
+    node.daemon.stop()
+    assert command.result()[0] == status
+    node.namespace.write("/tmp/go", "")
+    wait_for_file(node, "/tmp/written")
+
+
+def test_four_tries_run_at_once_and_survive_a_reload_and_a_lost_client(node):
+    start(node, ONLY_IN_A_TRY + "echo >>/tmp/runs; until [ -e /tmp/go ]; do sleep 0.02; done")
+    commands = [Command(node, "try", "chk") for _ in range(4)]
+    runs = node.namespace.path("/tmp/runs")
+    node.lab.watch.look(lambda: runs.exists() and len(runs.read_text()) == 4, 5, "four runs")
+    commands.pop().kill()
+    status, _, error = ctl(node, "try", "chk")
+    assert status == 3 and "4 scripts are being tried" in error
+    assert ctl(node, "reload")[0] == 0
+    node.namespace.write("/tmp/go", "")
+    assert [command.result()[0] for command in commands] == [0, 0, 0]
+
+
+def test_try_says_why_a_script_does_not_run(node):
+    start(node, "", others=(config.block("vrrp_script gone", "script /no/such/file"),
+                            config.block("vrrp_script stranger", "script /bin/true", "user no-such-user"),
+                            config.block("vrrp_script idle", "script /bin/true")))
+    for name, expected, words in (("gone", 1, "/no/such/file"), ("stranger", 1, "no-such-user"),
+                                  ("idle", 1, "no instance tracks it"), ("ckh", 2, "has chk, gone, stranger, idle")):
+        status, _, error = ctl(node, "try", name)
+        assert status == expected and words in error, error
+
+
+def test_show_and_the_log_point_to_try(node):
+    start(node, "no-such-command", "weight -10")
+    node.daemon.wait_said("exit status 127 .*'keepalivedctl try chk'")
+    assert "'keepalivedctl try chk'" in ctl(node, "show")[1]
+    assert "no-such-command: not found" in ctl(node, "try", "chk")[1]
