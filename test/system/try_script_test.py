@@ -10,7 +10,7 @@ from status_test import CTL, ctl, ctl_beside
 
 SCRIPT = "/run/lab/check"
 # Only the output of a try is a pipe, so an ordinary run ends at this line.
-ONLY_IN_A_TRY = "[ -p /dev/stdout ] || exit 0\n"
+ONLY_IN_A_TRY = "[ -p /proc/self/fd/1 ] || exit 0\n"
 CONTEXT = "id; env; pwd; umask; nice; cat /proc/self/limits; grep -E '^(Cap|SigIgn)' /proc/self/status; readlink /proc/self/ns/net"
 
 
@@ -31,9 +31,10 @@ def wait_for_file(node, name):
 
 
 def test_a_try_runs_like_an_ordinary_run_and_does_not_count(node):
+    """/proc/self/fd/2 is the target of /dev/stderr."""
     start(node, f"context=$({CONTEXT})\n"
-                '[ -p /dev/stdout ] || { echo "$context" >/tmp/ordinary; exit 0; }\n'
-                'echo "$context"; echo failed >/dev/stderr; exit 7\n')
+                '[ -p /proc/self/fd/1 ] || { echo "$context" >/tmp/ordinary; exit 0; }\n'
+                'echo "$context"; echo failed >/proc/self/fd/2; exit 7\n')
     status, text, _ = ctl(node, "try", "chk", "--json")
     run = json.loads(text)
     assert (status, run["ok"], run["result"], run["exit_status"]) == (1, False, "exited", 7)
@@ -59,8 +60,8 @@ def test_a_script_times_out_in_spite_of_endless_output(node):
 
 @pytest.mark.parametrize("ending, status", (("&", 0), ("", 3)), ids=("a service", "the script"))
 def test_a_writer_outlives_the_daemon(node, ending, status):
-    start(node, ONLY_IN_A_TRY + "(touch /tmp/began; until [ -e /tmp/go ]; do sleep 0.02; done\n"
-                f"head -c 5000000 /dev/zero && touch /tmp/written) {ending}\n")
+    writer = "touch /tmp/began; until [ -e /tmp/go ]; do sleep 0.02; done; head -c 5000000 /dev/zero && touch /tmp/written"
+    start(node, ONLY_IN_A_TRY + f"({writer}) {ending}\n")
     command = Command(node, "try", "chk")
     wait_for_file(node, "/tmp/began")
     if ending:
@@ -88,7 +89,7 @@ def test_try_says_why_a_script_does_not_run(node):
     start(node, "", others=(config.block("vrrp_script gone", "script /no/such/file"),
                             config.block("vrrp_script stranger", "script /bin/true", "user no-such-user"),
                             config.block("vrrp_script idle", "script /bin/true")))
-    for name, expected, words in (("gone", 1, "/no/such/file"), ("stranger", 1, "no-such-user"),
+    for name, expected, words in (("gone", 1, "/no/such/file"), ("stranger", 1, "user or group does not exist"),
                                   ("idle", 1, "no instance tracks it"), ("ckh", 2, "has chk, gone, stranger, idle")):
         status, _, error = ctl(node, "try", name)
         assert status == expected and words in error, error
@@ -98,4 +99,4 @@ def test_show_and_the_log_point_to_try(node):
     start(node, "no-such-command", "weight -10")
     node.daemon.wait_said("exit status 127 .*'keepalivedctl try chk'")
     assert "'keepalivedctl try chk'" in ctl(node, "show")[1]
-    assert "no-such-command: not found" in ctl(node, "try", "chk")[1]
+    assert "2: no-such-command: " in ctl(node, "try", "chk")[1]
