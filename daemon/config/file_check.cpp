@@ -12,6 +12,7 @@
 
 #include "base/host_name.hpp"
 #include "daemon/config/host_facts.hpp"
+#include "daemon/config/piped_files.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
 namespace sempervivum::daemon {
@@ -67,7 +68,8 @@ parser::Loaded check_file(const std::string &file, const std::string &config_id)
   Options options;
   options.config_file = file;
   options.config_id = config_id;
-  parser::DiskFiles files;
+  PipedFiles files;
+  files.add(file);
   return check_file(options, CheckScope::this_host, files);
 }
 

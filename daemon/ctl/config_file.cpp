@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/host_name.hpp"
+#include "daemon/config/piped_files.hpp"
 #include "parser/cluster/cluster.hpp"
 
 namespace sempervivum::ctl {
@@ -16,7 +17,8 @@ parser::Loaded load_config_file(const std::string &argument) {
   options.source.file = std::move(file);
   options.source.working_directory = std::filesystem::current_path(none).string();
   options.source.built_ins.config_id = config_id.empty() ? parser::config_id_of(base::host_name()) : config_id;
-  parser::DiskFiles files;
+  daemon::PipedFiles files;
+  files.add(options.source.file);
   return parser::load(options, files);
 }
 

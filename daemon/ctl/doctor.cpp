@@ -58,6 +58,15 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   return {};
 }
 
+vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, double now) {
+  constexpr double max_age = 60;
+  vrrp::ReportedState reported{status.state, status.state == vrrp::State::backup && status.master};
+  for (const auto &router : status.heard)
+    if (router.rejected && now - router.at.value_or(0) < max_age)
+      reported.rejected.emplace_back(router.address, *router.rejected);
+  return reported;
+}
+
 /// The daemon's state counts only if it was the same before and after the examination.
 void add_states(const DaemonView &before, Evidence &evidence) {
   for (auto &instance : evidence.instances) {
@@ -65,7 +74,7 @@ void add_states(const DaemonView &before, Evidence &evidence) {
     const auto *status = status_of(evidence.daemon, instance.plan);
     if (status == nullptr) continue;
     instance.changed = instance.changed || (earlier != nullptr && earlier->is_master() != status->is_master());
-    instance.reported = vrrp::ReportedState{status->state, status->state == vrrp::State::backup && status->master};
+    instance.reported = reported_state(*status, evidence.daemon.page->time);
   }
   // An instance without an interface has no VRRP socket.
   if (evidence.daemon.page) evidence.seen.daemon_runs = true;

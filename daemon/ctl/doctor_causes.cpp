@@ -57,7 +57,7 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::maintenance: return "keepalivedctl maintenance off ends it";
     case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
     case ProblemKind::check_dropped:
-    case ProblemKind::script_unusable: return "repair the script, and run keepalivedctl reload";
+    case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
     case ProblemKind::past_split_brain:
     case ProblemKind::near_failover: return "keepalivedctl events shows what happened";
@@ -86,7 +86,9 @@ std::string failing_master_help(const InstanceStatus &instance) {
   const auto why =
       instance.nopreempt
           ? std::string{"this node has nopreempt, and a peer that has it too ignores a lowered priority"}
-          : fmt::format("a peer takes over only with a priority above {}", instance.priority.effective.value());
+          : fmt::format(
+                "a peer takes over only with a priority above {}, and not with nopreempt or during its preempt_delay",
+                instance.priority.effective.value());
   return why +
          "; without a weight a failure always moves the VIP\n"
          "the peers cannot be seen from this host: keepalivedctl -H HOST,... shows them, and keepalivedctl failover "
@@ -206,6 +208,7 @@ class CauseList {
 
   void note_symptoms(const InstanceStatus &status) {
     if (status.state == vrrp::State::fault && !status.maintenance) symptoms_.in_fault.insert(status.name);
+    if (!status.dropped_trackers.empty()) symptoms_.lacks_tracker.insert(status.name);
     symptoms_.broken_scripts.insert(status.dropped_trackers.begin(), status.dropped_trackers.end());
     for (const auto &tracker : status.tracked)
       if (tracker.ok == false || tracker.cannot_run) symptoms_.broken_scripts.insert(tracker.name);

@@ -26,6 +26,7 @@ enum class Explains : std::uint8_t {
   fault,
   two_masters,
   broken_script,
+  dropped_tracker,
   failing_master
 };
 
@@ -62,8 +63,10 @@ Explains explained_by(FindingId id) {
     case FindingId::script_not_executable:
     case FindingId::interpreter_not_found:
     case FindingId::script_unsafe: return Explains::broken_script;
-    case FindingId::weight_without_effect:
     case FindingId::weight_ignored:
+    case FindingId::defined_later:
+    case FindingId::unknown_tracked_object: return Explains::dropped_tracker;
+    case FindingId::weight_without_effect:
     case FindingId::small_weight: return Explains::failing_master;
     default: return Explains::nothing;
   }
@@ -73,9 +76,10 @@ bool is_file_error(const FileFinding &finding) { return kind_of(finding.id).seve
 
 /// Returns whether a service can be dead because of it while nothing on this host shows a symptom.
 bool can_hide_an_outage(FindingId id) {
-  return id == FindingId::unused_script || id == FindingId::shell_syntax || id == FindingId::unquoted_command ||
-         id == FindingId::weight_without_effect || id == FindingId::weight_ignored ||
-         id == FindingId::strict_unreachable || id == FindingId::include_no_match || id == FindingId::include_skipped;
+  return id == FindingId::unused_script || id == FindingId::vip_is_only_address || id == FindingId::shell_syntax ||
+         id == FindingId::unquoted_command || id == FindingId::weight_without_effect ||
+         id == FindingId::weight_ignored || id == FindingId::strict_unreachable || id == FindingId::include_no_match ||
+         id == FindingId::include_skipped;
 }
 
 /// Returns nothing if the finding explains none of the symptoms.
@@ -87,6 +91,7 @@ std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &find
     case Explains::missing_vip: return certain(symptoms.lacks_vip.contains(instance));
     case Explains::fault: return certain(symptoms.in_fault.contains(instance));
     case Explains::broken_script: return certain(symptoms.broken_scripts.contains(finding.script));
+    case Explains::dropped_tracker: return certain(symptoms.lacks_tracker.contains(instance));
     case Explains::failing_master:
       if (!symptoms.failing_master.contains(instance) && !symptoms.failing_on_master.contains(finding.script)) break;
       return Rank::suspect;

@@ -19,7 +19,7 @@ bool has_error(std::span<const FileFinding> findings);
 /// What was seen on this host.
 struct Symptoms {
   /// The names of instances.
-  std::set<std::string> lacks_vip, in_fault, two_masters, failing_master;
+  std::set<std::string> lacks_vip, in_fault, two_masters, failing_master, lacks_tracker;
   /// The names of trackers that fail or do not run, and of those that fail on a master.
   std::set<std::string> broken_scripts, failing_on_master;
   /// Strict mode drops the packets to a VIP at which there is a service.

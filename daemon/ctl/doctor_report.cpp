@@ -83,6 +83,15 @@ std::string port_list(const std::set<std::uint16_t> &ports) {
   return fmt::format("{}{}", fmt::join(listed, " "), listed.size() < ports.size() ? " and more" : "");
 }
 
+/// Returns the ports that are open at an IPv4 address only if their sockets do not have IPV6_V6ONLY.
+std::set<std::uint16_t> ports_open_by_ipv6(const base::IpAddress &vip, const vrrp::Observation &seen) {
+  auto ports = vrrp::open_ports(vip, seen);
+  std::erase_if(ports, [&](std::uint16_t port) {
+    return seen.listeners.contains({vip, port}) || seen.listeners.contains({base::IpAddress::any(vip.family()), port});
+  });
+  return ports;
+}
+
 /// This is only a note, because a router, a director or a service on UDP needs no TCP port.
 std::string no_port_note(const base::IpAddress &vip, const vrrp::Observation &seen) {
   std::set<std::uint16_t> elsewhere;
@@ -108,6 +117,8 @@ void describe_service(const Evidence &evidence, DoctorReport &report) {
   report.not_examined.push_back(fmt::format("whether the service answers{}; TCP ports open at {}: {}",
                                             is_tracked ? "" : ", which no check tracks", vip.to_string(),
                                             port_list(ports)));
+  if (const auto doubtful = ports_open_by_ipv6(vip, evidence.seen); !doubtful.empty())
+    report.not_examined.push_back("whether these ports, which are bound to ::, accept IPv4: " + port_list(doubtful));
   if (plan.vip_use.traffic == vrrp::VipTraffic::accepted && ports.size() == ports.count(vrrp::ssh_port))
     report.notes.push_back({plan.name, no_port_note(vip, evidence.seen)});
   report.not_examined.emplace_back("whether this host's packet filter lets clients reach those ports");

@@ -142,13 +142,13 @@ class HostCheck {
     if (facts.verdict == Verdict::fine) return;
     // The first word after an unquoted command is read as a user name.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
-    auto &finding = diagnostics_.add(
-        finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
-        fmt::format("script {} is {}: {}", masked_command(given.argv).front(), runs ? "not safe" : "not used",
-                    facts.reason),
-        swallowed ? fmt::format("`{}` is read as a user name: put the command and its arguments in quotes",
-                                given.run_as->user)
-                  : std::string{advice(facts.verdict, given)});
+    auto &finding =
+        diagnostics_.add(finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
+                         fmt::format("script {} is {}: {}", masked_command(given.argv).front(),
+                                     runs ? "not safe" : "not used", facts.reason),
+                         swallowed ? std::string{"the word after the command is read as a user name: put the command "
+                                                 "and its arguments in quotes"}
+                                   : std::string{advice(facts.verdict, given)});
     if (has_shell_syntax_as_user(given) || has_shell_syntax_as_program(given)) finding.implied = true;
     // A missing user is reported once, however many scripts need it.
     if (facts.verdict == Verdict::unknown_user && !run_as) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -59,13 +58,34 @@ std::vector<std::string> conceal_arguments(const std::vector<std::string> &argv,
   return shown;
 }
 
-/// The user and group after the command are not masked.
+/// Returns how many of the words after a command, which is the first word, are surely its user and group. After a
+/// command without quotes they may as well be arguments, so only a plain user name counts, and a group of that name.
+std::size_t identity_words(const EscapedWords &split, bool may_be_quoted = true) {
+  const auto &words = split.words;
+  if (split.unterminated || words.size() < 2) return 0;
+  const auto command = words.front().written;
+  const bool is_quoted = may_be_quoted && command.front() == '"' && command.back() == '"';
+  const auto is_account = [is_quoted](std::string_view word) {
+    return !word.starts_with('-') && std::ranges::all_of(word, [is_quoted](char c) {
+      const bool is_plain = (c >= 'a' && c <= 'z') || c == '_' || c == '-';
+      return is_plain || (is_quoted && ((c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || c == '.'));
+    });
+  };
+  if (!is_account(words[1].text)) return 0;
+  return words.size() > 2 && (is_quoted ? is_account(words[2].text) : words[2].text == words[1].text) ? 2 : 1;
+}
+
 std::string conceal_command(std::string_view written, const Conceal &conceal) {
   const auto split = split_escaped(written);
   const auto argv = split.words.empty() ? std::nullopt : split_command(split.words.front().text);
   if (!argv || argv->empty()) return conceal(written);
   auto text = quote_command(conceal_arguments(*argv, conceal));
-  for (auto word = std::next(split.words.begin()); word != split.words.end(); ++word) (text += ' ') += word->written;
+  // A dump quotes every command, but only one with arguments has surely had quotes in the file.
+  const auto shown = identity_words(split, argv->size() > 1);
+  for (std::size_t at = 1; at < split.words.size(); ++at) {
+    const auto word = split.words[at].written;
+    (text += ' ') += at <= shown ? std::string{word} : conceal(word);
+  }
   return text;
 }
 
@@ -211,8 +231,9 @@ class LineMasker {
   /// Returns the range of USER and GROUP.
   ByteRange words_after_command(const ByteRange &values, std::size_t count) const {
     const auto split = count == 0 ? EscapedWords{} : split_escaped(values.of(line_));
-    if (split.unterminated || split.words.size() < 2) return {};
-    const auto &last = split.words[std::min(count, split.words.size() - 1)];
+    const auto shown = std::min(count, identity_words(split));
+    if (shown == 0) return {};
+    const auto &last = split.words[shown];
     return {values.begin + split.words[1].offset, values.begin + last.offset + last.written.size()};
   }
 

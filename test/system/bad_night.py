@@ -205,6 +205,13 @@ def different_versions(pair):
     pair.start(None, None)
 
 
+@way(a="advert-refused", b="advert-refused", says="advertisement interval mismatch", splits=True)
+def different_intervals(pair):
+    pair.edit(None, *VERSION_2)
+    pair.edit(pair.a, "advert_int 1", "advert_int 2")
+    pair.start(None, None)
+
+
 @way(a="advert-refused", b="advert-refused", says="multicast/unicast mismatch", splits=True)
 def unicast_on_one_node(pair):
     pair.unicast(pair.b, 2, 1)
@@ -264,6 +271,15 @@ def wrong_interface_on_one_node(pair):
 @way(a="unknown-keyword unused-script", says="did you mean `track_script`")
 def misspelt_track_script(pair):
     pair.edit(pair.a, "track_script", "track_scirpt")
+    pair.start()
+    pair.stop_service(pair.a)
+
+
+@way(a="weight-ignored check-dropped", says="is ignored altogether")
+def weight_in_a_sync_group(pair):
+    second = config.instance("advert_int 0.3", config.block("virtual_ipaddress", SECOND_VIP), name="VI_2", vrid=52)
+    pair.files[pair.a] += second + config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
+    pair.edit(pair.a, "timeout 10", "timeout 10\nweight -60")
     pair.start()
     pair.stop_service(pair.a)
 

@@ -193,9 +193,8 @@ class RouterCheck {
     if (router_.route_back != link)
       return fmt::format("the route to {} leaves by {}; route it by {}, or turn rp_filter off", sender_,
                          router_.route_back, link);
-    if (instance_.virtual_links.empty() || !seen_.is_rp_filter_forced) return std::nullopt;
-    return "a VMAC needs it off: sysctl -w net.ipv4.conf.all.rp_filter=0, and correct the file in sysctl.d that sets "
-           "it";
+    if (!is_vmac_filtered(instance_, seen_)) return std::nullopt;
+    return std::string{vmac_rp_filter_help};
   }
 
   void report_filter() {
@@ -218,9 +217,9 @@ class RouterCheck {
     if (refused.empty()) return false;
     // The daemon reports the adverts that reach its socket by itself.
     const bool is_unheard = is_other_group || router_.protocol != advert_protocol(plan_);
-    report(FindingKind::advert_refused, fmt::format("adverts of {} are refused: {}", sender_, refused),
-           fmt::format("{}; compare the nodes' files with keepalivedctl check FILE FILE", refused),
-           is_unheard && shared_vip(plan_, router_) ? "its adverts are refused: " + refused : "");
+    auto finding = refusal_finding(router_.arrival.source, refused);
+    if (is_unheard && shared_vip(plan_, router_)) finding.split_brain = "its adverts are refused: " + refused;
+    result_.add(std::move(finding));
     return true;
   }
 
@@ -295,6 +294,13 @@ bool keeps_advertising(const SeenRouter &router) {
          router.silent_for < 2 * router.interval + std::chrono::milliseconds{300};
 }
 
+DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason) {
+  return {.kind = FindingKind::advert_refused,
+          .other = sender.to_string(),
+          .text = fmt::format("adverts of {} are refused: {}", sender.to_string(), reason),
+          .help = reason + "; compare the nodes' files with keepalivedctl check FILE FILE"};
+}
+
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {
   for (const auto &router : seen.routers)
     if (is_on_link(instance, router) && keeps_advertising(router)) RouterCheck{instance, seen, router, result}.run();
@@ -307,6 +313,15 @@ const SeenRouter *heard_master(const ExaminedInstance &instance, const Observati
     return shared_vip(instance.plan, router) || (has_same_vrid(instance, router) && is_addressed_to(instance, router));
   });
   return found == seen.routers.end() ? nullptr : &*found;
+}
+
+// The route to a sender leaves by the interface below the VMAC. The loose mode drops packets only while the VMAC has
+// no address, so it affects only the adverts that a backup receives there.
+bool is_vmac_filtered(const ExaminedInstance &instance, const Observation &seen) {
+  const auto &plan = instance.plan;
+  if (plan.family != base::Family::ipv4 || instance.virtual_links.empty()) return false;
+  return seen.rp_filter == RpFilter::strict ||
+         (seen.rp_filter == RpFilter::loose && plan.interface != plan.base_interface);
 }
 
 bool must_yield_to(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router) {

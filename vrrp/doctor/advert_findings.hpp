@@ -3,12 +3,20 @@
 /// A finding about another router needs two of its adverts, and the router must still be advertising at the end.
 #pragma once
 
+#include <string>
+#include <string_view>
+
 #include "vrrp/doctor/diagnosis.hpp"
 
 namespace sempervivum::vrrp {
 
+inline constexpr std::string_view vmac_rp_filter_help =
+    "a VMAC needs it off: sysctl -w net.ipv4.conf.all.rp_filter=0, and correct the file in sysctl.d that sets it";
+
 /// Adds the findings and notes about each router on the instance's interface.
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result);
+
+DoctorFinding refusal_finding(const base::IpAddress &sender, const std::string &reason);
 
 /// Returns the router that is master of the instance's VIPs, or has its VRID and sends to this host; null if none was
 /// heard. One advert is enough, because this only explains why another host answers for a VIP.
@@ -16,6 +24,9 @@ const SeenRouter *heard_master(const ExaminedInstance &instance, const Observati
 
 /// Returns whether the instance would step down for this router's last advert, if it were master.
 bool must_yield_to(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router);
+
+/// Returns whether rp_filter drops packets that arrive at the instance's VMAC.
+bool is_vmac_filtered(const ExaminedInstance &instance, const Observation &seen);
 
 bool keeps_advertising(const SeenRouter &router);
 

@@ -25,7 +25,8 @@ class Diagnostician {
   Diagnosis run() {
     check_routers(instance_, seen_, result_);
     if (instance_.has_vip && sent_ == 0) check_silence();
-    if (!sees_master()) check_holders();
+    // One advert does not suffice for a finding of its own.
+    if (!sees_master() || (is_rejected(master_) && result_.findings.empty())) check_holders();
     if (!instance_.has_any_vip && !instance_.has_vip && sent_ == 0 && !seen_.answer_flood) check_absence();
     if (instance_.has_vip || sent_ >= 2) check_listeners();
     if (!sees_master()) check_subnets();
@@ -53,6 +54,12 @@ class Diagnostician {
            std::ranges::any_of(plan_.peers, delivered);
   }
 
+  bool is_rejected(const SeenRouter *router) const {
+    return router != nullptr && instance_.reported &&
+           std::ranges::any_of(instance_.reported->rejected,
+                               [&](const auto &one) { return one.first == router->arrival.source; });
+  }
+
   bool is_backup() const {
     if (instance_.reported) return instance_.is_reported_backup();
     return seen_.daemon_runs && master_ != nullptr && must_yield_to(instance_, seen_, *master_);
@@ -78,7 +85,9 @@ class Diagnostician {
     if (!seen_.daemon_runs) return "no VRRP daemon runs here: start it, or remove the address that it has left behind";
     const auto filter = fmt::format("let IP protocol {} through the output filter", advert_protocol(plan_));
     if (instance_.reported) return filter;
-    return "if the daemon is backup, remove the address; if it is master, see whether it hangs, and " + filter;
+    return "if the file has changed since the daemon read it, reload; if the daemon is backup, remove the "
+           "address\notherwise see whether it hangs, and " +
+           filter;
   }
 
   bool was_sent(const AddressProbe &probe) const { return !seen_.unprobed.contains({probe.link, probe.address}); }
@@ -93,6 +102,9 @@ class Diagnostician {
     result_.lacks_probes = !std::ranges::all_of(instance_.probes, [this](const auto &one) { return was_sent(one); });
     if (result_.lacks_probes)
       result_.notes.emplace_back("a probe could not be sent, so another host may have its VIPs");
+    if (instance_.reported && !instance_.reported->rejected.empty() &&
+        std::ranges::any_of(instance_.probes, [this](const auto &one) { return is_answered(one); }))
+      return report_rejected();
     for (const auto &probe : instance_.probes)
       for (const auto &[address, link, hardware] : seen_.holders) {
         if (address != probe.address || link != probe.link) continue;
@@ -102,6 +114,11 @@ class Diagnostician {
                                          address.to_string(), instance_.has_vip ? " as well" : "", probe.link_name),
                      .help = holder_help()});
       }
+  }
+
+  /// The examination misses a second master whose interval is longer than ours, but the daemon has heard it.
+  void report_rejected() {
+    for (const auto &[sender, reason] : instance_.reported->rejected) result_.add(refusal_finding(sender, reason));
   }
 
   std::string holder_help() const {
@@ -187,6 +204,13 @@ class Diagnostician {
 
 Diagnosis not_examined(std::string why) { return {.notes = {std::move(why)}, .examined = false}; }
 
+Diagnosis diagnose_traffic(const ExaminedInstance &instance, const Observation &seen) {
+  if (instance.changed) return not_examined("a VIP was added or removed during the examination; run doctor again");
+  if (!instance.link_is_up) return not_examined(fmt::format("not examined: {} is down or missing", instance.link_name));
+  if (seen.advert_flood) return not_examined("not examined: too many adverts arrived to read them all");
+  return Diagnostician{instance, seen}.run();
+}
+
 }  // namespace
 
 void Diagnosis::add(DoctorFinding finding) {
@@ -222,10 +246,14 @@ std::set<std::uint16_t> open_ports(const IpAddress &address, const Observation &
 }
 
 Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen) {
-  if (instance.changed) return not_examined("a VIP was added or removed during the examination; run doctor again");
-  if (!instance.link_is_up) return not_examined(fmt::format("not examined: {} is down or missing", instance.link_name));
-  if (seen.advert_flood) return not_examined("not examined: too many adverts arrived to read them all");
-  return Diagnostician{instance, seen}.run();
+  auto result = diagnose_traffic(instance, seen);
+  // This is known also if the VIP comes and goes, which it does on a backup that loses adverts in this way.
+  if (is_vmac_filtered(instance, seen) && !result.has(FindingKind::rp_filter))
+    result.add({.kind = FindingKind::rp_filter,
+                .is_error = instance.changed,
+                .text = "the reverse path filter (rp_filter) is on, and drops packets that arrive at the VMAC",
+                .help = std::string{vmac_rp_filter_help}});
+  return result;
 }
 
 }  // namespace sempervivum::vrrp

@@ -281,7 +281,7 @@ class Examination {
 
   void conclude(base::Instant end, std::uint64_t drops) {
     seen_.reverse_path_drops = drops;
-    seen_.is_rp_filter_forced = drops > 0 && is_rp_filter_forced();
+    seen_.rp_filter = global_rp_filter();
     for (auto &[key, router] : routers_) {
       const auto &sender = router.arrival.source;
       router.link_name = name_of_link(router.link);

@@ -67,10 +67,11 @@ std::uint64_t reverse_path_drops() {
   return 0;
 }
 
-bool is_rp_filter_forced() {
+RpFilter global_rp_filter() {
   int mode = 0;
   std::ifstream{"/proc/sys/net/ipv4/conf/all/rp_filter"} >> mode;
-  return mode == 1;
+  if (mode == 0) return RpFilter::off;
+  return mode == 1 ? RpFilter::strict : RpFilter::loose;
 }
 
 std::string name_of_link(base::InterfaceIndex link) {

@@ -13,8 +13,7 @@ namespace sempervivum::vrrp {
 /// Returns how many packets rp_filter has dropped in this network namespace.
 std::uint64_t reverse_path_drops();
 
-/// Returns whether net.ipv4.conf.all.rp_filter is 1, which no interface can override with 0.
-bool is_rp_filter_forced();
+RpFilter global_rp_filter();
 
 /// Returns an empty name if there is no such interface.
 std::string name_of_link(base::InterfaceIndex link);

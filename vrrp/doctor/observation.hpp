@@ -41,6 +41,8 @@ struct ReportedState {
   State state = State::init;
   /// It is backup, and hears a master.
   bool follows_master = false;
+  /// The routers whose adverts it has rejected within the last minute, with the reasons.
+  std::vector<std::pair<base::IpAddress, std::string>> rejected{};
 
   bool operator==(const ReportedState &) const = default;
 };
@@ -147,6 +149,9 @@ struct TcpListener {
   auto operator<=>(const TcpListener &) const = default;
 };
 
+/// The values of net.ipv4.conf.all.rp_filter, which no interface can lower.
+enum class RpFilter : std::uint8_t { off, strict, loose };
+
 struct Observation {
   base::Duration duration{};
   std::vector<SeenRouter> routers{};
@@ -163,8 +168,7 @@ struct Observation {
   std::set<base::InterfaceIndex> reflecting{};
   /// The increase of the kernel's counter IPReversePathFilter.
   std::uint64_t reverse_path_drops = 0;
-  /// rp_filter is strict on all interfaces. It is looked up only if it has dropped packets.
-  bool is_rp_filter_forced = false;
+  RpFilter rp_filter = RpFilter::off;
   /// More packets arrived than one examination reads.
   bool advert_flood = false;
   bool answer_flood = false;

@@ -237,7 +237,7 @@ TEST_CASE("arguments that cannot be a secret stay visible, in findings and in re
     CHECK(masked_line(line) == line);
     CHECK(told("vrrp_script s {\n" + line + "\n}\n").find(line) != std::string::npos);
   }
-  CHECK(masked_line(R"(notify_master "/bin/a x"> /tmp/file)") == R"(notify_master "/bin/a *"> /tmp/file)");
+  CHECK(masked_line(R"(notify_master "/bin/a x"> /tmp/file)") == R"(notify_master "/bin/a *"> *********)");
 }
 
 TEST_CASE("arguments that may be a secret are masked, in findings and in reports") {
@@ -275,6 +275,19 @@ TEST_CASE("arguments that may be a secret are masked, in findings and in reports
     CHECK(masked_line(line).find("sesame") == std::string::npos);
     CHECK(told("vrrp_script s {\n" + line + "\n}\n").find("sesame") == std::string::npos);
   }
+}
+
+TEST_CASE("words after a command are masked unless they are surely its user and group") {
+  for (const std::string words :
+       {"/bin/a --token sesame", "/bin/a root sesame", "/usr/bin/curl https://example.org/sesame", "/bin/a sesame1",
+        R"("/bin/sh -c "curl -u a:sesame localhost"")"}) {
+    const auto text = "vrrp_instance A {\nnotify_master " + words + "\n}\n";
+    CAPTURE(words);
+    CHECK(masked_line("notify_master " + words).find("sesame") == std::string::npos);
+    CHECK(told(text).find("sesame") == std::string::npos);
+  }
+  for (const std::string line : {"notify /bin/a www-data www-data", R"(notify "/bin/a" user1 staff)"})
+    CHECK(masked_line(line) == line);
 }
 
 TEST_CASE("values that are not secret stay visible") {

@@ -134,6 +134,11 @@ const Case cases[] = {
     {"the VIP beside a better master", [](Scene &s) { s.master(0); }, "stray-vip"},
     {"the VIP on a reported backup", [](Scene &s) { s.alone().master(0).us.reported = {vrrp::State::backup}; },
      "stray-vip"},
+    {"a second master whose rare adverts the daemon rejects",
+     [](Scene &s) {
+       s.unheard().master().us.reported = {vrrp::State::master, false, {{s.host(2), "wrong interval"}}};
+     },
+     "advert-refused"},
     {"no master", [](Scene &s) { s.alone(); }, "no-master"},
     {"a master with a long interval",
      [](Scene &s) {
@@ -277,7 +282,7 @@ TEST_CASE("the hint for a packet filter depends on the names of tables and chain
 TEST_CASE("the VRID that is suggested is neither heard nor sent") {
   Scene scene{Family::ipv4};
   scene.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
-  CHECK(scene.help().ends_with("such as 53"));
+  CHECK(scene.help().find("such as 53\n") != std::string::npos);
 }
 
 }  // namespace diagnosis_test
