@@ -104,6 +104,22 @@ bool is_service_blocked(const vrrp::InstancePlan &plan, const vrrp::Observation 
   });
 }
 
+/// A VIP that moves again and again defeats the examination, but the daemon knows why it moves.
+Cause state_change(const InstanceStatus &instance) {
+  std::string help;
+  for (const auto &tracker : instance.tracked)
+    if (tracker.since && tracker.kind == vrrp::TrackerKind::script)
+      help += fmt::format("the result of {} last changed with: {}\n", tracker.name, tracker.why);
+  return {"vip-moves",
+          FindingLevel::warning,
+          instance.name,
+          fmt::format("the VIP came or went during the examination; takeovers so far: {}; now {}: {}",
+                      instance.statistics.become_master, to_words(instance.state), instance.why),
+          help + "keepalivedctl events shows each change and its cause",
+          CauseSource::health,
+          Rank::symptom};
+}
+
 bool is_about_adverts(FindingKind kind) {
   return kind == FindingKind::advert_refused || kind == FindingKind::other_vrid ||
          kind == FindingKind::not_heard_there || kind == FindingKind::address_in_use ||
@@ -126,7 +142,10 @@ class CauseList {
     lacks_master_ = lacks_master_ || diagnosis.has(FindingKind::no_master);
     if (!instance.link_is_up || !instance.has_source) symptoms_.in_fault.insert(name);
     symptoms_.is_service_blocked = symptoms_.is_service_blocked || is_service_blocked(instance.plan, evidence_.seen);
-    if (const auto *status = status_of(evidence_.daemon, instance.plan)) add_health(*status, diagnosis);
+    const auto *status = status_of(evidence_.daemon, instance.plan);
+    if (status == nullptr) return;
+    add_health(*status, diagnosis);
+    if (instance.changed) add(state_change(*status));
   }
 
   std::vector<Cause> finish() {

@@ -90,7 +90,11 @@ std::string always_succeeds(const CommandLine &argv) {
   if (argv.back() == "&") return "remove the `&`: a check in the background always succeeds";
   constexpr auto filters = std::to_array<std::string_view>({"wc", "head", "tail", "cut", "tee", "cat", "sed", "tr"});
   const auto pipe = std::find(argv.rbegin(), argv.rend(), "|");
-  if (pipe == argv.rend() || pipe == argv.rbegin()) return {};
+  // In a command substitution it is the output of the pipeline that counts.
+  const auto substitutes = [](std::string_view word) {
+    return word.find("$(") != word.npos || word.find('`') != word.npos;
+  };
+  if (pipe == argv.rend() || pipe == argv.rbegin() || std::ranges::any_of(argv, substitutes)) return {};
   const auto last = std::ranges::find(filters, program_name(*pipe.base()));
   if (last == filters.end()) return {};
   return fmt::format("only the exit status counts, and that of {0} is always 0; remove {0} and its `|`", *last);

@@ -154,6 +154,9 @@ class AddressComparison {
   /// The distance must be less than each weight, or the failure of a check would cause no failover.
   static std::string priority_advice(const Member &member) {
     const auto priorities = member.priorities();
+    constexpr int limit = 254;
+    if (priorities.highest() == limit && priorities.base() < limit)
+      return "weights raise a priority to at most 254; lower the priorities of all nodes by the sum of the weights";
     int distance = 10;
     for (const auto &tracked : priorities.tracked())
       if (tracked.loss() > 0) distance = std::clamp(tracked.loss() - 1, 1, distance);

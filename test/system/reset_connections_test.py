@@ -155,7 +155,7 @@ def test_the_login_that_gives_the_command_is_not_reset(site, protocol, words):
     variable = "SSH_CONNECTION={} {} {} {}".format(*login.getsockname()[:2], vip, PORT)
     # Like sudo, `env -i` keeps the variable from the command.
     text = site.master.run("env", variable, "sh", "-c", f"env -i {CTL} {words} && echo next")
-    assert text.endswith("; 1 connection was reset\nnext\n")
+    assert text.splitlines()[0].endswith("; 1 connection was reset") and text.endswith("\nnext\n")
     site.lab.watch.look(lambda: ended([other]), 5, "the other client is reset")
     assert f":{login.getsockname()[1]}" in site.master.run("ss", "-Htn", "state", "established")
 

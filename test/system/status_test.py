@@ -223,7 +223,7 @@ def test_a_reload_refuses_any_new_error_unless_it_is_forced(lab, node):
     status, said, error = ctl(node, "reload", "--force")
     assert (status, said) == (0, "reloaded\n") and "garp_interval" in error
     lab.watch.until(lambda: page(node)["instances"][0]["priority"]["base"] == 210, 5, "the new priority")
-    assert ctl(node, "health")[0] == 1 and "a reload skipped 1 wrong line" in ctl(node, "health")[1]
+    assert ctl(node, "health")[0] == 1 and "the running configuration has 1 error" in ctl(node, "health")[1]
     node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210))
     assert ctl(node, "reload")[0] == 0
     lab.watch.until(lambda: page(node)["health"] == "ok", 5, "the warning ends")

@@ -156,6 +156,10 @@ class Diagnostician {
 
   /// Without a daemon this is only a warning, because it is the normal state before the first start of a cluster.
   void report_no_master() {
+    if (instance_.reported && instance_.reported->is_starting)
+      return report(FindingKind::no_master, false, "no node is master yet, and this one is still starting",
+                    "it waits for vrrp_startup_delay, its first checks or its link; the other nodes cannot be seen "
+                    "from this host");
     auto text = "no node is master: no advert reaches " + link_name();
     if (!instance_.probes.empty()) text += ", and nobody answers for " + instance_.probes.front().address.to_string();
     report(FindingKind::no_master, seen_.daemon_runs, std::move(text),
@@ -207,6 +211,9 @@ Diagnosis not_examined(std::string why) { return {.notes = {std::move(why)}, .ex
 Diagnosis diagnose_traffic(const ExaminedInstance &instance, const Observation &seen) {
   if (instance.changed) return not_examined("a VIP was added or removed during the examination; run doctor again");
   if (!instance.link_is_up) return not_examined(fmt::format("not examined: {} is down or missing", instance.link_name));
+  if (!instance.port_of.empty())
+    return not_examined(fmt::format("not examined: {0} is a port of {1}, which gets its packets; write interface {1}",
+                                    instance.link_name, instance.port_of));
   if (seen.advert_flood) return not_examined("not examined: too many adverts arrived to read them all");
   return Diagnostician{instance, seen}.run();
 }

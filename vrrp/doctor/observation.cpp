@@ -24,8 +24,8 @@ const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> 
 
 bool has_subnet_of(const Link &link, const base::IpAddress &vip, const Picture &picture, const OwnAddresses &own) {
   return picture.first_address(link.index, [&](const netlink::Address &one) {
-    const netlink::Address beside{.link = link.index, .address = vip, .prefix_length = one.prefix_length};
-    return one.address.family() == vip.family() && !own.is_virtual(one) && network_of(one) == network_of(beside);
+    return one.address.family() == vip.family() && !own.is_virtual(one) &&
+           network_of(one) == netlink::Prefix{netlink::network_address(vip, one.prefix_length), one.prefix_length};
   }) != nullptr;
 }
 
@@ -104,6 +104,9 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
   if (link == nullptr) return examined;
   examined.link = link->index;
   examined.link_name = link->name;
+  if (const auto *upper = picture.link(link->master);
+      upper != nullptr && (upper->kind == "bridge" || upper->kind == "bond"))
+    examined.port_of = upper->name;
   examined.first_address = own.source(link->index, plan.family);
   picture.for_each_address(link->index, [&](const netlink::Address &one) {
     if (one.address.family() == plan.family && !own.is_virtual(one)) examined.own_addresses.push_back(one.address);

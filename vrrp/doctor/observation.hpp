@@ -43,6 +43,8 @@ struct ReportedState {
   bool follows_master = false;
   /// The routers whose adverts it has rejected within the last minute, with the reasons.
   std::vector<std::pair<base::IpAddress, std::string>> rejected{};
+  /// It waits for its startup delay, its first checks or its link.
+  bool is_starting = false;
 
   bool operator==(const ReportedState &) const = default;
 };
@@ -70,6 +72,8 @@ struct ExaminedInstance {
   std::optional<ReportedState> reported{};
   /// The address on `link` from which adverts are sent by default.
   std::optional<base::IpAddress> first_address{};
+  /// The bridge or bond that `link` is a port of, and that gets its packets.
+  std::string port_of{};
 
   bool is_reported_backup() const { return reported && reported->state != State::master; }
   bool operator==(const ExaminedInstance &) const = default;
