@@ -144,6 +144,7 @@ class Engine {
   Failures failures() const;
   /// Returns the vrrp_scripts that run.
   const std::vector<ScriptPlan> &tracked_scripts() const { return plan_.scripts; }
+  ScriptMonitor &script_monitor() { return scripts_; }
   /// Returns the recent inputs of the routers.
   std::vector<RecordedRun> recorded_runs() const { return inputs_.lives(); }
   void clear_counters();

@@ -8,10 +8,12 @@
 
 #include "daemon/api/script_trial.hpp"
 #include "daemon/scripts/output_pipe.hpp"
-#include "vrrp/track/script_monitor.hpp"
 
 namespace sempervivum::daemon {
 namespace {
+
+/// With `exec > >(tee LOG)` the output is written by a process that outlives the script.
+constexpr std::chrono::milliseconds time_for_late_output{150};
 
 TrialEnd trial_end(const base::RunResult &run) {
   using Kind = base::RunResult::Kind;
@@ -31,8 +33,12 @@ CommandReply trial_shortage_reply(const base::SystemError &error) { return {503,
 
 class ScriptTrials::Trial {
  public:
-  Trial(boost::asio::io_context &io, ScriptRunner &runner, const vrrp::ScriptPlan &script, ReplyCallback answer)
-      : result_{.script = script.name,
+  Trial(boost::asio::io_context &io, ScriptRunner &runner, const vrrp::ScriptPlan &script, vrrp::ScriptMonitor &monitor,
+        ReplyCallback answer)
+      : runner_{runner},
+        monitor_{monitor},
+        script_{script},
+        result_{.script = script.name,
                 .path = script.command.path,
                 .uid = script.command.user,
                 .gid = script.command.group,
@@ -42,15 +48,13 @@ class ScriptTrials::Trial {
         wait_limit_{io} {}
 
   bool is_running() const { return is_running_; }
-  bool is_over() const { return !is_running_ && !pipe_.is_open(); }
+  bool is_over() const { return !is_running_ && !answer_ && !pipe_.is_open(); }
 
-  void begin(ScriptRunner &runner, const vrrp::ScriptPlan &script) {
-    auto output = pipe_.open();
-    if (!output) return std::exchange(answer_, nullptr)(trial_shortage_reply(output.error()));
+  void begin() {
     is_running_ = true;
-    runner.run_redirected(script.command, script.timeout, {.output = std::move(*output)},
-                          lifeline_.guard([this](const base::RunResult &run) { on_end(run); }));
     lifeline_.call_after(wait_limit_, script_trial_wait, [this] { reply("it still runs, and try waits no longer"); });
+    if (!monitor_.lend_turn(script_.name, lifeline_.guard([this] { start(); })))
+      refuse({503, script_.name + " is being tried already: wait until that has ended\n"});
   }
 
   /// Does nothing if the client has its reply.
@@ -59,7 +63,7 @@ class ScriptTrials::Trial {
     auto output = pipe_.release();
     if (output.omitted == 0) output.start += std::exchange(output.end, {});
     auto result = std::exchange(result_, {});
-    result.seconds = std::chrono::duration<double>{base::Clock::now() - began_}.count();
+    if (is_running_) result.seconds = base::in_seconds(base::Clock::now() - began_);
     result.text = std::move(text);
     result.output = std::move(output.start);
     result.omitted_bytes = output.omitted;
@@ -68,18 +72,42 @@ class ScriptTrials::Trial {
   }
 
  private:
+  void refuse(const CommandReply &why) {
+    is_running_ = false;
+    std::exchange(answer_, nullptr)(why);
+  }
+
+  void start() {
+    if (!answer_) {
+      is_running_ = false;
+      return monitor_.return_turn(script_.name);
+    }
+    auto output = pipe_.open();
+    if (!output) {
+      monitor_.return_turn(script_.name);
+      return refuse(trial_shortage_reply(output.error()));
+    }
+    began_ = base::Clock::now();
+    runner_.run_redirected(script_.command, script_.timeout, {.output = std::move(*output)},
+                           lifeline_.guard([this](const base::RunResult &run) { on_end(run); }));
+  }
+
   void on_end(const base::RunResult &run) {
     is_running_ = false;
+    monitor_.return_turn(script_.name);
     wait_limit_.cancel();
-    if (answer_ && run.lacked_resources())
-      return std::exchange(answer_, nullptr)(trial_shortage_reply({run.code, "start " + result_.path}));
+    result_.seconds = base::in_seconds(base::Clock::now() - began_);
+    if (answer_ && run.lacked_resources()) return refuse(trial_shortage_reply({run.code, "start " + result_.path}));
     result_.ok = run.ok();
     result_.result = trial_end(run);
     if (result_.result == TrialEnd::exited) result_.exit_status = run.code;
     if (result_.result == TrialEnd::signalled) result_.signal = run.code;
-    reply(vrrp::describe(run));
+    lifeline_.call_after(wait_limit_, time_for_late_output, [this, run] { reply(vrrp::describe(run)); });
   }
 
+  ScriptRunner &runner_;
+  vrrp::ScriptMonitor &monitor_;
+  vrrp::ScriptPlan script_;
   ScriptTrial result_;
   ReplyCallback answer_;
   base::Instant began_ = base::Clock::now();
@@ -94,13 +122,13 @@ ScriptTrials::ScriptTrials(boost::asio::io_context &io, ScriptRunner &runner) : 
 ScriptTrials::~ScriptTrials() = default;
 
 void ScriptTrials::begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts,
-                         const ReplyCallback &answer) {
+                         vrrp::ScriptMonitor &monitor, const ReplyCallback &answer) {
   const auto script = std::ranges::find(scripts, order.body, &vrrp::ScriptPlan::name);
   if (script == scripts.end()) return answer({409, untracked_script_text(order.body)});
   trials_.remove_if([](const Trial &trial) { return trial.is_over(); });
   if (std::cmp_greater_equal(std::ranges::count_if(trials_, &Trial::is_running), max_running))
     return answer({503, fmt::format("{} scripts are being tried already: wait until one has ended\n", max_running)});
-  trials_.emplace_back(io_, runner_, *script, answer).begin(runner_, *script);
+  trials_.emplace_back(io_, runner_, *script, monitor, answer).begin();
 }
 
 void ScriptTrials::stop() {

@@ -1,6 +1,7 @@
 /// Runs a vrrp_script once for `keepalivedctl try SCRIPT`, and replies with its output and its result.
 ///
-/// The run uses the runner, the command and the timeout of the ordinary runs, but no tracker sees its result. Neither a
+/// The run uses the runner, the command and the timeout of the ordinary runs, but no tracker sees its result. It
+/// never overlaps an ordinary run. Neither a
 /// reload nor a client that goes away ends it, because a script that is interrupted may leave its work half done.
 ///
 /// Thread: that of the io_context.
@@ -14,6 +15,7 @@
 #include "daemon/ipc/order.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "vrrp/plan/plan.hpp"
+#include "vrrp/track/script_monitor.hpp"
 
 namespace sempervivum::daemon {
 
@@ -25,8 +27,9 @@ class ScriptTrials {
   ScriptTrials(boost::asio::io_context &io, ScriptRunner &runner);
   ~ScriptTrials();
 
-  /// The body of `order` is the script's name. `scripts` are those that the process runs.
-  void begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts, const ReplyCallback &answer);
+  /// The body of `order` is the script's name. `scripts` are those that `monitor` runs.
+  void begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts, vrrp::ScriptMonitor &monitor,
+             const ReplyCallback &answer);
   /// Replies for the scripts that still run, with their output so far.
   void stop();
 

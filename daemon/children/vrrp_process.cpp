@@ -212,7 +212,8 @@ vrrp::InstanceOverrides VrrpProcess::known_orders(const Configuration &configura
 
 void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
   if (order.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
-  if (order.path == script_trial_path) return trials_.begin(order, engine_->tracked_scripts(), answer);
+  if (order.path == script_trial_path)
+    return trials_.begin(order, engine_->tracked_scripts(), engine_->script_monitor(), answer);
   const auto read = parse_vrrp_command(order);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);

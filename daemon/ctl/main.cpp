@@ -1,11 +1,17 @@
 #include <cstdio>
+#include <cstring>
 #include <exception>
+#include <span>
 
 #include "daemon/ctl/commands.hpp"
 
 int main(int argc, char *argv[]) try {
   using namespace sempervivum::ctl;
-  const auto parsed = parse({argv, static_cast<std::size_t>(argc)});
+  const std::span words{argv, static_cast<std::size_t>(argc)};
+  const auto parsed = parse(words);
+  // A check such as `pgrep -f haproxy` must not find the command `try chk_haproxy`, and succeed because of it.
+  if (parsed.command != nullptr && parsed.command->name == "try")
+    for (char *word : words.subspan(1)) std::memset(word, 0, std::strlen(word));
   std::fputs(parsed.text.c_str(), parsed.status == exit_yes ? stdout : stderr);
   return parsed.command == nullptr ? parsed.status : parsed.command->run(parsed.invocation);
 } catch (const std::exception &error) {

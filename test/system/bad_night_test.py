@@ -5,7 +5,7 @@ import json
 import subprocess
 
 import pytest
-from bad_night import CTL, WAYS, Pair
+from bad_night import CTL, SECOND_VIP, VERSION_2, VIP, WAYS, Pair, password
 
 from lab.daemon import CONFIG
 
@@ -68,3 +68,20 @@ def test_the_same_pair_without_a_fault_is_well(pair):
     assert [(status, report["findings"], report["file"]) for status, report in doctors(pair)] == [(0, [], CONFIG)] * 2
     text = ctl(pair.a, "doctor")[1]
     assert text.startswith("this host is master") and "nothing wrong was seen" in text and "\nnot examined:\n" in text
+    assert ctl(pair.b, "health")[1] == "OK, VI_1 is backup and ready to take over\n"
+    pair.a.namespace.write(CONFIG, pair.files[pair.a] + "no_such_keyword\n")
+    status, text = ctl(pair.a, "check")
+    assert status == 1 and text.startswith(CONFIG) and "no_such_keyword" in text
+
+
+def test_another_cluster_with_our_vrid_and_its_own_password_is_no_second_master(pair):
+    pair.edit(None, *VERSION_2)
+    pair.edit(pair.b, VIP, SECOND_VIP)
+    for node in pair.nodes:
+        pair.add(node, password(node.name))
+    pair.start(None, None)
+    for node in pair.nodes:
+        node.daemon.wait_state("MASTER")
+    pair.a.daemon.wait_said("dropped an advert from 10.9.0.2: wrong password")
+    pair.lab.wait_adverts(2, "b")
+    assert ctl(pair.a, "health")[0] == 0 and not pair.a.daemon.said("split brain")

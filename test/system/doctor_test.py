@@ -134,7 +134,9 @@ def case(*values, quick, name):
 def test_each_cause_is_named(lab, binaries, cause, mode):
     asked = getattr(Site(lab, binaries, *MODES[mode]), cause.replace("-", "_"))()
     status, names, report = doctor(asked)
-    assert (status, names) == (0 if cause == "listens-elsewhere" else 1, [cause]), report
+    if cause == "vrid-in-use" and MODES[mode][0].unicast:
+        cause = "vips-differ"  # A listed peer is no other cluster.
+    assert (status, names) == (0 if cause in ("listens-elsewhere", "vips-differ") else 1, [cause]), report
     if cause == "filtered-here":
         asked.run("sh", "-ec", report["findings"][0]["help"])
         asked.wait_lacks(MODES[mode][0].virtual_address)
@@ -157,6 +159,7 @@ def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
     assert ["no_accept" in note["text"] for note in report["notes"] if note["instance"]] == [True] * ("no_accept" in lines)
     assert [(router["from"], router["priority"], router["instance"]) for router in report["routers"]] == [
         (protocol.address(1), 200, "VI_1")]
+    assert ctl(site.a if kinds[0] == "ours" else site.b, "health")[0] == 0
     assert not site.a.daemon.said("split brain|as well") and site.b.daemon.states() == ["BACKUP"]
 
 
@@ -167,6 +170,8 @@ def test_a_lone_node_has_no_finding_whatever_it_runs(host, texts):  # noqa: F811
         daemon = host.start(text)
         daemon.wait_said("Entering (MASTER|FAULT) STATE")
         assert set(doctor(host)[1]) <= ({"no-master"} if daemon.said("Entering FAULT") else set()), text
+        kinds = {problem["kind"] for problem in json.loads(ctl(host, "health", "--json")[1])["problems"]}
+        assert not kinds & {"no_vip", "vips_differ", "vip_blocked", "stray_vip", "lines_skipped"}, text
         assert daemon.stop() == 0 and not daemon.said("split brain|as well"), text
 
 

@@ -72,17 +72,31 @@ def test_a_writer_outlives_the_daemon(node, ending, status):
     wait_for_file(node, "/tmp/written")
 
 
-def test_four_tries_run_at_once_and_survive_a_reload_and_a_lost_client(node):
-    start(node, ONLY_IN_A_TRY + "echo >>/tmp/runs; until [ -e /tmp/go ]; do sleep 0.02; done")
-    commands = [Command(node, "try", "chk") for _ in range(4)]
-    runs = node.namespace.path("/tmp/runs")
-    node.lab.watch.look(lambda: runs.exists() and len(runs.read_text()) == 4, 5, "four runs")
-    commands.pop().kill()
+def test_a_try_survives_a_reload_and_refuses_a_second_one(node):
+    start(node, ONLY_IN_A_TRY + "touch /tmp/began; until [ -e /tmp/go ]; do sleep 0.02; done")
+    command = Command(node, "try", "chk")
+    wait_for_file(node, "/tmp/began")
     status, _, error = ctl(node, "try", "chk")
-    assert status == 3 and "4 scripts are being tried" in error
+    assert status == 3 and "chk is being tried already" in error
     assert ctl(node, "reload")[0] == 0
     node.namespace.write("/tmp/go", "")
-    assert [command.result()[0] for command in commands] == [0, 0, 0]
+    assert command.result()[0] == 0
+
+
+def test_a_try_never_overlaps_an_ordinary_run(node):
+    start(node, "mkdir /tmp/lock || exit 1; [ -p /proc/self/fd/1 ] || echo >>/tmp/runs; sleep 0.2; rmdir /tmp/lock",
+          "interval 0.25", "timeout 10")
+    assert [ctl(node, "try", "chk")[0] for _ in range(4)] == [0] * 4
+    runs = node.namespace.path("/tmp/runs")
+    before = len(runs.read_text())
+    node.lab.watch.look(lambda: len(runs.read_text()) > before + 1, 5, "the ordinary runs go on")
+    assert "FAULT" not in node.daemon.states()
+
+
+def test_a_search_of_command_lines_does_not_find_the_try(node):
+    start(node, "! cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep 'ctl try [c]hk'")
+    status, text, _ = ctl(node, "try", "chk")
+    assert status == 0, text
 
 
 def test_try_says_why_a_script_does_not_run(node):

@@ -83,7 +83,7 @@ class Diagnostician {
 
   std::string silence_help() const {
     if (!seen_.daemon_runs) return "no VRRP daemon runs here: start it, or remove the address that it has left behind";
-    const auto filter = fmt::format("let IP protocol {} through the output filter", advert_protocol(plan_));
+    auto filter = fmt::format("let IP protocol {} through the output filter", advert_protocol(plan_));
     if (instance_.reported) return filter;
     return "if the file has changed since the daemon read it, reload; if the daemon is backup, remove the "
            "address\notherwise see whether it hangs, and " +
@@ -168,7 +168,7 @@ class Diagnostician {
 
   void check_subnets() {
     for (const auto &probe : instance_.probes)
-      if (!probe.subnet_link.empty())
+      if (!probe.subnet_link.empty() && probe.link == instance_.link)
         report(FindingKind::other_subnet, false,
                fmt::format("{} is configured on {}, and is in the subnet of {}", probe.address.to_string(),
                            probe.link_name, probe.subnet_link),

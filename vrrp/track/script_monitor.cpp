@@ -58,6 +58,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
                  [this](base::Instant) {
                    report({RunKind::timed_out, 0});
                  }},
+        loan_limit_{monitor.timers_, [this](base::Instant) { return_turn(); }},
         retry_{monitor.io_, [this] { run_again(); }} {}
 
   const ScriptPlan &plan() const { return plan_; }
@@ -101,6 +102,25 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     next_run_.cancel();
     timeout_.cancel();
     retry_.reset();
+    is_run_deferred_ = false;
+  }
+
+  bool lend_turn(std::function<void()> begin) {
+    if (borrower_ || loan_limit_.is_armed()) return false;
+    borrower_ = std::move(begin);
+    if (!running_) start_borrower();
+    return true;
+  }
+
+  void start_borrower() {
+    if (!borrower_) return;
+    loan_limit_.arm(base::Clock::now() + plan_.timeout + base::ScriptRunner::kill_delay);
+    std::exchange(borrower_, nullptr)();
+  }
+
+  void return_turn() {
+    loan_limit_.cancel();
+    if (std::exchange(is_run_deferred_, false)) run(base::Clock::now());
   }
 
  private:
@@ -120,12 +140,17 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
 
   void run(base::Instant now) {
     if (running_) return monitor_.log_.info(messages::script_skipped, plan_.name);
+    is_run_deferred_ = loan_limit_.is_armed();
+    if (is_run_deferred_) return;
     running_ = true;
     reported_ = false;
     began_ = now;
     timeout_.arm(now + plan_.timeout + base::ScriptRunner::kill_delay);
     monitor_.runner_.run(plan_.command, plan_.timeout, [weak = weak_from_this()](const base::RunResult &result) {
-      if (const auto self = weak.lock()) self->ended(result);
+      const auto self = weak.lock();
+      if (!self) return;
+      self->ended(result);
+      if (!self->running_) self->start_borrower();
     });
   }
 
@@ -175,6 +200,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   ScriptTracker tracker_;
   event::Alarm next_run_;
   event::Alarm timeout_;
+  /// It is armed while the turn is lent.
+  event::Alarm loan_limit_;
   base::Retry retry_;
   /// The errno that kept the last run from starting, or 0.
   int shortage_ = 0;
@@ -184,6 +211,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::uint64_t early_runs_ = 0;
   bool running_ = false;
   bool reported_ = false;
+  /// The run that waits for its turn, and whether an ordinary run has waited for it.
+  std::function<void()> borrower_;
+  bool is_run_deferred_ = false;
   /// Runs that lacked resources do not count.
   std::optional<base::RunResult> last_run_;
   int last_status_ = 0;
@@ -212,6 +242,8 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     watched->begin(second_run_offset(at, scripts.size(), plan.interval), now);
   }
   recalled_.clear();
+  for (const auto &[name, removed] : before)
+    if (removed) removed->start_borrower();
 }
 
 std::map<std::string, Verdict> ScriptMonitor::verdicts() const {
@@ -222,6 +254,15 @@ std::map<std::string, Verdict> ScriptMonitor::verdicts() const {
 
 void ScriptMonitor::run_now(const std::string &script, base::Instant now) {
   if (const auto at = watched_.find(script); at != watched_.end()) at->second->run_now(now);
+}
+
+bool ScriptMonitor::lend_turn(const std::string &script, std::function<void()> begin) {
+  const auto at = watched_.find(script);
+  return at != watched_.end() && at->second->lend_turn(std::move(begin));
+}
+
+void ScriptMonitor::return_turn(const std::string &script) {
+  if (const auto at = watched_.find(script); at != watched_.end()) at->second->return_turn();
 }
 
 void ScriptMonitor::stop() {

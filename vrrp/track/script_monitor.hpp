@@ -62,6 +62,11 @@ class ScriptMonitor {
   std::map<std::string, Verdict> verdicts() const;
   /// Runs a script ahead of its schedule, which begins anew. Does nothing if it is running or not watched.
   void run_now(const std::string &script, base::Instant now);
+  /// Lets a run that does not count take the place of an ordinary one, because a script need not expect to run twice
+  /// at a time. `begin` is called once no run is in progress. A run that is then due waits for return_turn(), or for
+  /// the script's timeout. Returns false if the turn is lent already, or the script is not watched.
+  [[nodiscard]] bool lend_turn(const std::string &script, std::function<void()> begin);
+  void return_turn(const std::string &script);
   /// Sets the function that is called after each result, and after `Changed`. It may be empty.
   void on_result(std::function<void()> callback) { on_result_ = std::move(callback); }
   /// Starts no more runs, and keeps the verdicts.
