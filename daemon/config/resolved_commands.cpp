@@ -110,7 +110,12 @@ class CommandResolver {
 
   void note_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
     const auto &obstacle = checked.interpreter.obstacle;
-    UnusedScript script{command.argv.front(), obstacle.empty() ? checked.reason : obstacle, tracker};
+    // Every user may read this, and a word such as `PGPASSWORD=...` or a whole command line may stand for the path.
+    const auto &path = command.argv.front();
+    const auto cut = path.find_first_of("= ");
+    const bool may_be_secret = checked.problem == ScriptProblem::not_found && cut != path.npos;
+    UnusedScript script{may_be_secret ? path.substr(0, cut + 1) + "..." : path,
+                        obstacle.empty() ? checked.reason : obstacle, tracker};
     if (std::ranges::find(result_.unused, script) == result_.unused.end()) result_.unused.push_back(std::move(script));
   }
 

@@ -29,6 +29,7 @@ Rank rank_of(const vrrp::DoctorFinding &finding) {
     case FindingKind::address_in_use:
     case FindingKind::vip_unanswered: return Rank::inferred;
     case FindingKind::no_master: return Rank::symptom;
+    case FindingKind::rp_filter: return Rank::seen;
     default: return finding.is_error ? Rank::seen : Rank::other;
   }
 }
@@ -105,11 +106,16 @@ bool is_service_blocked(const vrrp::InstancePlan &plan, const vrrp::Observation 
 }
 
 /// A VIP that moves again and again defeats the examination, but the daemon knows why it moves.
-Cause state_change(const InstanceStatus &instance) {
+Cause state_change(const InstanceStatus &instance, const daemon::StatusPage &page) {
+  // The first result of a script after the start is no change.
+  constexpr double settling_time = 10;
+  constexpr double max_age = 60;
+  const auto oldest = std::max(page.daemon.started.value_or(0) + settling_time, page.time - max_age);
   std::string help;
   for (const auto &tracker : instance.tracked)
-    if (tracker.since && tracker.kind == vrrp::TrackerKind::script)
-      help += fmt::format("the result of {} last changed with: {}\n", tracker.name, tracker.why);
+    if (tracker.since.value_or(0) > oldest && tracker.kind == vrrp::TrackerKind::script)
+      help += fmt::format("the result of {} changed {:.0f} s ago, to {}\n", tracker.name,
+                          page.time - tracker.since.value_or(0), tracker.why);
   return {"vip-moves",
           FindingLevel::warning,
           instance.name,
@@ -145,7 +151,7 @@ class CauseList {
     const auto *status = status_of(evidence_.daemon, instance.plan);
     if (status == nullptr) return;
     add_health(*status, diagnosis);
-    if (instance.changed) add(state_change(*status));
+    if (instance.changed) add(state_change(*status, *evidence_.daemon.page));
   }
 
   std::vector<Cause> finish() {

@@ -399,11 +399,11 @@ def reverse_path_filter(pair):
     pair.start("MASTER", "MASTER")
 
 
-@way(a="not-heard-there", b="rp-filter", says="net.ipv4.conf.all.rp_filter=0", splits=True)
+@way(a="not-heard-there", b="rp-filter", says="net/ipv4/conf/vrrp.51/rp_filter=0", splits=True)
 def reverse_path_filter_with_a_vmac(pair):
     pair.add(None, "use_vmac")
     pair.start()
-    pair.b.run("sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1")
+    pair.b.run("sysctl", "-qw", "net/ipv4/conf/vrrp.51/rp_filter=1")
     pair.b.daemon.wait_state("MASTER")
 
 

@@ -102,11 +102,14 @@ def test_a_search_of_command_lines_does_not_find_the_try(node):
 def test_try_says_why_a_script_does_not_run(node):
     start(node, "", others=(config.block("vrrp_script gone", "script /no/such/file"),
                             config.block("vrrp_script stranger", "script /bin/true", "user no-such-user"),
+                            config.block("vrrp_script assigns", 'script "PASSWORD=sesame true"'),
                             config.block("vrrp_script idle", "script /bin/true")))
     for name, expected, words in (("gone", 1, "/no/such/file"), ("stranger", 1, "user or group does not exist"),
-                                  ("idle", 1, "no instance tracks it"), ("ckh", 2, "has chk, gone, stranger, idle")):
+                                  ("idle", 1, "no instance tracks it"), ("ckh", 2, "has chk, gone, stranger, assigns, idle")):
         status, _, error = ctl(node, "try", name)
         assert status == expected and words in error, error
+    page = ctl(node, "--json")[1]
+    assert "PASSWORD=..." in page and "sesame" not in page
 
 
 def test_show_and_the_log_point_to_try(node):

@@ -193,8 +193,7 @@ class RouterCheck {
     if (router_.route_back != link)
       return fmt::format("the route to {} leaves by {}; route it by {}, or turn rp_filter off", sender_,
                          router_.route_back, link);
-    if (!is_vmac_filtered(instance_, seen_)) return std::nullopt;
-    return std::string{vmac_rp_filter_help};
+    return vmac_filter_help(instance_, seen_);
   }
 
   void report_filter() {
@@ -317,11 +316,18 @@ const SeenRouter *heard_master(const ExaminedInstance &instance, const Observati
 
 // The route to a sender leaves by the interface below the VMAC. The loose mode drops packets only while the VMAC has
 // no address, so it affects only the adverts that a backup receives there.
-bool is_vmac_filtered(const ExaminedInstance &instance, const Observation &seen) {
-  const auto &plan = instance.plan;
-  if (plan.family != base::Family::ipv4 || instance.virtual_links.empty()) return false;
-  return seen.rp_filter == RpFilter::strict ||
-         (seen.rp_filter == RpFilter::loose && plan.interface != plan.base_interface);
+std::optional<std::string> vmac_filter_help(const ExaminedInstance &instance, const Observation &seen) {
+  if (instance.plan.family != base::Family::ipv4) return std::nullopt;
+  for (const auto &vmac : instance.vmacs) {
+    const auto found = seen.rp_filters.find(vmac);
+    const auto mode = found == seen.rp_filters.end() ? RpFilter::off : found->second;
+    if (mode == RpFilter::strict || (mode == RpFilter::loose && instance.plan.interface.view() == vmac))
+      return fmt::format(
+          "sysctl -w net.ipv4.conf.all.rp_filter=0 net/ipv4/conf/{}/rp_filter=0\n"
+          "a VMAC needs it off; correct the file in sysctl.d that sets it",
+          vmac);
+  }
+  return std::nullopt;
 }
 
 bool must_yield_to(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router) {

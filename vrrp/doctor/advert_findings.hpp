@@ -3,15 +3,12 @@
 /// A finding about another router needs two of its adverts, and the router must still be advertising at the end.
 #pragma once
 
+#include <optional>
 #include <string>
-#include <string_view>
 
 #include "vrrp/doctor/diagnosis.hpp"
 
 namespace sempervivum::vrrp {
-
-inline constexpr std::string_view vmac_rp_filter_help =
-    "a VMAC needs it off: sysctl -w net.ipv4.conf.all.rp_filter=0, and correct the file in sysctl.d that sets it";
 
 /// Adds the findings and notes about each router on the instance's interface.
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result);
@@ -25,8 +22,8 @@ const SeenRouter *heard_master(const ExaminedInstance &instance, const Observati
 /// Returns whether the instance would step down for this router's last advert, if it were master.
 bool must_yield_to(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router);
 
-/// Returns whether rp_filter drops packets that arrive at the instance's VMAC.
-bool is_vmac_filtered(const ExaminedInstance &instance, const Observation &seen);
+/// Returns the remedy if rp_filter drops packets that arrive at a VMAC of the instance, and otherwise nothing.
+std::optional<std::string> vmac_filter_help(const ExaminedInstance &instance, const Observation &seen);
 
 bool keeps_advertising(const SeenRouter &router);
 

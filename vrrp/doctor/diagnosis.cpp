@@ -255,11 +255,11 @@ std::set<std::uint16_t> open_ports(const IpAddress &address, const Observation &
 Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen) {
   auto result = diagnose_traffic(instance, seen);
   // This is known also if the VIP comes and goes, which it does on a backup that loses adverts in this way.
-  if (is_vmac_filtered(instance, seen) && !result.has(FindingKind::rp_filter))
+  if (auto help = vmac_filter_help(instance, seen); help && !result.has(FindingKind::rp_filter))
     result.add({.kind = FindingKind::rp_filter,
                 .is_error = instance.changed,
                 .text = "the reverse path filter (rp_filter) is on, and drops packets that arrive at the VMAC",
-                .help = std::string{vmac_rp_filter_help}});
+                .help = std::move(*help)});
   return result;
 }
 

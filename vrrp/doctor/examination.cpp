@@ -114,6 +114,7 @@ class Examination {
     seen_.duration = std::max<base::Duration>(seen_.duration, 3 * plan.router.advert_interval + milliseconds{300});
     links_.insert(instance.link);
     vrids_.insert(plan.router.vrid);
+    for (const auto &vmac : instance.vmacs) seen_.rp_filters[vmac] = rp_filter_of(vmac);
     for (const auto &vip : plan.addresses) vips_.insert(vip.address.address);
     for (const auto &probe : instance.probes) {
       probes_.push_back(probe);
@@ -281,7 +282,6 @@ class Examination {
 
   void conclude(base::Instant end, std::uint64_t drops) {
     seen_.reverse_path_drops = drops;
-    seen_.rp_filter = global_rp_filter();
     for (auto &[key, router] : routers_) {
       const auto &sender = router.arrival.source;
       router.link_name = name_of_link(router.link);

@@ -8,6 +8,7 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/rtnetlink.h>
 
+#include <algorithm>
 #include <array>
 #include <fstream>
 #include <sstream>
@@ -67,9 +68,13 @@ std::uint64_t reverse_path_drops() {
   return 0;
 }
 
-RpFilter global_rp_filter() {
-  int mode = 0;
-  std::ifstream{"/proc/sys/net/ipv4/conf/all/rp_filter"} >> mode;
+RpFilter rp_filter_of(const std::string &link) {
+  const auto value_of = [](const std::string &name) {
+    int value = 0;
+    std::ifstream{"/proc/sys/net/ipv4/conf/" + name + "/rp_filter"} >> value;
+    return value;
+  };
+  const int mode = std::max(value_of("all"), value_of(link));
   if (mode == 0) return RpFilter::off;
   return mode == 1 ? RpFilter::strict : RpFilter::loose;
 }

@@ -13,7 +13,8 @@ namespace sempervivum::vrrp {
 /// Returns how many packets rp_filter has dropped in this network namespace.
 std::uint64_t reverse_path_drops();
 
-RpFilter global_rp_filter();
+/// Returns the mode that applies to an interface: the larger of its own value and that of `all`.
+RpFilter rp_filter_of(const std::string &link);
 
 /// Returns an empty name if there is no such interface.
 std::string name_of_link(base::InterfaceIndex link);

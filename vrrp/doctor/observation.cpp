@@ -34,7 +34,7 @@ std::string other_link_with_subnet(const Link &link, const base::IpAddress &vip,
   std::string name;
   if (vip.is_link_local() || has_subnet_of(link, vip, picture, own)) return name;
   picture.for_each_link([&](const Link &other) {
-    if (!other.has(LinkFlag::loopback) && has_subnet_of(other, vip, picture, own)) name = other.name;
+    if (other.is_up() && !other.has(LinkFlag::loopback) && has_subnet_of(other, vip, picture, own)) name = other.name;
   });
   return name;
 }
@@ -86,8 +86,10 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
   examined.link_is_up = link == nullptr ? plan.base_interface.empty() : link->is_up();
   const auto note_virtual_link = [&](const base::InterfaceName &name) {
     const auto *upper = picture.link(name);
-    if (link != nullptr && upper != nullptr && upper != link && real_link(name.view(), links, picture) == link)
+    if (link != nullptr && upper != nullptr && upper != link && real_link(name.view(), links, picture) == link) {
       examined.virtual_links.insert(upper->index);
+      if (upper->kind == "macvlan") examined.vmacs.insert(upper->name);
+    }
   };
   note_virtual_link(plan.interface);
   examined.has_vip = masters_vip(plan, picture).has_value();

@@ -74,6 +74,8 @@ struct ExaminedInstance {
   std::optional<base::IpAddress> first_address{};
   /// The bridge or bond that `link` is a port of, and that gets its packets.
   std::string port_of{};
+  /// The names of the VMACs among `virtual_links`.
+  std::set<std::string> vmacs{};
 
   bool is_reported_backup() const { return reported && reported->state != State::master; }
   bool operator==(const ExaminedInstance &) const = default;
@@ -153,7 +155,7 @@ struct TcpListener {
   auto operator<=>(const TcpListener &) const = default;
 };
 
-/// The values of net.ipv4.conf.all.rp_filter, which no interface can lower.
+/// The values of the sysctl rp_filter.
 enum class RpFilter : std::uint8_t { off, strict, loose };
 
 struct Observation {
@@ -172,7 +174,8 @@ struct Observation {
   std::set<base::InterfaceIndex> reflecting{};
   /// The increase of the kernel's counter IPReversePathFilter.
   std::uint64_t reverse_path_drops = 0;
-  RpFilter rp_filter = RpFilter::off;
+  /// The mode that applies to each of the instances' VMACs.
+  std::map<std::string, RpFilter> rp_filters{};
   /// More packets arrived than one examination reads.
   bool advert_flood = false;
   bool answer_flood = false;
