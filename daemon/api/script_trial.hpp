@@ -40,10 +40,12 @@ struct ScriptTrial {
   std::string output{};
   std::uint64_t omitted_bytes = 0;
   std::string output_end{};
+  /// The result of the ordinary runs when the try ended; empty if they have none yet.
+  std::optional<bool> ordinary_ok{};
 };
 BOOST_DESCRIBE_STRUCT(ScriptTrial, (),
                       (script, ok, path, uid, gid, timeout, seconds, result, exit_status, signal, text, output,
-                       omitted_bytes, output_end))
+                       omitted_bytes, output_end, ordinary_ok))
 
 /// Returns the reply for a script that could run, but that no instance uses.
 inline std::string untracked_script_text(const std::string &name) {

@@ -99,6 +99,8 @@ class ScriptTrials::Trial {
     result_.seconds = base::in_seconds(base::Clock::now() - began_);
     if (answer_ && run.lacked_resources()) return refuse(trial_shortage_reply({run.code, "start " + result_.path}));
     result_.ok = run.ok();
+    if (const auto verdict = monitor_.verdict(script_.name); verdict != vrrp::Verdict::unknown)
+      result_.ordinary_ok = verdict == vrrp::Verdict::good;
     result_.result = trial_end(run);
     if (result_.result == TrialEnd::exited) result_.exit_status = run.code;
     if (result_.result == TrialEnd::signalled) result_.signal = run.code;

@@ -42,6 +42,10 @@ std::string trial_text(const daemon::ScriptTrial &run) {
   text += fmt::format("{} after {:.3f} s: {}\n", trial_verdict(run), run.seconds, run.text);
   if (run.result == daemon::TrialEnd::not_run)
     text += "the daemon counts a script that cannot be run as successful, so this one checks nothing\n";
+  else if (run.ok && run.ordinary_ok == false)
+    text +=
+        "the ordinary runs have failed so far; if the script searches the process list, it may have found this "
+        "command\n";
   return text;
 }
 

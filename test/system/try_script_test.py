@@ -117,6 +117,8 @@ def test_show_and_the_log_point_to_try(node):
     node.daemon.wait_said("exit status 127 .*'keepalivedctl try chk'")
     assert "'keepalivedctl try chk'" in ctl(node, "show")[1]
     assert "2: no-such-command: " in ctl(node, "try", "chk")[1]
+    node.namespace.write(SCRIPT, "#!/bin/sh\n", mode=0o755)
+    assert "the ordinary runs have failed so far" in ctl(node, "try", "chk")[1]
     node.namespace.write(SCRIPT, "#!/no/such/shell\n", mode=0o755)
     status, text, _ = ctl(node, "try", "chk")
     assert status == 1 and "cannot be run" in text
