@@ -43,6 +43,7 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   auto &instances = evidence.instances;
   for (const auto &one : plan.instances)
     instances.push_back(vrrp::examined_instance(one, plan.links, monitor->picture(), own));
+  vrrp::find_shared_vips(instances);
   auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->picture(), own));
   if (!seen)
     return base::unexpected(seen.error().message() +

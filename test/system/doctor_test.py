@@ -142,6 +142,14 @@ def test_each_cause_is_named(lab, binaries, cause, mode):
         asked.wait_lacks(MODES[mode][0].virtual_address)
 
 
+def test_a_vip_with_a_subnet_of_its_own_is_not_in_a_wider_one_of_another_interface(node):
+    node.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 172.20.0.1/16 dev eth1")
+    text = config.pair(V4, 1, 200)
+    for vip, expected in (("172.20.7.1/24", []), ("172.20.7.1/16", ["other-subnet"]), ("172.20.7.1/32", ["other-subnet"])):
+        node.namespace.write(CONFIG, re.sub(r"10\.9\.0\.100/24", vip, text))
+        assert [name for name in doctor(node)[1] if name != "no-master"] == expected, vip
+
+
 VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_xmit_base"), "no_accept": ("no_accept",)}
 
 

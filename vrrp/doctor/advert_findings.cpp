@@ -145,9 +145,15 @@ class RouterCheck {
   void report_other_vrid(const IpAddress &vip) {
     const auto ours = plan_.router.vrid.value();
     const auto theirs = router_.vrid.value();
+    // The nodes agree if this file has the VIP under that VRID too. It does harm only while the masters differ.
+    const bool is_shared = instance_.vrids_with_same_vip.contains(router_.vrid);
+    if (is_shared && !instance_.has_vip) return;
     const auto what = fmt::format("advertises {} with VRID {}, and ours is {}", vip.to_string(), theirs, ours);
     report(FindingKind::other_vrid, fmt::format("{} {}", sender_, what),
-           fmt::format("set the same virtual_router_id on all nodes: {} or {}", ours, theirs), "it " + what);
+           is_shared ? fmt::format("the instances with VRID {} and {} both have this VIP: keep it in one, on all nodes",
+                                   ours, theirs)
+                     : fmt::format("set the same virtual_router_id on all nodes: {} or {}", ours, theirs),
+           "it " + what);
   }
 
   void report_vrid_in_use() {

@@ -67,6 +67,9 @@ class Diagnostician {
 
   /// Explains why this host has the VIP and sends no advert.
   void check_silence() {
+    const auto is_sent = [this](base::Vrid vrid) { return seen_.sent.contains({instance_.link, plan_.family, vrid}); };
+    // The VIP belongs to another instance, which is master.
+    if (std::ranges::any_of(instance_.vrids_with_same_vip, is_sent)) return;
     if (is_backup())
       return report(
           FindingKind::stray_vip, true, "this host is not master, and has the VIP",
@@ -77,7 +80,9 @@ class Diagnostician {
       return result_.notes.push_back(
           fmt::format("no advert is sent: the unicast_peer {} is down or mistyped, or an output filter drops adverts",
                       plan_.peers.front().address.to_string()));
-    report(FindingKind::adverts_do_not_leave, true, "this host has the VIP, and no advert leaves " + link_name(),
+    report(FindingKind::adverts_do_not_leave, true,
+           fmt::format("this host has the VIP, and no advert with VRID {} leaves {}", plan_.router.vrid.value(),
+                       link_name()),
            silence_help());
   }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -76,6 +77,8 @@ struct ExaminedInstance {
   std::string port_of{};
   /// The names of the VMACs among `virtual_links`.
   std::set<std::string> vmacs{};
+  /// The VRIDs of the file's other instances on `link` that have one of its VIPs. Only keepalivedctl fills it.
+  std::set<base::Vrid> vrids_with_same_vip{};
 
   bool is_reported_backup() const { return reported && reported->state != State::master; }
   bool operator==(const ExaminedInstance &) const = default;
@@ -84,6 +87,9 @@ struct ExaminedInstance {
 /// Looks an instance up in the host's interfaces. `links` are the virtual links of the whole plan.
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
                                    const netlink::Picture &picture, const OwnAddresses &own);
+
+/// Fills ExaminedInstance::vrids_with_same_vip.
+void find_shared_vips(std::span<ExaminedInstance> instances);
 
 /// Returns the first VIP that the host has and that only a master would have. VIPs on lo and those of an address owner
 /// do not count.

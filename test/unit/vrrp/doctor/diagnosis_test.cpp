@@ -97,6 +97,13 @@ struct Scene {
   Scene &other_vrid() {
     return their([](auto &plan) { plan.router.vrid = base::Vrid{52}; });
   }
+  Scene &vip_in_two_instances() {
+    std::array instances{other_vrid().us, us};
+    instances.back().plan = theirs;
+    vrrp::find_shared_vips(instances);
+    us = instances.front();
+    return *this;
+  }
   Scene &other_vip() {
     return their([this](auto &plan) { plan.addresses = {test::planned(host(200).to_string())}; });
   }
@@ -190,6 +197,13 @@ const Case cases[] = {
     {"a peer that has stepped down", [](Scene &s) { s.master().router().silent_for = 3s; }, ""},
     {"a peer that has resigned", [](Scene &s) { s.master().router().priority = base::resign_priority; }, ""},
     {"our VIP under another VRID", [](Scene &s) { s.other_vrid(); }, "other-vrid"},
+    {"one VIP in two instances with one master", [](Scene &s) { s.vip_in_two_instances(); }, ""},
+    {"one VIP in two instances with two masters", [](Scene &s) { s.vip_in_two_instances().master(); }, "other-vrid"},
+    {"the VIP of another instance that is master here",
+     [](Scene &s) {
+       s.vip_in_two_instances().alone().master(0).seen.sent[{eth0, s.family, s.theirs.router.vrid}] = 3;
+     },
+     ""},
     {"our VRID for another VIP", [](Scene &s) { s.other_vip(); }, "vrid-in-use"},
     {"our VRID by multicast, and we use unicast",
      [](Scene &s) {
