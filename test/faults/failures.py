@@ -15,8 +15,9 @@ import signal
 import subprocess
 
 from lab.kernel import SETTINGS
+from lab.namespace import GONE, status_of
 from scenarios import TRACKED
-from stage import GONE, MAIN, status_of
+from stage import MAIN
 
 # Each kind of system call, and the errors that its manual page gives for a shortage. "?" marks what some architectures
 # lack. EAGAIN of a send is left to the stalls, which fill the sockets for real: if it is injected, no event ever says

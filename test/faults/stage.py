@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import pathlib
 import re
 import signal
 import subprocess
@@ -12,7 +11,7 @@ from balancer import KERNEL, LIBRARY, PRELOADED
 from ipvs_stand_in import WEIGHT, IpvsStandIn, number
 from lab import kernel
 from lab.daemon import OPTIONS
-from lab.namespace import children
+from lab.namespace import GONE, children, status_of
 from scenarios import FILES, Situation
 from servers import Server
 
@@ -32,20 +31,10 @@ NOTIFY_SCRIPT = f'#!/bin/sh\nulimit -S -n 256\necho "$2 $3" >> {scenarios.TOLD}\
 COMMAND_LIMIT = 30
 # It changes when the link is replaced.
 PORT_INDEX = re.compile(r'"link_index": \d+, ')
-GONE = (FileNotFoundError, ProcessLookupError)
 
 
 def descendants(pid):
     return [one for child in children(pid) for one in (child, *descendants(child))]
-
-
-def status_of(pid):
-    """The fields of /proc/PID/status; none if the process is gone."""
-    try:
-        lines = pathlib.Path(f"/proc/{pid}/status").read_text().splitlines()
-    except GONE:
-        return {}
-    return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}
 
 
 class Stage:

@@ -6,7 +6,7 @@ import re
 import signal
 import subprocess
 
-from .namespace import children
+from .namespace import children, signal_each, status_of
 
 BINARY = "/run/lab/keepalived"
 CONFIG = "/run/lab/keepalived.conf"
@@ -14,6 +14,7 @@ OPTIONS = ("--dont-fork", "--log-console", "--log-detail")
 TIMESTAMP = re.compile(r"^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: ")
 SANITIZER = re.compile(r"ERROR: \w+Sanitizer|runtime error:")
 ENTERING = re.compile(r"\((?P<instance>[^)]+)\) Entering (?P<state>MASTER|BACKUP|FAULT) STATE")
+STARTING_CHILD = re.compile(r"Starting (?P<kind>\w+) child process, pid=(?P<pid>\d+)")
 
 
 class Daemon:
@@ -26,6 +27,8 @@ class Daemon:
         self.false_finding = None
         self._watch = watch
         self._rest = b""
+        # The newest child of each kind, by its pid in the daemon's namespace.
+        self._started = {}
         self._process = subprocess.Popen(
             node.command(*prefix, binary, "-f", CONFIG, *options),
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, cwd="/")
@@ -41,6 +44,18 @@ class Daemon:
     def exit_code(self):
         """None while it runs; negative for the signal that ended it."""
         return self._process.poll()
+
+    def child(self, kind="VRRP", within=10):
+        """Waits until the "VRRP", "Healthcheck" or "BFD" child runs, and returns its pid as seen from outside."""
+        self._watch.drain()
+        self._watch.until(lambda: self._running_child(kind), within, f"{self.node.name}: the {kind} child")
+        return self._running_child(kind)
+
+    def processes(self):
+        """The parent and the children that it supervises. The parent also forks short-lived processes at any time, to read
+        a file or resolve a name, so a test must not take its list of children for this."""
+        self._watch.drain()
+        return [self.pid, *filter(None, map(self._running_child, self._started))]
 
     def said(self, pattern):
         """The first log line that matches the regular expression."""
@@ -80,8 +95,7 @@ class Daemon:
         """Signals the parent, unless it has just exited."""
         parent = self.pid
         if parent is not None:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(parent, number)
+            signal_each((parent,), number)
 
     def reload(self):
         self.signal(signal.SIGHUP)
@@ -99,8 +113,7 @@ class Daemon:
         with contextlib.suppress(PermissionError):
             os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
         try:
-            for process in doomed:
-                os.kill(process, signal.SIGKILL)
+            signal_each(doomed, signal.SIGKILL)
         finally:
             os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
         self.wait_exit()
@@ -108,14 +121,12 @@ class Daemon:
     def freeze(self):
         """Suspends all its processes until thaw()."""
         parent = self.pid
-        for process in (parent, *children(parent)):
-            os.kill(process, signal.SIGSTOP)
+        signal_each((parent, *children(parent)), signal.SIGSTOP)
 
     def thaw(self):
         """Also resumes `nsenter`, which is suspended together with its child."""
         parent = self.pid
-        for process in (*children(parent), parent, self._process.pid):
-            os.kill(process, signal.SIGCONT)
+        signal_each((*children(parent), parent, self._process.pid), signal.SIGCONT)
 
     def close(self):
         """Ends it if it still runs; a sanitizer's finding in the log is an error."""
@@ -125,6 +136,13 @@ class Daemon:
         findings = [line for line in self.log if SANITIZER.search(line) and not (self.false_finding and self.false_finding in line)]
         assert not findings, "\n".join(self.log)
 
+    def _running_child(self, kind):
+        for pid in children(self.pid):
+            status = status_of(pid)
+            if status and status["NSpid"].split()[-1] == self._started.get(kind) and not status["State"].startswith("Z"):
+                return pid
+        return None
+
     def _read(self):
         data = os.read(self._process.stdout.fileno(), 65536)
         if not data:
@@ -132,5 +150,7 @@ class Daemon:
             self._process.stdout.close()
             return True
         *lines, self._rest = (self._rest + data).split(b"\n")
-        self.log += [TIMESTAMP.sub("", line.decode(errors="replace")) for line in lines]
+        texts = [TIMESTAMP.sub("", line.decode(errors="replace")) for line in lines]
+        self.log += texts
+        self._started.update(match.group("kind", "pid") for match in filter(None, map(STARTING_CHILD.search, texts)))
         return True

@@ -14,6 +14,8 @@ import signal
 import subprocess
 
 CLONE_NEWNET = 0x40000000
+# What reading /proc/PID raises if the process has ended.
+GONE = (FileNotFoundError, ProcessLookupError)
 
 FIRST_PROCESS = pathlib.Path(__file__).with_name("machine.sh")
 NAMESPACES = ("--net", "--mount", "--uts", "--ipc", "--pid")
@@ -115,8 +117,24 @@ def children(pid):
     try:
         return [int(child) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()
                 for child in (task / "children").read_text().split()]
-    except (FileNotFoundError, ProcessLookupError):
+    except GONE:
         return []
+
+
+def status_of(pid):
+    """The fields of /proc/PID/status; none if the process is gone."""
+    try:
+        lines = pathlib.Path(f"/proc/{pid}/status").read_text().splitlines()
+    except GONE:
+        return {}
+    return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}
+
+
+def signal_each(pids, number):
+    """Signals those of the processes that still exist."""
+    for pid in pids:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
 
 
 def only_child(pid):

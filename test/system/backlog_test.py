@@ -4,7 +4,6 @@ import os
 import signal
 
 from lab import config, oracle
-from lab.namespace import children
 from pairs import HIGH, LOW
 
 ROUTERS = 200
@@ -24,7 +23,7 @@ def test_a_backup_that_stalls_until_its_timers_expire_does_not_take_over(lab, bi
     low.start(many(LOW))
     low.daemon.wait_said(rf"\(VI_{ROUTERS}\) Entering BACKUP")
     lab.wait_adverts(2 * ROUTERS)
-    (child,) = children(low.daemon.pid)
+    child = low.daemon.child()
     os.kill(child, signal.SIGSTOP)
     try:
         lab.wait_adverts(4 * ROUTERS)

@@ -8,7 +8,6 @@ import socket
 from collections.abc import Callable
 
 from lab import config
-from lab.namespace import children
 
 CTL, CHECK, NOTIFY = "/run/lab/bin/keepalivedctl", "/run/lab/bin/check", "/run/lab/bin/notify"
 VIP, SECOND_VIP = "10.9.0.100", "10.9.0.101"
@@ -485,9 +484,7 @@ def killed_master_leaves_the_vip(pair):
 def frozen_master_keeps_the_vip(pair):
     pair.start()
     pair.a.run(CTL, "health")
-    parent = pair.a.daemon.pid
-    vrrp = next(one for one in children(parent) if "status" not in pathlib.Path(f"/proc/{one}/comm").read_text())
-    for process in (parent, vrrp):
+    for process in pair.a.daemon.processes():
         os.kill(process, signal.SIGSTOP)
     pair.b.daemon.wait_state("MASTER")
 

@@ -12,7 +12,6 @@ import pytest
 from balancer import BOTH, CHECKERS, ONE, THREE, TWO, Balancer, service, tcp
 from lab.daemon import BINARY
 from lab.mail_server import MailServer
-from lab.namespace import children
 
 
 @pytest.fixture
@@ -53,8 +52,7 @@ def test_checks_go_on_when_a_reload_no_longer_suspends_them(balancer, servers):
 def test_healthy_servers_outlive_the_checkers_process(balancer, servers):
     balancer.start(service("192.0.2.1 80", tcp(), ONE, TWO, more=" alpha"))
     balancer.wait(BOTH)
-    for child in children(balancer.node.daemon.pid):
-        os.kill(child, signal.SIGKILL)
+    os.kill(balancer.node.daemon.child("Healthcheck"), signal.SIGKILL)
     balancer.stays(BOTH, 3)
     servers[0].close()
     servers[0].detach()
@@ -65,14 +63,12 @@ def test_a_reload_removes_a_service_although_the_checkers_process_dies(balancer,
     daemon = balancer.start(kept + removed)
     balancer.wait(BOTH, "tcp 192.0.2.2:80")
     daemon.wait_said("Activating healthchecker")
-    stopped = children(daemon.pid)
-    for child in stopped:
-        os.kill(child, signal.SIGSTOP)
+    checkers = daemon.child("Healthcheck")
+    os.kill(checkers, signal.SIGSTOP)
     balancer.node.reload(kept)
     balancer.watch.until(lambda: sum(line.startswith("Configuration file") for line in daemon.log) == 2, 10,
                          "the parent has read the file")
-    for child in stopped:
-        os.kill(child, signal.SIGKILL)
+    os.kill(checkers, signal.SIGKILL)
     balancer.wait(None, "tcp 192.0.2.2:80")
     assert balancer.kernel.servers("tcp 192.0.2.1:80") == BOTH
 

@@ -9,7 +9,6 @@ from frames import advert2, advert3, frame
 
 from lab import config
 from lab.line_reader import LineReader
-from lab.namespace import children
 
 DATA, FIFO = "/tmp/keepalived.data", "/run/lab/fifo"
 ADDRESS = config.V3.virtual_address
@@ -86,7 +85,7 @@ def test_a_backup_reports_a_near_failover(node, mallory):
 def test_pain_stall_the_worst_lag_is_kept(node):
     start(node, interval=0.5)
     node.wait_holds(ADDRESS)
-    (child,) = children(node.daemon.pid)
+    child = node.daemon.child()
     before = counters(node)["Worst lag"]
     os.kill(child, signal.SIGSTOP)
     node.lab.watch.observe(0.9)

@@ -4,10 +4,12 @@ A pattern is a start and the reloads that follow. The daemon must run on with th
 same processes, be master of what the last file says, and end with 0.
 """
 
+import os
+import signal
+
 import pytest
 
 from lab import config, kernel
-from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 
@@ -50,10 +52,6 @@ RELOADS = {
 }
 
 
-def pids(node):
-    return [node.daemon.pid, *children(node.daemon.pid)]
-
-
 def reload(node, text):
     """Waits until the daemon has accepted or refused the reload."""
     answers = lambda: sum("Reload complete" in line or "; the running " in line for line in node.daemon.log)
@@ -67,11 +65,11 @@ def test_crash_pattern_of_reloads(node, texts):
     node.namespace.write("/run/lab/number", "3")
     node.start(texts[0])
     node.wait_holds(ADDRESS)
-    before = pids(node)
+    before = node.daemon.processes()
     for text in texts[1:]:
         reload(node, text)
     node.lab.wait_adverts(3)
-    assert pids(node) == before and node.holds(ADDRESS)
+    assert node.daemon.processes() == before and node.holds(ADDRESS)
     assert node.daemon.stop() == 0
 
 
@@ -87,7 +85,7 @@ def test_crash_pattern_2350_reload_shortly_after_an_interface_came_back(node):
     node.start(text)
     node.wait_holds("10.8.0.101")
     node.wait_holds(ADDRESS)
-    before = pids(node)
+    before = node.daemon.processes()
     for _ in range(5):
         node.run("ip", "link", "delete", "lan1")
         node.wait_lacks("10.8.0.101")
@@ -95,7 +93,7 @@ def test_crash_pattern_2350_reload_shortly_after_an_interface_came_back(node):
         add_lan(node)
         node.reload(text)
         node.wait_holds("10.8.0.101")
-    assert pids(node) == before and node.daemon.states() == ["BACKUP", "MASTER"]
+    assert node.daemon.processes() == before and node.daemon.states() == ["BACKUP", "MASTER"]
     assert node.daemon.stop() == 0
 
 
@@ -138,9 +136,9 @@ def test_crash_pattern_e15990e1_children_that_die_together(node):
     node.start(PLAIN)
     node.wait_holds(ADDRESS)
     for _ in range(2):
-        (child,) = children(node.daemon.pid)
-        node.run("kill", "-SEGV", node.run("pgrep", "-P", node.run("cat", "/run/keepalived.pid").strip()).strip())
-        node.lab.watch.until(lambda gone=child: children(node.daemon.pid) not in ([], [gone]), 10, "another child")
+        child = node.daemon.child()
+        os.kill(child, signal.SIGSEGV)
+        node.lab.watch.until(lambda gone=child: node.daemon.processes()[1:] not in ([], [gone]), 10, "another child")
         node.wait_holds(ADDRESS)
     assert node.daemon.stop() == 0
 
@@ -148,12 +146,12 @@ def test_crash_pattern_e15990e1_children_that_die_together(node):
 def test_crash_pattern_of_a_file_with_nul_bytes(node):
     node.start(PLAIN)
     node.wait_holds(ADDRESS)
-    before = pids(node)
+    before = node.daemon.processes()
     for text in (PLAIN.replace("priority", "prio\0rity"), "\0" * 5000, PLAIN + "\0", "vrrp_instance \0 {\n"):
         reload(node, text)
     reload(node, PLAIN)
     node.lab.wait_adverts(3)
-    assert pids(node) == before and node.daemon.states() == ["BACKUP", "MASTER"]
+    assert node.daemon.processes() == before and node.daemon.states() == ["BACKUP", "MASTER"]
 
 
 def test_crash_pattern_f17ab24b_an_interface_with_another_kind_of_hardware_address(node):

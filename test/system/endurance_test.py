@@ -16,29 +16,25 @@ GROWTH_ALLOWED_KIB = 512
 SCRIPT = config.block("vrrp_script chk", 'script "/usr/bin/true"', "interval 1")
 
 
-def processes(daemon):
-    return [daemon.pid, *children(daemon.pid)]
-
-
 def open_descriptors(daemon):
-    return sum(len(os.listdir(f"/proc/{pid}/fd")) for pid in processes(daemon))
+    return sum(len(os.listdir(f"/proc/{pid}/fd")) for pid in daemon.processes())
 
 
 def private_memory(daemon):
     """KiB that belong to the daemon's processes alone."""
-    texts = [pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in processes(daemon)]
+    texts = [pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in daemon.processes()]
     return sum(int(number) for text in texts for number in re.findall(r"^Private_\w+:\s+(\d+)", text, re.M))
 
 
 def reload_times(node, count):
     """`count` reloads, each after the one before has completed. The processes that read the file must be gone then."""
-    lasting = processes(node.daemon)
+    lasting = node.daemon.processes()[1:]
     for _ in range(count):
         before = node.daemon.log.count("Reload complete")
         node.daemon.reload()
         node.lab.watch.until(lambda: node.daemon.log.count("Reload complete") > before, 10, "reload")
         node.daemon.log[:] = ["(VI_1) Entering MASTER STATE"]
-    node.lab.watch.look(lambda: processes(node.daemon) == lasting, 5, "the end of the last reader")
+    node.lab.watch.look(lambda: children(node.daemon.pid) == lasting, 5, "the end of the last reader")
 
 
 @pytest.mark.alone

@@ -11,7 +11,6 @@ import subprocess
 import pytest
 
 from lab import config
-from lab.namespace import children
 from status_test import CHECK, CTL, SECRET, SOCKET, ctl, ctl_beside, started
 
 MASTER = config.pair(config.V3, 1, 200)
@@ -80,7 +79,7 @@ def test_followers_receive_events_of_checks_reloads_and_a_new_child(lab, node):
         follower.wait(r"chk +check +fails: exit status 1$")
         daemon.reload()
         follower.wait(r"- +reload +reloaded$")
-        os.kill(children(daemon.pid)[0], signal.SIGKILL)
+        os.kill(daemon.child(), signal.SIGKILL)
         follower.wait(r"vrrp +process +\S")
         before = len(follower.lines)
         lab.watch.until(lambda: any("-> MASTER" in line for line in follower.lines[before:]), 10,

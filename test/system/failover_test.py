@@ -150,7 +150,7 @@ def test_a_client_that_dies_and_a_reload_disturb_nothing(node):
 def test_a_hold_survives_a_crash_and_ends_when_a_reload_removes_the_instance(lab, node, peer):
     begin(lab, node, peer)
     assert ctl(node, "failover")[0] == 0
-    os.kill(children(node.daemon.pid)[0], signal.SIGKILL)
+    os.kill(node.daemon.child(), signal.SIGKILL)
     node.daemon.wait_said("Respawning")
     lab.watch.until(lambda: len(node.daemon.states()) == 4, 10, "it has begun again")
     lab.wait_adverts(10, peer.name)

@@ -10,7 +10,6 @@ import pytest
 from balancer import ONE, Balancer, service
 from lab import config
 from lab.daemon import CONFIG
-from lab.namespace import children
 from status_test import ctl_beside
 
 ADDRESS = config.V3.virtual_address
@@ -50,7 +49,7 @@ def test_a_delayed_reload_is_a_warning_until_it_is_complete(node):
 def test_a_vip_that_cannot_be_removed_is_critical_until_it_is_gone(lab, node, peer):
     node.start(config.pair(config.V3, 1, 150))
     node.wait_holds(ADDRESS)
-    (vrrp,) = children(node.daemon.pid)
+    vrrp = node.daemon.child()
     # Netlink requests use sendto; adverts and the messages to the parent do not.
     command = ["strace", "-o", "/dev/null", "-e", "trace=sendto", "-e", "inject=sendto:error=ENOBUFS", "-p", str(vrrp)]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:

@@ -10,7 +10,6 @@ import pytest
 from lab import config
 from lab.daemon import OPTIONS
 from lab.echo_client import EchoClient
-from lab.namespace import children
 
 FAST = dataclasses.replace(config.V3, interval=0.01)
 # Adverts every 10 ms need realtime scheduling.
@@ -133,7 +132,7 @@ def test_a_successor_that_comes_too_late_waits_for_the_stop_of_the_old_process(n
     text = whole(node, 200, lines=("use_vmac", "no_accept", 'notify_stop "/usr/bin/sleep 2"'))
     old = node.start(text, options=(*OPTIONS, "--handover=1"))
     node.wait_holds(ADDRESS)
-    (stopping,) = children(old.pid)
+    stopping = old.child()
     old.signal(signal.SIGTERM)
     old.wait_said("No new process took over")
     os.kill(stopping, signal.SIGSTOP)

@@ -9,7 +9,6 @@ import pytest
 
 from lab import config
 from lab.daemon import BINARY, CONFIG, OPTIONS
-from lab.namespace import children
 
 CTL, KEY_FILE = "/run/lab/keepalivedctl", "/run/lab/key"
 ADDRESS = config.V3.virtual_address
@@ -132,7 +131,7 @@ def test_a_respawned_process_has_the_key_of_the_last_reload(node, peer):
     node.reload()
     node.daemon.wait_said("Reload complete")
     node.namespace.path(KEY_FILE).unlink()
-    (vrrp,) = children(node.daemon.pid)
+    vrrp = node.daemon.child()
     os.kill(vrrp, signal.SIGKILL)
     node.daemon.wait_said("Respawning")
     peer.start(text(2, 1, KEY)).wait_said("follows 10.9.0.1")

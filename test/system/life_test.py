@@ -4,7 +4,6 @@ import os
 import signal
 
 from lab import config
-from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.pair(config.V3, 1, 100)
@@ -96,7 +95,7 @@ def test_a_killed_child_is_replaced_and_cleans_up_after_its_predecessor(subject)
     subject.wait_holds(ADDRESS)
     subject.daemon.wait_state("MASTER")
     subject.addresses.changes.clear()
-    (child,) = children(subject.daemon.pid)
+    child = subject.daemon.child()
     os.kill(child, signal.SIGKILL)
     subject.daemon.wait_said(r"VRRP child process\(\d+\) died: Respawning")
     subject.lab.watch.until(lambda: len(subject.addresses.changes) >= 2, 5, "removed and set again")

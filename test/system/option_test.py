@@ -7,7 +7,7 @@ import socket
 
 import pytest
 
-from lab import config, namespace, oracle
+from lab import config, oracle
 from pairs import HIGH, LOW, Pair
 
 KEYS = ("0123456789abcdef0123456789abcdef", "fedcba9876543210fedcba9876543210")
@@ -115,7 +115,7 @@ def test_the_receive_buffer_of_adverts_is_as_large_as_configured(node, policy):
     pair = config.pair_instance(V3, 1, LOW) + config.pair_instance(V3, 1, LOW).replace("VI_1", "VI_2").replace("51", "52")
     node.start(config.whole(pair, globals_=(policy, "vrrp_rx_bufs_multiplier 100")))
     node.daemon.wait_state("MASTER")
-    (child,) = namespace.children(node.daemon.pid)
+    child = node.daemon.child()
     (size,) = [one.getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF) for one in sockets_of(child)
                if one.getsockopt(socket.SOL_SOCKET, SO_PROTOCOL) == 112 and os.fstat(one.fileno()).st_uid == 0]  # not the doctor's
     assert size == 2 * 2 * (150_000 if "MTU" in policy else 400_000)
@@ -172,7 +172,7 @@ def test_adverts_may_be_ten_milliseconds_apart(pair):
 def test_pain_stall_a_stalled_master_listens_before_it_advertises_again(stalled):
     """The peer took over during the stall; with nopreempt it must stay master."""
     stalled.converge("nopreempt")
-    (child,) = namespace.children(stalled.high.daemon.pid)
+    child = stalled.high.daemon.child()
     os.kill(child, signal.SIGSTOP)
     try:
         stalled.lab.wait_master("low", stalled.patience())

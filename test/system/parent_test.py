@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import pathlib
 import signal
 import subprocess
 
@@ -11,7 +10,7 @@ import pytest
 from lab import config
 from lab.daemon import OPTIONS
 from lab.mail_server import MailServer
-from lab.namespace import children
+from lab.namespace import children, signal_each
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.whole(config.pair_instance(config.V3, 1, config.OWNER))
@@ -40,13 +39,6 @@ def with_address(last, *lines, globals_=()):
     return config.whole(one, globals_=globals_)
 
 
-def vrrp_child(node):
-    """Returns the child's pid outside the namespace. A resolver process may run beside it."""
-    node.daemon.wait_said("Starting VRRP child")
-    (inside,) = [line.rpartition("=")[2] for line in node.daemon.log if line.startswith("Starting VRRP child")][-1:]
-    return next(pid for pid in children(node.daemon.pid) if f"\t{inside}\n" in pathlib.Path(f"/proc/{pid}/status").read_text())
-
-
 @pytest.mark.parametrize("number", (signal.SIGHUP, signal.SIGUSR1, signal.SIGUSR2))
 def test_a_signal_right_after_the_start_does_not_end_the_daemon(node, number):
     daemon = node.start(CONFIG, prefix=hasty(number))
@@ -71,7 +63,7 @@ def test_a_child_that_dies_in_a_reload_comes_back_with_the_new_configuration(nod
     node.start(with_address(101))
     node.wait_holds("10.9.0.101")
     for last, delay in enumerate((0, 0.002, 0.005), 102):
-        victim = vrrp_child(node)
+        victim = node.daemon.child()
         node.reload(with_address(last))
         node.lab.watch.observe(delay)
         os.kill(victim, signal.SIGKILL)
@@ -83,8 +75,7 @@ def test_the_last_file_runs_when_a_child_dies_during_repeated_reloads(node):
     node.wait_holds("10.9.0.101")
     for last in range(102, 112):
         node.reload(with_address(last))
-        for victim in children(daemon.pid)[last % 2:]:
-            os.kill(victim, signal.SIGKILL)
+        signal_each(children(daemon.pid)[last % 2:], signal.SIGKILL)
     node.reload()
     node.wait_holds("10.9.0.111", within=20)
     assert daemon.stop() == 0
@@ -94,13 +85,13 @@ def test_the_last_file_runs_when_a_child_dies_during_repeated_reloads(node):
 def test_a_child_that_is_needed_again_before_it_has_ended_comes_back(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
-    child = vrrp_child(node)
+    child = node.daemon.child()
     os.kill(child, signal.SIGSTOP)
     node.reload(config.whole())
     daemon.wait_said("no configuration to run")
     node.reload(CONFIG)
     os.kill(child, signal.SIGCONT)
-    node.lab.watch.until(lambda: [pid for pid in children(daemon.pid) if pid != child], 10, "another child")
+    node.lab.watch.until(lambda: daemon.processes()[1:] not in ([], [child]), 10, "another child")
     node.wait_holds(ADDRESS)
 
 
@@ -125,7 +116,7 @@ def test_the_namespace_of_ipvs_is_not_changed_by_a_reload(node):
 def test_a_process_that_hangs_when_its_parent_was_killed_is_replaced(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
-    child = vrrp_child(node)
+    child = node.daemon.child()
     os.kill(child, signal.SIGSTOP)
     os.kill(daemon.pid, signal.SIGKILL)
     daemon.wait_parent_exit()
@@ -137,7 +128,7 @@ def test_a_full_disk_ends_no_process(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
     node.run("sh", "-c", FILL_DISK)
-    os.kill(vrrp_child(node), signal.SIGKILL)
+    os.kill(node.daemon.child(), signal.SIGKILL)
     daemon.wait_states(["MASTER"] * 2)
     node.run("rm", "/run/full")
 
@@ -182,7 +173,7 @@ def test_a_temporarily_missing_interface_blocks_nothing_else(node):
     node.reload(with_address(102) + second)
     node.wait_holds("10.9.0.102")
     daemon.wait_said("Reload complete")
-    os.kill(vrrp_child(node), signal.SIGKILL)
+    os.kill(node.daemon.child(), signal.SIGKILL)
     daemon.wait_states(["MASTER"] * 2)
     node.wait_holds("10.9.0.102")
     assert daemon.exit_code is None
@@ -227,7 +218,7 @@ def test_a_mail_server_keeps_its_last_address_when_name_servers_stop_answering(o
         daemon.wait_said("Reload complete")
         for _ in range(2):
             known = len(post.mails)
-            os.kill(vrrp_child(office), signal.SIGKILL)
+            os.kill(office.daemon.child(), signal.SIGKILL)
             post.wait_mails(known + 1)
     finally:
         post.close()

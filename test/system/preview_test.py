@@ -10,7 +10,6 @@ import pytest
 
 from balancer import BOTH, ONE, THREE, TWO, Balancer, service, tcp
 from lab import config
-from lab.namespace import children
 from status_test import CTL, MASTER, ctl, ctl_beside, started
 
 ADDRESS = config.V3.virtual_address
@@ -144,7 +143,7 @@ def test_two_previews_and_a_reload_at_once(node):
 def test_a_dry_run_needs_a_running_parent_but_no_child(lab, node, binaries):
     assert ctl(node, "reload", "--dry-run")[::2] == (3, "keepalivedctl: keepalived is not running\n")
     daemon = started(node)
-    child = children(daemon.pid)[0]
+    child = daemon.child()
     os.kill(child, signal.SIGSTOP)
     try:
         # The parent answers, whatever the others do.

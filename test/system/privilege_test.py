@@ -42,7 +42,7 @@ def seen_by_script(node, options=OPTIONS, prefix=()):
 def test_each_process_has_what_it_needs_and_no_more(node):
     daemon = node.start(config.whole(config.pair_instance(config.V3, 1, 100)))
     node.wait_holds(ADDRESS)
-    (vrrp,) = children(daemon.pid)
+    vrrp = daemon.child()
     assert of_process(vrrp) == VRRP
     assert of_process(daemon.pid) == VRRP | {NET_BIND_SERVICE}
 

@@ -159,9 +159,9 @@ def test_a_reload_is_complete_only_when_it_is_applied(node):
 def test_a_signal_of_a_file_lease_ends_no_process(node):
     node.start(ALONE)
     node.wait_holds(ADDRESS)
-    processes = (node.daemon.pid, *children(node.daemon.pid))
+    processes = node.daemon.processes()
     for process in processes:
         os.kill(process, signal.SIGIO)
     node.reload()
     node.daemon.wait_said("Reload complete")
-    assert (node.daemon.pid, *children(node.daemon.pid)) == processes
+    assert node.daemon.processes() == processes

@@ -5,7 +5,7 @@ import resource
 import signal
 
 from lab import config
-from lab.namespace import children
+from lab.namespace import status_of
 
 ADDRESS = config.V3.virtual_address
 TUNED = ("vrrp_priority -7", "vrrp_rt_priority 20", "vrrp_no_swap", "vrrp_cpu_affinity 0", "vrrp_rlimit_rttime 500000")
@@ -14,23 +14,14 @@ REPORT = """#!/bin/sh
 """
 
 
-def vrrp_child(node):
-    return children(node.daemon.pid)[-1]
-
-
-def status(pid, name):
-    with open(f"/proc/{pid}/status") as lines:
-        return next(line.split(":", 1)[1].strip() for line in lines if line.startswith(name))
-
-
 def test_the_vrrp_process_is_treated_as_configured(subject):
     subject.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=TUNED))
     subject.wait_holds(ADDRESS)
-    pid = vrrp_child(subject)
+    pid = subject.daemon.child()
     assert os.sched_getscheduler(pid) & ~os.SCHED_RESET_ON_FORK == os.SCHED_RR
     assert os.sched_getparam(pid).sched_priority == 20
     assert os.sched_getaffinity(pid) == {0}
-    assert int(status(pid, "VmLck").split()[0]) > 0 or is_sanitized(pid)
+    assert int(status_of(pid)["VmLck"].split()[0]) > 0 or is_sanitized(pid)
 
 
 def is_sanitized(pid):
@@ -51,11 +42,11 @@ def test_only_used_memory_is_locked(node):
     node.start(config.whole(own, globals_=("vrrp_no_swap",)))
     node.wait_holds(ADDRESS)
     node.lab.wait_adverts(30)  # The examination after the take-over has a thread of its own.
-    pid = vrrp_child(node)
-    before, threads = locked(pid), int(status(pid, "Threads"))
+    pid = node.daemon.child()
+    before, threads = locked(pid), int(status_of(pid)["Threads"])
     assert before > 0 or is_sanitized(pid)
     node.reload(config.whole(own, globals_=("vrrp_no_swap", "enable_dbus", "enable_snmp_vrrp")))
-    node.lab.watch.until(lambda: int(status(pid, "Threads")) >= threads + 2, 10, "two more threads")
+    node.lab.watch.until(lambda: int(status_of(pid)["Threads"]) >= threads + 2, 10, "two more threads")
     assert locked(pid) - before < 12 * 1024
 
 
@@ -74,7 +65,7 @@ def test_a_process_that_is_scheduled_too_late_raises_its_priority(node):
     own = config.pair_instance(config.V3, 1, 100).replace("advert_int 0.1", "advert_int 0.5")
     node.start(config.whole(own, globals_=("max_auto_priority 5", "min_auto_priority_delay 200000")))
     node.wait_holds(ADDRESS)
-    pid = vrrp_child(node)
+    pid = node.daemon.child()
     os.kill(pid, signal.SIGSTOP)
     node.lab.watch.observe(0.9)
     os.kill(pid, signal.SIGCONT)
@@ -117,7 +108,7 @@ def test_a_realtime_process_may_work_as_long_as_it_takes(node):
     """keepalived's is killed after 10 ms."""
     node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=("vrrp_rt_priority 20",)))
     node.wait_holds(ADDRESS)
-    pid = vrrp_child(node)
+    pid = node.daemon.child()
     assert os.sched_getparam(pid).sched_priority == 20
     assert resource.prlimit(pid, resource.RLIMIT_RTTIME) == (resource.RLIM_INFINITY, resource.RLIM_INFINITY)
 
@@ -130,7 +121,7 @@ def test_a_reload_applies_and_removes_priorities_and_locked_memory(node):
         return os.getpriority(os.PRIO_PROCESS, pid), os.sched_getparam(pid).sched_priority, locked(pid) > 0
     node.start(text())
     node.wait_holds(config.V3.virtual_address)
-    pid = vrrp_child(node)
+    pid = node.daemon.child()
     first = tuning()
     node.reload(text("vrrp_priority -5", "vrrp_rt_priority 7", "vrrp_no_swap"))
     node.lab.watch.until(lambda: tuning()[:2] == (-5, 7) and (tuning()[2] or is_sanitized(pid)), 10, "the new settings")

@@ -107,11 +107,11 @@ def test_pain_reload_a_reload_ends_where_a_start_would(host, subject):
         assert kernel.difference(kernel.state(host), clean) == {}, text
     host.start(texts[0])
     wait_settled(host, texts[0])
-    child = host.run("pidof", "keepalived")
+    processes = host.daemon.processes()
     for at in range(1, len(texts)):
         for step in (at, (at + 1) % len(texts), 0):
             arrive(host, texts[step], after_start[step])
-    assert host.run("pidof", "keepalived") == child, "nothing had to be restarted"
+    assert host.daemon.processes() == processes, "nothing had to be restarted"
     assert not host.daemon.said("removed by another process|cannot (set|remove)")
     assert host.daemon.stop() == 0
     assert kernel.difference(kernel.state(host), clean) == {}

@@ -10,7 +10,6 @@ import pytest
 
 from lab import config
 from lab.daemon import OPTIONS, Daemon
-from lab.namespace import children
 
 CTL = "/run/lab/keepalivedctl"
 CONF = "/run/lab/keepalived.conf"
@@ -98,7 +97,7 @@ def test_names_are_looked_up_in_the_configuration_of_a_stopped_daemon(node):
 @pytest.mark.parametrize("hung", ("parent", "child"))
 def test_a_hung_daemon_is_reported_and_does_not_execute_the_command_later(node, hung):
     node.start(MASTER).wait_state("MASTER")
-    child = children(node.daemon.pid)[0]
+    child = node.daemon.child()
     node.daemon.freeze() if hung == "parent" else os.kill(child, signal.SIGSTOP)
     try:
         answers = [ctl(node, "maintenance", "on", "--force"), ctl(node, "reload")]

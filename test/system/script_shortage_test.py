@@ -8,7 +8,6 @@ import time
 import pytest
 
 from lab import config
-from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 HANGING, LOCAL, NOTIFY = "/run/lab/hanging", "/run/lab/local", "/run/lab/notify"
@@ -42,7 +41,7 @@ def wait_notified(node, *states):
 
 @contextlib.contextmanager
 def no_descriptors(node):
-    vrrp = children(node.daemon.pid)[-1]
+    vrrp = node.daemon.child()
     # The sanitizer needs a pipe to look at an object.
     node.daemon.false_finding = "which does not point to an object of type"
     limits = resource.prlimit(vrrp, resource.RLIMIT_NOFILE)
@@ -92,7 +91,7 @@ def test_a_process_that_has_never_run_does_not_block_the_next_run_of_its_script(
     trace = ours.namespace.path("/run/lab/trace")
     # setpgid is the first system call of a script's process.
     command = ["strace", "-f", "-o", trace, "-e", "trace=setpgid", "-e", "inject=setpgid:delay_enter=60s",
-               "-p", str(children(ours.daemon.pid)[-1])]
+               "-p", str(ours.daemon.child())]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
         try:
             if "attached" not in (said := tracer.stderr.readline()):

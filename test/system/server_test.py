@@ -59,7 +59,7 @@ def test_a_drained_server_stays_so_until_it_is_ready(balancing):
     assert status == 1 and "1 server is draining" in said
     balancing.reload(TEXT.replace("retry 0", "retry 1"))
     balancing.stays(DRAINED, 1)
-    os.kill(children(balancing.node.daemon.pid)[0], signal.SIGKILL)
+    os.kill(balancing.node.daemon.child("Healthcheck"), signal.SIGKILL)
     balancing.stays(DRAINED, 2)
     balancing.node.daemon.stop()
     balancing.start(TEXT)
@@ -126,7 +126,7 @@ def test_debians_keepalived_accepts_no_commands(lab, binaries):
 
 
 def test_a_command_that_expires_in_a_hung_process_is_not_executed(balancing):
-    child = children(balancing.node.daemon.pid)[0]
+    child = balancing.node.daemon.child("Healthcheck")
     os.kill(child, signal.SIGSTOP)
     try:
         status, _, error = say(balancing, "drain", SERVICE, ONE)

@@ -13,7 +13,7 @@ import pytest
 
 from lab import config
 from lab.daemon import BINARY, OPTIONS
-from lab.namespace import children
+from lab.namespace import children, status_of
 
 CTL = "/run/lab/keepalivedctl"
 SOCKET = "/run/keepalived/status.sock"
@@ -121,11 +121,15 @@ def test_the_json_of_the_dump_signal_is_there_without_a_signal(node):
     assert [one["data"]["iname"] for one in json.loads(output)] == ["VI_1"]
 
 
+def status_processes(daemon):
+    return [pid for pid in children(daemon.pid) if status_of(pid).get("Name") == "vrrp_status"]
+
+
 def test_the_status_process_runs_as_nobody_and_only_on_demand(lab, node):
     daemon = started(node)
-    before = children(daemon.pid)
+    assert status_processes(daemon) == []
     ctl(node)
-    (server,) = set(children(daemon.pid)) - set(before)
+    (server,) = status_processes(daemon)
     status = pathlib.Path(f"/proc/{server}/status").read_text()
     assert re.search(r"^Uid:\t65534\t65534\t65534\t65534$", status, re.MULTILINE)
     assert re.search(r"^CapPrm:\t0+$", status, re.MULTILINE)
@@ -139,7 +143,7 @@ def test_a_hung_process_is_reported(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
     assert ctl(node)[0] == 0
-    child = children(daemon.pid)[0]
+    child = daemon.child()
     os.kill(child, signal.SIGSTOP)
     try:
         lab.watch.until(lambda: ctl(node, "health", "live")[0] == 1, 10, "it is not alive")

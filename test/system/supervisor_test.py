@@ -8,7 +8,6 @@ import pytest
 
 from lab import config
 from lab.daemon import OPTIONS
-from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 INSTANCE = config.pair_instance(config.V3, 1, 100)
@@ -66,23 +65,18 @@ def manager(node):
     made.close()
 
 
-def only_child(daemon):
-    (child,) = children(daemon.pid)
-    return child
-
-
 def test_a_child_that_keeps_dying_is_restarted_with_backoff(subject):
     daemon = subject.start(CONFIG)
     for delay in (0, 1, 2):
         daemon.wait_states(["BACKUP", "MASTER"] * (delay + 1), within=10)
-        os.kill(only_child(daemon), signal.SIGKILL)
+        os.kill(daemon.child(), signal.SIGKILL)
         daemon.wait_said(f"Restart of VRRP process delayed {delay} seconds")
 
 
 def test_without_respawning_the_death_of_a_child_stops_the_daemon(subject):
     daemon = subject.start(CONFIG, options=(*OPTIONS, "--dont-respawn"))
     daemon.wait_state("MASTER")
-    os.kill(only_child(daemon), signal.SIGKILL)
+    os.kill(daemon.child(), signal.SIGKILL)
     assert daemon.wait_exit() == 0
     assert not daemon.said("Respawning")
 
@@ -90,7 +84,7 @@ def test_without_respawning_the_death_of_a_child_stops_the_daemon(subject):
 def test_a_child_that_does_not_stop_is_killed_after_the_timeout(node):
     daemon = node.start("child_wait_time 1\n" + CONFIG)
     daemon.wait_state("MASTER")
-    os.kill(only_child(daemon), signal.SIGSTOP)
+    os.kill(daemon.child(), signal.SIGSTOP)
     assert daemon.stop() == 0
     assert daemon.said(r"VRRP child process\(\d+\) did not stop within 1 s: killed")
 
@@ -98,7 +92,7 @@ def test_a_child_that_does_not_stop_is_killed_after_the_timeout(node):
 def test_sigint_stops_unless_it_is_to_be_ignored(node):
     patient = node.start(CONFIG, options=(*OPTIONS, "--ignore-sigint"))
     patient.wait_state("MASTER")
-    for process in (patient.pid, only_child(patient)):
+    for process in (patient.pid, patient.child()):
         os.kill(process, signal.SIGINT)
     node.reload()
     patient.wait_said("Reload complete")
@@ -139,11 +133,11 @@ def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     daemon = node.start(CONFIG, prefix=prefix)
     manager.wait_status("1 MASTER")
     manager.wait_heard("WATCHDOG=1", 3)
-    hung = only_child(daemon)
+    hung = daemon.child()
     os.kill(hung, signal.SIGSTOP)
     daemon.wait_said(r"VRRP child process\(\d+\) has not answered for 0.9 s: killed")
     daemon.wait_states(["BACKUP", "MASTER"] * 2, within=10)
-    assert only_child(daemon) != hung
+    assert daemon.child() != hung
     assert daemon.stop() == 0
 
 

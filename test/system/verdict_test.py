@@ -7,7 +7,6 @@ import subprocess
 import pytest
 
 from lab import config
-from lab.namespace import children
 from lab.operator_view import Operator
 from lab.verdict import check_alert, check_verdict
 
@@ -68,9 +67,7 @@ def group_fault(master, backup):
 
 
 def hang(master, backup):
-    for process in children(backup.daemon.pid):
-        if "status" not in subprocess.getoutput(f"cat /proc/{process}/comm"):
-            os.kill(process, signal.SIGSTOP)
+    os.kill(backup.daemon.child(), signal.SIGSTOP)
 
 
 # Each causes its problem on the backup, or returns the node that has it.

@@ -8,17 +8,11 @@ import pytest
 
 from lab import config
 from lab.daemon import OPTIONS
-from lab.namespace import children
 from pairs import Pair
 
 ADDRESS = config.V3.virtual_address
 ALONE = config.pair(config.V3, 1, 150)
 REMOVING = r"\(VI_1\) removing address"
-
-
-def vrrp_process(node):
-    (child,) = children(node.daemon.pid)
-    return child
 
 
 def converged(lab, binaries, slack, protocol, *lines):
@@ -32,7 +26,7 @@ def kill_until_delayed(node, seconds):
     for count, delay in enumerate((0, 1, 2, 4)[:seconds.bit_length() + 1], 1):
         node.lab.watch.until(lambda: node.daemon.states().count("MASTER") == count, 20, f"master number {count}")
         node.wait_holds(ADDRESS)
-        os.kill(vrrp_process(node), signal.SIGKILL)
+        os.kill(node.daemon.child(), signal.SIGKILL)
         node.daemon.wait_said(f"delayed {delay} seconds")
 
 
@@ -40,7 +34,7 @@ def kill_until_delayed(node, seconds):
                          ids=[*(one.name for one in config.PROTOCOLS), "vmac"])
 def test_a_stalled_master_loses_its_vip_to_the_backup_and_gets_it_back(lab, binaries, slack, protocol, lines):
     pair = converged(lab, binaries, slack, protocol, *lines)
-    stalled = vrrp_process(pair.high)
+    stalled = pair.high.daemon.child()
     os.kill(stalled, signal.SIGSTOP)
     try:
         pair.settle_addresses(pair.low, pair.high)
@@ -57,7 +51,7 @@ def test_an_untracked_vip_returns_after_a_stall(lab, node, peer):
     node.start(text(200))
     node.wait_holds(ADDRESS)
     peer.start(text(100)).wait_state("BACKUP")
-    stalled = vrrp_process(node)
+    stalled = node.daemon.child()
     os.kill(stalled, signal.SIGSTOP)
     try:
         node.wait_lacks(ADDRESS)
@@ -75,7 +69,7 @@ def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(la
     node.start(text(200, "10.9.0.101/24"))
     lab.watch.look(lambda: "10.60.0.0/24" in node.run("ip", "route"), 10, "the route, which is set last", 0.05)
     node.wait_holds(ADDRESS)
-    os.kill(vrrp_process(node), signal.SIGSTOP)
+    os.kill(node.daemon.child(), signal.SIGSTOP)
     peer.start(text(100))
     node.wait_lacks(ADDRESS)
     assert " 10.9.0.101/" in node.run("ip", "-o", "address")
@@ -87,7 +81,7 @@ def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(la
 @pytest.mark.parametrize("end", ("stop", "kill"))
 def test_a_stalled_master_is_replaced_when_the_node_that_took_over_ends(lab, binaries, slack, end):
     pair = converged(lab, binaries, slack, config.V3)
-    os.kill(vrrp_process(pair.high), signal.SIGSTOP)
+    os.kill(pair.high.daemon.child(), signal.SIGSTOP)
     pair.settle_addresses(pair.low, pair.high)
     getattr(pair.low.daemon, end)()
     pair.high.daemon.wait_said("the node that took its VIPs has stopped advertising: killed")
@@ -97,7 +91,7 @@ def test_a_stalled_master_is_replaced_when_the_node_that_took_over_ends(lab, bin
 def test_a_successor_kills_a_stalled_predecessor(lab, node):
     old = node.start(ALONE, options=(*OPTIONS, "--handover=60"))
     node.wait_holds(ADDRESS)
-    stalled = vrrp_process(node)
+    stalled = node.daemon.child()
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
     os.kill(stalled, signal.SIGSTOP)
@@ -110,7 +104,7 @@ def test_a_successor_kills_a_stalled_predecessor(lab, node):
 def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab, node, peer, block):
     node.start(ALONE.replace("virtual_ipaddress", block))
     node.wait_holds(ADDRESS)
-    stalled = vrrp_process(node)
+    stalled = node.daemon.child()
     os.kill(stalled, signal.SIGSTOP)
     try:
         peer.start(config.whole(config.instance("priority 100", "advert_int 0.1",
@@ -128,7 +122,7 @@ def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(lab, bin
     node.start(ALONE)
     kill_until_delayed(node, 4)
     node.wait_lacks(ADDRESS)
-    assert not children(node.daemon.pid)
+    assert node.daemon.processes() == [node.daemon.pid]
     assert "CRITICAL, the vrrp process has died" in node.run("/run/lab/keepalivedctl", "health", check=False)
     node.daemon.wait_said(REMOVING + ".*has died")
     node.wait_holds(ADDRESS, 20)
@@ -145,7 +139,7 @@ def test_a_stop_before_the_restart_leaves_nothing(node):
 def test_a_stop_with_a_stalled_process_leaves_no_vip(node):
     node.start(config.whole(config.pair_instance(config.V3, 1, 150), globals_=("child_wait_time 1",)))
     node.wait_holds(ADDRESS)
-    os.kill(vrrp_process(node), signal.SIGSTOP)
+    os.kill(node.daemon.child(), signal.SIGSTOP)
     assert node.daemon.stop() == 0
     assert ADDRESS not in node.run("ip", "-o", "address")
 
@@ -154,7 +148,7 @@ def test_a_stop_with_a_stalled_process_leaves_no_vip(node):
 def test_a_parent_that_exits_after_a_crash_removes_the_vip_unless_it_must_not(node, options, stays):
     node.start(ALONE, options=(*OPTIONS, *options))
     node.wait_holds(ADDRESS)
-    os.kill(vrrp_process(node), signal.SIGKILL)
+    os.kill(node.daemon.child(), signal.SIGKILL)
     node.daemon.wait_exit()
     assert (ADDRESS in node.run("ip", "-o", "address")) == stays
 
@@ -163,7 +157,7 @@ def test_the_own_address_of_an_owner_survives_a_crash(node):
     text = config.whole(config.instance("priority 255", "advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.1/24"),
                                         state="MASTER"))
     node.start(text, options=(*OPTIONS, "--dont-respawn")).wait_state("MASTER")
-    os.kill(vrrp_process(node), signal.SIGKILL)
+    os.kill(node.daemon.child(), signal.SIGKILL)
     node.daemon.wait_exit()
     assert " 10.9.0.1/24 " in node.run("ip", "-o", "address")
 
