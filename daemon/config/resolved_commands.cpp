@@ -7,6 +7,7 @@
 
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
+#include "parser/schema/command_secrets.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -33,6 +34,12 @@ std::optional<base::Command> read_command(std::string_view bytes) {
   while (!in.at_end())
     if (!in.read(command.argv.emplace_back())) return std::nullopt;
   return command;
+}
+
+/// Only the name of a file that was found is surely no secret.
+std::string shown_name(const parser::Command &command, ScriptProblem problem) {
+  const bool was_found = problem != ScriptProblem::not_found && problem != ScriptProblem::no_identity;
+  return was_found ? command.argv.front() : parser::masked_program(command.argv.front());
 }
 
 class CommandResolver {
@@ -86,7 +93,7 @@ class CommandResolver {
   void resolve_check(const parser::MiscCheck &check) {
     if (!check.misc_path) return;
     const auto problem = resolve(*check.misc_path, check.user);
-    const auto &name = check.misc_path->argv.front();
+    const auto name = shown_name(*check.misc_path, problem);
     if (problem == ScriptProblem::not_found) add_message(messages::misc_script_not_found, name);
     if (problem == ScriptProblem::no_identity) add_message(messages::misc_script_no_user, name);
     if (problem == ScriptProblem::insecure && config_.global.enable_script_security)
@@ -110,12 +117,7 @@ class CommandResolver {
 
   void note_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
     const auto &obstacle = checked.interpreter.obstacle;
-    // Every user may read this, and a word such as `PGPASSWORD=...` or a whole command line may stand for the path.
-    const auto &path = command.argv.front();
-    const auto cut = path.find_first_of("= ");
-    const bool may_be_secret = checked.problem == ScriptProblem::not_found && cut != path.npos;
-    UnusedScript script{may_be_secret ? path.substr(0, cut + 1) + "..." : path,
-                        obstacle.empty() ? checked.reason : obstacle, tracker};
+    UnusedScript script{shown_name(command, checked.problem), obstacle.empty() ? checked.reason : obstacle, tracker};
     if (std::ranges::find(result_.unused, script) == result_.unused.end()) result_.unused.push_back(std::move(script));
   }
 

@@ -10,6 +10,7 @@
 #include "base/expected.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/scripts/interpreter.hpp"
+#include "parser/schema/command_secrets.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -162,7 +163,7 @@ std::optional<UserFacts> ScriptSecurity::identity(const parser::Command &command
   const auto found = look_up(*own);
   if (!found)
     fail(result, ScriptProblem::no_identity, "its user or group does not exist",
-         fmt::format(messages::script_identity_unknown, command.argv.front()));
+         fmt::format(messages::script_identity_unknown, parser::masked_program(command.argv.front())));
   return found;
 }
 
@@ -207,7 +208,8 @@ std::optional<std::string> ScriptSecurity::find(const std::string &name, const U
   auto path = reachable(name, user);
   if (path) return std::move(*path);
   const auto why = base::errno_text(path.error());
-  fail(result, ScriptProblem::not_found, why, fmt::format(messages::script_inaccessible, name, why));
+  fail(result, ScriptProblem::not_found, why,
+       fmt::format(messages::script_inaccessible, parser::masked_program(name), why));
   return std::nullopt;
 }
 
@@ -219,7 +221,8 @@ std::optional<std::string> ScriptSecurity::find_in_path(const std::string &name,
     result.lines.push_back(fmt::format(messages::script_by_path, name, *path));
     return *path;
   }
-  fail(result, ScriptProblem::not_found, "it is not in PATH", fmt::format(messages::script_not_in_path, name));
+  fail(result, ScriptProblem::not_found, "it is not in PATH",
+       fmt::format(messages::script_not_in_path, parser::masked_program(name)));
   return std::nullopt;
 }
 

@@ -160,9 +160,10 @@ void check_commands(const Config &config, Diagnostics &diagnostics) {
   const auto with_arguments = commands_with_appended_arguments(config);
   for_each_command(config, [&](const Command &command, const Identity *, CommandRole role) {
     if (begins_with_typographic_quote(command.argv.front())) {
-      diagnostics.add(FindingId::typographic_quotes, command.span,
-                      fmt::format("the typographic quotes are a part of the name {}", command.argv.front()),
-                      "keepalived does not treat them as quotes; type \"");
+      diagnostics.add(
+          FindingId::typographic_quotes, command.span,
+          fmt::format("the typographic quotes are a part of the name {}", masked_program(command.argv.front())),
+          "keepalived does not treat them as quotes; type \"");
       return;
     }
     const bool gets_arguments = with_arguments.contains(&command);

@@ -8,7 +8,8 @@
 #include "parser/check/checks.hpp"
 #include "parser/model/commands.hpp"
 #include "parser/schema/atoms.hpp"
-#include "parser/schema/secrets.hpp"
+#include "parser/schema/command_secrets.hpp"
+#include "parser/source/fragment.hpp"
 
 namespace sempervivum::parser {
 
@@ -31,11 +32,18 @@ FindingId finding_for(Verdict verdict, CommandRole role, bool own_user) {
   return tracker ? FindingId::script_not_found : FindingId::notify_not_found;
 }
 
+std::string_view missing_program_advice(std::string_view program) {
+  if (is_assignment(program)) return "no shell runs the command: write /usr/bin/env before the assignment";
+  if (find_where(is_blank, program) != program.npos)
+    return "the inner quotes make all words in them the name of one file: correct that name, or remove them";
+  return "use the full path, and quote the command together with its arguments";
+}
+
 std::string_view advice(Verdict verdict, const Command &command) {
   if (verdict == Verdict::unknown_user && command.run_as)
     return "the word after the command is its user: name an existing one, or move the word inside the quotes";
   switch (verdict) {
-    case Verdict::not_found: return "use the full path, and quote the command together with its arguments";
+    case Verdict::not_found: return missing_program_advice(command.argv.front());
     case Verdict::not_executable: return "chmod +x, and name a user that may run it with `user` or `script_user`";
     case Verdict::unsafe:
       return "the script and all its parent directories must be owned by root and not writable by others";
@@ -142,13 +150,14 @@ class HostCheck {
     if (facts.verdict == Verdict::fine) return;
     // The first word after an unquoted command is read as a user name.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
-    auto &finding =
-        diagnostics_.add(finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
-                         fmt::format("script {} is {}: {}", masked_command(given.argv).front(),
-                                     runs ? "not safe" : "not used", facts.reason),
-                         swallowed ? std::string{"the word after the command is read as a user name: put the command "
-                                                 "and its arguments in quotes"}
-                                   : std::string{advice(facts.verdict, given)});
+    const bool was_found = facts.verdict != Verdict::not_found && facts.verdict != Verdict::unknown_user;
+    auto &finding = diagnostics_.add(
+        finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
+        fmt::format("script {} is {}: {}", was_found ? given.argv.front() : masked_program(given.argv.front()),
+                    runs ? "not safe" : "not used", facts.reason),
+        swallowed ? std::string{"the word after the command is read as a user name: put the command "
+                                "and its arguments in quotes"}
+                  : std::string{advice(facts.verdict, given)});
     if (has_shell_syntax_as_user(given) || has_shell_syntax_as_program(given)) finding.implied = true;
     // A missing user is reported once, however many scripts need it.
     if (facts.verdict == Verdict::unknown_user && !run_as) {

@@ -86,6 +86,16 @@ bool separates_commands(std::string_view word) { return has_only(word, "|&;"); }
 
 std::string_view program_name(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
+bool is_assignment(std::string_view word) {
+  const auto name = word.substr(0, word.find('='));
+  return !name.empty() && name.size() < word.size() && is_plain_name(name) && name.find('/') == name.npos;
+}
+
+std::string masked_program(std::string_view word) {
+  const auto end = find_where([](char c) { return c == '=' || is_blank(c); }, word);
+  return end == word.npos ? std::string{word} : std::string{word.substr(0, end + 1)} + "...";
+}
+
 bool is_shell_operator(std::string_view word) {
   constexpr std::string_view null_device = "/dev/null";
   constexpr std::size_t max_length = 4;

@@ -54,7 +54,18 @@ std::vector<std::string> conceal_arguments(const std::vector<std::string> &argv,
   CommandWords words;
   std::vector<std::string> shown;
   shown.reserve(argv.size());
-  for (const auto &word : argv) shown.push_back(words.is_public(word) ? word : conceal(word));
+  for (const auto &word : argv) {
+    // Users also put the whole command in one pair of quotes, which makes it the first word.
+    const auto blank = shown.empty() ? find_where(is_blank, word) : word.npos;
+    if (blank == word.npos) {
+      shown.push_back(words.is_public(word) ? word : conceal(word));
+      continue;
+    }
+    const auto program = std::string_view{word}.substr(0, blank);
+    shown.push_back(words.is_public(program) ? word.substr(0, blank + 1) + conceal(word.substr(blank + 1))
+                                             : conceal(word));
+    words.forget_program();
+  }
   return shown;
 }
 
@@ -89,16 +100,12 @@ std::string conceal_command(std::string_view written, const Conceal &conceal) {
   return text;
 }
 
-/// Masks the arguments of a program given as ordinary words. Users also put the whole command in one pair of quotes.
+/// Masks the arguments of a program given as ordinary words.
 std::string conceal_words(std::string_view written, const Conceal &conceal) {
   Words split;
   split_words(written, 0, split);
   std::vector<std::string> argv;
   for (const auto &word : split.words) argv.emplace_back(word.text);
-  if (argv.empty()) return {};
-  auto &program = argv.front();
-  if (const auto blank = find_where(is_blank, program); blank != program.npos)
-    program = program.substr(0, blank + 1) + conceal(program.substr(blank + 1));
   std::string text;
   for (const auto &word : conceal_arguments(argv, conceal)) text += (text.empty() ? "" : " ") + quote_word(word);
   return text;

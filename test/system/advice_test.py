@@ -85,6 +85,8 @@ def test_advice_on_the_name_of_a_script_finds_it(node):
         ("script-not-found", "script", "advised.sh", "use the full path", SCRIPT),
         ("notify-not-found", "notify", "advised.sh", "use the full path", SCRIPT),
         ("notify-not-found", "notify", f"{SCRIPT} up", "arguments in quotes", f'"{SCRIPT} up"'),
+        ("script-not-found", "script", f'"A=1 {SCRIPT}"', "/usr/bin/env before", f'"/usr/bin/env A=1 {SCRIPT}"'),
+        ("notify-not-found", "notify", f'"\'{SCRIPT} up\'"', "remove them", f'"{SCRIPT} up"'),
         ("unknown-user", "script", f"{SCRIPT}\nuser nemo", "name an existing", f"{SCRIPT}\nuser root"),
     ):
         assert words in advice(findings(node, running(written, role)), kind)

@@ -9,8 +9,7 @@ import subprocess
 import pytest
 
 from lab import config
-from lab.daemon import OPTIONS
-from lab.namespace import children
+from lab.daemon import CONFIG, OPTIONS
 from status_test import CTL, ctl, ctl_beside, started
 
 FILE = "/run/lab/night.report"
@@ -102,6 +101,17 @@ def test_a_report_has_everything_but_secrets_and_is_private(lab, node):
     assert found["status"][0]["status"]["instances"][0]["name"] == "VI_1"
 
 
+def test_a_secret_that_stands_in_place_of_a_program_is_shown_nowhere(node):
+    commands = (f'"TOKEN={SECRET} true"', f'"TOKEN=a/{SECRET} true"', f"\"'/bin/true -p {SECRET}'\"", f'"TOKEN={SECRET} true" nemo')
+    keywords = ("notify_master", "notify_backup", "notify_fault", "notify_stop")
+    daemon = started(node, config.pair(config.V3, 1, 200, *map(" ".join, zip(keywords, commands))))
+    assert daemon.said(r"^Cannot find script TOKEN=\.\.\. in path") and daemon.said(r"^Script /bin/true \.\.\. cannot be accessed")
+    for command in (("health",), ("show", "--json"), ("check", CONFIG), ("reload", "--dry-run"), ("reload",), ("report", "-")):
+        _, output, error = ctl(node, *command)
+        assert output + error and SECRET not in output + error, command
+    assert not daemon.said(SECRET)
+
+
 def test_a_full_disk_leaves_no_partial_report(node):
     started(node)
     node.run("mkdir", "/run/lab/small")
@@ -115,7 +125,7 @@ def test_a_full_disk_leaves_no_partial_report(node):
 def test_a_report_of_a_hung_process_says_what_is_missing(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
-    child = children(daemon.pid)[0]
+    child = daemon.child()
     os.kill(child, signal.SIGSTOP)
     try:
         found = report(node)

@@ -251,6 +251,8 @@ TEST_CASE("arguments that may be a secret are masked, in findings and in reports
                                     "curl -d sesame localhost",
                                     "curl -usesame localhost",
                                     "MYSQL_PWD=sesame mysql",
+                                    "'/usr/bin/curl -u root:sesame localhost'",
+                                    "'MYSQL_PWD=sesame mysql'",
                                     "env TOKEN=sesame pidof nginx",
                                     "systemctl set-environment KEY=sesame",
                                     "pidof nginx && mysql sesame",
