@@ -20,10 +20,10 @@ def open_descriptors(daemon):
     return sum(len(os.listdir(f"/proc/{pid}/fd")) for pid in daemon.processes())
 
 
-def private_memory(daemon):
-    """KiB that belong to the daemon's processes alone."""
+def anonymous_memory(daemon):
+    """KiB of heap and stack. The count of private pages would change with the other processes that map the same files."""
     texts = [pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in daemon.processes()]
-    return sum(int(number) for text in texts for number in re.findall(r"^Private_\w+:\s+(\d+)", text, re.M))
+    return sum(int(number) for text in texts for number in re.findall(r"^Anonymous:\s+(\d+)", text, re.M))
 
 
 def reload_times(node, count):
@@ -45,14 +45,14 @@ def test_a_thousand_reloads_leak_nothing_and_delay_nothing(node, peer, slack):
         node.wait_holds(ADDRESS)
     node.lab.wait_adverts(25, "a")  # The examination after the take-over has sockets of its own.
     reload_times(node, SETTLING)
-    descriptors, memory = open_descriptors(node.daemon), private_memory(node.daemon)
+    descriptors, memory = open_descriptors(node.daemon), anonymous_memory(node.daemon)
     node.addresses.changes.clear()
     node.lab.capture.clear()
     reload_times(node, RELOADS - SETTLING)
     adverts = node.lab.capture.adverts()
     # The last reload of either count may still be letting go of one.
     assert open_descriptors(node.daemon) <= descriptors + 1
-    assert private_memory(node.daemon) - memory < GROWTH_ALLOWED_KIB * slack
+    assert anonymous_memory(node.daemon) - memory < GROWTH_ALLOWED_KIB * slack
     assert {advert.node for advert in adverts} == {"a"} and node.addresses.changes == []
     assert oracle.worst_lateness(adverts, config.V3.interval) < 0.02 * slack
     assert peer.daemon.states() == ["BACKUP"]
