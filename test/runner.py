@@ -201,11 +201,9 @@ def quick_steps(units, next_build):
     yield from build_steps(RELEASE, units=units, next_build=next_build)
 
 
-def thorough_steps(*options):
-    """Runs the slower, extended tests; `options` are for the sanitized build's system tests."""
+def timed_step():
     # They run alone already, so they get no second chance but that of test/system/timed.py.
-    yield pytest_step(f"{RELEASE.name}: timed system tests", "system", "-m", "alone", *system_options(RELEASE))
-    yield from build_steps(SANITIZED, *options)
+    return pytest_step(f"{RELEASE.name}: timed system tests", "system", "-m", "alone", *system_options(RELEASE))
 
 
 def trace_step(before):
@@ -279,24 +277,26 @@ def fuzz_steps():
 
 
 def all_steps():
-    yield from thorough_steps("--first-cases")
-    yield tidy_step()
-    yield twin_step(TWIN)
-    yield faults_step("injected failures, a sample", "--sample", FAULTS)
-    # The machine's step configures the build for a Debian package, so the RPM comes first.
-    yield rpm_step()
-    # The emulated machine leaves much CPU time unused, and the syntax checks do not depend on timing.
+    yield timed_step()
+    # The remaining steps leave much CPU time unused, and the syntax checks do not depend on timing.
     with concurrent.futures.ThreadPoolExecutor(1, initializer=os.sched_setscheduler,
                                                initargs=(0, os.SCHED_IDLE, os.sched_param(0))) as background:
         syntax = background.submit(portability_step, "syntax on Debian 13", "syntax")
         release = background.submit(counting_step, "syntax with the release's compiler", [ROOT / "test/release/syntax"])
+        yield from build_steps(SANITIZED, "--first-cases")
+        yield tidy_step()
+        yield twin_step(TWIN)
+        yield faults_step("injected failures, a sample", "--sample", FAULTS)
+        # The machine's step configures the build for a Debian package, so the RPM comes first.
+        yield rpm_step()
         yield vm_step(*IN_BRIEF)
         yield syntax.result()
         yield release.result()
 
 
 def long_steps():
-    yield from thorough_steps()
+    yield timed_step()
+    yield from build_steps(SANITIZED)
     yield tidy_step("--all")
     yield twin_step(TWIN_LONG)
     yield faults_step("injected failures")
