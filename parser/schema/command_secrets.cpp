@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/address.hpp"
+#include "parser/findings/invisible.hpp"
 #include "parser/source/fragment.hpp"
 
 namespace sempervivum::parser {
@@ -92,8 +93,9 @@ bool is_assignment(std::string_view word) {
 }
 
 std::string masked_program(std::string_view word) {
-  const auto end = find_where([](char c) { return c == '=' || is_blank(c); }, word);
-  return end == word.npos ? std::string{word} : std::string{word.substr(0, end + 1)} + "...";
+  const auto visible = visible_text(word);
+  const auto end = find_where([](char c) { return c == '=' || c == ':' || c == ',' || is_blank(c); }, visible);
+  return end == word.npos || end + 1 == visible.size() ? std::string{word} : visible.substr(0, end + 1) + "...";
 }
 
 bool is_shell_operator(std::string_view word) {
@@ -140,7 +142,7 @@ bool CommandWords::classify(std::string_view word) {
   return shown;
 }
 
-/// The first word is the name of a file, unless it is an assignment such as `MYSQL_PWD=sesame`.
+/// The first word is the name of a file, unless it is an assignment such as `MYSQL_PWD=sesame`, a URL or a list.
 bool CommandWords::is_public_program(std::string_view word) {
   if (word.find('=') != word.npos) {
     program_ = Program::wrapper;
@@ -149,7 +151,7 @@ bool CommandWords::is_public_program(std::string_view word) {
   program_ = is_first_ || is_plain_name(word) || word.size() == 1 ? kind_of_program(word) : Program::unknown;
   if (program_ == Program::filter) program_ = reads_listing_ ? Program::listing : Program::unknown;
   const bool is_known = word == program_name(word) && kind_of_program(word) != Program::unknown;
-  return is_first_ || is_known || is_plain_path(word) || is_redirection_to_path(word);
+  return (is_first_ && masked_program(word) == word) || is_known || is_plain_path(word) || is_redirection_to_path(word);
 }
 
 bool CommandWords::is_public_argument(std::string_view word) const {

@@ -17,8 +17,9 @@ std::string_view program_name(std::string_view path);
 /// Whether the word is `NAME=VALUE`, which only a shell or env(1) takes for a variable.
 bool is_assignment(std::string_view word);
 
-/// Returns the first word of a command for a message that no such program runs. An assignment or a whole command line
-/// may stand there, so the word is cut after its first `=` or blank: "PGPASSWORD=...", "/usr/bin/curl ...".
+/// Returns the first word of a command for a message that no such program runs. An assignment, a URL, a list or a whole
+/// command line may stand there, so the word is cut after its first `=`, `:`, `,` or blank of any kind:
+/// "PGPASSWORD=...", "/usr/bin/curl ...".
 std::string masked_program(std::string_view word);
 
 /// "|", "&&", "2>&1", ">/dev/null".

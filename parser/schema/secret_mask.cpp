@@ -66,6 +66,11 @@ bool looks_like_key(std::string_view word) {
   return word.starts_with("hex:") || (word.size() >= min_length && word.find_first_of("_.") == word.npos);
 }
 
+/// An option, an assignment or credentials below a command are a part of it that was meant to be inside its quotes.
+bool looks_like_argument(std::string_view word, std::string_view previous) {
+  return may_hold_secret(first_word(previous)) && (word.starts_with('-') || word.find_first_of("=@") != word.npos);
+}
+
 }  // namespace
 
 SecretMask::MaskedLine::MaskedLine(std::string_view clear, std::string masked) : text{std::move(masked)} {
@@ -112,9 +117,10 @@ void SecretMask::find_stray_secrets(const Diagnostics &diagnostics) {
     const bool is_stray = stray != resembles_keyword.end();
     const bool continues = is_stray && may_continue_secret(previous);
     const bool is_quoted = continues && std::ranges::count(previous, '"') % 2 == 1;
-    const bool is_suspect = is_stray && !stray->second &&
-                            (continues || (!blocks.empty() && is_block_of_secrets(blocks.back())) ||
-                             looks_like_key(first_word(text)) || follows_definition(line));
+    const bool is_suspect =
+        is_stray && !stray->second &&
+        (continues || (!blocks.empty() && is_block_of_secrets(blocks.back())) || looks_like_key(first_word(text)) ||
+         looks_like_argument(first_word(text), previous) || follows_definition(line));
     if (!is_quoted && !is_suspect) {
       previous = text;
       continue;

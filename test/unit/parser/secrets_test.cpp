@@ -253,6 +253,9 @@ TEST_CASE("arguments that may be a secret are masked, in findings and in reports
                                     "MYSQL_PWD=sesame mysql",
                                     "'/usr/bin/curl -u root:sesame localhost'",
                                     "'MYSQL_PWD=sesame mysql'",
+                                    "/bin/a\u00a0-p\u00a0sesame",
+                                    "http://root:sesame@localhost/health",
+                                    "[/bin/a,-p,sesame]",
                                     "env TOKEN=sesame pidof nginx",
                                     "systemctl set-environment KEY=sesame",
                                     "pidof nginx && mysql sesame",
@@ -276,6 +279,15 @@ TEST_CASE("arguments that may be a secret are masked, in findings and in reports
     CAPTURE(line);
     CHECK(masked_line(line).find("sesame") == std::string::npos);
     CHECK(told("vrrp_script s {\n" + line + "\n}\n").find("sesame") == std::string::npos);
+  }
+}
+
+TEST_CASE("an argument on the line below its command is masked") {
+  for (const std::string line : {"--password=sesame", "-psesame", "PGPASSWORD=sesame", "root:sesame@localhost"}) {
+    CAPTURE(line);
+    const auto findings = all_findings(parse::text("vrrp_script s {\nscript \"/bin/a -v\"\n" + line + "\n}\n"));
+    CHECK(findings.find("unknown-keyword") != std::string::npos);
+    CHECK(findings.find("sesame") == std::string::npos);
   }
 }
 
