@@ -114,6 +114,7 @@ base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocat
   if (!loaded.config.instances.empty())
     if (const auto done = examine_host(loaded.config, evidence); !done) return base::unexpected(done.error());
   if (before.page) refresh(*found);
+  evidence.events = fetch_events(*found);
   evidence.daemon = std::move(found->view);
   add_states(before, evidence);
   return doctor_report(evidence);

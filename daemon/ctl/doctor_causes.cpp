@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -30,6 +31,7 @@ Rank rank_of(const vrrp::DoctorFinding &finding) {
     case FindingKind::vip_unanswered: return Rank::inferred;
     case FindingKind::no_master: return Rank::symptom;
     case FindingKind::rp_filter: return Rank::seen;
+    case FindingKind::other_subnet: return Rank::suspect;
     default: return finding.is_error ? Rank::seen : Rank::other;
   }
 }
@@ -105,25 +107,35 @@ bool is_service_blocked(const vrrp::InstancePlan &plan, const vrrp::Observation 
   });
 }
 
-/// A VIP that moves again and again defeats the examination, but the daemon knows why it moves.
-Cause state_change(const InstanceStatus &instance, const daemon::StatusPage &page) {
-  // The first result of a script after the start is no change.
-  constexpr double settling_time = 10;
-  constexpr double max_age = 60;
-  const auto oldest = std::max(page.daemon.started.value_or(0) + settling_time, page.time - max_age);
+/// A VIP that moves again and again defeats the examination, but the daemon's events say why it moves.
+std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const InstanceStatus &status,
+                                const Evidence &evidence) {
+  constexpr double period = 120;
+  // A start, a failover and its failback are three.
+  constexpr unsigned max_ordinary_moves = 3;
+  const auto now = evidence.daemon.page->time;
+  unsigned moves = 0;
   std::string help;
-  for (const auto &tracker : instance.tracked)
-    if (tracker.since.value_or(0) > oldest && tracker.kind == vrrp::TrackerKind::script)
-      help += fmt::format("the result of {} changed {:.0f} s ago, to {}\n", tracker.name,
-                          page.time - tracker.since.value_or(0), tracker.why);
-  return {"vip-moves",
-          FindingLevel::warning,
-          instance.name,
-          fmt::format("the VIP came or went during the examination; takeovers so far: {}; now {}: {}",
-                      instance.statistics.become_master, to_words(instance.state), instance.why),
-          help + "keepalivedctl events shows each change and its cause",
-          CauseSource::health,
-          Rank::symptom};
+  std::string_view fault;
+  for (const auto &event : evidence.events) {
+    if (event.name != status.name || now - event.at > period) continue;
+    if (event.kind == daemon::EventKind::fault) fault = event.text;
+    const bool left = event.from == vrrp::State::master;
+    if (left == (event.to == vrrp::State::master)) continue;
+    ++moves;
+    const auto why = event.to == vrrp::State::fault && !fault.empty() ? fault : std::string_view{event.text};
+    if (left) help = fmt::format("it last left this host {:.0f} s ago: {}\n", now - event.at, why);
+  }
+  if (!instance.changed && moves <= max_ordinary_moves) return std::nullopt;
+  const auto what = moves > max_ordinary_moves ? fmt::format("{} times in the last {} s", moves, period)
+                                               : std::string{"during the examination"};
+  return Cause{"vip-moves",
+               FindingLevel::warning,
+               status.name,
+               fmt::format("the VIP came or went {}; now {}: {}", what, to_words(status.state), status.why),
+               help + "keepalivedctl events shows each change and its cause",
+               CauseSource::health,
+               Rank::symptom};
 }
 
 bool is_about_adverts(FindingKind kind) {
@@ -151,7 +163,7 @@ class CauseList {
     const auto *status = status_of(evidence_.daemon, instance.plan);
     if (status == nullptr) return;
     add_health(*status, diagnosis);
-    if (instance.changed) add(state_change(*status, *evidence_.daemon.page));
+    if (auto moves = moving_vip(instance, *status, evidence_)) add(std::move(*moves));
   }
 
   std::vector<Cause> finish() {

@@ -27,7 +27,7 @@ enum class Rank : std::uint8_t {
   state,
   /// A cause that the examination has seen at work.
   seen,
-  /// A line of the file that may explain two masters.
+  /// A line of the file that may explain two masters or a VIP without answers.
   suspect,
   /// A cause that is inferred from what was not seen.
   inferred,

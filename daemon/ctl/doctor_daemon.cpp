@@ -10,6 +10,7 @@
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/daemons.hpp"
+#include "daemon/ctl/event_lines.hpp"
 #include "parser/cluster/cluster.hpp"
 
 namespace sempervivum::ctl {
@@ -54,6 +55,13 @@ void refresh(ExaminedDaemon &daemon) {
     view.presence = Presence::hangs;
   else
     view.presence = daemon.pid == 0 && reply.kind == Reply::Kind::no_listener ? Presence::absent : Presence::mute;
+}
+
+std::vector<daemon::EventRecord> fetch_events(const ExaminedDaemon &daemon) {
+  if (!daemon.view.page) return {};
+  const auto reply = send_request({.socket = daemon.status_socket, .target = "/v1/events"});
+  if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
+  return parse_events(reply.body);
 }
 
 base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invocation) {

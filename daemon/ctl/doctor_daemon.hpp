@@ -4,6 +4,7 @@
 #include <sys/types.h>
 
 #include <string>
+#include <vector>
 
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
@@ -29,6 +30,9 @@ base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invo
 
 /// Asks the daemon for its status again.
 void refresh(ExaminedDaemon &daemon);
+
+/// Returns no events if the daemon does not answer.
+std::vector<daemon::EventRecord> fetch_events(const ExaminedDaemon &daemon);
 
 struct ExaminedConfig {
   parser::Loaded loaded;

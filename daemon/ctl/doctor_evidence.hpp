@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/api/event.hpp"
 #include "daemon/api/page.hpp"
 #include "parser/findings/diagnostics.hpp"
 #include "vrrp/doctor/observation.hpp"
@@ -44,6 +45,8 @@ struct Evidence {
   bool is_from_daemon = false;
   std::vector<FileFinding> file_findings{};
   DaemonView daemon{};
+  /// The daemon's recent events, oldest first.
+  std::vector<daemon::EventRecord> events{};
   std::vector<vrrp::ExaminedInstance> instances{};
   vrrp::Observation seen{};
 };

@@ -23,6 +23,7 @@ enum class Explains : std::uint8_t {
   nothing,
   silent_vip,
   missing_vip,
+  missing_or_doubled_vip,
   fault,
   two_masters,
   broken_script,
@@ -34,8 +35,8 @@ Explains explained_by(FindingId id) {
   switch (id) {
     case FindingId::strict_unreachable: return Explains::silent_vip;
     case FindingId::no_virtual_address:
-    case FindingId::address_family:
-    case FindingId::repeated_address: return Explains::missing_vip;
+    case FindingId::address_family: return Explains::missing_vip;
+    case FindingId::repeated_address: return Explains::missing_or_doubled_vip;
     case FindingId::foreign_source:
     case FindingId::vip_is_only_address:
     case FindingId::unknown_interface:
@@ -79,7 +80,7 @@ bool can_hide_an_outage(FindingId id) {
   return id == FindingId::unused_script || id == FindingId::vip_is_only_address || id == FindingId::shell_syntax ||
          id == FindingId::unquoted_command || id == FindingId::weight_without_effect ||
          id == FindingId::weight_ignored || id == FindingId::strict_unreachable || id == FindingId::include_no_match ||
-         id == FindingId::include_skipped;
+         id == FindingId::include_skipped || id == FindingId::repeated_address;
 }
 
 /// Returns nothing if the finding explains none of the symptoms.
@@ -89,6 +90,8 @@ std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &find
   switch (explained_by(finding.id)) {
     case Explains::silent_vip: return certain(symptoms.is_service_blocked);
     case Explains::missing_vip: return certain(symptoms.lacks_vip.contains(instance));
+    case Explains::missing_or_doubled_vip:
+      return certain(symptoms.lacks_vip.contains(instance) || !symptoms.two_masters.empty());
     case Explains::fault: return certain(symptoms.in_fault.contains(instance));
     case Explains::broken_script: return certain(symptoms.broken_scripts.contains(finding.script));
     case Explains::dropped_tracker: return certain(symptoms.lacks_tracker.contains(instance));

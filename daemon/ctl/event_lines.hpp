@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "daemon/api/event.hpp"
 #include "daemon/ctl/commands.hpp"
@@ -26,6 +28,9 @@ class EventLines {
   std::string day_;
   std::size_t name_width_ = 1;
 };
+
+/// Reads a reply of GET /v1/events, which has one event on each line.
+std::vector<daemon::EventRecord> parse_events(std::string_view lines);
 
 /// Returns the time in seconds since 1970, kind, name, states and text, comma-separated.
 std::string event_csv(const daemon::EventRecord &event);

@@ -39,11 +39,8 @@ class Printer {
 
   std::uint64_t last() const { return last_; }
 
-  void print_last(std::string text, std::size_t count) {
-    std::vector<daemon::EventRecord> all;
-    consume_lines(text, [&](std::string_view line) {
-      if (auto event = record::from_json<daemon::EventRecord>(line)) all.push_back(std::move(*event));
-    });
+  void print_last(std::string_view text, std::size_t count) {
+    auto all = parse_events(text);
     if (!all.empty()) last_ = all.back().id.value_or(last_);
     if (all.size() > count) all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(count));
     for (const auto &event : all) lines_.widen_for(event);

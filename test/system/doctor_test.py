@@ -142,12 +142,34 @@ def test_each_cause_is_named(lab, binaries, cause, mode):
         asked.wait_lacks(MODES[mode][0].virtual_address)
 
 
-def test_a_vip_with_a_subnet_of_its_own_is_not_in_a_wider_one_of_another_interface(node):
+def test_a_vip_on_the_wrong_interface_is_named_with_the_keyword_that_moves_it(node):
     node.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 172.20.0.1/16 dev eth1")
-    text = config.pair(V4, 1, 200)
-    for vip, expected in (("172.20.7.1/24", []), ("172.20.7.1/16", ["other-subnet"]), ("172.20.7.1/32", ["other-subnet"])):
-        node.namespace.write(CONFIG, re.sub(r"10\.9\.0\.100/24", vip, text))
-        assert [name for name in doctor(node)[1] if name != "no-master"] == expected, vip
+    for vip, advice in (("172.20.7.1/24", "write interface eth1"), ("10.9.0.100/24 dev eth1", "write dev eth0")):
+        node.namespace.write(CONFIG, config.pair(V4, 1, 200).replace("10.9.0.100/24", vip))
+        (finding,) = (one for one in doctor(node)[2]["findings"] if one["name"] == "other-subnet")
+        assert advice in finding["help"]
+
+
+def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
+    node.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 172.20.0.1/16 dev eth1")
+    node.start(config.pair(V4, 1, 200, "use_vmac_addr").replace("10.9.0.100/24", "172.20.0.100/16 dev eth1"))
+    node.wait_holds("172.20.0.100")
+    assert doctor(node)[1] == []
+    node.run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter")
+    assert doctor(node)[1] == ["rp-filter"]
+
+
+def test_a_vip_that_keeps_moving_is_reported_between_the_moves(node):
+    node.start(config.pair(V4, 1, 200)).wait_state("MASTER")
+    for _ in range(2):
+        assert "vip-moves" not in ctl(node, "doctor")[1]
+        node.cut()
+        node.daemon.wait_state("FAULT")
+        node.mend()
+        node.daemon.wait_state("MASTER")
+    node.wait_holds(V4.virtual_address)
+    (finding,) = (one for one in doctor(node)[2]["findings"] if one["name"] == "vip-moves")
+    assert "5 times" in finding["text"] and "eth0" in finding["help"]
 
 
 VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_xmit_base"), "no_accept": ("no_accept",)}

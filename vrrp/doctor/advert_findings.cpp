@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <bitset>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "vrrp/auth/auth_ah.hpp"
@@ -309,6 +310,13 @@ DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {
   for (const auto &router : seen.routers)
     if (is_on_link(instance, router) && keeps_advertising(router)) RouterCheck{instance, seen, router, result}.run();
+  // A router that has our VIP under another VRID is a peer. A free VRID here would make two masters.
+  std::set<std::string> peers;
+  for (const auto &finding : result.findings)
+    if (finding.kind == FindingKind::other_vrid) peers.insert(finding.other);
+  std::erase_if(result.findings, [&](const DoctorFinding &finding) {
+    return finding.kind == FindingKind::vrid_in_use && peers.contains(finding.other);
+  });
 }
 
 const SeenRouter *heard_master(const ExaminedInstance &instance, const Observation &seen) {

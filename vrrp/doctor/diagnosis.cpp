@@ -173,12 +173,13 @@ class Diagnostician {
 
   void check_subnets() {
     for (const auto &probe : instance_.probes)
-      if (!probe.subnet_link.empty() && probe.link == instance_.link)
+      if (!probe.subnet_link.empty())
         report(FindingKind::other_subnet, false,
                fmt::format("{} is configured on {}, and is in the subnet of {}", probe.address.to_string(),
                            probe.link_name, probe.subnet_link),
-               fmt::format("if its clients are there, write interface {0}, or dev {0} after the address",
-                           probe.subnet_link));
+               fmt::format("if its clients are there, write {} {}\n"
+                           "otherwise the subnets overlap, and replies to clients may leave by the wrong interface",
+                           probe.link == instance_.link ? "interface" : "dev", probe.subnet_link));
   }
 
   void check_listeners() {

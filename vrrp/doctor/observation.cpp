@@ -22,35 +22,30 @@ const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> 
   return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? picture.link(link->lower) : link;
 }
 
-bool has_subnet_of(const Link &link, const base::IpAddress &vip, unsigned min_length, const Picture &picture,
-                   const OwnAddresses &own) {
+bool has_subnet_of(const Link &link, const base::IpAddress &vip, const Picture &picture, const OwnAddresses &own) {
   return picture.first_address(link.index, [&](const netlink::Address &one) {
-    return one.address.family() == vip.family() && !own.is_virtual(one) && one.prefix_length >= min_length &&
+    return one.address.family() == vip.family() && !own.is_virtual(one) &&
            network_of(one) == netlink::Prefix{netlink::network_address(vip, one.prefix_length), one.prefix_length};
   }) != nullptr;
 }
 
-std::string other_link_with_subnet(const Link &link, const netlink::Address &vip, const Picture &picture,
+std::string other_link_with_subnet(const Link &link, const base::IpAddress &vip, const Picture &picture,
                                    const OwnAddresses &own) {
   std::string name;
-  if (vip.address.is_link_local() || has_subnet_of(link, vip.address, 0, picture, own)) return name;
-  // A VIP that brings a subnet of its own wins over a wider one by its longer prefix.
-  const unsigned min_length = vip.prefix_length < base::full_prefix(vip.address.family()) ? vip.prefix_length : 0;
+  if (vip.is_link_local() || has_subnet_of(link, vip, picture, own)) return name;
   picture.for_each_link([&](const Link &other) {
-    if (other.is_up() && !other.has(LinkFlag::loopback) && has_subnet_of(other, vip.address, min_length, picture, own))
-      name = other.name;
+    if (other.is_up() && !other.has(LinkFlag::loopback) && has_subnet_of(other, vip, picture, own)) name = other.name;
   });
   return name;
 }
 
-std::optional<AddressProbe> probe_for(const netlink::Address &vip, const Link *link, const Picture &picture,
+std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const Picture &picture,
                                       const OwnAddresses &own) {
-  const auto &address = vip.address;
   if (link == nullptr || !link->is_up() || link->has(LinkFlag::no_arp) || link->hardware_type != ARPHRD_ETHER ||
       is_virtual_mac(link->address))
     return std::nullopt;
   AddressProbe probe{address,       link->index, link->name,
-                     link->address, {},          other_link_with_subnet(*link, vip, picture, own)};
+                     link->address, {},          other_link_with_subnet(*link, address, picture, own)};
   if (address.family() == base::Family::ipv4) return probe;
   // A solicitation from :: would make another host's duplicate address detection fail.
   const auto *source = picture.first_address(link->index, [&](const netlink::Address &one) {
@@ -91,10 +86,10 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
   examined.link_is_up = link == nullptr ? plan.base_interface.empty() : link->is_up();
   const auto note_virtual_link = [&](const base::InterfaceName &name) {
     const auto *upper = picture.link(name);
-    if (link != nullptr && upper != nullptr && upper != link && real_link(name.view(), links, picture) == link) {
-      examined.virtual_links.insert(upper->index);
-      if (upper->kind == "macvlan") examined.vmacs.insert(upper->name);
-    }
+    const auto *lower = real_link(name.view(), links, picture);
+    if (upper == nullptr || lower == nullptr || upper == lower) return;
+    if (lower == link) examined.virtual_links.insert(upper->index);
+    if (upper->kind == "macvlan") examined.vmacs.insert(upper->name);
   };
   note_virtual_link(plan.interface);
   examined.has_vip = masters_vip(plan, picture).has_value();
@@ -106,7 +101,7 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
       note_virtual_link(vip.interface);
       examined.has_any_vip = examined.has_any_vip || is_on_host(vip.address.address, picture);
       const auto *real = real_link(vip.interface.view(), links, picture);
-      if (auto probe = probe_for(vip.address, real, picture, own)) examined.probes.push_back(std::move(*probe));
+      if (auto probe = probe_for(vip.address.address, real, picture, own)) examined.probes.push_back(std::move(*probe));
     }
   if (link == nullptr) return examined;
   examined.link = link->index;
@@ -122,17 +117,14 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
 }
 
 void find_shared_vips(std::span<ExaminedInstance> instances) {
-  std::map<std::pair<base::InterfaceIndex, base::IpAddress>, std::set<base::Vrid>> vrids;
-  for (const auto &instance : instances)
-    for (const auto &vip : instance.plan.addresses)
-      vrids[{instance.link, vip.address.address}].insert(instance.plan.router.vrid);
-  for (auto &instance : instances) {
-    for (const auto &vip : instance.plan.addresses) {
-      const auto &sharing = vrids.at({instance.link, vip.address.address});
-      instance.vrids_with_same_vip.insert(sharing.begin(), sharing.end());
-    }
-    instance.vrids_with_same_vip.erase(instance.plan.router.vrid);
-  }
+  std::map<std::pair<base::InterfaceIndex, base::IpAddress>, std::vector<ExaminedInstance *>> users;
+  for (auto &instance : instances)
+    for (const auto *list : {&instance.plan.addresses, &instance.plan.excluded})
+      for (const auto &vip : *list) users[{instance.link, vip.address.address}].push_back(&instance);
+  for (const auto &[vip, sharing] : users)
+    for (auto *instance : sharing)
+      for (const auto *other : sharing)
+        if (other != instance) instance->vrids_with_same_vip.insert(other->plan.router.vrid);
 }
 
 std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const Picture &picture) {

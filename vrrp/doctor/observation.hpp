@@ -75,7 +75,7 @@ struct ExaminedInstance {
   std::optional<base::IpAddress> first_address{};
   /// The bridge or bond that `link` is a port of, and that gets its packets.
   std::string port_of{};
-  /// The names of the VMACs among `virtual_links`.
+  /// The names of the VMACs of the instance and of its VIPs, on any interface.
   std::set<std::string> vmacs{};
   /// The VRIDs of the file's other instances on `link` that have one of its VIPs. Only keepalivedctl fills it.
   std::set<base::Vrid> vrids_with_same_vip{};

@@ -204,6 +204,12 @@ const Case cases[] = {
        s.vip_in_two_instances().alone().master(0).seen.sent[{eth0, s.family, s.theirs.router.vrid}] = 3;
      },
      ""},
+    {"two VRIDs that the peer has swapped",
+     [](Scene &s) {
+       const auto first = Scene{s.family}.other_vip().router();
+       s.other_vrid().seen.routers.push_back(first);
+     },
+     "other-vrid"},
     {"our VRID for another VIP", [](Scene &s) { s.other_vip(); }, "vrid-in-use"},
     {"our VRID by multicast, and we use unicast",
      [](Scene &s) {
