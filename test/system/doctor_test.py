@@ -162,6 +162,7 @@ def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
 def test_a_vip_that_keeps_moving_is_reported_between_the_moves(node):
     node.start(config.pair(V4, 1, 200)).wait_state("MASTER")
     for _ in range(2):
+        node.wait_holds(V4.virtual_address)
         assert "vip-moves" not in ctl(node, "doctor")[1]
         node.cut()
         node.daemon.wait_state("FAULT")
