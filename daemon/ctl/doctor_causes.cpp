@@ -155,6 +155,9 @@ class CauseList {
       add({std::string{to_words(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
            finding.text, finding.help, CauseSource::network, rank_of(finding)});
       if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
+      if (!instance.vrids_with_same_vip.empty() &&
+          (finding.kind == FindingKind::other_vrid || finding.kind == FindingKind::address_in_use))
+        symptoms_.has_doubled_vip = true;
       if (finding.kind == FindingKind::vips_differ) symptoms_.lacks_vip.insert(name);
     }
     lacks_master_ = lacks_master_ || diagnosis.has(FindingKind::no_master);

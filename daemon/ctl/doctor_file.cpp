@@ -91,7 +91,7 @@ std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &find
     case Explains::silent_vip: return certain(symptoms.is_service_blocked);
     case Explains::missing_vip: return certain(symptoms.lacks_vip.contains(instance));
     case Explains::missing_or_doubled_vip:
-      return certain(symptoms.lacks_vip.contains(instance) || !symptoms.two_masters.empty());
+      return certain(symptoms.lacks_vip.contains(instance) || symptoms.has_doubled_vip);
     case Explains::fault: return certain(symptoms.in_fault.contains(instance));
     case Explains::broken_script: return certain(symptoms.broken_scripts.contains(finding.script));
     case Explains::dropped_tracker: return certain(symptoms.lacks_tracker.contains(instance));

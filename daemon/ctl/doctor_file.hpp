@@ -22,6 +22,8 @@ struct Symptoms {
   std::set<std::string> lacks_vip, in_fault, two_masters, failing_master, lacks_tracker;
   /// The names of trackers that fail or do not run, and of those that fail on a master.
   std::set<std::string> broken_scripts, failing_on_master;
+  /// Another host answers for an instance that shares a VIP with a second instance.
+  bool has_doubled_vip = false;
   /// Strict mode drops the packets to a VIP at which there is a service.
   bool is_service_blocked = false;
 };

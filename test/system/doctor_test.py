@@ -159,6 +159,25 @@ def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
     assert doctor(node)[1] == ["rp-filter"]
 
 
+def test_a_vip_in_two_instances_is_the_first_cause_of_two_holders(lab, binaries):
+    site = Site(lab, binaries, V4, ())
+    for node, priorities in ((site.a, (200, 100)), (site.b, (100, 200))):
+        first, second = (config.pair_instance(V4, node.number, priority) for priority in priorities)
+        node.start(config.whole(first, second.replace("VI_1", "VI_2").replace("virtual_router_id 51", "virtual_router_id 52")))
+    site.a.daemon.wait_state("MASTER")
+    lab.watch.until(lambda: site.b.daemon.states("VI_2")[-1:] == ["MASTER"] and site.b.daemon.states()[-1:] == ["BACKUP"]
+                    and site.a.daemon.states("VI_2")[-1:] == ["BACKUP"], 10, "each node is master of one instance")
+    site.b.wait_holds(V4.virtual_address)
+    assert [one["name"] for one in doctor(site.b)[2]["findings"]][:2] == ["repeated-address", "other-vrid"]
+
+
+def test_a_vip_that_is_listed_twice_is_not_blamed_for_two_masters(lab, binaries):
+    site = Site(lab, binaries, V4, (config.block("virtual_ipaddress_excluded", "10.9.0.150", "10.9.0.150"),))
+    site.filtered_here()
+    levels = {one["name"]: one["level"] for one in doctor(site.a)[2]["findings"]}
+    assert (levels["not-heard-there"], levels["repeated-address"]) == ("error", "warning")
+
+
 def test_a_vip_that_keeps_moving_is_reported_between_the_moves(node):
     node.start(config.pair(V4, 1, 200)).wait_state("MASTER")
     for _ in range(2):
