@@ -10,6 +10,7 @@ import signal
 import pytest
 
 from lab import config, kernel
+from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 
@@ -137,6 +138,7 @@ def test_crash_pattern_e15990e1_children_that_die_together(node):
     node.wait_holds(ADDRESS)
     for _ in range(2):
         child = node.daemon.child()
+        node.lab.watch.look(lambda only=child: children(node.daemon.pid) == [only], 5, "exactly one child")
         os.kill(child, signal.SIGSEGV)
         node.lab.watch.until(lambda gone=child: node.daemon.processes()[1:] not in ([], [gone]), 10, "another child")
         node.wait_holds(ADDRESS)
