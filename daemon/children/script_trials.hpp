@@ -1,8 +1,8 @@
 /// Runs a vrrp_script once for `keepalivedctl try SCRIPT`, and replies with its output and its result.
 ///
-/// The run uses the runner, the command and the timeout of the ordinary runs, but no tracker sees its result. It
-/// never overlaps an ordinary run. Neither a
-/// reload nor a client that goes away ends it, because a script that is interrupted may leave its work half done.
+/// The run uses the runner, the command and the timeout of the ordinary runs, and takes turns with them, but no tracker
+/// sees its result. Neither a reload nor a client that goes away ends it, because a script that is interrupted may
+/// leave its work half done.
 ///
 /// Thread: that of the io_context.
 #pragma once

@@ -25,7 +25,7 @@ class Diagnostician {
   Diagnosis run() {
     check_routers(instance_, seen_, result_);
     if (instance_.has_vip && sent_ == 0) check_silence();
-    // One advert does not suffice for a finding of its own.
+    // check_routers() reports nothing of a router that was heard only once, even if the daemon rejects its adverts.
     if (!sees_master() || (is_rejected(master_) && result_.findings.empty())) check_holders();
     if (!instance_.has_any_vip && !instance_.has_vip && sent_ == 0 && !seen_.answer_flood) check_absence();
     if (instance_.has_vip || sent_ >= 2) check_listeners();

@@ -211,8 +211,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::uint64_t early_runs_ = 0;
   bool running_ = false;
   bool reported_ = false;
-  /// The run that waits for its turn, and whether an ordinary run has waited for it.
+  /// Starts the try that waits for the ordinary run to end.
   std::function<void()> borrower_;
+  /// An ordinary run became due during a try, and starts when that has ended.
   bool is_run_deferred_ = false;
   /// Runs that lacked resources do not count.
   std::optional<base::RunResult> last_run_;
