@@ -17,6 +17,7 @@
 
 #include "base/text.hpp"
 #include "netlink/channel.hpp"
+#include "netlink/sysctl.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -70,11 +71,9 @@ std::uint64_t reverse_path_drops() {
 
 RpFilter rp_filter_of(const std::string &link) {
   const auto value_of = [](const std::string &name) {
-    int value = 0;
-    std::ifstream{"/proc/sys/net/ipv4/conf/" + name + "/rp_filter"} >> value;
-    return value;
+    return netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, name, "rp_filter")).value_or(0);
   };
-  const int mode = std::max(value_of("all"), value_of(link));
+  const auto mode = std::max(value_of("all"), value_of(link));
   if (mode == 0) return RpFilter::off;
   return mode == 1 ? RpFilter::strict : RpFilter::loose;
 }
