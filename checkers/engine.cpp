@@ -1,18 +1,22 @@
 #include "checkers/engine.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <chrono>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "checkers/check_log.hpp"
 #include "checkers/engine_service.hpp"
 #include "checkers/plan/messages.hpp"
+#include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/succession.hpp"
 
 namespace sempervivum::checkers {
-
 namespace {
 
 /// The maximum initial delay of a check that starts in an inherited down state.
@@ -21,6 +25,14 @@ constexpr base::Duration max_recheck_delay = std::chrono::seconds{1};
 std::shared_ptr<const CheckPlan> check_plan(const std::shared_ptr<const Plan> &plan, const ServicePlan &service,
                                             CheckId id) {
   return {plan, &service.servers[id.server].checks[id.check]};
+}
+
+bool pings(const Plan &plan) {
+  const auto is_ping = [](const CheckPlan &check) { return std::holds_alternative<PingProbe>(check.probe); };
+  return std::ranges::any_of(plan.services, [&](const ServicePlan &service) {
+    return std::ranges::any_of(service.servers,
+                               [&](const ServerPlan &server) { return std::ranges::any_of(server.checks, is_ping); });
+  });
 }
 
 }  // namespace
@@ -360,6 +372,94 @@ void Engine::stop(std::function<void()> done) {
   // Also if the table is kept, because the next start would take the configured timeouts for the original ones.
   table_.set_timeouts({});
   table_.when_complete(lifeline_.guard(std::move(done)));
+}
+
+// The resources that the checks need from the host, and their shortages.
+
+void Engine::configure_tls() {
+  if (const auto configured = tls_.configure(plan_->tls); !configured)
+    report_setup_failure(configured.error(), tls_.lacks_resources());
+}
+
+void Engine::update_ping_permission() {
+  if (!pings(*plan_)) return may_ping_.reset();
+  if (may_ping_) return;
+  auto permission = PingPermission::get();
+  if (!permission)
+    return report_setup_failure("PING_CHECK: cannot " + permission.error().message(),
+                                base::is_shortage(permission.error().code));
+  may_ping_.emplace(std::move(*permission));
+  for (const auto &service : services_)
+    for (const auto &check : service->checks) check->repeat_untried();
+}
+
+void Engine::report_setup_failure(const std::string &text, bool is_shortage) {
+  if (setup_errors_.insert(text).second) world_.log.error("{}", text);
+  if (is_shortage) setup_retry_.schedule();
+}
+
+void Engine::repeat_setup() {
+  if (tls_.lacks_resources()) configure_tls();
+  update_ping_permission();
+  if (stage_ == Stage::checking) follow_addresses();
+  if (!setup_retry_.is_pending()) setup_retry_.reset();
+}
+
+std::vector<std::string> Engine::shortages() const {
+  struct Affected {
+    std::string first_server;
+    std::size_t count = 0;
+  };
+  std::map<std::pair<std::string, std::string>, Affected> by_cause;
+  for (const auto &service : services_)
+    for (const auto &check : service->checks) {
+      if (check->shortage().empty()) continue;
+      auto &affected = by_cause[{std::string{probe_name(check->plan().probe).log}, std::string{check->shortage()}}];
+      if (affected.count++ == 0) affected.first_server = service->server_of(*check).name();
+    }
+  auto texts = scripts_.shortages();
+  for (const auto &[cause, affected] : by_cause) {
+    const auto more = affected.count > 1 ? fmt::format(" and {} more", affected.count - 1) : std::string{};
+    texts.push_back(fmt::format("{} of {}{} cannot run: {}", cause.first, affected.first_server, more, cause.second));
+  }
+  return texts;
+}
+
+// The state that is saved and restored for a handover.
+
+void Engine::prepare_hand_over(std::function<void()> done) {
+  scripts_.release();
+  when_settled(std::move(done));
+}
+
+HandoverState Engine::hand_over() {
+  HandoverState state{.sessions = {sessions_.begin(), sessions_.end()}};
+  for (const auto &service : services_) {
+    auto &servers = state.services.emplace_back(service->virtual_server.state()).servers;
+    for (std::size_t server = 0; server < service->changed_at.size(); ++server)
+      servers[server].since = std::chrono::nanoseconds{service->changed_at[server].time_since_epoch()}.count();
+    for (const auto &check : service->checks)
+      if (check->verdict().checked()) servers[check->id().server].checks[check->id().check].proven = true;
+  }
+  if (const auto &timeouts = table_.original_timeouts())
+    state.original_timeouts = {timeouts->tcp, timeouts->tcp_fin, timeouts->udp};
+  halt();
+  scripts_.release();
+  // The successor changes ping_group_range again, and must find the host's own value.
+  may_ping_.reset();
+  return state;
+}
+
+void Engine::restore_settings(const HandoverState &state) {
+  sessions_.insert(state.sessions.begin(), state.sessions.end());
+  if (const auto &timeouts = state.original_timeouts; timeouts.size() == 3)
+    table_.restore_original_timeouts({timeouts[0], timeouts[1], timeouts[2]});
+}
+
+bool Engine::restore(Service &service, const SavedService &state) {
+  if (!service.virtual_server.restore(state, table_.picture())) return false;
+  for (const auto &server : state.servers) service.changed_at.emplace_back(std::chrono::nanoseconds{server.since});
+  return true;
 }
 
 }  // namespace sempervivum::checkers

@@ -1,8 +1,13 @@
 #include "checkers/virtual_server.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <map>
+#include <utility>
 
 #include "checkers/plan/messages.hpp"
+#include "checkers/plan/probe_name.hpp"
+#include "checkers/plan/succession.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -14,6 +19,32 @@ bool binds_clients(const netlink::IpvsService &service) {
   const auto &scheduler = service.scheduler;
   return (service.flags & netlink::IpvsService::persistent) != 0 || scheduler == "sh" || scheduler == "mh" ||
          scheduler == "dh";
+}
+
+void run(Effects &effects, const std::string &subject, const base::Rare<base::Command> &command) {
+  if (command) effects.emplace_back(RunScript{subject, *command});
+}
+
+constexpr std::string_view up_word(bool up) { return up ? "UP" : "DOWN"; }
+
+std::string script_subject(const ServicePlan &service, const std::string &server) {
+  return service.name + ' ' + server;
+}
+
+/// The table has the method and the thresholds of a draining server, which the configuration no longer has.
+std::optional<netlink::IpvsDestination> draining_destination(const SavedDrain &server, const ServicePlan &plan,
+                                                             const netlink::IpvsTableState &table) {
+  const auto address = base::IpAddress::parse(server.address);
+  if (!address) return std::nullopt;
+  for (const auto &entry : plan.entries) {
+    const auto service = table.find(entry.key);
+    if (service == table.end()) continue;
+    for (auto destination : service->second.destinations) {
+      const auto key = std::exchange(destination.key, {*address, server.port});
+      if (destination_for(destination, entry.key).key == key) return destination;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -208,6 +239,289 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
   if (plan_->sorry && plan_->sorry->inhibit) put(plan_->sorry->destination, 0);
   for (const auto &server : draining_) put(server.destination, 0);
   target.put(std::move(wanted));
+}
+
+// The notifications: log lines, scripts, FIFOs, mails and SNMP traps.
+
+bool has_script(const ServicePlan &service, const RunScript &script) {
+  if (!script.subject.starts_with(service.name)) return false;
+  const auto is_it = [&](const base::Rare<base::Command> &command) { return command && *command == script.command; };
+  if (script.subject == service.name) return is_it(service.quorum_up) || is_it(service.quorum_down);
+  return std::ranges::any_of(service.servers, [&](const ServerPlan &server) {
+    return (is_it(server.notify_up) || is_it(server.notify_down)) &&
+           script.subject == script_subject(service, server.name());
+  });
+}
+
+void VirtualServer::report_server_removed(const ServerPlan &server, bool alive, Effects &effects) const {
+  log(effects, messages::server_gone, server.name());
+  log(effects, messages::removing_service, server.name(), plan_->name);
+  if (alive) notify_server(server, false, effects);
+}
+
+void VirtualServer::confirm(CheckId id, Effects &effects) const {
+  notify_server(plan_->servers[id.server], servers_[id.server].alive, effects);
+}
+
+void VirtualServer::report_server_change(std::size_t index, Effects &effects) const {
+  const auto &server = plan_->servers[index];
+  const bool alive = servers_[index].alive;
+  const auto coming = server.inhibit ? messages::enabling_service : messages::adding_service;
+  const auto going = server.inhibit ? messages::disabling_service : messages::removing_service;
+  log(effects, fmt::runtime(alive ? coming : going), server.name(), plan_->name);
+  notify_server(server, alive, effects);
+}
+
+void VirtualServer::notify_server(const ServerPlan &server, bool up, Effects &effects) const {
+  announce_server(server, up, effects);
+  report_state_change(static_cast<std::size_t>(&server - plan_->servers.data()), up, false, effects);
+}
+
+void VirtualServer::announce_server(const ServerPlan &server, bool up, Effects &effects) const {
+  const auto name = server.name();
+  run(effects, script_subject(*plan_, name), up ? server.notify_up : server.notify_down);
+  effects.emplace_back(WriteLine{fmt::format("RS {} {} {}", name, plan_->name, up_word(up))});
+}
+
+void VirtualServer::mail_check_change(CheckId id, bool up, Effects &effects) const {
+  const auto &server = plan_->servers[id.server];
+  const bool last = failed_checks(id.server) == (up ? 0 : 1);
+  if (!server.smtp_alert || (settings_.no_checker_mails && !last)) return;
+  const auto name = probe_name(server.checks[id.check].probe).mail;
+  effects.emplace_back(
+      SendMail{{fmt::format(messages::server_subject, server.name(), plan_->name, up_word(up)),
+                fmt::format(fmt::runtime(up ? messages::check_body_up : messages::check_body_down), name)}});
+}
+
+void VirtualServer::report_state_change(std::optional<std::size_t> server, bool up, bool stopping,
+                                        Effects &effects) const {
+  effects.emplace_back(ReportStateChange{plan_, server, up, stopping, servers_up_});
+}
+
+void VirtualServer::log_sorry_added(Effects &effects) const {
+  const auto &sorry = *plan_->sorry;
+  log(effects, fmt::runtime(sorry.inhibit ? messages::enabling_sorry : messages::adding_sorry), sorry.name,
+      plan_->name);
+  log(effects, messages::removing_alive, plan_->name);
+}
+
+void VirtualServer::log_sorry_removed(Effects &effects) const {
+  const auto &sorry = *plan_->sorry;
+  log(effects, fmt::runtime(sorry.inhibit ? messages::disabling_sorry : messages::removing_sorry), sorry.name,
+      plan_->name);
+  log(effects, messages::adding_alive, plan_->name);
+}
+
+void VirtualServer::notify_quorum(bool up, Occasion occasion, Effects &effects) const {
+  announce_quorum(up, occasion, effects);
+  report_state_change(std::nullopt, up, false, effects);
+}
+
+void VirtualServer::announce_quorum(bool up, Occasion occasion, Effects &effects) const {
+  run(effects, plan_->name, up ? plan_->quorum_up : plan_->quorum_down);
+  effects.emplace_back(WriteLine{fmt::format("VS {} {}", plan_->name, up_word(up))});
+  if (!plan_->smtp_alert) return;
+  effects.emplace_back(
+      SendMail{{fmt::format(messages::quorum_subject, plan_->name, up_word(up)), quorum_mail_body(up, occasion)}});
+}
+
+// keepalived writes "+" and "<=" whichever way the quorum went, and the level that it compared the weight with.
+std::string VirtualServer::quorum_mail_body(bool up, Occasion occasion) const {
+  if (occasion == Occasion::shutdown) return std::string{messages::shutdown_body};
+  const bool starting = occasion == Occasion::start;
+  const auto at_start = up ? messages::quorum_starts_up : messages::quorum_starts_down;
+  const auto at_change = up ? messages::quorum_gained : messages::quorum_lost;
+  return fmt::format(messages::quorum_body, starting ? at_start : at_change, plan_->quorum, plan_->hysteresis,
+                     up || starting ? gain_level() : loss_level(), live_weight());
+}
+
+void VirtualServer::stop(bool keeps_table, Effects &effects) {
+  const bool announces = plan_->omega && !keeps_table;
+  for (std::size_t index = 0; index < servers_.size(); ++index) {
+    const auto &server = plan_->servers[index];
+    const bool alive = servers_[index].alive;
+    log(effects, messages::shutting_down, server.inhibit && !alive ? messages::inhibited : "", server.name(),
+        plan_->name);
+    if (!alive) continue;
+    set_alive(servers_[index], false);
+    if (announces) announce_server(server, false, effects);
+    report_state_change(index, false, true, effects);
+  }
+  if (!quorum_) return;
+  if (announces) announce_quorum(false, Occasion::shutdown, effects);
+  report_state_change(std::nullopt, false, true, effects);
+}
+
+void VirtualServer::remove(Effects &effects) {
+  for (std::size_t index = 0; index < servers_.size(); ++index) {
+    const auto &server = plan_->servers[index];
+    log(effects, messages::removing_service, server.name(), plan_->name);
+    if (servers_[index].alive) notify_server(server, false, effects);
+  }
+  if (quorum_) notify_quorum(false, Occasion::change, effects);
+  log(effects, messages::removing_virtual_server, plan_->name);
+}
+
+// The state that is inherited from the IPVS table at start-up, and from the predecessor at a reload.
+
+void VirtualServer::assume(CheckId id, const Assumption &assumed) {
+  auto &check = checks_[number(id)];
+  check.up = assumed.up;
+  check.assumed = assumed;
+}
+
+std::optional<std::uint32_t> VirtualServer::weight_in(const netlink::IpvsTableState &table,
+                                                      const netlink::IpvsDestination &destination) const {
+  for (const auto &entry : plan_->entries) {
+    const auto found = table.find(entry.key);
+    if (found == table.end()) continue;
+    const auto &servers = found->second.destinations;
+    const auto server = servers.find(destination_for(destination, entry.key));
+    if (server != servers.end()) return server->weight;
+  }
+  return std::nullopt;
+}
+
+bool VirtualServer::is_known_to(const netlink::IpvsTableState &table) const {
+  if (plan_->sorry && weight_in(table, plan_->sorry->destination)) return true;
+  return std::ranges::any_of(plan_->servers,
+                             [&](const auto &server) { return weight_in(table, server.destination).has_value(); });
+}
+
+void VirtualServer::adopt(const netlink::IpvsTableState &table) {
+  if (!is_known_to(table)) return;
+  for (std::size_t server = 0; server < servers_.size(); ++server) adopt(server, table);
+}
+
+// With inhibit_on_failure, weight 0 means a failed server, unless 0 is the configured weight. The table also has the
+// weight that a misc_dynamic script has set.
+void VirtualServer::adopt(std::size_t server, const netlink::IpvsTableState &table) {
+  const auto &plan = plan_->servers[server];
+  const auto state = servers_[server].state;
+  const auto weight = weight_in(table, plan.destination);
+  // A server that an operator has disabled is never in the table, so only its checks can determine its state.
+  if (state == AdminState::off) return;
+  const bool up =
+      state == AdminState::drain ? weight.has_value() : weight && (*weight != 0 || !plan.inhibit || plan.weight() == 0);
+  for (std::size_t check = 0; check < plan.checks.size(); ++check) {
+    const auto &probe = plan.checks[check].probe;
+    if (is_probed(probe)) assume({server, check}, {up});
+    const auto *program = std::get_if<MiscProbe>(&probe);
+    if (up && state == AdminState::ready && program != nullptr && program->dynamic)
+      checks_[number({server, check})].contribution = {*weight, true};
+  }
+  update_alive(server);
+}
+
+// A changed check starts with the state of its predecessor, and a new check with the state of its server.
+void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std::size_t old) {
+  const auto &plan = plan_->servers[server];
+  const auto origins = predecessors(before.plan_->servers[old], plan);
+  servers_[server].weight_before_reload = before.weight(old);
+  servers_[server].failed_in_drain = before.servers_[old].failed_in_drain;
+  for (std::size_t check = 0; check < origins.size(); ++check) {
+    const CheckId id{server, check};
+    const auto [place, same] = origins[check];
+    if (place != Predecessor::none) checks_[number(id)] = before.checks_[before.number({old, place})];
+    if (place != Predecessor::none && !same) assume(id, {check_up(id), true});
+    if (place == Predecessor::none && is_probed(plan.checks[check].probe)) assume(id, {before.alive(old), true});
+  }
+  update_alive(server);
+}
+
+void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effects &effects) {
+  std::multimap<netlink::IpvsDestinationKey, std::size_t> known;
+  for (std::size_t index = 0; index < before.servers_.size(); ++index)
+    known.emplace(before.plan_->servers[index].destination.key, index);
+  std::vector<bool> kept(before.servers_.size());
+  for (std::size_t index = 0; index < servers_.size(); ++index) {
+    const auto &plan = plan_->servers[index];
+    const auto found = known.find(plan.destination.key);
+    if (found == known.end()) continue;
+    const auto old = found->second;
+    known.erase(found);
+    servers_[index].origin = static_cast<std::uint32_t>(old);
+    kept[old] = true;
+    inherit(index, before, old);
+  }
+  take_draining(before);
+  for (std::size_t index = 0; index < kept.size(); ++index) {
+    if (kept[index]) continue;
+    const auto &gone = before.plan_->servers[index];
+    before.report_server_removed(gone, before.servers_[index].alive, effects);
+    const bool used = before.servers_[index].alive && before.servers_[index].state != AdminState::off;
+    if (used && plan_->drain > base::Duration::zero()) {
+      draining_.push_back({gone.name(), gone.destination, now + plan_->drain});
+      log(effects, "Draining service {} of VS {}", gone.name(), plan_->name);
+    }
+  }
+  // A server may have been down because of a check that the reload has removed.
+  for (std::size_t index = 0; index < servers_.size(); ++index)
+    if (origin(index) != npos && alive(index) != before.alive(origin(index))) report_server_change(index, effects);
+  quorum_ = before.quorum_;
+  reloaded_ = true;
+  update_quorum(effects);
+}
+
+bool VirtualServer::configures(const netlink::IpvsDestinationKey &key) const {
+  return std::ranges::any_of(plan_->servers, [&](const auto &server) { return server.destination.key == key; });
+}
+
+void VirtualServer::take_draining(const VirtualServer &before) {
+  if (plan_->drain == base::Duration::zero()) return;
+  std::ranges::copy_if(before.draining_, std::back_inserter(draining_),
+                       [this](const Draining &server) { return !configures(server.destination.key); });
+}
+
+std::optional<base::Instant> VirtualServer::next_drain_expiry() const {
+  if (draining_.empty()) return std::nullopt;
+  return std::ranges::min(draining_, {}, &Draining::until).until;
+}
+
+void VirtualServer::forget(base::Instant now, Effects &effects) {
+  for (const auto &server : draining_)
+    if (server.until <= now) log(effects, "Service {} of VS {} is drained", server.name, plan_->name);
+  std::erase_if(draining_, [now](const Draining &server) { return server.until <= now; });
+}
+
+// The state that is saved and restored for a handover.
+
+SavedService VirtualServer::state() const {
+  SavedService state{.name = plan_->name, .quorum = quorum_};
+  for (std::size_t index = 0; index < servers_.size(); ++index) {
+    SavedServer server{.name = plan_->servers[index].name(),
+                       .weight = servers_[index].weight,
+                       .failed_in_drain = servers_[index].failed_in_drain};
+    for (const auto &check : checks_of(index))
+      server.checks.push_back({check.up, check.assumed.proven, check.contribution.amount, check.contribution.replaces});
+    state.servers.push_back(std::move(server));
+  }
+  for (const auto &[name, destination, until] : draining_)
+    state.draining.push_back({name, destination.key.address.to_string(), destination.key.port,
+                              std::chrono::nanoseconds{until.time_since_epoch()}.count()});
+  return state;
+}
+
+bool VirtualServer::restore(const SavedService &state, const netlink::IpvsTableState &table) {
+  const auto is_same_server = [](const SavedServer &server, const ServerPlan &plan) {
+    return server.name == plan.name() && server.checks.size() == plan.checks.size();
+  };
+  if (state.name != plan_->name || !std::ranges::equal(state.servers, plan_->servers, is_same_server)) return false;
+  for (std::size_t index = 0; index < servers_.size(); ++index) {
+    const auto &server = state.servers[index];
+    servers_[index].weight = server.weight;
+    servers_[index].failed_in_drain = server.failed_in_drain;
+    for (std::size_t check = 0; check < server.checks.size(); ++check) {
+      const auto &[up, proven, amount, replaces] = server.checks[check];
+      checks_[number({index, check})] = {up, {up, proven}, {amount, replaces}};
+    }
+    update_alive(index);
+  }
+  for (const auto &server : state.draining)
+    if (const auto destination = draining_destination(server, *plan_, table))
+      draining_.push_back({server.name, *destination, base::Instant{std::chrono::nanoseconds{server.until}}});
+  quorum_ = state.quorum;
+  return true;
 }
 
 }  // namespace sempervivum::checkers

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/api/record.hpp"
-#include "vrrp/fault_preview.hpp"
+#include "vrrp/engine/fault_preview.hpp"
 
 namespace sempervivum::daemon {
 

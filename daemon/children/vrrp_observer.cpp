@@ -8,7 +8,7 @@
 #include "daemon/children/snmp_site.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/instance.hpp"
 
 namespace sempervivum::daemon {
 namespace {

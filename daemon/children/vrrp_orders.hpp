@@ -9,7 +9,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/ipc/order.hpp"
-#include "vrrp/orders.hpp"
+#include "vrrp/engine/orders.hpp"
 
 namespace sempervivum::daemon {
 

@@ -23,7 +23,7 @@
 #include "daemon/ipc/handover.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 
 namespace sempervivum::daemon {
 

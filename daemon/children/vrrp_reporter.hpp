@@ -15,7 +15,7 @@
 #include "base/lifeline.hpp"
 #include "daemon/children/child_process.hpp"
 #include "event/side_thread.hpp"
-#include "vrrp/dump_view.hpp"
+#include "vrrp/engine/dump_view.hpp"
 
 namespace sempervivum::daemon {
 

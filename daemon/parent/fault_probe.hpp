@@ -1,4 +1,4 @@
-/// Gathers the facts of this host that vrrp/fault_preview needs: links, addresses, tracked files and processes.
+/// Gathers the facts of this host that vrrp/engine/fault_preview needs: links, addresses, tracked files and processes.
 ///
 /// It blocks, so it runs in the side process of a dry run. It changes nothing, and runs no script.
 #pragma once
@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
-#include "vrrp/fault_preview.hpp"
+#include "vrrp/engine/fault_preview.hpp"
 
 namespace sempervivum::daemon {
 

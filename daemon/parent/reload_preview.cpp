@@ -16,7 +16,7 @@
 #include "daemon/parent/fault_probe.hpp"
 #include "daemon/tools/check_command.hpp"
 #include "parser/output/dump.hpp"
-#include "vrrp/reload_preview.hpp"
+#include "vrrp/engine/reload_preview.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "daemon/config/configuration.hpp"
 #include "daemon/options/options.hpp"
-#include "vrrp/fault_preview.hpp"
+#include "vrrp/engine/fault_preview.hpp"
 
 namespace sempervivum::daemon {
 

@@ -25,7 +25,7 @@ MAY_INCLUDE = {
 # The layers of a folder, from below: each includes itself and those before it. "" is what lies in the folder itself.
 LAYERS = {
     "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
-             "doctor", "", "dump", "simulation"),
+             "doctor", "engine", "dump", "simulation"),
     "parser": ("findings", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl",

@@ -13,7 +13,7 @@
 
 #include "vrrp/dump/dump_words.hpp"
 #include "vrrp/dump/shown_instance.hpp"
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/instance.hpp"
 #include "vrrp/protocol/counters.hpp"
 
 namespace sempervivum::vrrp {

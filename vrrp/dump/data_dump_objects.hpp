@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "vrrp/dump/dump_page.hpp"
-#include "vrrp/dump_view.hpp"
+#include "vrrp/engine/dump_view.hpp"
 #include "vrrp/plan/notify_plan.hpp"
 
 namespace sempervivum::vrrp {

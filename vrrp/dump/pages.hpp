@@ -7,7 +7,7 @@
 
 #include "parser/output/json.hpp"
 #include "vrrp/dump/dump_page.hpp"
-#include "vrrp/dump_view.hpp"
+#include "vrrp/engine/dump_view.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "vrrp/dump_view.hpp"
+#include "vrrp/engine/dump_view.hpp"
 
 namespace sempervivum::vrrp {
 

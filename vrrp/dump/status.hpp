@@ -9,7 +9,7 @@
 
 #include "base/address.hpp"
 #include "vrrp/dump/instance_status.hpp"
-#include "vrrp/dump_view.hpp"
+#include "vrrp/engine/dump_view.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/tracking.hpp"
 

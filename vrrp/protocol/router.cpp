@@ -1,6 +1,7 @@
 #include "vrrp/protocol/router.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 namespace sempervivum::vrrp {
@@ -384,6 +385,59 @@ void Router::note(Step &step, const Explain &decision) const {
 
 void Router::announce(unsigned rounds, Step &step) const {
   if (rounds > 0) step.effects.push_back(Announce{rounds});
+}
+
+// The timers. Every change of the master down timer ends a shortened wait (router_fast.cpp).
+
+void Router::arm(Timer timer, base::Instant deadline, Step &step) {
+  if (timer == Timer::master_down) vars_.scripts_wanted_at = vars_.full_deadline = never;
+  deadline_of(timer) = deadline;
+  step.effects.push_back(SetTimer{timer, deadline});
+}
+
+void Router::shift(Timer timer, base::Duration by, Step &step) {
+  const bool is_shortened = timer == Timer::master_down && vars_.full_deadline != never;
+  const auto current = is_shortened ? vars_.full_deadline : deadline_of(timer);
+  if (current != never && by.count() != 0) arm(timer, current + by, step);
+}
+
+void Router::disarm(Timer timer, Step &step) {
+  if (timer == Timer::master_down) vars_.scripts_wanted_at = vars_.full_deadline = never;
+  if (std::exchange(deadline_of(timer), never) != never) step.effects.push_back(CancelTimer{timer});
+}
+
+void Router::disarm_all(Step &step) {
+  vars_.next_burst.reset();
+  for (std::size_t timer = 0; timer < timer_count; ++timer) disarm(static_cast<Timer>(timer), step);
+}
+
+// The handover to another process.
+
+void Router::resume(const RouterState &before, base::Instant now, Effects &effects) {
+  Step step{.now = now, .effects = effects};
+  vars_.started = true;
+  vars_.ready = true;
+  vars_.faulted = before.state == State::fault;
+  vars_.state = before.state;
+  vars_.master_interval = before.master_interval;
+  vars_.master = before.master;
+  vars_.patience_ends = before.patience_ends;
+  vars_.resigned = before.resigned;
+  vars_.may_preempt = before.may_preempt;
+  vars_.knows_peer = before.knows_peer || before.master;
+  vars_.heard_several = before.heard_several;
+  if (before.master) count_peer(*before.master);
+  if (vars_.state == State::master && before.phase == MasterPhase::listening) vars_.phase = MasterPhase::listening;
+  if (vars_.state == State::fault) forget_master();
+  for (std::size_t timer = 0; timer < timer_count; ++timer)
+    if (before.deadlines[timer] != never) arm(static_cast<Timer>(timer), before.deadlines[timer], step);
+  note(step, Why::inherited, State::init);
+}
+
+std::optional<base::Instant> Router::renewed() const {
+  if (vars_.state == State::master && vars_.phase == MasterPhase::normal) return vars_.patience_ends - patience();
+  const auto due = deadline(Timer::master_down);
+  return vars_.state == State::backup && due ? std::optional{*due - down_wait()} : std::nullopt;
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,6 +1,7 @@
 #include "vrrp/simulation/node.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 #include <variant>
 
@@ -365,6 +366,68 @@ std::vector<base::Priority> Node::priorities() const {
 bool Node::answers(std::size_t instance) const {
   return running_ && !frozen_ && has_addresses_[instance] &&
          is_link_up(plan_->instances[instance].base_interface.view());
+}
+
+// The option --await-link. Every link has one gateway, which answers at once or not at all.
+
+vrrp::LinkWaiter::Site Node::waiter_site() {
+  return {.targets = [](const vrrp::InstancePlan &plan) { return std::vector{base::IpAddress::any(plan.family)}; },
+          .probe = [this](const auto &interface, const auto &target) { probes_.emplace_back(interface, target); },
+          .report = [](const auto &, const auto &) {}};
+}
+
+void Node::await_link(vrrp::InstanceDriver &instance) {
+  if (is_link_up(instance.plan().base_interface.view())) waiter_->begin(instance, std::max(now_, startup_delay_ends_));
+}
+
+void Node::probe_links(base::Instant now) {
+  waiter_->expire(now);
+  for (const auto &[interface, target] : std::exchange(probes_, {}))
+    if (gateway_answers_) waiter_->hear(interface, target, now);
+}
+
+// The option --fast-failover. The service of script number N listens on port N + 1.
+
+vrrp::EarlySite Node::early_site() {
+  const auto ports = [this] {
+    std::vector<vrrp::ListeningPort> open;
+    for (std::size_t at = 0; at < plan_->scripts.size(); ++at)
+      if (passes(plan_->scripts[at].name)) open.push_back({.number = static_cast<std::uint16_t>(at + 1)});
+    return std::optional{open};
+  };
+  const auto state = [this](const std::string &script) {
+    const auto at = script_index(script);
+    const auto &plan = plan_->scripts[at];
+    return vrrp::ScriptState{checks_[at].tracker.settled_verdict(), plan.interval, checks_[at].last, plan.fall};
+  };
+  const auto notified_until = [this](base::Instant now) {
+    return plan_->notifies ? std::optional{std::min(notified_until_, now)} : std::nullopt;
+  };
+  return {.instances = [this] { return drivers(); },
+          .ports = ports,
+          .script = state,
+          .run = [this](const std::string &script, base::Instant now) { checks_[script_index(script)].next = now; },
+          .report = [](const auto &, const auto &) {},
+          .notified_until = notified_until};
+}
+
+void Node::set_restarting(bool restarting, base::Instant now) {
+  restarting_ = restarting;
+  note_port_change(now);
+}
+
+// The daemon needs at most one poll interval to see the change.
+void Node::note_port_change(base::Instant now) {
+  if (early_) ports_poll_ = std::min(ports_poll_, now + vrrp::PortWatch::poll_interval(plan_->scripts.size()));
+}
+
+base::Instant Node::early_deadline() const {
+  return early_ ? std::min(ports_poll_, early_->deadline().value_or(vrrp::never)) : vrrp::never;
+}
+
+void Node::update_early_checks(base::Instant now) {
+  ports_poll_ = vrrp::never;
+  early_->update(now);
 }
 
 }  // namespace sempervivum::simulation

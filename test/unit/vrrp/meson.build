@@ -46,7 +46,8 @@ unit_tests += {'vrrp_doctor': {
 unit_tests += {'vrrp': {
   'sources': files(
     'adverts/incoming_test.cpp',
-    'deferred_effects_test.cpp',
+    'engine/deferred_effects_test.cpp',
+    'engine/state_counter_test.cpp',
     'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
     'kernel/stale_connections_test.cpp',
@@ -67,7 +68,6 @@ unit_tests += {'vrrp': {
     'plan/track_rule_test.cpp',
     'plan/virtual_link_plan_test.cpp',
     'protocol/counters_test.cpp',
-    'state_counter_test.cpp',
     'track/instance_health_test.cpp',
     'track/interface_facts_test.cpp',
     'track/process_match_test.cpp',

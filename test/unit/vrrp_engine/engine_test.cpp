@@ -1,5 +1,5 @@
 // The engine against the kernel: one instance, in a network namespace of its own.
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 
 #include "site.hpp"
 

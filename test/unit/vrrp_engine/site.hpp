@@ -8,7 +8,7 @@
 #include "catch.hpp"
 #include "fake_runner.hpp"
 #include "namespace.hpp"
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 #include "vrrp/plans.hpp"
 
 namespace sempervivum::test {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 
 namespace sempervivum::vrrp {
 

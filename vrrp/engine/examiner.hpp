@@ -25,7 +25,7 @@
 #include "vrrp/announce/pacer.hpp"
 #include "vrrp/doctor/diagnosis.hpp"
 #include "vrrp/doctor/examination.hpp"
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/instance.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -21,7 +21,7 @@
 #include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/order_executor.hpp"
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/protocol/ssh_login.hpp"
 

@@ -1,4 +1,4 @@
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

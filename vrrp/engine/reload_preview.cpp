@@ -1,4 +1,4 @@
-#include "vrrp/reload_preview.hpp"
+#include "vrrp/engine/reload_preview.hpp"
 
 #include <fmt/format.h>
 

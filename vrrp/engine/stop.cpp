@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 #include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::vrrp {

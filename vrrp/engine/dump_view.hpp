@@ -8,8 +8,8 @@
 
 #include "netlink/picture.hpp"
 #include "parser/model/model.hpp"
-#include "vrrp/group.hpp"
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/group.hpp"
+#include "vrrp/engine/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/protocol/standing_orders.hpp"
 #include "vrrp/track/script_monitor.hpp"

@@ -1,11 +1,11 @@
-#include "vrrp/group.hpp"
+#include "vrrp/engine/group.hpp"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 #include <variant>
 
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/instance.hpp"
 #include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {

@@ -27,10 +27,11 @@
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/announce/pacer.hpp"
 #include "vrrp/announce/source_announcer.hpp"
-#include "vrrp/deferred_effects.hpp"
 #include "vrrp/doctor/finding.hpp"
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/instance_driver.hpp"
+#include "vrrp/engine/deferred_effects.hpp"
+#include "vrrp/engine/state_counter.hpp"
 #include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/notify/notifier.hpp"
@@ -40,7 +41,6 @@
 #include "vrrp/protocol/handover_state.hpp"
 #include "vrrp/protocol/heard_routers.hpp"
 #include "vrrp/protocol/input_record.hpp"
-#include "vrrp/state_counter.hpp"
 #include "vrrp/track/source_watch.hpp"
 
 namespace sempervivum::vrrp {

@@ -1,4 +1,4 @@
-#include "vrrp/connection_resetter.hpp"
+#include "vrrp/engine/connection_resetter.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "vrrp/deferred_effects.hpp"
+#include "vrrp/engine/deferred_effects.hpp"
 
 #include <utility>
 

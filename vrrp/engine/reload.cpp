@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "vrrp/engine.hpp"
+#include "vrrp/engine/engine.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,4 +1,4 @@
-#include "vrrp/state_counter.hpp"
+#include "vrrp/engine/state_counter.hpp"
 
 #include <vector>
 

@@ -1,12 +1,12 @@
-#include "vrrp/fault_preview.hpp"
+#include "vrrp/engine/fault_preview.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "vrrp/engine/reload_preview.hpp"
 #include "vrrp/plan/plan_diff.hpp"
-#include "vrrp/reload_preview.hpp"
 #include "vrrp/track/instance_health.hpp"
 
 namespace sempervivum::vrrp {

@@ -1,4 +1,4 @@
-#include "vrrp/examiner.hpp"
+#include "vrrp/engine/examiner.hpp"
 
 #include <sys/eventfd.h>
 

@@ -1,4 +1,4 @@
-#include "vrrp/orders.hpp"
+#include "vrrp/engine/orders.hpp"
 
 #include <utility>
 

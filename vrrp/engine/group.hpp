@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "base/log.hpp"
-#include "vrrp/deferred_effects.hpp"
 #include "vrrp/driver/group_driver.hpp"
-#include "vrrp/instance.hpp"
+#include "vrrp/engine/deferred_effects.hpp"
+#include "vrrp/engine/instance.hpp"
 #include "vrrp/notify/notifier.hpp"
 #include "vrrp/plan/plan.hpp"
 
