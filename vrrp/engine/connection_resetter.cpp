@@ -61,45 +61,45 @@ struct ConnectionResetter::Round {
   }
 };
 
-ConnectionResetter::ConnectionResetter(const Site &site)
-    : site_{site},
-      alarm_{site.services.timers, [this](base::Instant now) { look(now); }},
-      idle_timeout_{site.services.timers, [this](base::Instant) { stop_waiting(); }},
-      retry_{site.io, [this] { find_connections(); }} {}
+ConnectionResetter::ConnectionResetter(const Dependencies &dependencies)
+    : dependencies_{dependencies},
+      alarm_{dependencies.shared.timers, [this](base::Instant now) { check(now); }},
+      idle_timeout_{dependencies.shared.timers, [this](base::Instant) { stop_waiting(); }},
+      retry_{dependencies.io, [this] { find_connections(); }} {}
 
 ConnectionResetter::~ConnectionResetter() = default;
 
-void ConnectionResetter::note(const Instance &instance) {
+void ConnectionResetter::on_change(const Instance &instance) {
   if (round_ && !instance.reset_tracker().is_running())
     if (const auto job = round_->jobs.find(&instance); job != round_->jobs.end()) job->second.cancelled = true;
-  look_at(base::Clock::now() + ResetTracker::delay);
+  schedule_check(base::Clock::now() + ResetTracker::delay);
 }
 
-void ConnectionResetter::look_at(base::Instant time) {
+void ConnectionResetter::schedule_check(base::Instant time) {
   if (armed_for_ && *armed_for_ <= time) return;
   armed_for_ = time;
   alarm_.arm(time);
 }
 
-void ConnectionResetter::look(base::Instant now) {
+void ConnectionResetter::check(base::Instant now) {
   armed_for_.reset();
   alarm_.cancel();
   send_answers(true);
   if (round_) return;
   std::vector<Instance *> due;
-  for (const auto &instance : site_.instances) {
+  for (const auto &instance : dependencies_.instances) {
     const auto time = instance->reset_time();
     if (time && *time <= now) due.push_back(instance.get());
-    if (time && *time > now) look_at(*time);
+    if (time && *time > now) schedule_check(*time);
   }
   if (due.empty()) {
     if (on_idle_ && !armed_for_) std::exchange(on_idle_, nullptr)();
-  } else if (site_.services.deferred_effects.idle() && site_.services.reconciler.idle()) {
+  } else if (dependencies_.shared.deferred_effects.idle() && dependencies_.shared.reconciler.idle()) {
     begin(due);
   } else {
-    const bool is_stalled =
-        site_.services.netlink.idle() ? !site_.services.reconciler.idle() : site_.services.netlink.stall().has_value();
-    look_at(now + (is_stalled ? stalled_removal_wait : removal_wait));
+    const bool is_stalled = dependencies_.shared.netlink.idle() ? !dependencies_.shared.reconciler.idle()
+                                                                : dependencies_.shared.netlink.stall().has_value();
+    schedule_check(now + (is_stalled ? stalled_removal_wait : removal_wait));
   }
 }
 
@@ -118,7 +118,8 @@ void ConnectionResetter::begin(const std::vector<Instance *> &due) {
       }
   }
   const auto is_back = [round = round_.get()](const auto &vip) { return round->job_of_vip.at(vip)->cancelled.load(); };
-  round_->sweep.emplace(std::move(vips), vmac_indexes(site_.links, site_.services.monitor.picture()), logins_, is_back);
+  round_->sweep.emplace(std::move(vips), vmac_indexes(dependencies_.links, dependencies_.shared.monitor.picture()),
+                        logins_, is_back);
   find_connections();
 }
 
@@ -132,21 +133,21 @@ void ConnectionResetter::run_step(std::function<base::SystemResult<void>()> step
     round_->thread->join();
     (this->*then)();
   });
-  auto work = [round = round_.get(), &io = site_.io, step = std::move(step), done]() mutable {
+  auto work = [round = round_.get(), &io = dependencies_.io, step = std::move(step), done]() mutable {
     round->result = step();
     boost::asio::post(io, std::move(done));
   };
   const auto begun = round_->thread.emplace().begin(std::move(work), "reset");
   if (begun) return;
   round_->result = begun;
-  boost::asio::post(site_.io, std::move(done));
+  boost::asio::post(dependencies_.io, std::move(done));
 }
 
 void ConnectionResetter::end_connections() {
   auto &sweep = *round_->sweep;
   if (!round_->result || !sweep.has_connections()) return finish();
   bool use_routes = sweep.needs_routes();
-  const auto restricted = use_routes ? site_.settings.restrict_arp() : base::SystemResult<void>{};
+  const auto restricted = use_routes ? dependencies_.settings.restrict_arp() : base::SystemResult<void>{};
   if (netlink::failed_transiently(restricted)) {
     round_->result = restricted;
     return finish();
@@ -162,21 +163,21 @@ void ConnectionResetter::end_connections() {
 void ConnectionResetter::finish() {
   const auto is_cancelled = [](const auto &entry) { return entry.second.cancelled.load(); };
   if (netlink::failed_transiently(round_->result) && !std::ranges::all_of(round_->jobs, is_cancelled)) {
-    site_.settings.unrestrict_arp(round_->sweep->may_have_routes());
+    dependencies_.settings.unrestrict_arp(round_->sweep->may_have_routes());
     warn_once("Cannot reset connections after a failover yet: " + round_->result.error().message());
     // The move itself is complete, so the commands do not wait for the end of the shortage.
     send_answers(false);
     return retry_.schedule();
   }
   close_round();
-  look(base::Clock::now());
+  check(base::Clock::now());
 }
 
 void ConnectionResetter::close_round() {
   const auto round = std::move(round_);
   round->stop();
   retry_.reset();
-  site_.settings.unrestrict_arp(round->sweep->may_have_routes());
+  dependencies_.settings.unrestrict_arp(round->sweep->may_have_routes());
   if (!round->result)
     warn_once("Cannot reset connections after a failover, so idle clients wait for their own timeout: " +
               round->result.error().message());
@@ -186,14 +187,14 @@ void ConnectionResetter::close_round() {
     job.connections.not_reset += ended.not_reset;
     log_ended(job.instance, vip, job.successor, ended);
   }
-  for (const auto &instance : site_.instances)
+  for (const auto &instance : dependencies_.instances)
     if (const auto job = round->jobs.find(instance.get()); job != round->jobs.end())
       instance->finish_reset(job->second.connections);
 }
 
 void ConnectionResetter::log_ended(const std::string &instance, const base::IpAddress &vip,
                                    const base::IpAddress &successor, const EndedConnections &ended) const {
-  const auto &log = site_.services.log;
+  const auto &log = dependencies_.shared.log;
   if (ended.reset > 0)
     log.info("({}) reset {} connection{} to {}, which is at {} now", instance, ended.reset, ended.reset == 1 ? "" : "s",
              vip.to_string(), successor.to_string());
@@ -222,7 +223,8 @@ CommandExecutor::Done ConnectionResetter::with_resets(CommandExecutor::Done done
 void ConnectionResetter::send_answers(bool wait) {
   if (answers_.empty()) return;
   std::map<std::string_view, const ResetTracker *> trackers;
-  for (const auto &instance : site_.instances) trackers.emplace(instance->plan().name, &instance->reset_tracker());
+  for (const auto &instance : dependencies_.instances)
+    trackers.emplace(instance->plan().name, &instance->reset_tracker());
   const auto tracker_of = [&trackers](const Outcome &outcome) {
     const auto found = trackers.find(outcome.instance);
     return outcome.ended && found != trackers.end() ? found->second : nullptr;
@@ -243,12 +245,12 @@ void ConnectionResetter::when_idle(std::function<void()> then) {
   const auto now = base::Clock::now();
   on_idle_ = std::move(then);
   idle_timeout_.arm(now + max_idle_wait);
-  look(now);
+  check(now);
 }
 
 void ConnectionResetter::stop_waiting() {
   if (!on_idle_) return;
-  site_.services.log.warning("Not all connections were reset within {} s of the stop", max_idle_wait.count());
+  dependencies_.shared.log.warning("Not all connections were reset within {} s of the stop", max_idle_wait.count());
   const auto then = std::exchange(on_idle_, nullptr);
   abort();
   alarm_.cancel();
@@ -261,7 +263,7 @@ void ConnectionResetter::abort() {
 }
 
 void ConnectionResetter::warn_once(const std::string &line) {
-  if (warnings_.insert(line).second) site_.services.log.warning("{}", line);
+  if (warnings_.insert(line).second) dependencies_.shared.log.warning("{}", line);
 }
 
 }  // namespace sempervivum::vrrp

@@ -30,19 +30,19 @@ namespace sempervivum::vrrp {
 class ConnectionResetter {
  public:
   /// All members must outlive the ConnectionResetter.
-  struct Site {
+  struct Dependencies {
     boost::asio::io_context &io;
-    const Services &services;
+    const Instance::Dependencies &shared;
     const std::vector<std::unique_ptr<Instance>> &instances;
     const std::vector<VirtualLinkPlan> &links;
     InterfaceSettings &settings;
   };
 
-  explicit ConnectionResetter(const Site &site);
+  explicit ConnectionResetter(const Dependencies &dependencies);
   ~ConnectionResetter();
 
   /// The instance's ResetTracker has changed. It must be called before a new master sets its VIPs.
-  void note(const Instance &instance);
+  void on_change(const Instance &instance);
   /// Returns a callback that waits for the resets of the moved instances, and passes their numbers on to `done`.
   CommandExecutor::Done with_resets(CommandExecutor::Done done);
   /// Exempts the logins from resets, because ending one would kill the commands that follow the operator's.
@@ -61,8 +61,8 @@ class ConnectionResetter {
     CommandExecutor::Done done;
   };
 
-  void look_at(base::Instant time);
-  void look(base::Instant now);
+  void schedule_check(base::Instant time);
+  void check(base::Instant now);
   void begin(const std::vector<Instance *> &due);
   void run_step(std::function<base::SystemResult<void>()> step, void (ConnectionResetter::*then)());
   void find_connections();
@@ -75,7 +75,7 @@ class ConnectionResetter {
   void send_answers(bool wait);
   void warn_once(const std::string &line);
 
-  Site site_;
+  Dependencies dependencies_;
   event::Alarm alarm_;
   event::Alarm idle_timeout_;
   std::optional<base::Instant> armed_for_;

@@ -15,7 +15,7 @@ bool is_for_clients(const Effect &effect) {
 DeferredEffects::DeferredEffects(boost::asio::io_context &io, std::function<void()> before)
     : before_{std::move(before)}, run_later_{io, [this] { run(); }} {}
 
-void DeferredEffects::give(Executor &executor, const Effect &effect, base::Priority priority) {
+void DeferredEffects::enqueue(Executor &executor, const Effect &effect, base::Priority priority) {
   auto &queue = is_for_clients(effect) ? for_clients_ : afterwards_;
   queue.waiting.push_back({&executor, effect, priority});
   run_later_.ask();

@@ -41,7 +41,7 @@ class DeferredEffects {
   DeferredEffects(const DeferredEffects &) = delete;
   DeferredEffects &operator=(const DeferredEffects &) = delete;
 
-  void give(Executor &executor, const Effect &effect, base::Priority priority);
+  void enqueue(Executor &executor, const Effect &effect, base::Priority priority);
 
   /// Runs queued effects until the time budget of a turn is used up; the rest runs in later turns.
   void run();

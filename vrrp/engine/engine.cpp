@@ -1,9 +1,7 @@
 #include "vrrp/engine/engine.hpp"
 
-#include <time.h>
-
 #include <algorithm>
-#include <set>
+#include <chrono>
 #include <utility>
 
 #include "vrrp/protocol/messages.hpp"
@@ -19,31 +17,6 @@ const netlink::Link *changed_link(const netlink::Change &change) {
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) return &added->link;
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
   return changed == nullptr ? nullptr : &changed->after;
-}
-
-base::Duration since_boot() {
-  timespec time{};
-  clock_gettime(CLOCK_BOOTTIME, &time);
-  return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
-}
-
-/// With -D, logs the addresses that the instances' interfaces have at the start.
-void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Picture &picture,
-                       const OwnAddresses &own) {
-  if (!log.detailed()) return;
-  std::set<const netlink::Link *> seen{nullptr};
-  for (const auto &instance : plan.instances) {
-    const auto *link = picture.link(instance.base_interface);
-    if (!seen.insert(link).second) continue;
-    for (const auto family : {base::Family::ipv4, base::Family::ipv6})
-      if (const auto address = own.source(link->index, family))
-        log.info(messages::address_assigned, address->to_string(), link->name);
-  }
-}
-
-/// Returns the remaining time of vrrp_startup_delay and vrrp_delay_after_boot.
-base::Duration startup_wait(const Plan &plan) {
-  return std::max({plan.startup_delay, plan.delay_after_boot - since_boot(), base::Duration::zero()});
 }
 
 /// Such an instance may be waiting for a static address, which must therefore be restored.
@@ -83,11 +56,11 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       first_subscription_{monitor_.observe([this](const netlink::Change &change) { on_interface_change(change); })},
       socket_{std::move(parts.socket)},
       timers_{io},
-      sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { note_unknown(vrid, arrival); }},
+      sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { on_unknown_vrid(vrid, arrival); }},
       owners_{io, timers_, sockets_, monitor_.picture(), own_},
-      listener_{
+      announcement_listener_{
           io, log,
-          [this](auto link, const auto &address, const auto &sender) { note_announcement(link, address, sender); }},
+          [this](auto link, const auto &address, const auto &sender) { on_announcement(link, address, sender); }},
       deferred_effects_{io, [this] { sockets_.flush(); }},
       reconciler_{io, socket_, monitor_, log},
       host_setup_{io, socket_, monitor_, reconciler_, timers_, log, options.settings_memory},
@@ -97,40 +70,35 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
               [this](const auto &instance, const auto &text) { report_link_wait(instance, text); }},
       notify_scripts_{io, runner, timers_, log, {}, notify_callbacks()},
       notifier_{notify_scripts_, options.messenger, options.observer},
-      state_counter_{io, options.report, [this](std::string_view name, State state) { note_state(name, state); }},
-      services_{.io = io_,
-                .log = log_,
-                .timers = timers_,
-                .deferred_effects = deferred_effects_,
-                .monitor = monitor_,
-                .sockets = sockets_,
-                .netlink = socket_,
-                .local_routes = local_routes_,
-                .reconciler = reconciler_,
-                .pacer = pacer_,
-                .announcement_log = announcement_log_,
-                .source_announcer = source_announcer_,
-                .notifier = notifier_,
-                .observer = options_.observer,
-                .inputs = inputs_,
-                .state_counter = state_counter_,
-                .lease = lease_,
-                .late = options_.late,
-                .ended = ended_,
-                .decided = decided_,
-                .run_scripts = run_scripts_,
-                .reset_changed = reset_changed_,
-                .refresh = refresh_,
-                .effects = effects_},
+      state_counter_{io, options.report, [this](std::string_view name, State state) { on_state_change(name, state); }},
+      instance_dependencies_{.io = io_,
+                             .log = log_,
+                             .timers = timers_,
+                             .deferred_effects = deferred_effects_,
+                             .monitor = monitor_,
+                             .sockets = sockets_,
+                             .netlink = socket_,
+                             .local_routes = local_routes_,
+                             .reconciler = reconciler_,
+                             .pacer = pacer_,
+                             .announcement_log = announcement_log_,
+                             .source_announcer = source_announcer_,
+                             .notifier = notifier_,
+                             .observer = options_.observer,
+                             .inputs = inputs_,
+                             .state_counter = state_counter_,
+                             .lease = lease_,
+                             .late = options_.late,
+                             .listener = *this,
+                             .effects = effects_},
       scripts_{io, runner, timers_, log,
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
       trackers_{io, timers_, log, [this](TrackKind kind, const std::string &name) { refresh_trackers(kind, name); },
                 options.process_events},
       orders_{io, timers_, order_site()},
-      groups_{Group::Services{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
-      again_{timers_, [this](base::Instant) { poll_faults(); }},
-      stop_limit_{io},
-      subscription_{monitor_.observe([this](const netlink::Change &change) { note_change(change); })} {
+      groups_{Group::Dependencies{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
+      fault_poll_{timers_, [this](base::Instant) { poll_faults(); }},
+      subscription_{monitor_.observe([this](const netlink::Change &change) { on_host_change(change); })} {
   connect_parts();
 }
 
@@ -158,81 +126,9 @@ CommandExecutor::Site Engine::order_site() {
           .keep = options_.keep_orders};
 }
 
-EarlyRunner::Services Engine::early_services() {
-  const auto notified_until = [this](base::Instant now) {
-    return plan_.notifies ? std::optional{notify_scripts_.busy_until(now)} : std::nullopt;
-  };
-  return {timers_, scripts_, options_.observer, log_, [this] { return drivers(); }, notified_until};
-}
-
-void Engine::start_instances(Plan plan) {
-  const auto now = base::Clock::now();
-  adopt_settings(plan);
-  watch(plan.trackers, true);
-  if (plan.fast_failover) early_runner_.emplace(*plan.fast_failover, early_services());
-  startup_delay_ends_ = now + startup_wait(plan);
-  source_announcer_.set_startup_delay(startup_delay_ends_);
-  distribute_plan(plan);
-  own_.update();
-  log_own_addresses(log_, plan, monitor_.picture(), own_);
-  orders_.recall(std::move(options_.orders));
-  for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
-  for (const auto &instance : instances_) apply_binding(*instance);
-  // In a handover neither process sends adverts from here to the end of this function.
-  const auto handover_state = options_.inherit();
-  if (handover_state) recall(*handover_state);
-  for (const auto &instance : instances_) instance->set_initial_health(health(*instance), now);
-  if (handover_state) take_over(*handover_state, now);
-  for (const auto &instance : instances_)
-    if (!instance->router().started()) prober_.begin(*instance, startup_delay_ends_);
-  orders_.restore_holds();
-  groups_.arrange(std::move(plan.groups), instances_, now);
-  for (const auto &instance : instances_) {
-    if (instance->group() != nullptr) continue;
-    if (instance->router().started())
-      instance->run_ungrouped(now);
-    else
-      instance->start(now);
-  }
-  scripts_.watch(plan.scripts, now);
-  orders_.retain();
-  keep(std::move(plan));
-}
-
-/// Stores the plan, and frees the entries that were moved into the instances.
-void Engine::keep(Plan plan) {
-  plan.instances = std::vector<InstancePlan>{};
-  plan_ = std::move(plan);
-  options_.applied();
-}
-
-void Engine::note_unknown(base::Vrid vrid, const Arrival &arrival) const {
+void Engine::on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const {
   if (logs_unknown_vrids_)
     log_.info("Unknown VRID({}) received on interface from {}. ignoring...", vrid.value(), arrival.source.to_string());
-}
-
-void Engine::adopt_settings(Plan &plan) {
-  logs_unknown_vrids_ = plan.logs_unknown_vrids;
-  pacer_.set(plan.paces);
-  auto remarks = std::move(plan.remarks);
-  if (remarks == remarks_) return;
-  remarks_ = std::move(remarks);
-  for (const auto &line : remarks_) log_.info("{}", line);
-}
-
-/// Passes the plan to the components that must know all instances before any of them acts.
-void Engine::distribute_plan(const Plan &plan) {
-  options_.observer.meet(plan);
-  own_.adopt(plan);
-  owners_.adopt(plan);
-  listener_.adopt(plan);
-}
-
-std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {
-  auto instance = std::make_unique<Instance>(std::move(plan), services_);
-  instance->router().set_startup_delay(startup_delay_ends_);
-  instance->router().set_place(static_cast<std::uint16_t>(made_++));
-  return instance;
 }
 
 void Engine::report_bfd(const std::string &session, base::BfdEvent event) {
@@ -242,7 +138,7 @@ void Engine::report_bfd(const std::string &session, base::BfdEvent event) {
     if (instance->plan().tracks(TrackKind::bfd, session))
       log_.info(messages::tracked_bfd, instance->plan().name, session, good ? "UP" : "DOWN");
   trackers_.report_bfd(session, good);
-  if (event != base::BfdEvent::expired || ending_) return;
+  if (event != base::BfdEvent::expired || stop_sequence_.is_cleaning_up()) return;
   const auto now = base::Clock::now();
   for (const auto &known : plan_.trackers.sessions)
     if (known.name == session)
@@ -259,19 +155,10 @@ Health Engine::health(Instance &instance) {
   const auto sends_from_anywhere = [this](base::Family family) { return nonlocal_bind_.is_allowed(family); };
   const Host host{monitor_.picture(), own_, sends_from_anywhere, instance.check_source()};
   auto health = judge(instance.plan(), host, trackers_.results(scripts_),
-                      {instance.socket_trouble(), orders_.standing().maintenance_of(instance.plan().name)});
+                      {instance.socket_error(), orders_.standing().maintenance_of(instance.plan().name)});
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
-  if (must_poll && !std::exchange(polls_faults_, true)) again_.arm(base::Clock::now() + fault_poll_interval);
+  if (must_poll && !fault_poll_.is_armed()) fault_poll_.arm(base::Clock::now() + fault_poll_interval);
   return health;
-}
-
-/// Returns whether the trackers have changed.
-bool Engine::watch(const TrackerPlan &plan, bool at_start) {
-  if (!at_start && plan == plan_.trackers) return false;
-  trackers_.watch(plan, at_start);
-  const auto now = base::Clock::now();
-  monitor_.picture().for_each_link([&](const netlink::Link &link) { trackers_.note(link, now); });
-  return true;
 }
 
 const Instance *Engine::find(std::string_view instance) const {
@@ -303,23 +190,47 @@ void Engine::clear_counters() {
 
 // Notifications.
 
+void Engine::request_scripts(InstanceDriver &instance) {
+  if (early_runner_) early_runner_->request(instance);
+}
+
+void Engine::on_state_change(std::string_view instance, State state) {
+  if (options_.follower) options_.follower(instance, state);
+  lease_.on_change();
+  if (early_runner_) early_runner_->note_state();
+  examiner_.on_state_change(instance, state);
+  split_brain_repair_.on_state_change(instance, state);
+}
+
+void Engine::on_announcement(base::InterfaceIndex link, const base::IpAddress &address,
+                             const base::HardwareAddress &sender) {
+  const bool may_be_echo = announcer_.echoes().on_received(sender, base::Clock::now());
+  owners_.note_announcement(link, address);
+  const auto *interface = monitor_.link(link);
+  if (interface == nullptr || !own_.is_planned(address)) return;
+  const auto now = base::Clock::now();
+  split_brain_repair_.on_announcement(now);
+  examiner_.on_announcement(address, sender, may_be_echo);
+  stop_sequence_.on_announcement(interface->name, address, now);
+}
+
 void Engine::on_interface_change(const netlink::Change &change) {
   own_.note(change);
   if (const auto link = link_without_groups(change)) sockets_.renew(*link, base::Family::ipv6);
   changes_.note(change, monitor_.picture(), own_);
-  if (!changes_.empty()) look_soon_.ask();
+  if (!changes_.empty()) handle_changes_soon_.ask();
 }
 
-void Engine::note_change(const netlink::Change &change) {
+void Engine::on_host_change(const netlink::Change &change) {
   const auto *address = netlink::changed_address(change);
   const bool is_own = address != nullptr && !own_.is_virtual(*address);
   log_change(log_, change, monitor_.picture(), options_.log_addresses || (log_.detailed() && is_own));
   if (const auto *link = changed_link(change)) trackers_.note(*link, base::Clock::now());
   host_setup_.note(change);
-  note_carrier(change);
+  on_carrier_change(change);
 }
 
-void Engine::note_carrier(const netlink::Change &change) {
+void Engine::on_carrier_change(const netlink::Change &change) {
   const auto now = base::Clock::now();
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
   const auto *link = changed_link(change);
@@ -346,7 +257,6 @@ void Engine::handle_interface_changes() {
 }
 
 void Engine::poll_faults() {
-  polls_faults_ = false;
   sockets_.clear_open_errors();
   const auto now = base::Clock::now();
   for (const auto &instance : instances_)
@@ -356,22 +266,22 @@ void Engine::poll_faults() {
 void Engine::refresh_trackers(TrackKind kind, const std::string &name) {
   if (kind == TrackKind::interface) {
     changes_.mark(name);
-    return look_soon_.ask();
+    return handle_changes_soon_.ask();
   }
-  if (kind == TrackKind::script) note_verdict(name);
+  if (kind == TrackKind::script) report_script_result(name);
   const auto now = base::Clock::now();
   for (const auto &instance : instances_)
     if (instance->plan().tracks(kind, name)) refresh(*instance, now);
 }
 
-void Engine::note_verdict(const std::string &script) {
+void Engine::report_script_result(const std::string &script) {
   const auto turn = scripts_.turn(script);
   if (!turn) return;
   options_.observer.note({Remark::Kind::check, script, turn->run.ok() ? "succeeds" : "fails: " + describe(turn->run)});
 }
 
 void Engine::refresh(Instance &instance, base::Instant now) {
-  if (ending_) return;
+  if (stop_sequence_.is_cleaning_up()) return;
   apply_binding(instance);
   instance.set_health(health(instance), now);
   instance.complete();
@@ -383,6 +293,41 @@ void Engine::check_host_setup() {
     const auto *instance = find(name);
     return instance == nullptr || (instance->router().state() == State::fault && !lacks_only_source(*instance));
   });
+}
+
+// What the engine and its notify scripts have failed to do.
+
+Engine::Failures Engine::failures() const {
+  Failures found{reconciler_.unremoved_vips(),
+                 host_setup_.retries(),
+                 scripts_.shortages(),
+                 host_setup_.lacks_filter_tables(),
+                 notify_scripts_.delays(base::Clock::now()),
+                 notify_scripts_.failures()};
+  for (const auto &texts :
+       {notify_scripts_.shortages(), trackers_.files().retries(), trackers_.processes().shortages()})
+    found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());
+  return found;
+}
+
+event::NotifyFailures::Callbacks Engine::notify_callbacks() {
+  return {
+      .is_configured = [this](const auto &subject, const auto &command) { return has_notify_script(subject, command); },
+      .on_failure =
+          [this](const auto &subject, const auto &text) {
+            options_.observer.note({Remark::Kind::notify, subject, text});
+          }};
+}
+
+bool Engine::has_notify_script(const std::string &subject, const base::Command &command) const {
+  const auto is_of_instance = [&](const auto &instance) {
+    return instance->plan().name == subject && has_notify_command(instance->plan().notify, command);
+  };
+  const auto is_of_group = [&](const auto &group) {
+    return has_notify_command(group->plan().notify, command) &&
+           queue_name({Subject::Kind::group, group->plan().name}) == subject;
+  };
+  return std::ranges::any_of(instances_, is_of_instance) || std::ranges::any_of(groups_.all(), is_of_group);
 }
 
 }  // namespace sempervivum::vrrp

@@ -12,12 +12,9 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -47,6 +44,8 @@
 #include "vrrp/engine/group.hpp"
 #include "vrrp/engine/instance.hpp"
 #include "vrrp/engine/orders.hpp"
+#include "vrrp/engine/split_brain_repair.hpp"
+#include "vrrp/engine/stop_sequence.hpp"
 #include "vrrp/guard/lease_holder.hpp"
 #include "vrrp/kernel/host_setup.hpp"
 #include "vrrp/kernel/nonlocal_bind.hpp"
@@ -64,7 +63,7 @@
 
 namespace sempervivum::vrrp {
 
-class Engine {
+class Engine final : private Instance::Listener {
  public:
   struct Options {
     /// -V: leave addresses where they are at stop, and send no resignation.
@@ -170,7 +169,7 @@ class Engine {
 
   void connect_parts();
   std::unique_ptr<Instance> make_instance(InstancePlan plan);
-  void adopt_settings(Plan &plan);
+  void apply_settings(Plan &plan);
   void distribute_plan(const Plan &plan);
 
   void prepare(Plan plan);
@@ -186,39 +185,35 @@ class Engine {
   bool has_notify_script(const std::string &subject, const base::Command &command) const;
   void repeat_states(const PlanDiff &difference);
 
-  bool watch(const TrackerPlan &plan, bool at_start);
+  bool watch_trackers(const TrackerPlan &plan, bool at_start);
   void on_interface_change(const netlink::Change &change);
-  void note_change(const netlink::Change &change);
-  void note_carrier(const netlink::Change &change);
+  void on_host_change(const netlink::Change &change);
+  void on_carrier_change(const netlink::Change &change);
   void report_link_wait(const std::string &instance, const std::string &text);
   void handle_interface_changes();
   void poll_faults();
-  void refresh(Instance &instance, base::Instant now);
-  void note_verdict(const std::string &script);
+  void report_script_result(const std::string &script);
   void refresh_trackers(TrackKind kind, const std::string &name);
   void apply_binding(Instance &instance);
-  void note_unknown(base::Vrid vrid, const Arrival &arrival) const;
+  void on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const;
   Health health(Instance &instance);
   void start_instances(Plan plan);
-  void keep(Plan plan);
-  void recall(const HandoverState &handover_state);
-  void take_over(const HandoverState &handover_state, base::Instant now);
+  void store_plan(Plan plan);
+  void restore_trackers(const HandoverState &handover_state);
+  void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;
   CommandExecutor::Site order_site();
-  EarlyRunner::Services early_services();
-  void leave_all();
-  void shut_down_all(Hold hold, base::Instant now);
-  void finish_if_all_stopped();
-  void await_end();
-  void limit_stop();
-  void finish_stop();
+  EarlyRunner::Services early_runner_dependencies();
 
-  void note_announcement(base::InterfaceIndex link, const base::IpAddress &address,
-                         const base::HardwareAddress &sender);
-  void end_announced_holds(base::Instant now);
-  void note_state(std::string_view instance, State state);
-  void prompt_silent_winners(base::Instant now);
+  void on_master_stopped() override { stop_sequence_.on_master_stopped(); }
+  void on_decision() override { orders_.note_decision(); }
+  void on_reset_changed(const Instance &instance) override { resetter_.on_change(instance); }
+  void request_scripts(InstanceDriver &instance) override;
+  void refresh(Instance &instance, base::Instant now) override;
+
+  void on_announcement(base::InterfaceIndex link, const base::IpAddress &address, const base::HardwareAddress &sender);
+  void on_state_change(std::string_view instance, State state);
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -232,7 +227,7 @@ class Engine {
   event::Timers timers_;
   SocketPool sockets_;
   OwnerWatch owners_;
-  AnnouncementListener listener_;
+  AnnouncementListener announcement_listener_;
   DeferredEffects deferred_effects_;
   Reconciler reconciler_;
   HostSetup host_setup_;
@@ -248,16 +243,9 @@ class Engine {
   InputRecord inputs_;
   StateCounter state_counter_;
   Effects effects_;
-  const std::function<void()> ended_ = [this] { finish_if_all_stopped(); };
-  const std::function<void()> decided_ = [this] { orders_.note_decision(); };
-  const std::function<void(InstanceDriver &)> run_scripts_ = [this](InstanceDriver &instance) {
-    if (early_runner_) early_runner_->request(instance);
-  };
-  const std::function<void(const Instance &)> reset_changed_ = [this](const Instance &one) { resetter_.note(one); };
-  const std::function<void(Instance &, base::Instant)> refresh_ = std::bind_front(&Engine::refresh, this);
   LeaseHolder lease_{
       io_, timers_, Lease{options_.lease}, {[this] { return drivers(); }, [this] { reconciler_.compare(); }}};
-  Services services_;
+  Instance::Dependencies instance_dependencies_;
   ScriptMonitor scripts_;
   Trackers trackers_;
   /// The running plan, without the instances and groups, which have been moved out.
@@ -271,30 +259,20 @@ class Engine {
   std::optional<EarlyRunner> early_runner_;
   CommandRunner orders_;
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_, pacer_}, options_.examines_masters};
-  ConnectionResetter resetter_{{io_, services_, instances_, plan_.links, host_setup_.settings()}};
-  /// The number of instances created since the start.
-  unsigned made_ = 0;
+  ConnectionResetter resetter_{{io_, instance_dependencies_, instances_, plan_.links, host_setup_.settings()}};
+  unsigned instances_created_ = 0;
   Groups groups_;
   std::vector<std::string> remarks_;
   base::Instant startup_delay_ends_{};
   bool logs_unknown_vrids_ = false;
   InterfaceChanges changes_;
   /// Polls the faults that end without a notification (needs_polling()).
-  event::Alarm again_;
-  bool polls_faults_ = false;
-  boost::asio::steady_timer stop_limit_;
-  std::function<void()> stopped_;
-  /// The engine is stopping, and no instance waits for a successor any more.
-  bool ending_ = false;
-  /// When another host last announced one of our VIPs.
-  base::Instant announced_at_ = base::Instant::min();
-  /// The VIPs that other hosts have announced during a stop, each with the name of its interface.
-  std::set<std::pair<std::string, base::IpAddress>> announced_;
-  event::Alarm end_of_holds_{timers_, [this](base::Instant now) { end_announced_holds(now); }};
-  /// The instances that have just become backup, and when they did.
-  std::map<std::string, base::Instant, std::less<>> new_backups_;
-  event::Alarm prompt_{timers_, [this](base::Instant now) { prompt_silent_winners(now); }};
-  event::OncePerTurn look_soon_{io_, [this] { handle_interface_changes(); }};
+  event::Alarm fault_poll_;
+  StopSequence stop_sequence_{
+      {io_, log_, timers_, instances_, groups_, resetter_, deferred_effects_, host_setup_, notify_scripts_},
+      options_.keep_addresses_at_stop};
+  SplitBrainRepair split_brain_repair_{{log_, timers_, instances_, announcement_listener_}};
+  event::OncePerTurn handle_changes_soon_{io_, [this] { handle_interface_changes(); }};
   netlink::Subscription subscription_;
 };
 

@@ -79,7 +79,8 @@ struct Examiner::Round {
   }
 };
 
-Examiner::Examiner(const Site &site, bool enabled) : site_{site}, timer_{site.io}, stopped_{!enabled} {}
+Examiner::Examiner(const Dependencies &dependencies, bool enabled)
+    : dependencies_{dependencies}, timer_{dependencies.io}, stopped_{!enabled} {}
 
 Examiner::~Examiner() = default;
 
@@ -88,45 +89,44 @@ void Examiner::stop() {
   if (round_) eventfd_write(round_->cancel.number(), 1);
 }
 
-void Examiner::note_state(std::string_view instance, State state) {
+void Examiner::on_state_change(std::string_view instance, State state) {
   if (const auto known = appointments_.find(instance); known != appointments_.end()) appointments_.erase(known);
   if (stopped_ || state != State::master) return;
   const auto due = base::Clock::now() + time_to_settle;
   appointments_.emplace(instance, Appointment{.due = due, .for_takeover = true});
-  look_at(due);
+  schedule_check(due);
 }
 
-void Examiner::note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender,
-                                 bool may_be_echo) {
+void Examiner::on_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo) {
   if (stopped_) return;
   if (announced_.size() < max_announced_vips && announced_[address].size() < max_announcers)
     announced_[address].insert({sender, may_be_echo});
-  look_at(base::Clock::now() + time_to_settle);
+  schedule_check(base::Clock::now() + time_to_settle);
 }
 
-void Examiner::look_at(base::Instant time) {
+void Examiner::schedule_check(base::Instant time) {
   if (armed_for_ && *armed_for_ <= time) return;
   armed_for_ = time;
   lifeline_.call_after(timer_, time - base::Clock::now(), [this] {
     armed_for_.reset();
-    look();
+    check();
   });
 }
 
-void Examiner::look() {
+void Examiner::check() {
   if (stopped_ || round_) return;
   const auto now = base::Clock::now();
-  take_announcements(now);
+  match_announcements(now);
   const auto chosen = choose(now);
   if (!chosen.empty()) return begin(chosen);
-  for (const auto &[name, appointment] : appointments_) look_at(appointment.due.value_or(now));
+  for (const auto &[name, appointment] : appointments_) schedule_check(appointment.due.value_or(now));
 }
 
-void Examiner::take_announcements(base::Instant now) {
+void Examiner::match_announcements(base::Instant now) {
   const auto announced = std::exchange(announced_, {});
   if (announced.empty()) return;
-  const auto own = own_hardware_addresses(site_.picture);
-  for (const auto &instance : site_.instances) {
+  const auto own = own_hardware_addresses(dependencies_.picture);
+  for (const auto &instance : dependencies_.instances) {
     if (instance->router().state() != State::master) continue;
     for (const auto &vip : instance->plan().addresses) {
       const auto found = announced.find(vip.address.address);
@@ -151,7 +151,7 @@ void Examiner::add_announcer(const InstancePlan &plan, const Sender &sender, bas
 std::vector<const Instance *> Examiner::choose(base::Instant now) {
   auto before = std::exchange(appointments_, {});
   std::multimap<base::Instant, const Instance *> waiting;
-  for (const auto &instance : site_.instances) {
+  for (const auto &instance : dependencies_.instances) {
     const auto &name = instance->plan().name;
     auto known = before.extract(name);
     if (known.empty() && instance->findings().empty()) continue;
@@ -172,12 +172,13 @@ std::vector<const Instance *> Examiner::choose(base::Instant now) {
 void Examiner::begin(std::span<const Instance *const> chosen) {
   round_ = std::make_unique<Round>();
   for (const auto *instance : chosen) {
-    round_->instances.push_back(examined_instance(instance->plan(), site_.links, site_.picture, site_.own));
+    round_->instances.push_back(
+        examined_instance(instance->plan(), dependencies_.links, dependencies_.picture, dependencies_.own));
     appointments_[instance->plan().name].due.reset();
   }
-  round_->host = host_addresses(site_.picture, site_.own);
+  round_->host = host_addresses(dependencies_.picture, dependencies_.own);
   round_->pacing = make_pacing();
-  auto work = [round = round_.get(), &io = site_.io, done = lifeline_.guard([this] { finish(); })]() mutable {
+  auto work = [round = round_.get(), &io = dependencies_.io, done = lifeline_.guard([this] { finish(); })]() mutable {
     round->work();
     boost::asio::post(io, std::move(done));
   };
@@ -187,7 +188,7 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
   if (begun) return;
   round_->failure = begun.error().message();
   round_->must_repeat = netlink::failed_transiently(begun);
-  boost::asio::post(site_.io, lifeline_.guard([this] { finish(); }));
+  boost::asio::post(dependencies_.io, lifeline_.guard([this] { finish(); }));
 }
 
 /// The requests of a round are posted before its finish(), so they never reach a later round.
@@ -195,14 +196,14 @@ ProbePacing Examiner::make_pacing() {
   base::Duration interval{};
   for (const auto &instance : round_->instances)
     for (const auto &probe : instance.probes)
-      interval = std::max(interval, site_.pacer.interval(probe.link, probe.address.family()));
+      interval = std::max(interval, dependencies_.pacer.interval(probe.link, probe.address.family()));
   if (interval.count() == 0) return {};
   round_->turn_granted = base::UniqueFd{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   const auto request = lifeline_.guard([this](const AddressProbe &probe) {
-    round_->turn = site_.pacer.request_spare_turn(probe.link, probe.address.family(),
-                                                  [this] { eventfd_write(round_->turn_granted.number(), 1); });
+    round_->turn = dependencies_.pacer.request_spare_turn(probe.link, probe.address.family(),
+                                                          [this] { eventfd_write(round_->turn_granted.number(), 1); });
   });
-  const auto post_request = [&io = site_.io, request](const AddressProbe &probe) {
+  const auto post_request = [&io = dependencies_.io, request](const AddressProbe &probe) {
     boost::asio::post(io, std::bind_front(request, probe));
   };
   return {interval, post_request, round_->turn_granted.borrow()};
@@ -213,9 +214,9 @@ void Examiner::finish() {
   round->thread.join();
   if (stopped_) return;
   if (!round->failure.empty() && !std::exchange(has_complained_, true))
-    site_.log.warning("Cannot check for a split brain caused by filtered adverts: {}", round->failure);
+    dependencies_.log.warning("Cannot check for a split brain caused by filtered adverts: {}", round->failure);
   if (round->failure.empty()) update_reflecting(*round);
-  for (const auto &instance : site_.instances) {
+  for (const auto &instance : dependencies_.instances) {
     const auto &name = instance->plan().name;
     const auto known = appointments_.find(name);
     if (known == appointments_.end() || known->second.due) continue;
@@ -227,7 +228,7 @@ void Examiner::finish() {
     const auto is_current = [&](const ExaminedInstance &one) { return one.plan == instance->plan(); };
     if (std::ranges::any_of(round->instances, is_current)) conclude(*instance, std::move(round->diagnoses[name]));
   }
-  look();
+  check();
 }
 
 void Examiner::update_reflecting(const Round &round) {
@@ -261,7 +262,7 @@ void Examiner::conclude(Instance &instance, Diagnosis diagnosis) {
     appointment.incomplete = 0;
     appointment.due = now + (++appointment.repeats < quick_repeats ? first_repeats : later_repeats);
   }
-  instance.note_findings(std::move(findings));
+  instance.set_findings(std::move(findings));
 }
 
 }  // namespace sempervivum::vrrp

@@ -32,7 +32,7 @@ namespace sempervivum::vrrp {
 class Examiner {
  public:
   /// All members must outlive the Examiner.
-  struct Site {
+  struct Dependencies {
     boost::asio::io_context &io;
     base::Log log;
     const std::vector<std::unique_ptr<Instance>> &instances;
@@ -43,12 +43,12 @@ class Examiner {
   };
 
   /// An Examiner that is not enabled does nothing.
-  Examiner(const Site &site, bool enabled);
+  Examiner(const Dependencies &dependencies, bool enabled);
   ~Examiner();
 
-  void note_state(std::string_view instance, State state);
+  void on_state_change(std::string_view instance, State state);
   /// `may_be_echo` is the result of announce/echo_counter.hpp.
-  void note_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo);
+  void on_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo);
   /// Cancels the running examination, and starts no further one.
   void stop();
 
@@ -75,9 +75,9 @@ class Examiner {
   };
   struct Round;
 
-  void look_at(base::Instant time);
-  void look();
-  void take_announcements(base::Instant now);
+  void schedule_check(base::Instant time);
+  void check();
+  void match_announcements(base::Instant now);
   void add_announcer(const InstancePlan &plan, const Sender &sender, base::Instant now);
   std::vector<const Instance *> choose(base::Instant now);
   void begin(std::span<const Instance *const> chosen);
@@ -86,11 +86,11 @@ class Examiner {
   void update_reflecting(const Round &round);
   void conclude(Instance &instance, Diagnosis diagnosis);
 
-  Site site_;
+  Dependencies dependencies_;
   boost::asio::steady_timer timer_;
   std::optional<base::Instant> armed_for_;
   std::map<std::string, Appointment, std::less<>> appointments_;
-  /// The VIPs that other hosts have announced. The next look() matches them with the instances in one pass.
+  /// The VIPs that other hosts have announced. The next check() matches them with the instances in one pass.
   std::map<base::IpAddress, std::set<Sender>> announced_;
   /// The interfaces whose port has reflected this host's frames in their last examination.
   std::set<base::InterfaceName> reflecting_;

@@ -20,21 +20,21 @@ std::vector<InstanceDriver *> members_of(const GroupPlan &plan, Groups::Instance
 
 }  // namespace
 
-Group::Group(GroupPlan plan, std::vector<InstanceDriver *> members, const Services &services, State before)
-    : GroupDriver{std::move(plan), std::move(members), before}, services_{services} {}
+Group::Group(GroupPlan plan, std::vector<InstanceDriver *> members, const Dependencies &dependencies, State before)
+    : GroupDriver{std::move(plan), std::move(members), before}, dependencies_{dependencies} {}
 
-Group::~Group() { services_.deferred_effects.forget(*this); }
+Group::~Group() { dependencies_.deferred_effects.forget(*this); }
 
 /// Sends the group's own notifications, and logs the state to which its members are synchronised.
 void Group::execute(const Effect &effect, base::Priority) {
   if (const auto *notify = std::get_if<Notify>(&effect))
-    services_.notifier.tell(notice(notify->event), plan().notify);
+    dependencies_.notifier.tell(notice(notify->event), plan().notify);
   else
-    services_.log.info(messages::group_syncing, plan().name, to_words(std::get<Explain>(effect).to));
+    dependencies_.log.info(messages::group_syncing, plan().name, to_words(std::get<Explain>(effect).to));
 }
 
 void Group::repeat_state() {
-  if (const auto event = event_of(state())) services_.notifier.repeat(notice(*event), plan().notify);
+  if (const auto event = event_of(state())) dependencies_.notifier.repeat(notice(*event), plan().notify);
 }
 
 void Groups::arrange(std::vector<GroupPlan> plans, Instances instances, base::Instant now) {
@@ -60,11 +60,11 @@ void Groups::dissolve(std::unique_ptr<Group> &group) {
   group.reset();
 }
 
-void Groups::recall(const std::map<std::string, State> &states) {
+void Groups::restore(const std::map<std::string, State> &states) {
   for (const auto &[name, state] : states) past_.push_back({name, {}, state});
 }
 
-void Groups::take_out(Instance &instance) {
+void Groups::remove_member(Instance &instance) {
   const auto home = std::ranges::find_if(groups_, [&](const auto &group) { return group.get() == instance.group(); });
   if (home != groups_.end()) {
     dissolve(*home);
@@ -78,7 +78,7 @@ void Groups::form(GroupPlan plan, Instances instances, base::Instant now) {
   auto members = members_of(plan, instances);
   if (auto *running = of_members(members)) return running->rename(std::move(plan));
   const auto before = past_state(plan.name);
-  groups_.push_back(std::make_unique<Group>(std::move(plan), std::move(members), services_, before));
+  groups_.push_back(std::make_unique<Group>(std::move(plan), std::move(members), dependencies_, before));
   groups_.back()->start(now);
 }
 

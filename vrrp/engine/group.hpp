@@ -24,13 +24,13 @@ namespace sempervivum::vrrp {
 class Group final : public GroupDriver, private DeferredEffects::Executor {
  public:
   /// The dependencies of a group, which must outlive it.
-  struct Services {
+  struct Dependencies {
     base::Log log;
     Notifier &notifier;
     DeferredEffects &deferred_effects;
   };
   /// `before` is the state of the group of that name, or of these members, before a reload.
-  Group(GroupPlan plan, std::vector<InstanceDriver *> members, const Services &services, State before);
+  Group(GroupPlan plan, std::vector<InstanceDriver *> members, const Dependencies &dependencies, State before);
   Group(const Group &) = delete;
   Group &operator=(const Group &) = delete;
   ~Group() override;
@@ -40,11 +40,11 @@ class Group final : public GroupDriver, private DeferredEffects::Executor {
   void repeat_state();
 
  private:
-  void carry_out(const Effect &effect) override { services_.deferred_effects.give(*this, effect, {}); }
+  void carry_out(const Effect &effect) override { dependencies_.deferred_effects.enqueue(*this, effect, {}); }
   void execute(const Effect &effect, base::Priority priority) override;
   Notice notice(Event event) const { return {{Subject::Kind::group, plan().name}, event}; }
 
-  Services services_;
+  Dependencies dependencies_;
 };
 
 /// The sync groups of the process, and their changes at a reload.
@@ -58,15 +58,15 @@ class Groups {
  public:
   using Instances = std::span<const std::unique_ptr<Instance>>;
 
-  explicit Groups(const Group::Services &services) : services_{services} {}
+  explicit Groups(const Group::Dependencies &dependencies) : dependencies_{dependencies} {}
 
   /// Creates, keeps and dissolves groups to match `plans`, whose indexes refer to `instances`. New instances must be
   /// ready (Instance::set_initial_health()), and are started with their group.
   void arrange(std::vector<GroupPlan> plans, Instances instances, base::Instant now);
   /// Restores the states of groups after a handover. Call it before the first arrange().
-  void recall(const std::map<std::string, State> &states);
+  void restore(const std::map<std::string, State> &states);
   /// Dissolves the group of an instance that a reload deletes. The next arrange() handles the other members.
-  void take_out(Instance &instance);
+  void remove_member(Instance &instance);
   /// Writes the state of each group to the FIFOs again after a reload.
   void repeat_states();
   const std::vector<std::unique_ptr<Group>> &all() const { return groups_; }
@@ -82,7 +82,7 @@ class Groups {
   void form(GroupPlan plan, Instances instances, base::Instant now);
   State past_state(const std::string &name) const;
 
-  Group::Services services_;
+  Group::Dependencies dependencies_;
   std::vector<std::unique_ptr<Group>> groups_;
   /// The groups dissolved since the last arrange().
   std::vector<Past> past_;

@@ -23,23 +23,23 @@ bool joins_election(const Explain &decision) {
 
 }  // namespace
 
-Instance::Instance(InstancePlan configured, const Services &services)
-    : InstanceDriver{std::move(configured), services.effects},
-      services_{services},
-      claim_{services.reconciler, [this](base::Instant now) { yield(now); }, OwnedResources::Kind::resource,
-             [this] { announce(plan().router.announce.repeat); }},
-      port_{{plan(), router(), counters_, services.log, services.sockets, *this}} {
+Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
+    : InstanceDriver{std::move(configured), dependencies.effects},
+      dependencies_{dependencies},
+      resources_{dependencies.reconciler, [this](base::Instant now) { yield(now); }, OwnedResources::Kind::resource,
+                 [this] { announce(plan().router.announce.repeat); }},
+      port_{{plan(), router(), counters_, dependencies.log, dependencies.sockets, *this}} {
   port_.adopt();
   router().set_observer(this);
 }
 
-Instance::~Instance() { services_.deferred_effects.forget(*this); }
+Instance::~Instance() { dependencies_.deferred_effects.forget(*this); }
 
 void Instance::carry_out(const Effect &effect) {
   if (is_urgent(effect))
     execute(effect, {});
   else
-    services_.deferred_effects.give(*this, effect, router().priority());
+    dependencies_.deferred_effects.enqueue(*this, effect, router().priority());
 }
 
 void Instance::execute(const Effect &effect, base::Priority priority) {
@@ -47,9 +47,9 @@ void Instance::execute(const Effect &effect, base::Priority priority) {
 }
 
 void Instance::set_initial_health(const Health &health, base::Instant now) {
-  if (!health.faults.empty()) note_faults(health.faults);
+  if (!health.faults.empty()) report_faults(health.faults);
   if (health.priority != plan().router.priority)
-    services_.notifier.notify_priority(plan().name, State::backup, health.priority, plan().notify);
+    dependencies_.notifier.notify_priority(plan().name, State::backup, health.priority, plan().notify);
   InstanceDriver::set_initial_health(health, now);
 }
 
@@ -62,20 +62,20 @@ void Instance::resume(const HandoverState::Instance &before, base::Instant now) 
   // The input record restarts from the resumed state.
   recorded_ = {};
   if (router().state() != State::master) return remove_leftover_vips();
-  claim_.hold(plan().resources(), plan().name);
-  if (before.unsent.rounds > 0) claim_.when_carried_out([this, unsent = before.unsent] { announce_rest(unsent); });
+  resources_.hold(plan().resources(), plan().name);
+  if (before.unsent.rounds > 0) resources_.when_carried_out([this, unsent = before.unsent] { announce_rest(unsent); });
   announce_extra();
 }
 
 /// The previous process may have handed over while it was still trying to remove them.
 void Instance::remove_leftover_vips() {
-  const auto &picture = services_.monitor.picture();
+  const auto &picture = dependencies_.monitor.picture();
   auto left = resolve({plan().resources().addresses, {}, {}}, picture).found;
   std::erase_if(left.addresses, [&](const PlannedAddress &planned) {
     const auto *there = picture.address(planned.address.key());
-    return there == nullptr || !is_marked_virtual(*there) || services_.reconciler.holds(planned.address.key());
+    return there == nullptr || !is_marked_virtual(*there) || dependencies_.reconciler.holds(planned.address.key());
   });
-  if (!left.empty()) claim_.release(left, plan().name);
+  if (!left.empty()) resources_.release(left, plan().name);
 }
 
 void Instance::send_advert_now() {
@@ -92,40 +92,40 @@ HandoverState::Instance Instance::handover_record() const {
 }
 
 void Instance::on_new_health(const Health &before) {
-  if (health().faults != before.faults) note_faults(health().faults);
-  log_priority(services_.log, plan().name, before.priority, health().priority);
+  if (health().faults != before.faults) report_faults(health().faults);
+  log_priority(dependencies_.log, plan().name, before.priority, health().priority);
 }
 
 void Instance::on_hold_ending(const HeardAdvert &master) {
-  services_.log.info("({}) the hold after failover ends: the checks of master {} seem to fail (priority {})",
-                     plan().name, master.sender.to_string(), master.priority.value());
+  dependencies_.log.info("({}) the hold after failover ends: the checks of master {} seem to fail (priority {})",
+                         plan().name, master.sender.to_string(), master.priority.value());
 }
 
-void Instance::shed(const InstancePlan &fresh) { claim_.shed(fresh.resources(), plan().name); }
+void Instance::release_obsolete(const InstancePlan &fresh) { resources_.shed(fresh.resources(), plan().name); }
 
 void Instance::on_new_plan() {
   port_.adopt();
   if (router().state() != State::master) return;
-  hold();
+  hold_resources();
   announce_extra();
 }
 
 void Instance::complete() {
-  if (router().state() == State::master && claim_.is_outdated()) hold();
+  if (router().state() == State::master && resources_.is_outdated()) hold_resources();
 }
 
-void Instance::hold() {
-  if (claim_.hold(plan().resources(), plan().name)) announce(plan().router.announce.repeat);
+void Instance::hold_resources() {
+  if (resources_.hold(plan().resources(), plan().name)) announce(plan().router.announce.repeat);
 }
 
-void Instance::note_lag(base::Duration lag) {
+void Instance::record_lag(base::Duration lag) {
   counters_.worst_lag = std::max(counters_.worst_lag, lag);
-  if (lag > std::chrono::milliseconds{1} && services_.late) services_.late(lag);
+  if (lag > std::chrono::milliseconds{1} && dependencies_.late) dependencies_.late(lag);
 }
 
 void Instance::on_timer(Timer timer, base::Instant now) {
   if (timer == Timer::master_down) port_.receive_backlog(now);
-  if (const auto due = router().deadline(timer)) note_lag(now - *due);
+  if (const auto due = router().deadline(timer)) record_lag(now - *due);
   expire(timer, now);
 }
 
@@ -134,18 +134,18 @@ void Instance::hear(const HeardAdvert &advert, base::Instant now) { InstanceDriv
 // Records the input for reports.
 
 void Instance::note_input(const Router &router, const RouterInput &input) {
-  services_.inputs.note(plan().name, recorded_, router, input, counters_.adverts_received + counters_.adverts_sent);
+  dependencies_.inputs.note(plan().name, recorded_, router, input, counters_.adverts_received + counters_.adverts_sent);
 }
 
 void Instance::note_decision(const Explain &decision, base::Instant at) {
   // A second master that keeps advertising causes the same decision with every advert.
-  if (last_decision_ != decision) services_.observer.note(plan().name, decision, at);
+  if (last_decision_ != decision) dependencies_.observer.note(plan().name, decision, at);
 }
 
-void Instance::note_faults(const FaultSet &faults) {
-  if (!faults.empty()) services_.log.info("({}) fault: {}", plan().name, describe(faults));
+void Instance::report_faults(const FaultSet &faults) {
+  if (!faults.empty()) dependencies_.log.info("({}) fault: {}", plan().name, describe(faults));
   const auto text = faults.empty() ? std::string{"fault cleared"} : describe(faults);
-  services_.observer.note({Remark::Kind::fault, plan().name, text});
+  dependencies_.observer.note({Remark::Kind::fault, plan().name, text});
 }
 
 void Instance::announce_once() {
@@ -156,7 +156,7 @@ void Instance::announce_once() {
 void Instance::suggest_await_link() {
   if (!plan().router.nopreempt || plan().await_link != AwaitLink::off) return;
   if (std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::longest_wait < base::Clock::now()) return;
-  services_.log.info(
+  dependencies_.log.info(
       "({}) became a second master despite nopreempt: if the switch port of {} starts forwarding late, use the option "
       "--await-link",
       plan().name, plan().base_interface.view());
@@ -164,7 +164,7 @@ void Instance::suggest_await_link() {
 
 void Instance::repeat_state() {
   if (const auto event = event_of(router().state()))
-    services_.notifier.repeat({{Subject::Kind::instance, plan().name}, *event, router().priority()}, plan().notify);
+    dependencies_.notifier.repeat({{Subject::Kind::instance, plan().name}, *event, router().priority()}, plan().notify);
 }
 
 void Instance::finish_reset(const EndedConnections &connections) {
@@ -172,10 +172,10 @@ void Instance::finish_reset(const EndedConnections &connections) {
   reset_tracker().finish(connections);
 }
 
-void Instance::apply_binding(const Binding &place) {
-  const bool fell_silent = port_.apply_binding(place);
+void Instance::apply_binding(const Binding &binding) {
+  const bool fell_silent = port_.apply_binding(binding);
   router().set_own_address(port_.source());
-  if (fell_silent && plan().unicast()) forget_neighbours(services_.netlink, place.link->index, plan().peers);
+  if (fell_silent && plan().unicast()) forget_neighbours(dependencies_.netlink, binding.link->index, plan().peers);
 }
 
 bool Instance::check_source() {
@@ -184,8 +184,9 @@ bool Instance::check_source() {
     return false;
   }
   if (!source_watch_)
-    source_watch_ = std::make_unique<SourceWatch>(services_.timers, services_.monitor.picture(), services_.local_routes,
-                                                  [this](base::Instant now) { services_.refresh(*this, now); });
+    source_watch_ =
+        std::make_unique<SourceWatch>(dependencies_.timers, dependencies_.monitor.picture(), dependencies_.local_routes,
+                                      [this](base::Instant now) { dependencies_.listener.refresh(*this, now); });
   return source_watch_->check(plan(), router().snapshot(), base::Clock::now());
 }
 
@@ -193,14 +194,14 @@ bool Instance::check_source() {
 
 void Instance::perform(const SendAdvert &effect, base::Priority) {
   port_.send(effect.priority);
-  services_.lease.on_advert(plan().router.advert_interval);
+  dependencies_.lease.on_advert(plan().router.advert_interval);
 }
 
 void Instance::perform(const SetTimer &effect, base::Priority) {
   auto &alarm = alarms_[static_cast<std::size_t>(effect.timer)];
   if (!alarm) {
     auto due = [this, timer = effect.timer](base::Instant now) { on_timer(timer, now); };
-    alarm = std::make_unique<event::Alarm>(services_.timers, std::move(due));
+    alarm = std::make_unique<event::Alarm>(dependencies_.timers, std::move(due));
   }
   alarm->arm(effect.deadline);
 }
@@ -210,27 +211,27 @@ void Instance::perform(const CancelTimer &effect, base::Priority) {
 }
 
 void Instance::perform(const AddAddresses &, base::Priority) {
-  claim_.hold(plan().resources(), plan().name);
-  log_setting(services_.log, plan());
+  resources_.hold(plan().resources(), plan().name);
+  log_setting(dependencies_.log, plan());
   announce_extra();
 }
 
 void Instance::perform(const RemoveAddresses &, base::Priority) {
   burst_ = {};
   extra_.reset();
-  log_removing(services_.log, plan());
-  claim_.release(plan().resources(), plan().name);
+  log_removing(dependencies_.log, plan());
+  resources_.release(plan().resources(), plan().name);
 }
 
 void Instance::perform(const Announce &effect, base::Priority) { announce(effect.rounds, effect.is_refresh); }
 
-void Instance::perform(const RunScripts &, base::Priority) { services_.run_scripts(*this); }
+void Instance::perform(const RunScripts &, base::Priority) { dependencies_.listener.request_scripts(*this); }
 
 /// The announcements wait until the kernel has set the VIPs.
 void Instance::announce(unsigned rounds, bool is_refresh) {
   if (router().in_switchover()) return;
-  claim_.when_carried_out([this, rounds, is_refresh] {
-    send_burst(announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_), rounds, !is_refresh);
+  resources_.when_carried_out([this, rounds, is_refresh] {
+    send_burst(announcements(plan(), dependencies_.monitor.picture(), &has_guessed_router_flag_), rounds, !is_refresh);
   });
 }
 
@@ -240,13 +241,13 @@ void Instance::continue_burst() {
 
 /// Leaves out the VIPs that the plan no longer has.
 void Instance::announce_rest(const UnsentAnnouncements &unsent) {
-  const auto all = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
+  const auto all = announcements(plan(), dependencies_.monitor.picture(), &has_guessed_router_flag_);
   send_burst(select_in_order(*all, unsent.addresses), unsent.rounds, true);
 }
 
 void Instance::send_burst(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent) {
-  if (rounds > 0) services_.announcement_log.on_burst(plan().name, *addresses);
-  burst_ = services_.pacer.announce(addresses, rounds, is_urgent, burst_);
+  if (rounds > 0) dependencies_.announcement_log.on_burst(plan().name, *addresses);
+  burst_ = dependencies_.pacer.announce(addresses, rounds, is_urgent, burst_);
   if (has_guessed_router_flag_) repeat_later();
 }
 
@@ -255,25 +256,26 @@ void Instance::announce_extra() {
   extra_.reset();
   if (plan().extra.interfaces.empty() || router().in_switchover()) return;
   const auto fresh = [this] {
-    const auto &picture = services_.monitor.picture();
+    const auto &picture = dependencies_.monitor.picture();
     auto addresses = first_on_each(*announcements(plan(), picture), plan().extra.interfaces, picture);
-    services_.announcement_log.on_burst(plan().name, *addresses);
+    dependencies_.announcement_log.on_burst(plan().name, *addresses);
     return addresses;
   };
-  extra_ = std::make_unique<ExtraAnnouncements>(services_.timers, services_.pacer, plan().extra.interval, fresh);
+  extra_ =
+      std::make_unique<ExtraAnnouncements>(dependencies_.timers, dependencies_.pacer, plan().extra.interval, fresh);
 }
 
 void Instance::perform(const Notify &effect, base::Priority priority) {
-  services_.notifier.tell({{Subject::Kind::instance, plan().name}, effect.event, priority}, plan().notify, this);
+  dependencies_.notifier.tell({{Subject::Kind::instance, plan().name}, effect.event, priority}, plan().notify, this);
 }
 
 std::vector<std::string> Instance::refusals() const {
-  auto all = claim_.refusals();
+  auto all = resources_.refusals();
   if (!port_.send_error().empty()) all.push_back(port_.send_error());
   return all;
 }
 
-void Instance::remember(const Explain &decision) {
+void Instance::record_decision(const Explain &decision) {
   if (decision.why != Why::priority_changed && decision.why != Why::nearly_silent) last_decision_ = decision;
   if (decision.to == State::master && decision.from != State::master)
     mastered_by_ = decision.why == Why::master_left ? Why::master_resigned : decision.why;
@@ -309,13 +311,13 @@ void Instance::set_accept_local(bool answers) {
 void Instance::write_accept_local() {
   const auto setting = netlink::interface_setting(plan().family, plan().interface.view(), "accept_local");
   const auto written = netlink::write_sysctl(setting, accept_local_ ? 1 : 0);
-  if (!written && !is_accept_local_unwritten_) services_.log.warning("{}", written.error().message());
+  if (!written && !is_accept_local_unwritten_) dependencies_.log.warning("{}", written.error().message());
   is_accept_local_unwritten_ = netlink::failed_transiently(written);
   if (is_accept_local_unwritten_) repeat_later();
 }
 
 void Instance::repeat_later() {
-  if (!retry_) retry_ = std::make_unique<base::Retry>(services_.io, [this] { repeat(); });
+  if (!retry_) retry_ = std::make_unique<base::Retry>(dependencies_.io, [this] { repeat(); });
   retry_->schedule();
 }
 
@@ -324,7 +326,7 @@ void Instance::repeat() {
   if (router().state() != State::master || router().in_graceful_stop()) has_guessed_router_flag_ = false;
   if (has_guessed_router_flag_) {
     // Only the flag is needed: nothing is announced until the guess can be corrected.
-    std::ignore = announcements(plan(), services_.monitor.picture(), &has_guessed_router_flag_);
+    std::ignore = announcements(plan(), dependencies_.monitor.picture(), &has_guessed_router_flag_);
     if (has_guessed_router_flag_) return repeat_later();
     announce(plan().router.announce.repeat);
   }
@@ -333,21 +335,21 @@ void Instance::repeat() {
 
 void Instance::perform(const Explain &decision, base::Priority) {
   count(decision);
-  remember(decision);
+  record_decision(decision);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
   if (decision.why == Why::started || decision.why == Why::recovered) joined_at_ = base::Clock::now();
-  if (joins_election(decision)) services_.source_announcer.announce(plan(), port_.source());
+  if (joins_election(decision)) dependencies_.source_announcer.announce(plan(), port_.source());
   if (decision.why == Why::following) joined_at_ = base::Instant::min();
   if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
-  note_rival(decision);
+  check_for_rival(decision);
   if (decision.why == Why::priority_changed)
-    services_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
-  services_.state_counter.move(plan().name, decision.from, decision.to);
+    dependencies_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
+  dependencies_.state_counter.move(plan().name, decision.from, decision.to);
   if (decision.why != Why::nearly_silent || incidents_.made().near_lines.admit(base::Clock::now()))
-    log_decision(services_.log, plan().name, decision);
-  if (decision.from == State::master && decision.to == State::init) services_.ended();
+    log_decision(dependencies_.log, plan().name, decision);
+  if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
-  services_.decided();
+  dependencies_.listener.on_decision();
 }
 
 // The detection of a second master (split brain).
@@ -355,10 +357,10 @@ void Instance::perform(const Explain &decision, base::Priority) {
 void Instance::note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) {
   if (reason != RejectReason::own_packet) note_advert(arrival.at);
   if (router().state() == State::master && may_be_a_master(reason) && !is_foreign)
-    note_second_master(arrival.source, describe(reason).words, arrival.at);
+    on_second_master_advert(arrival.source, describe(reason).words, arrival.at);
 }
 
-void Instance::note_rival(const Explain &decision) {
+void Instance::check_for_rival(const Explain &decision) {
   if (!decision.sender) return;
   const auto now = base::Clock::now();
   if (decision.why == Why::preempted) incidents_.made().rivals.note_preempted(*decision.sender, now);
@@ -366,28 +368,28 @@ void Instance::note_rival(const Explain &decision) {
   if (decision.why == Why::successor_fails) incidents_.made().rivals.note_preempted(std::nullopt, now);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
   if (stays_master && !incidents_.made().rivals.has_crossed(*decision.sender, now))
-    note_second_master(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);
+    on_second_master_advert(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);
 }
 
-void Instance::note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now) {
+void Instance::on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now) {
   ++counters_.second_master_adverts;
   if (incidents_.made().rivals.appears(now, router().master_down_interval()))
     report_split_brain(sender.to_string(), how);
 }
 
 void Instance::report_split_brain(const std::string &rival, std::string_view how) {
-  services_.log.warning("({}) split brain: {} is master as well ({}), our priority is {}", plan().name, rival, how,
-                        router().priority().value());
+  dependencies_.log.warning("({}) split brain: {} is master as well ({}), our priority is {}", plan().name, rival, how,
+                            router().priority().value());
   count_second_master(fmt::format("{} is master as well ({})", rival, how));
 }
 
 void Instance::count_second_master(std::string text) {
   ++counters_.second_masters;
-  services_.observer.note({Remark::Kind::second_master, plan().name, std::move(text)});
+  dependencies_.observer.note({Remark::Kind::second_master, plan().name, std::move(text)});
   carry_out(Notify{Event::second_master});
 }
 
-void Instance::note_findings(std::vector<DoctorFinding> findings) {
+void Instance::set_findings(std::vector<DoctorFinding> findings) {
   if (findings.empty() && !incidents_) return;
   const auto before = std::exchange(incidents_.made().findings, std::move(findings));
   for (const auto &finding : incidents_->findings) {
@@ -400,7 +402,7 @@ void Instance::note_findings(std::vector<DoctorFinding> findings) {
       report_split_brain(finding.other, finding.split_brain);
       continue;
     }
-    if (known == before.end()) services_.log.warning("({}) {}", plan().name, finding.text);
+    if (known == before.end()) dependencies_.log.warning("({}) {}", plan().name, finding.text);
     if (finding.is_error) count_second_master(finding.text);
   }
 }

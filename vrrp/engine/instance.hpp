@@ -45,49 +45,57 @@
 
 namespace sempervivum::vrrp {
 
-class Instance;
-
-/// The dependencies that all instances share. They must outlive the instances.
-struct Services {
-  boost::asio::io_context &io;
-  base::Log log;
-  event::Timers &timers;
-  DeferredEffects &deferred_effects;
-  netlink::Monitor &monitor;
-  SocketPool &sockets;
-  netlink::Socket &netlink;
-  netlink::LocalRoutes &local_routes;
-  Reconciler &reconciler;
-  Pacer &pacer;
-  AnnouncementLog &announcement_log;
-  SourceAnnouncer &source_announcer;
-  Notifier &notifier;
-  Observer &observer;
-  InputRecord &inputs;
-  StateCounter &state_counter;
-  LeaseHolder &lease;
-  const std::function<void(base::Duration lag)> &late;
-  /// Called when a master has stopped.
-  const std::function<void()> &ended;
-  /// Called after every decision, and after an advert that differs from the one before.
-  const std::function<void()> &decided;
-  /// Carries out RunScripts.
-  const std::function<void(InstanceDriver &instance)> &run_scripts;
-  /// Called when an instance's ResetTracker has changed.
-  const std::function<void(const Instance &instance)> &reset_changed;
-  /// Evaluates the health of an instance again.
-  const std::function<void(Instance &instance, base::Instant now)> &refresh;
-  /// The shared buffer for the effects of one input.
-  Effects &effects;
-};
-
 class Instance final : public InstanceDriver,
                        private DeferredEffects::Executor,
                        private AdvertPort::Listener,
                        private RouterObserver {
  public:
-  /// `services` must outlive the instance.
-  Instance(InstancePlan plan, const Services &services);
+  /// Receives the events and requests of the instances. The Engine implements it.
+  class Listener {
+   public:
+    Listener() = default;
+    Listener(const Listener &) = delete;
+    Listener &operator=(const Listener &) = delete;
+    virtual ~Listener() = default;
+
+    virtual void on_master_stopped() = 0;
+    /// Called after every decision, and after an advert that differs from the one before.
+    virtual void on_decision() = 0;
+    /// Called when an instance's ResetTracker has changed.
+    virtual void on_reset_changed(const Instance &instance) = 0;
+    /// Carries out RunScripts.
+    virtual void request_scripts(InstanceDriver &instance) = 0;
+    /// Evaluates the health of an instance again.
+    virtual void refresh(Instance &instance, base::Instant now) = 0;
+  };
+
+  /// The dependencies that all instances share. They must outlive the instances.
+  struct Dependencies {
+    boost::asio::io_context &io;
+    base::Log log;
+    event::Timers &timers;
+    DeferredEffects &deferred_effects;
+    netlink::Monitor &monitor;
+    SocketPool &sockets;
+    netlink::Socket &netlink;
+    netlink::LocalRoutes &local_routes;
+    Reconciler &reconciler;
+    Pacer &pacer;
+    AnnouncementLog &announcement_log;
+    SourceAnnouncer &source_announcer;
+    Notifier &notifier;
+    Observer &observer;
+    InputRecord &inputs;
+    StateCounter &state_counter;
+    LeaseHolder &lease;
+    const std::function<void(base::Duration lag)> &late;
+    Listener &listener;
+    /// The shared buffer for the effects of one input.
+    Effects &effects;
+  };
+
+  /// `dependencies` must outlive the instance.
+  Instance(InstancePlan plan, const Dependencies &dependencies);
   Instance(const Instance &) = delete;
   Instance &operator=(const Instance &) = delete;
   ~Instance() override;
@@ -119,7 +127,7 @@ class Instance final : public InstanceDriver,
     return incidents_ ? std::span<const DoctorFinding>{incidents_->findings} : std::span<const DoctorFinding>{};
   }
   /// Stores the findings, and logs and counts the new ones.
-  void note_findings(std::vector<DoctorFinding> findings);
+  void set_findings(std::vector<DoctorFinding> findings);
   /// Returns the kernel's current errors for its addresses, routes, rules and adverts.
   std::vector<std::string> refusals() const;
 
@@ -135,16 +143,16 @@ class Instance final : public InstanceDriver,
   /// Master only: restores the resources that were lost when an interface was replaced.
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
-  void apply_binding(const Binding &place);
+  void apply_binding(const Binding &binding);
   /// Returns whether the instance needs a configured source address, and that counts as present; see SourceWatch.
   bool check_source();
   /// Returns why the instance has no socket; empty if it has one, or has no interface.
-  std::string socket_trouble() const { return port_.socket_error(); }
+  std::string socket_error() const { return port_.socket_error(); }
   /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
   void leave() { carry_out(Notify{Event::stop}); }
   /// Releases the resources that `fresh` does not have. All instances do this before any is reconfigured, because a
   /// resource may move to another instance.
-  void shed(const InstancePlan &fresh);
+  void release_obsolete(const InstancePlan &fresh);
   /// Announces the VIPs once on request. Ignored unless it is master.
   void announce_once();
   /// Queues the rest of its announcements again if a change of the GARP intervals has interrupted them.
@@ -168,22 +176,22 @@ class Instance final : public InstanceDriver,
   void on_new_health(const Health &before) override;
   void on_resigning() override;
   void on_hold_ending(const HeardAdvert &master) override;
-  void on_advert_changed() override { services_.decided(); }
-  void on_reset_changed() override { services_.reset_changed(*this); }
+  void on_advert_changed() override { dependencies_.listener.on_decision(); }
+  void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
   void on_timer(Timer timer, base::Instant now);
-  void note_lag(base::Duration lag);
+  void record_lag(base::Duration lag);
   void hear(const HeardAdvert &advert, base::Instant now) override;
   void note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) override;
   void note_input(const Router &router, const RouterInput &input) override;
   void note_decision(const Explain &decision, base::Instant at) override;
-  void note_faults(const FaultSet &faults);
-  void note_second_master(const base::IpAddress &sender, std::string_view how, base::Instant now);
+  void report_faults(const FaultSet &faults);
+  void on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now);
   void suggest_await_link();
-  void note_rival(const Explain &decision);
+  void check_for_rival(const Explain &decision);
   void report_split_brain(const std::string &rival, std::string_view how);
   void count_second_master(std::string text);
   void count(const Explain &decision);
-  void hold();
+  void hold_resources();
   void remove_leftover_vips();
   void announce_extra();
   void set_accept_local(bool answers);
@@ -203,10 +211,10 @@ class Instance final : public InstanceDriver,
   void announce(unsigned rounds, bool is_refresh = false);
   void announce_rest(const UnsentAnnouncements &unsent);
   void send_burst(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent);
-  void remember(const Explain &decision);
+  void record_decision(const Explain &decision);
 
-  const Services &services_;
-  OwnedResources claim_;
+  const Dependencies &dependencies_;
+  OwnedResources resources_;
   Pacer::Burst burst_;
   InputRecord::Place recorded_;
   /// Each alarm is created when it is first armed.

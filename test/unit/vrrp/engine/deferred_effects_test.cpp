@@ -34,8 +34,8 @@ struct Office {
   Executor one{"one", notes};
   Executor other{"other", notes};
 
-  void give(Executor &executor, unsigned number) {
-    deferred_effects.give(executor, Announce{number}, base::Priority{100});
+  void enqueue(Executor &executor, unsigned number) {
+    deferred_effects.enqueue(executor, Announce{number}, base::Priority{100});
   }
 };
 
@@ -45,9 +45,9 @@ using Notes = std::vector<std::string>;
 
 TEST_CASE("effects run after adverts, in the order in which they were queued") {
   Office office;
-  office.give(office.one, 1);
-  office.give(office.other, 2);
-  office.give(office.one, 3);
+  office.enqueue(office.one, 1);
+  office.enqueue(office.other, 2);
+  office.enqueue(office.one, 3);
   CHECK(office.notes.empty());
   office.io.run();
   CHECK(office.notes == Notes{"adverts", "one1/100", "other2/100", "one3/100"});
@@ -55,8 +55,8 @@ TEST_CASE("effects run after adverts, in the order in which they were queued") {
 
 TEST_CASE("effects that clients wait for run before notifications") {
   Office office;
-  office.deferred_effects.give(office.one, Notify{Event::master}, base::Priority{100});
-  office.give(office.other, 1);
+  office.deferred_effects.enqueue(office.one, Notify{Event::master}, base::Priority{100});
+  office.enqueue(office.other, 1);
   office.io.run();
   CHECK(office.notes == Notes{"adverts", "other1/100", "one notifies"});
 }
@@ -64,8 +64,8 @@ TEST_CASE("effects that clients wait for run before notifications") {
 TEST_CASE("effects that exceed a turn continue after the adverts of the next turn") {
   Office office;
   office.one.takes = std::chrono::milliseconds{3};
-  office.give(office.one, 1);
-  office.give(office.one, 2);
+  office.enqueue(office.one, 1);
+  office.enqueue(office.one, 2);
   office.deferred_effects.run();
   CHECK(office.notes == Notes{"adverts", "one1/100"});
   office.io.run();
@@ -75,15 +75,15 @@ TEST_CASE("effects that exceed a turn continue after the adverts of the next tur
 TEST_CASE("pending effects can be completed synchronously") {
   Office office;
   office.one.takes = std::chrono::milliseconds{3};
-  for (const unsigned number : {1U, 2U, 3U}) office.give(office.one, number);
+  for (const unsigned number : {1U, 2U, 3U}) office.enqueue(office.one, number);
   office.deferred_effects.finish();
   CHECK(office.notes.size() == 4);
 }
 
 TEST_CASE("the effects of a destroyed owner are dropped") {
   Office office;
-  office.give(office.one, 1);
-  office.give(office.other, 2);
+  office.enqueue(office.one, 1);
+  office.enqueue(office.other, 2);
   office.deferred_effects.forget(office.one);
   office.io.run();
   CHECK(office.notes == Notes{"adverts", "other2/100"});
@@ -94,12 +94,12 @@ TEST_CASE("the completion callback runs once, immediately if no effect is pendin
   unsigned told = 0;
   office.deferred_effects.then([&told] { ++told; });
   CHECK(told == 1);
-  office.give(office.one, 1);
+  office.enqueue(office.one, 1);
   office.deferred_effects.then([&told] { ++told; });
   CHECK(told == 1);
   office.io.run();
   CHECK(told == 2);
-  office.give(office.one, 2);
+  office.enqueue(office.one, 2);
   office.io.restart();
   office.io.run();
   CHECK(told == 2);

@@ -21,9 +21,9 @@ const TrackerResults all_good{.script = [](const std::string &) { return Verdict
 
 /// Returns the health of the instance if it is the only one.
 Health judge(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results,
-             const std::string &socket_trouble = {}) {
+             const std::string &socket_error = {}) {
   test::Own own{picture, {plan}};
-  return vrrp::judge(plan, {.picture = picture, .own = own.addresses}, results, {.socket = socket_trouble});
+  return vrrp::judge(plan, {.picture = picture, .own = own.addresses}, results, {.socket = socket_error});
 }
 
 Painter healthy() {

@@ -1,0 +1,111 @@
+#include "vrrp/engine/stop_sequence.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace sempervivum::vrrp {
+namespace {
+
+/// After a successor's announcement, wait this long for its advert, which identifies it in the log.
+constexpr auto advert_grace = std::chrono::milliseconds{20};
+/// How long notify scripts may keep the process alive.
+constexpr auto stop_grace = std::chrono::seconds{1};
+
+}  // namespace
+
+StopSequence::StopSequence(const Dependencies &dependencies, bool keep_addresses)
+    : dependencies_{dependencies},
+      keep_addresses_{keep_addresses},
+      end_of_holds_{dependencies.timers, [this](base::Instant now) { end_announced_holds(now); }},
+      timeout_{dependencies.io} {}
+
+bool StopSequence::would_hold(Hold hold) const {
+  const auto may_hold = [hold](const auto &instance) { return instance->may_stop_gracefully(hold); };
+  return !keep_addresses_ && std::ranges::any_of(dependencies_.instances, may_hold);
+}
+
+void StopSequence::begin(Hold hold, std::function<void()> done) {
+  done_ = std::move(done);
+  if (keep_addresses_)
+    leave_all();
+  else
+    shut_down_all(hold, base::Clock::now());
+  clean_up_if_all_stopped();
+}
+
+void StopSequence::leave_all() {
+  for (const auto &instance : dependencies_.instances)
+    if (instance->group() == nullptr) instance->leave();
+  for (const auto &group : dependencies_.groups.all()) {
+    for (const auto member : group->plan().members) dependencies_.instances[member]->leave();
+    group->leave();
+  }
+}
+
+void StopSequence::shut_down_all(Hold hold, base::Instant now) {
+  for (const auto &instance : dependencies_.instances)
+    if (instance->group() == nullptr) instance->shut_down(hold, now);
+  for (const auto &group : dependencies_.groups.all()) group->shut_down(hold, now);
+}
+
+void StopSequence::on_announcement(const std::string &interface, const base::IpAddress &vip, base::Instant now) {
+  if (!done_ || is_cleaning_up_) return;
+  if (announced_.empty()) end_of_holds_.arm(now + advert_grace);
+  announced_.emplace(interface, vip);
+}
+
+// A firewall may drop the adverts of the successor. Its announcement then is the only sign of the failover.
+void StopSequence::end_announced_holds(base::Instant now) {
+  const auto announced = std::exchange(announced_, {});
+  for (const auto &instance : dependencies_.instances) {
+    if (!instance->router().in_graceful_stop()) continue;
+    const auto &plan = instance->plan();
+    const auto vip = std::ranges::find_if(plan.addresses, [&](const PlannedAddress &one) {
+      const bool is_on_vmac = one.interface == plan.interface;
+      return announced.contains({one.interface.text(), one.address.address}) ||
+             (is_on_vmac && announced.contains({plan.base_interface.text(), one.address.address}));
+    });
+    if (vip == plan.addresses.end()) continue;
+    dependencies_.log.warning("({}) another host has announced {}, but its adverts do not arrive", plan.name,
+                              vip->address.address.to_string());
+    instance->stop(Event::stop, now);
+  }
+}
+
+void StopSequence::clean_up_if_all_stopped() {
+  const auto holds = [](const auto &instance) { return instance->router().in_graceful_stop(); };
+  if (!done_ || is_cleaning_up_ || std::ranges::any_of(dependencies_.instances, holds)) return;
+  is_cleaning_up_ = true;
+  // The resets may need the static addresses and routes.
+  dependencies_.resetter.when_idle(
+      lifeline_.guard([this] { dependencies_.deferred_effects.then(lifeline_.guard([this] { release_host(); })); }));
+}
+
+void StopSequence::release_host() {
+  const auto finish = lifeline_.guard([this] { finish_if_idle(); });
+  dependencies_.host_setup.release(keep_addresses_, finish);
+  dependencies_.notify_scripts.when_idle(finish);
+  arm_timeout();
+}
+
+void StopSequence::arm_timeout() {
+  lifeline_.call_after(timeout_, stop_grace, [this] { on_timeout(); });
+}
+
+// The timeout does not apply to netlink requests, so that no VIP is left behind however many there are, nor to scripts
+// that a shortage keeps from starting. The parent's timeout is the only limit for those.
+void StopSequence::on_timeout() {
+  if (!done_) return;
+  const auto &scripts = dependencies_.notify_scripts;
+  if (!dependencies_.host_setup.is_released() || !scripts.shortages().empty()) return arm_timeout();
+  if (scripts.has_waiting() || scripts.awaits_late_script(base::Clock::now())) return arm_timeout();
+  std::exchange(done_, nullptr)();
+}
+
+void StopSequence::finish_if_idle() {
+  if (!done_ || !dependencies_.host_setup.is_released() || !dependencies_.notify_scripts.idle()) return;
+  timeout_.cancel();
+  std::exchange(done_, nullptr)();
+}
+
+}  // namespace sempervivum::vrrp
