@@ -20,7 +20,7 @@ sys.path.insert(0, str(ROOT / "test"))
 from demo_screen import Screen  # noqa: E402
 from lab.article import VIRTUAL_ADDRESS, Article, Balancer  # noqa: E402
 from lab.laboratory import Laboratory  # noqa: E402
-from lab.watch import Overdue  # noqa: E402
+from lab.watch import WaitTimeout  # noqa: E402
 from lab.web_client import WebClient, gaps  # noqa: E402
 
 STATE = re.compile(r"Entering (MASTER|BACKUP|FAULT) STATE|^(Stopped)")
@@ -143,7 +143,7 @@ def run_scenario(show: Show) -> None:
     moved = time.time()
     show.until(lambda: show.answered_since(moved, 100), 10, "answers through B")
     show.row("requests are answered again, through B")
-    show.until(lambda: a.syslog.said(r"Entering BACKUP STATE", 2), 15, "keepalived running again on A")
+    show.until(lambda: a.syslog.logged(r"Entering BACKUP STATE", 2), 15, "keepalived running again on A")
     show.wait(5)
     show.row("A is healthy again; nopreempt: B keeps the VIP")
 
@@ -180,7 +180,7 @@ def evaluate(show: Show, finished: bool) -> Iterator[tuple[bool, str]]:
     yield bool(taken) and moved, f"{VIRTUAL_ADDRESS} moved from A to B"
     pages = {page for _, _, page in show.client.answered(taken[0])} if taken and show.client else set()
     yield len(pages) == len(show.article.webs), "requests are answered again, by both web servers"
-    yield (a.syslog.said(r"Entering BACKUP STATE", 2),
+    yield (a.syslog.logged(r"Entering BACKUP STATE", 2),
            "the restart called from inside the check script completed: A runs again")
     yield finished and moved, "nopreempt: A is healthy with priority 200, B keeps the VIP with 100"
 
@@ -208,7 +208,7 @@ def perform(daemon: str, screen: Screen, fast: bool) -> tuple[bool, float]:
         try:
             run_scenario(show)
             finished = True
-        except Overdue as overdue:
+        except WaitTimeout as overdue:
             show.row(str(overdue).splitlines()[0])
             finished = False
         good = summary(show, finished)

@@ -209,7 +209,7 @@ def timed_step():
 def trace_step(before):
     """Checks that the machine's own network is unchanged and that no process is left."""
     name, begin = "nothing outside the namespaces", time.monotonic()
-    found = [*traces.difference(before, traces.picture()), *traces.left(MARK)]
+    found = [*traces.difference(before, traces.snapshot()), *traces.left(MARK)]
     LOGS.mkdir(parents=True, exist_ok=True)
     log_of(name).write_text("\n".join(found))
     return report(name, Count(int(not found), int(bool(found))), log_of(name), begin)
@@ -327,7 +327,7 @@ def main():
     parser.add_argument("--all", action="store_true", help="also run the extended tests: sanitizers, timed tests, twin, virtual machine")
     parser.add_argument("--long", action="store_true", help="run everything: also Clang, fuzzers and full benches")
     options = parser.parse_args()
-    begin, before = time.monotonic(), traces.picture()
+    begin, before = time.monotonic(), traces.snapshot()
     # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
     total = sum(quick_steps(units=not options.all, next_build=SANITIZED if options.all or options.long else None), Count())
     total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())

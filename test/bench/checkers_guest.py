@@ -1,6 +1,6 @@
 """In the machine: both daemons check the same servers, one after the other, row by row.
 
-    checkers_guest.py RESPONDER DAEMON INCUMBENT SECONDS KINDS SIZES OUTPUT
+    checkers_guest.py RESPONDER DAEMON KEEPALIVED SECONDS KINDS SIZES OUTPUT
 """
 
 import contextlib
@@ -20,7 +20,7 @@ from space import Space  # noqa: E402
 
 PORT = 8001
 PER_SERVICE = 100
-PATIENCE = 300
+TIMEOUT = 300
 STARTS = 3
 CHANGED = 7
 CHECKS = {"TCP_CHECK": "TCP_CHECK {\n }", "HTTP_GET": "HTTP_GET {\n url {\n path /x\n status_code 200\n }\n }"}
@@ -67,7 +67,7 @@ class Run:
     def wait(self, good):
         begin = time.monotonic()
         while not good():
-            if time.monotonic() - begin > PATIENCE:
+            if time.monotonic() - begin > TIMEOUT:
                 raise RuntimeError(f"{self.binary} does not get there: {self.servers()} servers")
             time.sleep(0.01)
         return time.monotonic() - begin
@@ -101,7 +101,7 @@ class Run:
     def await_round(self, size):
         """Until every server has been checked."""
         self.tell(f"await {size}")
-        if not select.select([self.responder.stdout], [], [], PATIENCE)[0]:
+        if not select.select([self.responder.stdout], [], [], TIMEOUT)[0]:
             raise RuntimeError(f"{self.binary} does not check {size} servers")
         self.responder.stdout.readline()
 
@@ -126,7 +126,7 @@ class Run:
     def stop(self):
         begin = time.monotonic()
         self.process.terminate()
-        self.process.wait(PATIENCE)
+        self.process.wait(TIMEOUT)
         return time.monotonic() - begin
 
 
@@ -172,9 +172,9 @@ def row(binaries, responder_path, kind, size, seconds, reverse):
 
 
 def main():
-    responder, daemon, incumbent, seconds, kinds, sizes, output = sys.argv[1:]
+    responder, daemon, keepalived, seconds, kinds, sizes, output = sys.argv[1:]
     subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=False)
-    binaries = {"keepalived": incumbent, "ours": daemon}
+    binaries = {"keepalived": keepalived, "ours": daemon}
     rows = []
     for size in map(int, sizes.split(",")):
         for kind in kinds.split(","):

@@ -16,14 +16,14 @@ BUSY_LIMIT = 0.15
 NOTICEABLE = 0.005
 KINDS = ("ours", "keepalived")
 # The daemon and the observers get a CPU each, so that they do not delay each other.
-DAEMON_PROCESSOR, WATCHING_PROCESSOR = 0, 1
+DAEMON_CPU, OBSERVER_CPU = 0, 1
 
 
 def options(description, events, extend=lambda parser: None):
     """`extend` adds a bench's own options to the parser."""
     parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="our daemon")
-    parser.add_argument("--incumbent", default="/usr/sbin/keepalived", help="the keepalived to compare with")
+    parser.add_argument("--keepalived", default="/usr/sbin/keepalived", help="the keepalived to compare with")
     parser.add_argument("--events", type=int, default=events, help="how many events of each kind")
     parser.add_argument("--json", type=pathlib.Path, help="where the figures go")
     parser.add_argument("--anyway", action="store_true", help="measure although the machine is busy")
@@ -38,10 +38,10 @@ def alternately(events):
             yield number, kind
 
 
-def settle_on(processor):
+def pin_to_cpu(cpu):
     """Pins this process and its children to that CPU, if it exists."""
-    if processor < os.cpu_count():
-        os.sched_setaffinity(0, {processor})
+    if cpu < os.cpu_count():
+        os.sched_setaffinity(0, {cpu})
 
 
 def busy_share(seconds=1.0):

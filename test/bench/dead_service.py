@@ -5,7 +5,7 @@ requests a page every 10 ms. The master preempts when its nginx is back, so one 
 """
 
 import common
-from failover_pair import PATIENCE
+from failover_pair import TIMEOUT
 from lab import config
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
@@ -42,8 +42,8 @@ class Servers:
 
     def settle(self, phase=0.0):
         """Waits for the master to have the VIP, then for one to two intervals of the script."""
-        self.master.wait_holds(VIP, PATIENCE)
-        self.backup.wait_lacks(VIP, PATIENCE)
+        self.master.wait_holds(VIP, TIMEOUT)
+        self.backup.wait_lacks(VIP, TIMEOUT)
         self.lab.watch.observe(INTERVAL * (1 + phase))
 
     @staticmethod
@@ -56,9 +56,9 @@ class Servers:
         self.settle(phase)
         client = WebClient(self.client.namespace, VIP, self.lab.watch, PERIOD)
         try:
-            self.lab.watch.until(client.answered, PATIENCE, "answers of the master")
+            self.lab.watch.until(client.answered, TIMEOUT, "answers of the master")
             self.kill_nginx(self.master)
-            self.lab.watch.until(lambda: client.answered()[-1][2] == "backup", PATIENCE, "answers of the backup")
+            self.lab.watch.until(lambda: client.answered()[-1][2] == "backup", TIMEOUT, "answers of the backup")
         finally:
             client.close()
         self.master.namespace.launch(*NGINX)

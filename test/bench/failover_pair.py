@@ -16,11 +16,11 @@ PROTOCOL = config.V3
 PRIORITY = 150
 HEALTHY = "/run/lab/healthy"
 SCRIPT = config.block("vrrp_script chk", f'script "/usr/bin/test -e {HEALTHY}"', "interval 1")
-PATIENCE = 15
+TIMEOUT = 15
 # Seconds after which an idle daemon has released the memory that it does not need. Real backups have been idle for
 # weeks.
 REST = 2.5
-PROCESSORS = sorted(os.sched_getaffinity(0))
+CPUS = sorted(os.sched_getaffinity(0))
 
 
 @dataclasses.dataclass
@@ -53,10 +53,10 @@ class Pair:
         node.start(config.whole(
             SCRIPT,
             config.pair_instance(PROTOCOL, node.number, PRIORITY, "nopreempt", config.block("track_script", "chk")),
-            globals_=(f"vrrp_cpu_affinity {self.processor(node)}",)))
+            globals_=(f"vrrp_cpu_affinity {self.cpu(node)}",)))
 
-    def processor(self, node):
-        return PROCESSORS[self.nodes.index(node) % len(PROCESSORS)]
+    def cpu(self, node):
+        return CPUS[self.nodes.index(node) % len(CPUS)]
 
     def set_health(self, node, good):
         path = node.namespace.path(HEALTHY)
@@ -67,7 +67,7 @@ class Pair:
         self.lab.watch.observe(self.rested - time.monotonic())
         self.lab.watch.drain()
         self.lab.capture.clear()
-        os.sched_setaffinity(0, {self.processor(self.master)})
+        os.sched_setaffinity(0, {self.cpu(self.master)})
         prober = EchoClient(self.client.namespace, PROTOCOL.virtual_address)
         try:
             return self._measure(kind, phase)
@@ -77,13 +77,13 @@ class Pair:
 
     def _measure(self, kind, phase):
         capture, lost, taker = self.lab.capture, self.master.name, self.backup.name
-        self.lab.watch.until(lambda: len(self._answers(0)) > 50, PATIENCE, "answers before the event")
+        self.lab.watch.until(lambda: len(self._answers(0)) > 50, TIMEOUT, "answers before the event")
         self.lab.wait_adverts(3, lost)
         self.lab.watch.observe(capture.adverts(node=lost)[-1].stamp + phase * PROTOCOL.interval - time.time())
         LOSE[kind](self)
-        self.lab.watch.until(lambda: capture.announcements(node=taker), PATIENCE, "the take-over")
+        self.lab.watch.until(lambda: capture.announcements(node=taker), TIMEOUT, "the take-over")
         announced = capture.announcements(node=taker)[0].stamp
-        self.lab.watch.until(lambda: len(self._answers(announced)) > 5, PATIENCE, "answers after it")
+        self.lab.watch.until(lambda: len(self._answers(announced)) > 5, TIMEOUT, "answers after it")
         first = capture.adverts(node=taker)[0].stamp
         return Figures(first - self.earliest(lost), announced - first, outage(capture.echoes(), announced))
 
@@ -98,8 +98,8 @@ class Pair:
         return last.stamp + wait(PRIORITY)
 
     def _restore(self, kind):
-        MEND[kind](self)
-        self.master.daemon.wait_state("BACKUP", PATIENCE)
+        RECONNECT[kind](self)
+        self.master.daemon.wait_state("BACKUP", TIMEOUT)
         self.master, self.backup = self.backup, self.master
         self.rested = time.monotonic() + REST
 
@@ -113,7 +113,7 @@ class Pair:
 
     def restart(self):
         self.master.daemon.wait_exit()
-        self.master.mend()
+        self.master.reconnect()
         self.start(self.master)
 
     def close(self):
@@ -126,9 +126,9 @@ LOSE = {
     "link down": lambda pair: pair.master.cut(),
     "script failure": lambda pair: pair.set_health(pair.master, False),
 }
-MEND = {
+RECONNECT = {
     "graceful stop": Pair.restart,
     "loss of master": Pair.restart,
-    "link down": lambda pair: pair.master.mend(),
+    "link down": lambda pair: pair.master.reconnect(),
     "script failure": lambda pair: pair.set_health(pair.master, True),
 }

@@ -7,7 +7,7 @@ import dataclasses
 import os
 
 import common
-from failover_pair import PATIENCE, PROCESSORS, REST
+from failover_pair import TIMEOUT, CPUS, REST
 from lab import config
 from lab.echo_client import EchoClient, longest_wait
 from lab.laboratory import Laboratory
@@ -33,7 +33,7 @@ class Setup:
                                      config.block("virtual_ipaddress", f"{SECOND}/24"), name="VI_2", vrid=52)
             blocks = [config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2")), *blocks, second]
         return config.whole(*blocks, version=self.protocol.version,
-                            globals_=(f"vrrp_cpu_affinity {PROCESSORS[(number - 1) % len(PROCESSORS)]}",))
+                            globals_=(f"vrrp_cpu_affinity {CPUS[(number - 1) % len(CPUS)]}",))
 
 
 SETUPS = (Setup("v2", PLAIN), Setup("v3", config.V3), Setup("v3, IPv6", config.PROTOCOLS[2]),
@@ -49,14 +49,14 @@ class Movers:
         self.master, self.successor = self.lab.node("master", master), self.lab.node("successor", successor)
         self.client = self.lab.node("client")
         # As in failover_pair, no other process may delay the successor's first GARP.
-        os.sched_setaffinity(0, {PROCESSORS[0]})
+        os.sched_setaffinity(0, {CPUS[0]})
         self.successor.start(setup.text(2, LOW))
         self.begin()
 
     def begin(self):
         self.master.start(self.setup.text(1, HIGH))
-        self.master.wait_holds(self.address, PATIENCE)
-        self.successor.daemon.wait_state("BACKUP", PATIENCE)
+        self.master.wait_holds(self.address, TIMEOUT)
+        self.successor.daemon.wait_state("BACKUP", TIMEOUT)
         self.lab.watch.observe(REST)
 
     def move(self):
@@ -65,12 +65,12 @@ class Movers:
         prober = EchoClient(self.client.namespace, self.address)
         try:
             answers = lambda since: [echo for echo in self.lab.capture.echoes(since) if echo.reply]
-            self.lab.watch.until(lambda: len(answers(0)) > 50, PATIENCE, "answers before the stop")
+            self.lab.watch.until(lambda: len(answers(0)) > 50, TIMEOUT, "answers before the stop")
             begun = answers(0)[-1].stamp
-            self.master.daemon.stop(PATIENCE)
-            self.successor.wait_holds(self.address, PATIENCE)
+            self.master.daemon.stop(TIMEOUT)
+            self.successor.wait_holds(self.address, TIMEOUT)
             taken = self.lab.capture.adverts(node="successor")[0].stamp
-            self.lab.watch.until(lambda: len(answers(taken)) > 50, PATIENCE, "answers after it")
+            self.lab.watch.until(lambda: len(answers(taken)) > 50, TIMEOUT, "answers after it")
             return longest_wait(self.lab.capture.echoes(), begun)
         finally:
             prober.close()

@@ -23,7 +23,7 @@ from lab.watch import Watch
 PER_INTERFACE = 250
 MOST_INTERFACES = 16
 OWN_HOST, OTHER_HOST = 1, 2
-PATIENCE = 90
+TIMEOUT = 90
 START = 20
 OPTIONS = ("--dont-fork",)
 CONFIG = "/run/lab/keepalived.conf"
@@ -38,7 +38,7 @@ def split(count):
 def text(count, interval, priority):
     """A configuration with one address for each virtual router; announced in one burst."""
     parts = ["global_defs {\n    router_id scale\n    vrrp_version 3\n"
-             f"    vrrp_cpu_affinity {common.DAEMON_PROCESSOR}\n    vrrp_garp_master_delay 0\n}}\n"]
+             f"    vrrp_cpu_affinity {common.DAEMON_CPU}\n    vrrp_garp_master_delay 0\n}}\n"]
     for number, (interface, router) in enumerate(split(count)):
         parts.append(f"vrrp_instance VI_{number} {{\n    state BACKUP\n    interface v{interface}\n"
                      f"    virtual_router_id {router + 1}\n    priority {priority}\n    advert_int {interval}\n"
@@ -81,7 +81,7 @@ class Capture:
 
     def frames(self):
         """Ends the capture."""
-        data, _ = self._process.communicate(timeout=PATIENCE)
+        data, _ = self._process.communicate(timeout=TIMEOUT)
         stamps, words = array.array("q", data), array.array("I", data)
         for at in range(len(stamps) // 2):
             interface, rest = words[at * 4 + 2], words[at * 4 + 3]
@@ -91,7 +91,7 @@ class Capture:
 
 class Machine:
     def __init__(self, binaries, adverts):
-        common.settle_on(common.WATCHING_PROCESSOR)
+        common.pin_to_cpu(common.OBSERVER_CPU)
         self._adverts = adverts
         self.watch = Watch()
         self.inside = Namespace("machine", {BINARIES + kind: path for kind, path in binaries.items()})
@@ -124,7 +124,7 @@ class Machine:
 
     def stop(self):
         if self._daemon is not None:
-            self._daemon.stop(PATIENCE)
+            self._daemon.stop(TIMEOUT)
         self._daemon = None
 
     def processes(self):
@@ -133,7 +133,7 @@ class Machine:
     # The program, in the machine's place or at the other end.
 
     def launch_inside(self, *words, **options):
-        return self._launch(self.inside, ("taskset", "-c", common.DAEMON_PROCESSOR), words, options)
+        return self._launch(self.inside, ("taskset", "-c", common.DAEMON_CPU), words, options)
 
     def launch_outside(self, *words, **options):
         return self._launch(self.outside, (), words, options)
@@ -160,7 +160,7 @@ class Machine:
     @staticmethod
     def end(process):
         process.kill()
-        process.communicate(timeout=PATIENCE)
+        process.communicate(timeout=TIMEOUT)
 
     # Observations.
 
@@ -181,7 +181,7 @@ class Machine:
 
     def wait_backup(self, count):
         """Until the virtual router that starts last listens."""
-        self.watch.until(lambda: self.syslog.said(rf"^\(VI_{count - 1}\) Entering BACKUP"), PATIENCE, "all are backup")
+        self.watch.until(lambda: self.syslog.logged(rf"^\(VI_{count - 1}\) Entering BACKUP"), TIMEOUT, "all are backup")
 
     def close(self):
         try:

@@ -127,7 +127,7 @@ def watch(added, count):
 
 
 if __name__ == "__main__":
-    common.settle_on(common.WATCHING_PROCESSOR if sys.argv[1] == "watch" else common.DAEMON_PROCESSOR)
+    common.pin_to_cpu(common.OBSERVER_CPU if sys.argv[1] == "watch" else common.DAEMON_CPU)
     if sys.argv[1] == "watch":
         watch(sys.argv[2] == "added", int(sys.argv[3]))
     else:

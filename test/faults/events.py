@@ -53,7 +53,7 @@ def remove_vip(stage):
 def end_parent(stage):
     old = stage.a.daemon
     old.signal(signal.SIGTERM)
-    stage.lab.watch.look(lambda: old.exit_code is not None, 15, "the old parent exits", 0.02)
+    stage.lab.watch.poll(lambda: old.exit_code is not None, 15, "the old parent exits", 0.02)
 
 
 def hand_over(stage):
@@ -67,7 +67,7 @@ def halt_handover(stage):
     end_parent(stage)
     signal_all(stage, signal.SIGSTOP)
     stage.start()
-    stage.a.daemon.wait_said("Starting VRRP child process")
+    stage.a.daemon.wait_logged("Starting VRRP child process")
 
 
 def signal_all(stage, number):

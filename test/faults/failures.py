@@ -64,9 +64,9 @@ def why_not_here():
         return "strace is not installed"
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as subject, \
             subprocess.Popen(["strace", "-o", os.devnull, "-p", str(subject.pid)], stderr=subprocess.PIPE, text=True) as tracer:
-        said = tracer.stderr.readline().strip()
+        first_line = tracer.stderr.readline().strip()
         subject.terminate()
-    return None if said.endswith("attached") else f"ptrace is impossible here: {said}"
+    return None if first_line.endswith("attached") else f"ptrace is impossible here: {first_line}"
 
 
 def is_traced(pid, tracer):
@@ -91,7 +91,7 @@ def traced(stage, sign, *options):
     command = ["strace", "-f", "-b", "execve", "-qq", "-e", "signal=none", "-o", output, *options]
     tracer = subprocess.Popen([*command, *(f"--attach={pid}" for pid in pids)], stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
-        stage.lab.watch.look(lambda: is_attached(stage.lasting_processes(), tracer.pid), 10, "strace attaches", 0.01)
+        stage.lab.watch.poll(lambda: is_attached(stage.lasting_processes(), tracer.pid), 10, "strace attaches", 0.01)
         yield struck
         assert tracer.poll() in (None, 0), f"strace has ended with status {tracer.returncode}"
     finally:
@@ -231,7 +231,7 @@ class Signalled(Failure):
         handles = [os.pidfd_open(one) for one in (pid, *[int(status_of(pid)["PPid"])] * (self.role == "parent"))]
         try:
             signal.pidfd_send_signal(handles[0], signal.SIGKILL if self.dies else signal.SIGSTOP)
-            stage.lab.watch.look(lambda: status_of(pid).get("State", "Z")[0] in "TZ", 10, f"{self.name}", 0.005)
+            stage.lab.watch.poll(lambda: status_of(pid).get("State", "Z")[0] in "TZ", 10, f"{self.name}", 0.005)
             yield [f"{self.name}: process {pid}"]
         finally:
             for handle in handles:

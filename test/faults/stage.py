@@ -95,13 +95,13 @@ class Stage:
         self.a.namespace.write(MAIN, self.scenario.text(wanted))
         self._lease = self.a.namespace.lease(MAIN)
         self._launch()
-        self.a.daemon.wait_said("The start is delayed")
+        self.a.daemon.wait_logged("The start is delayed")
 
     def ask(self, *words):
         """Runs keepalivedctl, which suffers no failure itself, and returns its exit status."""
         with open(self.folder / "answer", "w+") as answer:
             process = subprocess.Popen(self.a.namespace.command(CTL, *words), stdin=subprocess.DEVNULL, stdout=answer, stderr=answer)
-            self.lab.watch.look(lambda: process.poll() is not None, COMMAND_LIMIT, f"keepalivedctl {' '.join(words)} ends", 0.02)
+            self.lab.watch.poll(lambda: process.poll() is not None, COMMAND_LIMIT, f"keepalivedctl {' '.join(words)} ends", 0.02)
             answer.seek(0)
             self.commands.append(f"keepalivedctl {' '.join(words)}: status {process.returncode}: {answer.read(400).strip()}")
         return process.returncode
@@ -126,7 +126,7 @@ class Stage:
             found.add("a process outlives the parent")
         return found
 
-    def picture(self):
+    def snapshot(self):
         """The links, addresses, routes, rules, nftables rules and sysctls of node a, as a set of texts. Multicast groups
         are left out, because a new master joins some for a few seconds."""
         found = kernel.state(self.a)
@@ -178,9 +178,9 @@ class Stage:
         if "tcp_fails" in changed:
             self._serve(scenarios.TCP_SERVER, not wanted.tcp_fails)
         if "unplugged" in changed:
-            (self.lab.network.cut if wanted.unplugged else self.lab.network.mend)(self.a)
+            (self.lab.network.cut if wanted.unplugged else self.lab.network.reconnect)(self.a)
         if "gateway_silent" in changed:
-            (self.lab.network.part if wanted.gateway_silent else self.lab.network.join)(self._gateway)
+            (self.lab.network.partition if wanted.gateway_silent else self.lab.network.join)(self._gateway)
         if "peer" in changed and self.scenario.paired:
             self._move_peer(wanted)
 

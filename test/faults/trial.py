@@ -17,7 +17,7 @@ from stage import ORDERS, Stage
 # right: a master that has stopped advertising looks right at first.
 FAILURE, RECOVERY, STEADY = 3, 10, 2
 # For the steps without a failure.
-PATIENCE = 20
+TIMEOUT = 20
 SHOWN = 3
 
 
@@ -33,16 +33,16 @@ class Outcome:
     # How often the failure has struck.
     strikes: int = 0
     # Node a after the event.
-    picture: frozenset = frozenset()
+    snapshot: frozenset = frozenset()
     log: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
 class Goal:
-    """`picture` is None if any will do. `ignored` is part of the facts that do not count."""
+    """`snapshot` is None if any will do. `ignored` is part of the facts that do not count."""
 
     facts: set
-    picture: frozenset | None = None
+    snapshot: frozenset | None = None
     ignored: str | None = None
 
     def lacks(self, facts):
@@ -73,14 +73,14 @@ class Trial:
         self._stage, self._reference = stage, reference
         self._scenario, self._event, self._failure = combination.scenario, combination.event, combination.failure
         self.step = "before the failure"
-        self.struck, self.picture = [], frozenset()
+        self.struck, self.snapshot = [], frozenset()
 
     def run(self):
         stage, event = self._stage, self._event
         untouched = self._untouched()
         for situation in dict.fromkeys((event.before.but(**dict.fromkeys(ORDERS, False)), event.before)):
             self._go_to(situation)
-        before = frozenset(stage.picture())
+        before = frozenset(stage.snapshot())
 
         event.prelude(stage)
         self.step = "during the failure"
@@ -94,7 +94,7 @@ class Trial:
             assert self._failure is not NONE, stage.commands[-1]
             goals.append(Goal(self._scenario.facts(event.before), before))
         self._reach(goals, RECOVERY, STEADY)
-        self.picture = frozenset(stage.picture())
+        self.snapshot = frozenset(stage.snapshot())
 
         # A reload could repair what no longer reacts, so the way back comes first.
         self.step = "when the event is undone"
@@ -112,8 +112,8 @@ class Trial:
 
     def _untouched(self):
         """The picture without a daemon. The kernel reports the carrier of a new link with a delay."""
-        self._stage.lab.watch.look(lambda: "state UP" in self._stage.a.run("ip", "link", "show", "eth0"), PATIENCE, "eth0 is up")
-        return frozenset(self._stage.picture())
+        self._stage.lab.watch.poll(lambda: "state UP" in self._stage.a.run("ip", "link", "show", "eth0"), TIMEOUT, "eth0 is up")
+        return frozenset(self._stage.snapshot())
 
     def _goal(self, untouched):
         situation = self._stage.situation
@@ -134,13 +134,13 @@ class Trial:
             ended = timer.submit(end, failing, 0 if self._failure is NONE else FAILURE)
             succeeded = self._stage.move(self._event.after, self._event.reload)
             self._event.action(self._stage)
-            self._stage.lab.watch.look(ended.done, FAILURE + PATIENCE, "the failure ends", 0.05)
+            self._stage.lab.watch.poll(ended.done, FAILURE + TIMEOUT, "the failure ends", 0.05)
             ended.result()
         return succeeded
 
-    def _go_to(self, situation, picture=None):
+    def _go_to(self, situation, snapshot=None):
         self._stage.move(situation)
-        self._reach([Goal(self._scenario.facts(situation), picture)], PATIENCE)
+        self._reach([Goal(self._scenario.facts(situation), snapshot)], TIMEOUT)
 
     def _reach(self, goals, within, steady=0):
         """Waits until one of the goals is reached, at the latest after `within` seconds, and then holds for `steady`."""
@@ -165,7 +165,7 @@ class Trial:
 
     def _examine(self, goal):
         """The part of a goal that needs programs to be run."""
-        if goal.picture is not None and (wrong := difference(self._stage.picture(), goal.picture)):
+        if goal.snapshot is not None and (wrong := difference(self._stage.snapshot(), goal.snapshot)):
             return wrong
         if "a runs" in goal.facts and self._stage.ask("health", "live") != 0:
             return self._stage.commands[-1].splitlines()[0]
@@ -191,7 +191,7 @@ def run(combination, reference, binary, library):
                     trial.run()
                 except (Wrong, AssertionError) as wrong:
                     outcome.wrong = f"{trial.step}: {str(wrong).splitlines()[0]}"
-                outcome.strikes, outcome.picture, outcome.log = len(trial.struck), trial.picture, log_of(stage, trial)
+                outcome.strikes, outcome.snapshot, outcome.log = len(trial.struck), trial.snapshot, log_of(stage, trial)
     except Exception as error:  # One broken trial must not hide the results of the others.
         outcome.wrong = outcome.wrong or f"the trial broke: {error!r}"
     return outcome

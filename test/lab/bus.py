@@ -45,7 +45,7 @@ class Bus:
         self._daemon.stdout.readline()
         self._monitor = self._popen("busctl", "monitor", "--json=short", "--match=type='signal'")
         node.lab.watch.add(self._monitor.stdout, self._read)
-        node.lab.watch.look(self._monitors, 10, "busctl monitors")
+        node.lab.watch.poll(self._monitors, 10, "busctl monitors")
 
     def call(self, path, interface, method, service="org.keepalived.Vrrp1", **how):
         return self.node.namespace.run("busctl", "call", service, path, interface, method, **how)

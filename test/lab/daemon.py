@@ -57,7 +57,7 @@ class Daemon:
         self._watch.drain()
         return [self.pid, *filter(None, map(self._running_child, self._started))]
 
-    def said(self, pattern):
+    def logged(self, pattern):
         """The first log line that matches the regular expression."""
         return next((line for line in self.log if re.search(pattern, line)), None)
 
@@ -66,8 +66,8 @@ class Daemon:
         found = filter(None, map(ENTERING.search, self.log))
         return [match["state"] for match in found if match["instance"] == instance]
 
-    def wait_said(self, pattern, within=10):
-        self._watch.until(lambda: self.said(pattern), within, f"{self.node.name}: log line {pattern!r}")
+    def wait_logged(self, pattern, within=10):
+        self._watch.until(lambda: self.logged(pattern), within, f"{self.node.name}: log line {pattern!r}")
 
     def wait_state(self, state, within=10):
         self._watch.until(lambda: self.states()[-1:] == [state], within, f"{self.node.name}: state {state}")
@@ -86,7 +86,7 @@ class Daemon:
         """With --handover a child keeps running, so the log stays open."""
         return self._process.wait(timeout=within)
 
-    def stop_for_good(self, within=15):
+    def stop_without_successor(self, within=15):
         """Stops a daemon with --handover that has no successor."""
         self.signal(signal.SIGTERM)
         return self.wait_exit(within)

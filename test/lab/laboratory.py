@@ -53,8 +53,8 @@ class Node:
     def cut(self):
         self.lab.network.cut(self)
 
-    def mend(self):
-        self.lab.network.mend(self)
+    def reconnect(self):
+        self.lab.network.reconnect(self)
 
     def run(self, *arguments, **options):
         return self.namespace.run(*arguments, **options)

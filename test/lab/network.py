@@ -42,10 +42,10 @@ link set {port} up
         """Takes the cable out, at once: the node's interface loses its carrier."""
         self._set_flags(f"p-{node.name}", lambda flags: flags & ~IFF_UP)
 
-    def mend(self, node):
+    def reconnect(self, node):
         self._set_flags(f"p-{node.name}", lambda flags: flags | IFF_UP)
 
-    def part(self, node):
+    def partition(self, node):
         """Blocks all traffic between the node and the others at once, while its link stays up."""
         self._change_bridge(node, SIOCBRDELIF)
 

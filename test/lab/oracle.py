@@ -4,7 +4,7 @@ import dataclasses
 
 
 @dataclasses.dataclass
-class Reign:
+class MasterTerm:
     """An unbroken run of adverts from one node; `resigned` if priority 0 ended it."""
 
     node: str
@@ -14,7 +14,7 @@ class Reign:
     resigned: bool = False
 
 
-def reigns(adverts):
+def master_terms(adverts):
     """Returns the successive masters, from the first advert to the last."""
     found = []
     for advert in adverts:
@@ -24,21 +24,21 @@ def reigns(adverts):
             found[-1].last = advert.stamp
             found[-1].count += 1
         else:
-            found.append(Reign(advert.node, advert.stamp, advert.stamp))
+            found.append(MasterTerm(advert.node, advert.stamp, advert.stamp))
     return found
 
 
 def resign(found, advert):
-    for reign in reversed(found):
-        if reign.node == advert.node:
-            reign.resigned = True
+    for term in reversed(found):
+        if term.node == advert.node:
+            term.resigned = True
             return
 
 
 def masters(adverts):
     """The names alone: ["a", "b", "a"] is a take-over by b and a fail-back to a.
     Two masters at once would show as an alternation."""
-    return [reign.node for reign in reigns(adverts)]
+    return [term.node for term in master_terms(adverts)]
 
 
 def longest_silence(adverts):

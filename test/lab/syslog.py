@@ -20,12 +20,12 @@ class Syslog:
         path.chmod(0o666)
         watch.add(self._socket, self._read)
 
-    def said(self, pattern, count=1):
+    def logged(self, pattern, count=1):
         """True when at least `count` texts match."""
         return sum(bool(re.search(pattern, text)) for _, text in self.lines) >= count
 
-    def wait_said(self, pattern, within=10, count=1):
-        self._watch.until(lambda: self.said(pattern, count), within, f"{self._name}: syslog says {pattern!r}")
+    def wait_logged(self, pattern, within=10, count=1):
+        self._watch.until(lambda: self.logged(pattern, count), within, f"{self._name}: syslog says {pattern!r}")
 
     def close(self):
         self._socket.close()

@@ -11,7 +11,7 @@ MOVING = ("nf_conntrack_count", "stable_secret", "ipv4/tcp_fastopen_key", "ipv4/
 KERNEL = ("core_pattern", "hostname", "domainname")
 
 
-def picture():
+def snapshot():
     """{what: values} of the machine's network, mounts and named namespaces."""
     named = pathlib.Path("/run/netns")
     return {

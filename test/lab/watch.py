@@ -4,7 +4,7 @@ import selectors
 import time
 
 
-class Overdue(AssertionError):
+class WaitTimeout(AssertionError):
     """What was waited for did not happen in time."""
 
 
@@ -28,15 +28,15 @@ class Watch:
         while not predicate():
             left = deadline - time.monotonic()
             if left <= 0:
-                raise Overdue(f"not within {within} s: {what}\n{self.report()}")
+                raise WaitTimeout(f"not within {within} s: {what}\n{self.report()}")
             self._dispatch(left)
 
-    def look(self, predicate, within, what, pause=0.1):
+    def poll(self, predicate, within, what, pause=0.1):
         """Like until(), for conditions that cause no event: polls after each `pause`."""
         deadline = time.monotonic() + within
         while not predicate():
             if time.monotonic() > deadline:
-                raise Overdue(f"not within {within} s: {what}\n{self.report()}")
+                raise WaitTimeout(f"not within {within} s: {what}\n{self.report()}")
             self.observe(pause)
 
     def observe(self, seconds):

@@ -11,7 +11,7 @@ import sys
 import time
 
 PERIOD = 0.001
-PATIENCE = 0.05
+TIMEOUT = 0.05
 REQUEST = b"GET / HTTP/1.0\r\n\r\n"
 
 
@@ -60,7 +60,7 @@ def gaps(requests, longer_than):
 def fetch(address):
     """The first line of the page, or "-"."""
     try:
-        with socket.create_connection((address, 80), timeout=PATIENCE) as connection:
+        with socket.create_connection((address, 80), timeout=TIMEOUT) as connection:
             connection.sendall(REQUEST)
             answer = b"".join(iter(lambda: connection.recv(4096), b""))
     except OSError:

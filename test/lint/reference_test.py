@@ -32,10 +32,10 @@ def prose(path):
     text = (tree.ROOT / path).read_text(errors="replace")
     if path.suffix == ".md":
         return text.splitlines()
-    said = [match[1] for line in text.splitlines() if (match := COMMENT.search(line))]
+    comments = [match[1] for line in text.splitlines() if (match := COMMENT.search(line))]
     if path.suffix not in tree.CPP:
-        said += [line for match in DOCSTRING.finditer(text) for line in match[1].splitlines()]
-    return said
+        comments += [line for match in DOCSTRING.finditer(text) for line in match[1].splitlines()]
+    return comments
 
 
 def refused(line):

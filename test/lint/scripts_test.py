@@ -26,9 +26,9 @@ def test_python_is_clean():
 def test_python_outside_the_tests_passes_mypy():
     outside = [path for path in PYTHON if path.parts[0] != "test"]
     # The laboratory, which they import, has no type annotations.
-    said = complaints("mypy", "--disallow-untyped-defs", "--ignore-missing-imports", "--follow-imports=silent",
-                      "--cache-dir=/dev/null", *outside, MYPYPATH="test")
-    assert said.startswith("Success"), said
+    output = complaints("mypy", "--disallow-untyped-defs", "--ignore-missing-imports", "--follow-imports=silent",
+                        "--cache-dir=/dev/null", *outside, MYPYPATH="test")
+    assert output.startswith("Success"), output
 
 
 def test_shell_scripts_are_clean():

@@ -115,7 +115,7 @@ def the_article_s_pair_serves_its_address(article):
     article.a.service("start")
     article.a.node.wait_holds(VIRTUAL_ADDRESS, 30)
     article.b.service("start")
-    article.b.syslog.wait_said("Entering BACKUP STATE", 30)
+    article.b.syslog.wait_logged("Entering BACKUP STATE", 30)
     assert article.request() in ("192.168.11.13", "192.168.11.14")
     assert not article.b.node.holds(VIRTUAL_ADDRESS)
 
@@ -136,8 +136,8 @@ def a_reload_adds_an_instance_with_ah(article):
 
 def failover_moves_both_addresses(article):
     """The command succeeds only if it hears the next master, so the adverts with AH are accepted as well."""
-    said = ctl(article.a, "failover")
-    assert said.count("192.168.11.11 is master now") == 2, said
+    output = ctl(article.a, "failover")
+    assert output.count("192.168.11.11 is master now") == 2, output
     for address in (VIRTUAL_ADDRESS, AH_ADDRESS):
         wait_moved(address, article.a, article.b)
     assert article.request() in ("192.168.11.13", "192.168.11.14")
@@ -146,7 +146,7 @@ def failover_moves_both_addresses(article):
 def the_check_script_restarts_the_daemon_when_nginx_stops(article):
     article.b.stop_nginx()
     wait_moved(VIRTUAL_ADDRESS, article.b, article.a)
-    article.b.syslog.wait_said("^Starting Keepalived", 30, count=2)
+    article.b.syslog.wait_logged("^Starting Keepalived", 30, count=2)
     assert "restart keepalived" in article.b.monitor_log()
 
 
@@ -154,8 +154,8 @@ def ssl_get_judges_a_page_by_digest_and_regex(article, folder):
     with tls_server(article.a.namespace, folder) as port:
         for wanted, verdict in ((f"digest {DIGEST}", "up"), ('regex "serial [0-9]{4}"', "up"), ('regex "serial [a-z]+"', "down")):
             article.a.namespace.write("/run/try.conf", SERVICE.format(port=port, wanted=wanted))
-            said = ctl(article.a, "try", "/run/try.conf", "192.0.2.1:443", f"127.0.0.1:{port}", check=False)
-            assert "through TLS" in said and "200 OK" in said and said.endswith(f": {verdict}\n"), said
+            output = ctl(article.a, "try", "/run/try.conf", "192.0.2.1:443", f"127.0.0.1:{port}", check=False)
+            assert "through TLS" in output and "200 OK" in output and output.endswith(f": {verdict}\n"), output
 
 
 def check_pair(tally, root, folder):

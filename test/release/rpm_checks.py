@@ -97,9 +97,9 @@ class Host:
             put(root / name, "edited\n")
 
     def dnf(self, *arguments):
-        said = run("unshare", "--net", "dnf", "-y", "--noplugins", "--nogpgcheck", f"--config={self.root}/dnf.conf", "--releasever=9",
-                   f"--installroot={self.root}", "--setopt=reposdir=/dev/null", f"--repofrompath=dummy,{self.repository}", *arguments)
-        assert "scriptlet failed" not in said and "not found" not in said, said
+        output = run("unshare", "--net", "dnf", "-y", "--noplugins", "--nogpgcheck", f"--config={self.root}/dnf.conf", "--releasever=9",
+                     f"--installroot={self.root}", "--setopt=reposdir=/dev/null", f"--repofrompath=dummy,{self.repository}", *arguments)
+        assert "scriptlet failed" not in output and "not found" not in output, output
 
     def start_service(self):
         for action in ("enable", "restart"):

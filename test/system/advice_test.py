@@ -40,15 +40,15 @@ AS_NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
 WITH_KEY_FILE = config.pair(config.V3, 1, 100, config.block("auth_hmac", f"key 1 file:{KEY_FILE}", "active_key 1"))
 
 
-def advice(said, kind):
-    found = re.search(rf"\[{kind}\]\n(?:    .*\n)*  help: (.*)", said)
-    assert found, said
+def advice(messages, kind):
+    found = re.search(rf"\[{kind}\]\n(?:    .*\n)*  help: (.*)", messages)
+    assert found, messages
     return found[1]
 
 
 def assert_sound(node, text):
-    said = findings(node, text)
-    assert not re.search("error|warning", said), said
+    messages = findings(node, text)
+    assert not re.search("error|warning", messages), messages
 
 
 def running(command, role="script"):

@@ -164,7 +164,7 @@ def test_announcements_are_logged_only_with_log_detail(node):
     node.start(config.pair(config.V3, 1, 100), options=("--dont-fork", "--log-console"))
     node.lab.wait_adverts(3)
     node.daemon.stop()
-    assert node.lab.capture.announcements(ADDRESS) and not node.daemon.said("gratuitous")
+    assert node.lab.capture.announcements(ADDRESS) and not node.daemon.logged("gratuitous")
 
 
 @pytest.mark.alone
@@ -172,7 +172,7 @@ def test_logging_the_announcements_of_many_vips_delays_no_advert(node, slack):
     vips = [f"10.8.{number // 250}.{number % 250 + 1}/32" for number in range(1000)]
     node.start(config.pair(config.V3, 1, 100, "garp_master_delay 1", config.block("virtual_ipaddress_excluded", *vips)))
     log = node.daemon.log
-    node.lab.watch.look(lambda: sum(line.startswith("Sending gratuitous ARP") for line in log) == 10 * 1001, 20, "both bursts")
+    node.lab.watch.poll(lambda: sum(line.startswith("Sending gratuitous ARP") for line in log) == 10 * 1001, 20, "both bursts")
     node.lab.wait_adverts(2)
     # The second burst, unlike the first, does not coincide with the setting of the VIPs.
     assert oracle.worst_lateness(node.lab.capture.adverts()[7:], config.V3.interval) < 0.01 * slack

@@ -41,7 +41,7 @@ def test_a_stopped_nginx_moves_the_address_and_the_restart_from_within_completes
     article.a.stop_nginx()
     lab.wait_master("B", 15)
     article.b.node.wait_holds(VIRTUAL_ADDRESS)
-    article.a.syslog.wait_said(r"Entering BACKUP STATE", 15, count=2)
+    article.a.syslog.wait_logged(r"Entering BACKUP STATE", 15, count=2)
     assert pid_of_keepalived(article.a) != before
     assert article.request() in ("192.168.11.13", "192.168.11.14")
     lab.watch.observe(5)
@@ -54,7 +54,7 @@ def test_a_stopped_nginx_moves_the_address_and_the_restart_from_within_completes
 def test_when_nginx_cannot_start_the_service_is_restarted_all_the_same(lab, article):
     article.a.namespace.write("/usr/local/nginx/conf/nginx.conf", "broken\n")
     article.a.namespace.run("pkill", "nginx")
-    article.a.syslog.wait_said(r"^Starting Keepalived", 15, count=2)
+    article.a.syslog.wait_logged(r"^Starting Keepalived", 15, count=2)
     lab.wait_master("B", 15)
     assert "start nginx failed, kill keepalived" in article.a.monitor_log()
 
@@ -63,4 +63,4 @@ def test_a_manual_restart_gives_the_address_to_the_other_node(lab, article):
     article.a.service("restart")
     lab.wait_master("B", 15)
     article.b.node.wait_holds(VIRTUAL_ADDRESS)
-    article.a.syslog.wait_said(r"Entering BACKUP STATE", 15, count=2)
+    article.a.syslog.wait_logged(r"Entering BACKUP STATE", 15, count=2)

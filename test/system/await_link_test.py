@@ -29,10 +29,10 @@ def test_a_node_behind_a_late_port_leaves_the_vip_with_the_master(lab, node, pee
     route_via(node, lab.node("gateway"), protocol)
     peer.start(text(protocol, peer, 100, *lines))
     peer.wait_holds(protocol.virtual_address)
-    lab.network.part(node)
-    node.start(text(protocol, node, 200, *lines), options=AWAIT).wait_said("eth0 has a carrier, but receives nothing")
+    lab.network.partition(node)
+    node.start(text(protocol, node, 200, *lines), options=AWAIT).wait_logged("eth0 has a carrier, but receives nothing")
     lab.network.join(node)
-    node.daemon.wait_said("follows")
+    node.daemon.wait_logged("follows")
     assert "MASTER" not in node.daemon.states()
     peer.daemon.kill()
     node.wait_holds(protocol.virtual_address)
@@ -41,13 +41,13 @@ def test_a_node_behind_a_late_port_leaves_the_vip_with_the_master(lab, node, pee
 @FAMILIES
 def test_a_lone_node_becomes_master_when_its_gateway_answers(lab, node, binaries, tmp_path, protocol):
     route_via(node, lab.node("gateway"), protocol)
-    lab.network.part(node)
-    node.start(text(protocol, node, 200), options=AWAIT).wait_said("does not answer: waiting")
+    lab.network.partition(node)
+    node.start(text(protocol, node, 200), options=AWAIT).wait_logged("does not answer: waiting")
     operator = Operator(binaries["ours"], tmp_path)
     assert "waits for eth0 to pass packets" in operator.ask(node, "show")[1]
     assert operator.ask(node, "health", "ready")[0] != 0
     lab.network.join(node)
-    node.daemon.wait_said(r"eth0 passes packets after \d")
+    node.daemon.wait_logged(r"eth0 passes packets after \d")
     node.wait_holds(protocol.virtual_address)
     assert "does not answer" in operator.ask(node, "events")[1]
 
@@ -58,9 +58,9 @@ def test_a_node_waits_again_when_its_carrier_returns(lab, node):
     node.wait_holds(IPV4.virtual_address)
     node.cut()
     node.daemon.wait_state("FAULT")
-    lab.network.part(node)
-    node.mend()
-    node.daemon.wait_said("does not answer: waiting")
+    lab.network.partition(node)
+    node.reconnect()
+    node.daemon.wait_logged("does not answer: waiting")
     node.reload(config.whole(config.instance(config.block("virtual_ipaddress", "10.9.0.101/24"), "advert_int 0.1", vrid=52)))
     node.wait_holds("10.9.0.101")
     assert not node.holds(IPV4.virtual_address)
@@ -69,7 +69,7 @@ def test_a_node_waits_again_when_its_carrier_returns(lab, node):
 def test_a_client_ends_the_wait_for_a_dead_gateway(lab, node):
     client = lab.node("client")
     node.run("ip", "route", "add", "default", "via", "10.9.0.99")
-    node.start(text(IPV4, node, 200), options=AWAIT).wait_said("10.9.0.99 does not answer")
+    node.start(text(IPV4, node, 200), options=AWAIT).wait_logged("10.9.0.99 does not answer")
     client.run("ping", "-c1", "-W1", IPV4.virtual_address, check=False)
     node.wait_holds(IPV4.virtual_address)
 
@@ -81,11 +81,11 @@ def test_a_guest_on_a_bridge_does_not_end_the_wait(lab, node):
                   "address add 10.9.0.1/24 dev br0", "address add 10.8.0.9/24 dev guest",
                   f"route add default via {IPV4.address(gateway.number)}"):
         node.run("ip", *words.split())
-    lab.network.part(node)
-    node.start(text(IPV4, node, 200).replace("eth0", "br0"), options=AWAIT).wait_said("does not answer: waiting")
+    lab.network.partition(node)
+    node.start(text(IPV4, node, 200).replace("eth0", "br0"), options=AWAIT).wait_logged("does not answer: waiting")
     node.run("ping", "-c1", "-W2", "10.8.0.1", check=False)
     lab.watch.drain()
-    assert not node.daemon.said("passes packets") and node.daemon.states() == ["BACKUP"]
+    assert not node.daemon.logged("passes packets") and node.daemon.states() == ["BACKUP"]
     lab.network.join(node)
     node.daemon.wait_state("MASTER")
 
@@ -102,9 +102,9 @@ def test_a_neighbour_is_solicited_once_a_second(lab, node):
 
 def test_without_the_option_a_premature_master_suggests_it(lab, node, peer):
     peer.start(text(IPV4, peer, 100))
-    lab.network.part(node)
+    lab.network.partition(node)
     node.start(text(IPV4, node, 50))
     for one in (node, peer):
         one.wait_holds(IPV4.virtual_address)
     lab.network.join(node)
-    node.daemon.wait_said("the option --await-link")
+    node.daemon.wait_logged("the option --await-link")

@@ -21,7 +21,7 @@ def test_a_backup_that_stalls_until_its_timers_expire_does_not_take_over(lab, bi
     high.start(many(HIGH))
     lab.wait_master("high")
     low.start(many(LOW))
-    low.daemon.wait_said(rf"\(VI_{ROUTERS}\) Entering BACKUP")
+    low.daemon.wait_logged(rf"\(VI_{ROUTERS}\) Entering BACKUP")
     lab.wait_adverts(2 * ROUTERS)
     child = low.daemon.child()
     os.kill(child, signal.SIGSTOP)
@@ -31,4 +31,4 @@ def test_a_backup_that_stalls_until_its_timers_expire_does_not_take_over(lab, bi
         os.kill(child, signal.SIGCONT)
     lab.wait_adverts(3 * ROUTERS)
     assert oracle.masters(lab.capture.adverts()) == ["high"]
-    assert not low.daemon.said("Entering MASTER")
+    assert not low.daemon.logged("Entering MASTER")

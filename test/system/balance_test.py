@@ -37,13 +37,13 @@ def test_a_reload_that_edits_a_check_or_a_group_leaves_healthy_servers(balancer,
     balancer.reload(text(3, "192.0.2.1"))
     balancer.stays(BOTH)
     assert balancer.kernel.servers("tcp 192.0.2.9:80") is None
-    assert balancer.node.daemon.said("Lost quorum|no longer exist") is None
+    assert balancer.node.daemon.logged("Lost quorum|no longer exist") is None
 
 
 def test_checks_go_on_when_a_reload_no_longer_suspends_them(balancer, servers):
     plain = service("192.0.2.1 80", tcp(), ONE, TWO, more=" alpha")
     balancer.start(plain.replace(" alpha", " alpha\n ha_suspend"))
-    balancer.node.daemon.wait_said("Suspending healthchecker")
+    balancer.node.daemon.wait_logged("Suspending healthchecker")
     balancer.stays({}, 1.5)
     balancer.reload(plain)
     balancer.wait(BOTH)
@@ -62,7 +62,7 @@ def test_a_reload_removes_a_service_although_the_checkers_process_dies(balancer,
     kept, removed = (service(f"192.0.2.{number} 80", tcp(), ONE, TWO) for number in (1, 2))
     daemon = balancer.start(kept + removed)
     balancer.wait(BOTH, "tcp 192.0.2.2:80")
-    daemon.wait_said("Activating healthchecker")
+    daemon.wait_logged("Activating healthchecker")
     checkers = daemon.child("Healthcheck")
     os.kill(checkers, signal.SIGSTOP)
     balancer.node.reload(kept)
@@ -147,7 +147,7 @@ def test_a_page_that_ends_with_a_reset_passes_unless_tls_compliance_is_required(
     balancer.start(service("192.0.2.1 80", check.format(""), ONE, more=" alpha") +
                    service("192.0.2.2 80", check.format("tls_compliant\n"), TWO, more=" alpha"))
     balancer.wait({ONE: 1})
-    balancer.node.daemon.wait_said("Read error")
+    balancer.node.daemon.wait_logged("Read error")
     assert balancer.kernel.servers("tcp 192.0.2.2:80") == {}
 
 
@@ -165,8 +165,8 @@ def test_smtp_check_accepts_multiline_replies(balancer):
 @pytest.mark.parametrize("answer", (b"", b"SSH-2.0-x\r\n", b"<html>fine</html>"))
 def test_genhash_prints_no_digest_without_a_page(balancer, answer):
     balancer.serve("127.0.1.1", answer)
-    said = balancer.node.run("sh", "-c", f"{BINARY} --genhash -s 127.0.1.1 -p 8001 -u /; echo $?").split("\n")
-    assert said[0].startswith("no ") and said[1] == "0"
+    output = balancer.node.run("sh", "-c", f"{BINARY} --genhash -s 127.0.1.1 -p 8001 -u /; echo $?").split("\n")
+    assert output[0].startswith("no ") and output[1] == "0"
 
 
 NUMBER = "/run/app/number"
@@ -192,7 +192,7 @@ def test_an_out_of_range_number_leaves_the_weight(balancer):
     balancer.start(tracking())
     balancer.wait({ONE: 5})
     balancer.node.namespace.write(NUMBER, "99999999999")
-    balancer.node.daemon.wait_said(f"Invalid number 99999999999 read from {NUMBER} - ignoring")
+    balancer.node.daemon.wait_logged(f"Invalid number 99999999999 read from {NUMBER} - ignoring")
     balancer.stays({ONE: 5}, 0.5)
 
 
@@ -201,7 +201,7 @@ def test_an_out_of_range_number_leaves_the_weight(balancer):
     ("/run/nowhere/number", "Track file directory for f does not exist - removing")))
 def test_an_unwatchable_file_does_not_affect_its_server(balancer, path, words):
     balancer.start(tracking(path).replace("weight 1\n", "weight 0 reverse\n"))
-    balancer.node.daemon.wait_said(words)
+    balancer.node.daemon.wait_logged(words)
     balancer.stays({ONE: 1}, 1)
 
 
@@ -248,9 +248,9 @@ def test_a_server_that_its_file_marks_down_never_counts_at_the_start(balancer):
     balancer.node.namespace.write("/run/lab/number", "1\n")
     check = "FILE_CHECK {\n track_file number\n weight 0\n }"
     daemon = balancer.start("track_file number {\n file /run/lab/number\n}\n" + service("192.0.2.1 80", check, ONE))
-    daemon.wait_said("Activating healthchecker")
+    daemon.wait_logged("Activating healthchecker")
     balancer.stays({}, 0.5)
-    assert not daemon.said("Gained quorum")
+    assert not daemon.logged("Gained quorum")
     balancer.node.namespace.write("/run/lab/number", "0\n")
     balancer.wait({ONE: 1})
 
@@ -259,7 +259,7 @@ def test_a_bfd_state_that_arrives_before_the_checks_start_is_not_lost(balancer):
     many = [f"127.0.{2 + number // 250}.{1 + number % 250}:80" for number in range(500)]
     text = "bfd_instance dead {\n neighbor_ip 10.9.0.77\n}\n" + service("192.0.2.1 80", "BFD_CHECK {\n name dead\n }", *many)
     balancer.start(text, tuple(option for option in CHECKERS if option != "--checkers-only"))
-    balancer.node.daemon.wait_said("Activating healthchecker")
+    balancer.node.daemon.wait_logged("Activating healthchecker")
     balancer.wait({})
 
 

@@ -51,12 +51,12 @@ class Meeting:
     def scene(self):
         self._known = {id(log): len(log) for log in (self.ours.daemon.log, self.neighbour.log)}
 
-    def said(self, log, words):
+    def logged(self, log, words):
         return [line for line in log[self._known.get(id(log), 0):] if words in line]
 
     def wait(self, words, theirs=None):
         """Waits until our daemon has logged `words` and the neighbour `theirs`, if given."""
-        both = lambda: self.said(self.ours.daemon.log, words) and (not theirs or self.said(self.neighbour.log, theirs))
+        both = lambda: self.logged(self.ours.daemon.log, words) and (not theirs or self.logged(self.neighbour.log, theirs))
         self.lab.watch.until(both, 20, f"{words!r} and {theirs!r}; the neighbour: {self.neighbour.log[-5:]}")
 
     def wait_up(self, interval=100):
@@ -85,13 +85,13 @@ def test_both_ends_agree_on_session_up_and_down(meeting):
     meeting.wait("Detection time is 600000 us")
     ours.reload(meeting.text(interval=400))
     meeting.wait("Detection time is 1200000 us")
-    assert not meeting.said(ours.daemon.log, "Entering Down") and not meeting.said(neighbour.log, neighbour.DOWN)
+    assert not meeting.logged(ours.daemon.log, "Entering Down") and not meeting.logged(neighbour.log, neighbour.DOWN)
 
     meeting.scene()
     ours.cut()
     meeting.wait("(b1) Expired after", neighbour.DOWN)
     meeting.scene()
-    ours.mend()
+    ours.reconnect()
     meeting.wait("(b1) Entering Up state", neighbour.UP)
 
     meeting.scene()
@@ -118,4 +118,4 @@ def test_either_end_may_be_passive_or_shut_down(meeting, passive):
 
     meeting.scene()
     ours.daemon.kill()
-    meeting.lab.watch.until(lambda: meeting.said(neighbour.log, neighbour.DOWN), 20, "the neighbour's word on our end")
+    meeting.lab.watch.until(lambda: meeting.logged(neighbour.log, neighbour.DOWN), 20, "the neighbour's word on our end")

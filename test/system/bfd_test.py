@@ -15,7 +15,7 @@ def follower(*track, lines=(), priority=100):
 
 
 def up(node, within=10):
-    node.daemon.wait_said(r"\(b1\) Entering Up state", within)
+    node.daemon.wait_logged(r"\(b1\) Entering Up state", within)
 
 
 def pair(lab, binaries, other="keepalived"):
@@ -37,8 +37,8 @@ def test_a_session_is_up_until_the_neighbour_is_gone(lab, binaries, other, addre
     up(a)
     up(b)
     b.daemon.kill()
-    a.daemon.wait_said(r"\(b1\) Expired after \d+ ms \(\d+ usec overdue\)")
-    a.daemon.wait_said(r"\(b1\) Entering Down state \(Local diagnostic - Control Detection Time Expired")
+    a.daemon.wait_logged(r"\(b1\) Expired after \d+ ms \(\d+ usec overdue\)")
+    a.daemon.wait_logged(r"\(b1\) Entering Down state \(Local diagnostic - Control Detection Time Expired")
 
 
 @pytest.mark.parametrize("track, before, after", (("b1 weight 20", 100, 120), ("b1 weight -20", 80, 100),
@@ -59,7 +59,7 @@ def test_without_a_weight_its_loss_is_a_fault(lab, binaries):
     b.start(config.whole(session("10.9.0.1")))
     a.daemon.wait_state("MASTER")
     b.daemon.kill()
-    a.daemon.wait_said(r"VRRP_Instance\(VI_1\) Tracked BFD instance b1 is DOWN")
+    a.daemon.wait_logged(r"VRRP_Instance\(VI_1\) Tracked BFD instance b1 is DOWN")
     a.wait_lacks("10.9.0.100")
 
 
@@ -71,7 +71,7 @@ def test_a_process_that_dies_is_no_failure_of_the_neighbour(lab, binaries, kind)
     a.wait_holds("10.9.0.100")
     known = len(a.daemon.log)
     a.run("kill", "-KILL", child(a, kind))
-    a.daemon.wait_said("Respawning")
+    a.daemon.wait_logged("Respawning")
     lab.watch.until(lambda: sum("(b1) Entering Up state" in line for line in a.daemon.log[known:]) or kind == "vrrp", 10, "the session")
     a.wait_holds("10.9.0.100")
     assert not [line for line in a.daemon.log[known:] if "FAULT" in line or "is DOWN" in line]
@@ -88,7 +88,7 @@ def test_a_lost_session_with_the_master_shortens_the_take_over(lab, binaries):
     a.daemon.wait_state("BACKUP")
     lab.wait_adverts(2, "b")
     b.cut()
-    a.daemon.wait_said("BFD does not reach master 10.9.0.2 any more")
+    a.daemon.wait_logged("BFD does not reach master 10.9.0.2 any more")
     a.wait_holds("10.9.0.100", within=1)
 
 
@@ -98,7 +98,7 @@ def test_a_port_in_use_is_not_fatal(lab, binaries):
                    "s.bind((\"\", 3784)); print(1, flush=True); signal.pause()' >/dev/null 2>&1 & echo $!")
     lab.watch.until(lambda: ":3784" in a.run("ss", "-lun"), 10, "somebody at the port")
     a.start(config.whole(session("10.9.0.2"), follower("b1")))
-    a.daemon.wait_said("BFD cannot listen on port 3784")
+    a.daemon.wait_logged("BFD cannot listen on port 3784")
     a.wait_holds("10.9.0.100")
     a.run("kill", holder.strip())
 
@@ -106,7 +106,7 @@ def test_a_port_in_use_is_not_fatal(lab, binaries):
 def test_without_bfd_sessions_count_as_up(lab, binaries):
     a, _ = pair(lab, binaries)
     a.start(config.whole(session("10.9.0.2"), follower("b1")), options=(*OPTIONS, "--no_bfd"))
-    a.daemon.wait_said("BFD is switched off")
+    a.daemon.wait_logged("BFD is switched off")
     a.wait_holds("10.9.0.100")
 
 
@@ -114,9 +114,9 @@ def test_sessions_are_in_the_dumps(lab, binaries):
     a, b = pair(lab, binaries)
     a.start(config.whole(session("10.9.0.2"), follower("b1 weight 20")))
     b.start(config.whole(session("10.9.0.1")))
-    a.daemon.wait_said("Tracked BFD instance b1 is UP")
+    a.daemon.wait_logged("Tracked BFD instance b1 is UP")
     a.daemon.signal(signal.SIGUSR1)
-    a.daemon.wait_said("Printing BFD data for process")
+    a.daemon.wait_logged("Printing BFD data for process")
     read = lambda name: a.run("cat", f"/tmp/{name}", check=False)
     lab.watch.until(lambda: "local state = Up" in read("keepalived_bfd.data"), 5, "the dump")
     assert "   Neighbor IP = 10.9.0.2" in read("keepalived_bfd.data")
@@ -142,7 +142,7 @@ def times_up(node):
 def test_a_session_that_a_reload_ends_is_no_failure(lab, binaries, remaining):
     a, b, states = tracking_pair(lab, binaries)
     b.reload(config.whole(remaining))
-    a.daemon.wait_said(r"\(b1\) Entering Down state .*Administratively Down")
+    a.daemon.wait_logged(r"\(b1\) Entering Down state .*Administratively Down")
     lab.wait_adverts(40)
     b.reload(config.whole(session("10.9.0.1")))
     lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
@@ -158,7 +158,7 @@ def test_a_daemon_that_stops_is_a_failure_for_its_neighbour(lab, binaries, track
     a.wait_holds("10.9.0.100")
     b.daemon.stop()
     a.wait_lacks("10.9.0.100")
-    assert not a.daemon.said("Administratively Down")
+    assert not a.daemon.logged("Administratively Down")
 
 
 def leave_for_a_successor(node):
@@ -182,7 +182,7 @@ def test_a_handover_is_no_failure_for_either_end(lab, binaries, routers):
     old.wait_exit()
     lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
     lab.wait_adverts(40, "a")
-    assert a.daemon.said("Administratively Down") and a.daemon.states() == states
+    assert a.daemon.logged("Administratively Down") and a.daemon.states() == states
     assert "FAULT" not in b.daemon.states()
 
 
@@ -210,7 +210,7 @@ def test_a_session_begins_when_a_reload_removes_passive(lab, binaries):
     a, b = pair(lab, binaries, "ours")
     a.start(config.whole(session("10.9.0.2", "passive")))
     b.start(config.whole(session("10.9.0.1", "passive")))
-    a.daemon.wait_said("Startup complete")
+    a.daemon.wait_logged("Startup complete")
     a.reload(config.whole(session("10.9.0.2")))
     up(a)
 
@@ -227,7 +227,7 @@ def test_a_link_local_session_follows_a_recreated_interface(lab, binaries):
                          session("fe80::1%two", "source_ip fe80::2", name="b2")))
     up(a)
     a.run("ip", "link", "delete", "one")
-    a.daemon.wait_said(r"\(b1\) Entering Down state")
+    a.daemon.wait_logged(r"\(b1\) Entering Down state")
     make_link()
     lab.watch.until(lambda: times_up(a) == 2, 10, "the session is up again")
 
@@ -265,16 +265,16 @@ def test_the_neighbour_does_not_notice_a_restart_of_the_bfd_process(lab, binarie
     a.start(config.whole(session("10.9.0.2", multiplier=20), follower("b1")))
     b.start(config.whole(session("10.9.0.1", multiplier=20), follower("b1", priority=50)))
     a.wait_holds("10.9.0.100")
-    b.daemon.wait_said("Tracked BFD instance b1 is UP")
+    b.daemon.wait_logged("Tracked BFD instance b1 is UP")
     b.run("kill", "-KILL", child(b, "bfd"))
     lab.watch.until(lambda: times_up(b) == 2, 10, "the session is resumed")
     lab.wait_adverts(3, "a")
-    assert not a.daemon.said("Entering Down")
+    assert not a.daemon.logged("Entering Down")
 
 
 def test_the_death_of_the_parent_is_a_failure_for_the_neighbour(lab, binaries):
     a, b, _ = tracking_pair(lab, binaries)
     up(b)
     b.run("kill", "-KILL", child(b, "keepalived"))
-    a.daemon.wait_said(r"\(b1\) Expired after")
+    a.daemon.wait_logged(r"\(b1\) Expired after")
     a.wait_lacks("10.9.0.100")

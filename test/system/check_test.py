@@ -260,13 +260,13 @@ def test_interfaces_are_checked_in_the_configured_network_namespace(node):
     node.namespace.write("/tmp/inner.conf", "net_namespace inner\n" + conf)
     unknown, hidden = "[unknown-interface]", "[hidden-namespace]"
     for words, found in (((), unknown), (("-s", "inner"), None)):
-        said = node.run(BINARY, "--check", "-f", "/tmp/plain.conf", *words, check=False)
-        assert (unknown in said) == (found == unknown) and hidden not in said
-    said = node.run(BINARY, "--check", "-f", "/tmp/inner.conf")
-    assert unknown not in said and hidden not in said
-    said = node.run("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
-                    BINARY, "--check", "-f", "/tmp/inner.conf")
-    assert unknown not in said and hidden in said
+        output = node.run(BINARY, "--check", "-f", "/tmp/plain.conf", *words, check=False)
+        assert (unknown in output) == (found == unknown) and hidden not in output
+    output = node.run(BINARY, "--check", "-f", "/tmp/inner.conf")
+    assert unknown not in output and hidden not in output
+    output = node.run("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
+                      BINARY, "--check", "-f", "/tmp/inner.conf")
+    assert unknown not in output and hidden in output
 
 
 def test_names_of_routing_tables_come_from_the_configured_directories(ours, tmp_path):
@@ -292,7 +292,8 @@ def test_hostile_includes_are_reported_and_skipped(ours, tmp_path):
                                                                                          "unknown-keyword"]
 
 
-def test_pain_strict_a_vip_that_will_not_answer_is_reported_beforehand(ours, tmp_path):
+@pytest.mark.known_problem("strict")
+def test_a_vip_that_will_not_answer_is_reported_beforehand(ours, tmp_path):
     strict = tmp_path / "keepalived.conf"
     strict.write_text(ARTICLE.read_text().replace("global_defs {", "global_defs {\n vrrp_strict", 1))
     done = ours("--check", "-f", strict)

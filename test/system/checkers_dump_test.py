@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from balancer import Balancer
-from lab import dumps, incumbent
+from lab import dumps, keepalived
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 
@@ -33,8 +33,8 @@ def settled_dump(binary, folder):
         balancer.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\nis ok\n")
         node.namespace.write("/run/lab/load", "-2\n")
         node.namespace.write("/run/lab/out", "1\n")
-        balancer.start(TEXT, (*OPTIONS, "--no-syslog")).wait_said("Startup complete", 20)
-        node.daemon.wait_said("Activating healthchecker", 20)
+        balancer.start(TEXT, (*OPTIONS, "--no-syslog")).wait_logged("Startup complete", 20)
+        node.daemon.wait_logged("Activating healthchecker", 20)
         for _ in range(100):
             lab.watch.observe(0.2)
             if (first := dump(node)).count("Has run = no") == SUSPENDED:
@@ -45,7 +45,7 @@ def settled_dump(binary, folder):
 
 
 def test_the_dump_has_keepaliveds_bytes(binaries, tmp_path):
-    if incumbent.is_2_3(binaries):
+    if keepalived.is_2_3(binaries):
         pytest.skip("the dump has the form of keepalived 2.2.7")
     ours, theirs = (settled_dump(binaries[kind], tmp_path / kind) for kind in ("ours", "keepalived"))
     assert ours == theirs, dumps.difference(theirs, ours)

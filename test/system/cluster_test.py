@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from lab import config, incumbent
+from lab import config, keepalived
 
 ADDRESS, SECOND = "10.9.0.100", "10.9.0.101"
 HEALTHY = "/run/lab/healthy"
@@ -32,7 +32,7 @@ def errors(binaries, tmp_path):
             file.write_text(one)
         done = subprocess.run([binaries["ours"], "--check", *files], stdout=subprocess.PIPE, text=True, timeout=20,
                               check=False)
-        found = {name: said for said, name in re.findall(r" error: (.*) \[([\w-]+)\]$", done.stdout, re.M)}
+        found = {name: messages for messages, name in re.findall(r" error: (.*) \[([\w-]+)\]$", done.stdout, re.M)}
         assert done.returncode == (1 if found else 0)
         return found, done.stdout
     return check
@@ -75,12 +75,12 @@ def test_a_node_with_the_other_ones_source_address_never_takes_over(lab, binarie
     first.start(texts[0])
     first.wait_holds(ADDRESS, 10 * slack)
     second.start(texts[1])
-    if kind == "keepalived" and incumbent.is_2_3(binaries):
+    if kind == "keepalived" and keepalived.is_2_3(binaries):
         # 2.3.3 does not enter FAULT. It listens on the other node's address, hears nothing and becomes a second master.
         second.wait_holds(ADDRESS, 10 * slack)
         assert first.holds(ADDRESS)
         return
-    second.daemon.wait_said("Entering FAULT STATE|entering FAULT state", 10 * slack)
+    second.daemon.wait_logged("Entering FAULT STATE|entering FAULT state", 10 * slack)
     first.daemon.stop()
     lab.watch.observe(config.PROTOCOLS[0].master_down(100))
     assert not second.holds(ADDRESS)
@@ -107,10 +107,10 @@ def test_an_address_that_only_one_advertises_makes_two_masters_with_keepalived(l
     for name, kind, one in zip(("lb1", "lb2"), ("ours", "keepalived"), texts):
         lab.node(name, binaries[kind]).start(one)
     # As the finding says, 2.3.3 is the first version that obeys such adverts.
-    masters = ["lb1"] if incumbent.version(binaries["keepalived"]) >= (2, 3, 3) else ["lb1", "lb2"]
+    masters = ["lb1"] if keepalived.version(binaries["keepalived"]) >= (2, 3, 3) else ["lb1", "lb2"]
     for name in masters:
         lab.nodes[name].wait_holds(ADDRESS, 12 * slack)
-    lab.nodes["lb2"].daemon.wait_said("Entering BACKUP STATE", 10 * slack)
+    lab.nodes["lb2"].daemon.wait_logged("Entering BACKUP STATE", 10 * slack)
     lab.watch.observe(config.PROTOCOLS[0].master_down(100))
     lab.wait_adverts(4)
     assert [name for name, node in lab.nodes.items() if node.holds(ADDRESS)] == masters
@@ -130,7 +130,7 @@ def wait_priority(lab, priority, within):
     ("weight -150", ("nopreempt",), 200, 50),
 ), ids=("too little", "nopreempt"))
 def test_a_failing_check_causes_no_failover_until_the_advice_is_applied(nodes, errors, slack, weight, lines, good, bad):
-    found, said = errors(checked(200, weight, *lines), checked(100, weight, *lines))
+    found, messages = errors(checked(200, weight, *lines), checked(100, weight, *lines))
     assert list(found) == ["check-without-failover"] and f"{ADDRESS} stays there" in found["check-without-failover"]
     first, second = nodes
     for node, priority in ((first, 200), (second, 100)):
@@ -143,7 +143,7 @@ def test_a_failing_check_causes_no_failover_until_the_advice_is_applied(nodes, e
     wait_priority(first.lab, bad, 10 * slack)
     first.lab.wait_adverts(6, "lb1", 12 * slack)
     assert first.holds(ADDRESS) and not second.holds(ADDRESS)
-    advised = re.search(r"use `(weight -\d+)`", said)
+    advised = re.search(r"use `(weight -\d+)`", messages)
     for node, priority in ((second, 100), (first, 200)):
         node.reload(checked(priority, advised[1] if advised else "", *lines))
     second.wait_holds(ADDRESS, 12 * slack)
@@ -190,7 +190,7 @@ HOLDERS_WITH_2_3 = {"bad-address": "1 ", "extra-open-brace": "1 ", "missing-clos
 def test_an_error_in_one_file_changes_which_node_has_the_vips(lab, binaries, errors, name, kind, slack):
     """But for the last, which ours makes good."""
     *files, holders = MISTAKES[name][:3] if kind == "ours" else (*MISTAKES[name][:2], MISTAKES[name][-1])
-    if kind == "keepalived" and incumbent.is_2_3(binaries):
+    if kind == "keepalived" and keepalived.is_2_3(binaries):
         holders = HOLDERS_WITH_2_3.get(name, holders)
     texts = [config.whole(one, version=2, globals_=("script_user root",)) for one in files]
     assert name in errors(*texts)[0]

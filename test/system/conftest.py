@@ -16,18 +16,23 @@ from lab.laboratory import Laboratory  # noqa: E402
 
 def pytest_addoption(parser):
     parser.addoption("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="the daemon under test")
-    parser.addoption("--incumbent", default="/usr/sbin/keepalived", help="the keepalived binary for the interoperability tests")
+    parser.addoption("--keepalived", default="/usr/sbin/keepalived", help="the keepalived binary for the interoperability tests")
     parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
     parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
 
 
 def pytest_configure(config):
-    for option in ("--daemon", "--incumbent"):
+    for option in ("--daemon", "--keepalived"):
         path = config.getoption(option)
         if not os.access(path, os.X_OK):
             pytest.exit(f"{option} {path}: not found; build it or run test/run", returncode=2)
     if os.geteuid() != 0:
         pytest.exit("system tests make network namespaces and need root", returncode=2)
+
+
+def pytest_itemcollected(item):
+    """Lets -k select a test by the tag of its known_problem marker, because -m ignores a marker's arguments."""
+    item.extra_keyword_matches.update(f"known_problem:{marker.args[0]}" for marker in item.iter_markers("known_problem"))
 
 
 def pytest_collection_modifyitems(config, items):
@@ -40,7 +45,7 @@ def pytest_collection_modifyitems(config, items):
 @pytest.fixture
 def binaries(request):
     """The path of each kind of daemon."""
-    return {"ours": request.config.getoption("--daemon"), "keepalived": request.config.getoption("--incumbent")}
+    return {"ours": request.config.getoption("--daemon"), "keepalived": request.config.getoption("--keepalived")}
 
 
 @pytest.fixture
@@ -67,10 +72,10 @@ def peer(lab, node, binaries):
 
 
 @pytest.fixture
-def mallory(lab, node):
+def raw_sender(lab, node):
     """A third machine on the wire (number 3), and a silent second one."""
     lab.node("b")
-    sender = Sender(lab.node("mallory"))
+    sender = Sender(lab.node("sender"))
     yield sender
     sender.close()
 

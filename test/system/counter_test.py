@@ -34,31 +34,32 @@ def start(node, interval=0.1):
 
 @pytest.mark.parametrize("theirs, how", ((advert3(priority=50), "priority 50"), (advert2(authtype=0), "wrong VRRP version")),
                          ids=("lower priority", "other version"))
-def test_pain_rival_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(node, mallory, theirs, how):
+@pytest.mark.known_problem("rival")
+def test_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(node, raw_sender, theirs, how):
     reader = start(node)
     node.wait_holds(ADDRESS)
     for _ in range(5):
-        mallory.send(frame(theirs))
+        raw_sender.send(frame(theirs))
         node.lab.wait_adverts(1, "a")
     reader.wait_line(SECOND)
-    node.daemon.wait_said(r"split brain: 10.9.0.3 is master as well")
-    said = lambda: sum("split brain" in line for line in node.daemon.log)
-    assert said() == reader.lines.count(SECOND) == 1 and how in node.daemon.said("split brain")
+    node.daemon.wait_logged(r"split brain: 10.9.0.3 is master as well")
+    count_logged = lambda: sum("split brain" in line for line in node.daemon.log)
+    assert count_logged() == reader.lines.count(SECOND) == 1 and how in node.daemon.logged("split brain")
     node.lab.wait_adverts(5, "a")  # a pause of more than a master down interval
-    mallory.send(frame(theirs))
-    node.lab.watch.until(lambda: said() == 2, 5, "said again")
+    raw_sender.send(frame(theirs))
+    node.lab.watch.until(lambda: count_logged() == 2, 5, "said again")
     counted = counters(node)
     assert (counted["Second masters"], counted["Adverts of second masters"]) == (2, 6)
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_every_dropped_advert_has_its_reason_counted(node, mallory):
+def test_every_dropped_advert_has_its_reason_counted(node, raw_sender):
     start(node)
     node.wait_holds(ADDRESS)
     node.lab.wait_adverts(2, "a")
     before = counters(node)
     for packet in (frame(advert3(), ttl=7), frame(advert3(), ttl=8), frame(advert2())):
-        mallory.send(packet)
+        raw_sender.send(packet)
     node.lab.wait_adverts(2, "a")
     after = counters(node)
     changed = {name: after[name] - before[name] for name in after if after[name] != before[name]}
@@ -67,22 +68,23 @@ def test_every_dropped_advert_has_its_reason_counted(node, mallory):
     assert before["Transitions"] == 2 and before["Send errors"] == 0
 
 
-def test_a_backup_reports_a_near_failover(node, mallory):
+def test_a_backup_reports_a_near_failover(node, raw_sender):
     """The backup misses two of the three adverts that it waits for."""
     start(node, interval=1)
     node.daemon.wait_state("BACKUP")
-    mallory.send(frame(advert3(adv=100)))
-    node.daemon.wait_said("follows 10.9.0.3")
+    raw_sender.send(frame(advert3(adv=100)))
+    node.daemon.wait_logged("follows 10.9.0.3")
     for _ in range(2):
-        mallory.send(frame(advert3(adv=100)))
+        raw_sender.send(frame(advert3(adv=100)))
         node.lab.watch.observe(3.0)
-    mallory.send(frame(advert3(adv=100)))
-    node.daemon.wait_said("hears 10.9.0.3 again: one more missed advert")
+    raw_sender.send(frame(advert3(adv=100)))
+    node.daemon.wait_logged("hears 10.9.0.3 again: one more missed advert")
     node.lab.watch.until(lambda: counters(node)["Near failovers"] == 2, 5, "the second one is counted")
     assert sum("one more missed advert" in line for line in node.daemon.log) == 1, "one line a minute"
 
 
-def test_pain_stall_the_worst_lag_is_kept(node):
+@pytest.mark.known_problem("stall")
+def test_the_worst_lag_is_kept(node):
     start(node, interval=0.5)
     node.wait_holds(ADDRESS)
     child = node.daemon.child()

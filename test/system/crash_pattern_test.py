@@ -101,8 +101,8 @@ def test_crash_pattern_2350_reload_shortly_after_an_interface_came_back(node):
 def test_crash_pattern_1902_start_while_the_interface_is_down(subject):
     subject.cut()
     subject.start(whole(instance("use_vmac"), instance(addresses=("10.9.0.102/24",), name="VI_2", vrid=52)))
-    subject.daemon.wait_said(r"\(VI_2\) [Ee]ntering FAULT")
-    subject.mend()
+    subject.daemon.wait_logged(r"\(VI_2\) [Ee]ntering FAULT")
+    subject.reconnect()
     subject.wait_holds(ADDRESS)
     subject.wait_holds("10.9.0.102")
     assert subject.daemon.stop() == 0
@@ -110,7 +110,7 @@ def test_crash_pattern_1902_start_while_the_interface_is_down(subject):
 
 def test_crash_pattern_1803_an_interface_that_comes_during_the_startup_delay(node):
     node.start(config.whole(instance(), LAN, globals_=("dynamic_interfaces", "vrrp_startup_delay 1")))
-    node.daemon.wait_said(r"\(VI_2\) Entering FAULT")
+    node.daemon.wait_logged(r"\(VI_2\) Entering FAULT")
     add_lan(node)
     node.wait_holds("10.8.0.101")
     assert node.daemon.stop() == 0
@@ -128,7 +128,7 @@ def test_crash_pattern_of_starts_with_half_an_instance(node, body, exit_code):
     if exit_code is not None:
         assert daemon.wait_exit() == exit_code
         return
-    daemon.wait_said("no configuration to run")
+    daemon.wait_logged("no configuration to run")
     assert daemon.stop() == 0
 
 
@@ -138,7 +138,7 @@ def test_crash_pattern_e15990e1_children_that_die_together(node):
     node.wait_holds(ADDRESS)
     for _ in range(2):
         child = node.daemon.child()
-        node.lab.watch.look(lambda only=child: children(node.daemon.pid) == [only], 5, "exactly one child")
+        node.lab.watch.poll(lambda only=child: children(node.daemon.pid) == [only], 5, "exactly one child")
         os.kill(child, signal.SIGSEGV)
         node.lab.watch.until(lambda gone=child: node.daemon.processes()[1:] not in ([], [gone]), 10, "another child")
         node.wait_holds(ADDRESS)
@@ -173,11 +173,11 @@ def test_crash_pattern_1621_a_loop_of_crashes_leaves_nothing_behind(node):
     clean = kernel.state(node)
     node.start(whole(instance("use_vmac", "no_accept")))
     node.wait_holds(ADDRESS)
-    picture = kernel.state(node)
+    snapshot = kernel.state(node)
     node.daemon.kill()
     node.start(whole(instance("use_vmac", "no_accept")))
     node.daemon.wait_state("MASTER")
-    kernel.wait_state(node, picture)
+    kernel.wait_state(node, snapshot)
     assert node.daemon.stop() == 0
     # Interface settings stay as the killed process left them, because their original values are unknown.
     assert set(kernel.difference(kernel.state(node), clean)) <= {"settings"}

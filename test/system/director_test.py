@@ -35,7 +35,7 @@ def director(*settings, servers=(ONE, TWO), more=""):
 
 def leave(balancer):
     old = balancer.node.daemon
-    old.wait_said("Startup complete")
+    old.wait_logged("Startup complete")
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
     return old
@@ -44,7 +44,7 @@ def leave(balancer):
 def restart(balancer, text, options=HANDOVER):
     old = leave(balancer)
     new = balancer.start(text or balancer.node.namespace.path("/run/lab/keepalived.conf").read_text(), options)
-    new.wait_said("Startup complete", 20)
+    new.wait_logged("Startup complete", 20)
     old.wait_exit(20)
     return new
 
@@ -57,7 +57,7 @@ def wait_daemons(balancer, expected):
 def test_a_handover_changes_nothing_in_the_kernel_and_notifies_nobody(balancer, sync, daemons):
     text = director(sync, "lvs_flush", "rs_init_notifies", f"lvs_notify_fifo {FIFO}", servers=(ONE, TWO, THREE),
                     more=" alpha\n omega")
-    balancer.start(text, HANDOVER).wait_said(r"TCP.*127\.0\.1\.3.*failed")
+    balancer.start(text, HANDOVER).wait_logged(r"TCP.*127\.0\.1\.3.*failed")
     balancer.wait(BOTH)
     wait_daemons(balancer, daemons)
     with open(os.open(balancer.node.namespace.path(FIFO), os.O_RDONLY | os.O_NONBLOCK), "rb", buffering=0) as fifo:
@@ -69,14 +69,14 @@ def test_a_handover_changes_nothing_in_the_kernel_and_notifies_nobody(balancer, 
         balancer.watch.until(has_all_first_lines, 10, "the initial state and the first result of each server")
         balancer.kernel.changes.clear()
         new = restart(balancer, text)
-        assert new.said("Taking over from process .*: 1 virtual servers")
+        assert new.logged("Taking over from process .*: 1 virtual servers")
         balancer.stays(BOTH, 1.5)
         assert not balancer.kernel.changes
         assert not fifo.read()
         balancer.serve("127.0.1.3")
         balancer.wait({**BOTH, THREE: 1})
         assert fifo.read() == b"RS [127.0.1.3]:tcp:8001 [192.0.2.1]:tcp:80 UP\n"
-    assert not new.said("lvs_sync_daemon")
+    assert not new.logged("lvs_sync_daemon")
 
 
 def test_the_successors_configuration_is_applied_as_a_reload(balancer):
@@ -104,7 +104,7 @@ def test_the_table_stays_for_a_successor_that_knows_no_handover(balancer, binari
     balancer.wait(BOTH)
     old = leave(balancer)
     new = balancer.start(text, (*OPTIONS, "--no-syslog", "-C"), binary=binaries["keepalived"])
-    old.wait_said("Another process has the IPVS table now")
+    old.wait_logged("Another process has the IPVS table now")
     old.wait_exit()
     assert balancer.kernel.servers(VIP) == BOTH
     new.stop()
@@ -114,8 +114,8 @@ def test_the_detailed_log_names_the_interfaces_own_address_and_no_vip(balancer):
     daemon = balancer.start(director(), WHOLE)
     balancer.node.wait_holds(config.V3.virtual_address)
     daemon.stop()
-    assert daemon.said(r"Assigned address 10\.9\.0\.1 for interface eth0")
-    assert not daemon.said(f"ssigned address {config.V3.virtual_address}")
+    assert daemon.logged(r"Assigned address 10\.9\.0\.1 for interface eth0")
+    assert not daemon.logged(f"ssigned address {config.V3.virtual_address}")
 
 
 def test_a_backup_stops_the_master_sync_daemon_of_a_killed_process(balancer):

@@ -185,7 +185,7 @@ def test_a_vip_that_keeps_moving_is_reported_between_the_moves(node):
         assert "vip-moves" not in ctl(node, "doctor")[1]
         node.cut()
         node.daemon.wait_state("FAULT")
-        node.mend()
+        node.reconnect()
         node.daemon.wait_state("MASTER")
     node.wait_holds(V4.virtual_address)
     (finding,) = (one for one in doctor(node)[2]["findings"] if one["name"] == "vip-moves")
@@ -210,7 +210,7 @@ def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
     assert [(router["from"], router["priority"], router["instance"]) for router in report["routers"]] == [
         (protocol.address(1), 200, "VI_1")]
     assert ctl(site.a if kinds[0] == "ours" else site.b, "health")[0] == 0
-    assert not site.a.daemon.said("split brain|as well") and site.b.daemon.states() == ["BACKUP"]
+    assert not site.a.daemon.logged("split brain|as well") and site.b.daemon.states() == ["BACKUP"]
 
 
 @pytest.mark.long
@@ -218,11 +218,11 @@ def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
 def test_a_lone_node_has_no_finding_whatever_it_runs(host, texts):  # noqa: F811
     for text in texts:
         daemon = host.start(text)
-        daemon.wait_said("Entering (MASTER|FAULT) STATE")
-        assert set(doctor(host)[1]) <= ({"no-master"} if daemon.said("Entering FAULT") else set()), text
+        daemon.wait_logged("Entering (MASTER|FAULT) STATE")
+        assert set(doctor(host)[1]) <= ({"no-master"} if daemon.logged("Entering FAULT") else set()), text
         kinds = {problem["kind"] for problem in json.loads(ctl(host, "health", "--json")[1])["problems"]}
         assert not kinds & {"no_vip", "vips_differ", "vip_blocked", "stray_vip", "lines_skipped"}, text
-        assert daemon.stop() == 0 and not daemon.said("split brain|as well"), text
+        assert daemon.stop() == 0 and not daemon.logged("split brain|as well"), text
 
 
 def test_the_text_lists_the_routers_without_a_daemon(lab, binaries):
@@ -266,7 +266,7 @@ def test_both_daemons_log_the_packet_filter_as_the_cause(lab, binaries, mode):
     for node in (site.a, site.b):
         drop_adverts(node, "input")
     for node in (site.a, site.b):
-        node.daemon.wait_said(r"split brain: \S+ is master as well \(its adverts reach eth0, and this host's packet filter drops them\)")
+        node.daemon.wait_logged(r"split brain: \S+ is master as well \(its adverts reach eth0, and this host's packet filter drops them\)")
         status, text = ctl(node, "health")
         assert status == 2 and "packet filter" in text.splitlines()[0]
     assert "[filtered-here]" in ctl(site.b)[1]
@@ -279,7 +279,7 @@ def test_both_daemons_log_the_packet_filter_as_the_cause(lab, binaries, mode):
 def test_another_host_with_the_vip_is_a_warning_until_it_releases_it(lab, node):
     stranger = lab.node("b")
     stranger.run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
-    node.start(config.pair(V4, 1, 200)).wait_said("answers for 10.9.0.100 as well, and no advert of it reaches eth0")
+    node.start(config.pair(V4, 1, 200)).wait_logged("answers for 10.9.0.100 as well, and no advert of it reaches eth0")
     assert ctl(node, "health")[0] == 1 and node.holds("10.9.0.100")
     stranger.run("ip", "address", "del", "10.9.0.100/32", "dev", "eth0")
     lab.watch.until(lambda: ctl(node, "health")[0] == 0, 20, "the next examination finds nothing")

@@ -9,7 +9,7 @@ import stat
 import pytest
 from balancer import CHECKERS, Balancer, service, tcp
 from dump_cases import ADDRESS, CASES, EVERYTHING
-from lab import config, dumps, incumbent
+from lab import config, dumps, keepalived
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.namespace import children
@@ -30,7 +30,7 @@ def dumped(node, files=FILES):
 
 def wait_file(node, path):
     file = node.namespace.path(path)
-    node.lab.watch.look(lambda: file.exists() and dumps.is_whole(path, file.read_text()), 10, f"{path} written", 0.02)
+    node.lab.watch.poll(lambda: file.exists() and dumps.is_whole(path, file.read_text()), 10, f"{path} written", 0.02)
     return file.read_text()
 
 
@@ -43,7 +43,7 @@ def start_case(lab, binary, case, options=OPTIONS):
     """With addresses that are the same in every run."""
     node = lab.node("a", binary)
     node.run("sh", "-c", "ip link set lo up && ip link set eth0 address 02:00:00:00:00:01")
-    lab.watch.look(lambda: derived_address(node), 10, "the kernel's own link-local address", 0.02)
+    lab.watch.poll(lambda: derived_address(node), 10, "the kernel's own link-local address", 0.02)
     node.run("ip", "addr", "del", derived_address(node)[0], "dev", "eth0")
     if case.peer:
         lab.node("b", binary).start(case.peer)
@@ -65,7 +65,7 @@ def dumps_of(binary, case):
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_the_dumps_are_keepalived_s_byte_for_byte(binaries, case):
-    if incumbent.is_2_3(binaries):
+    if keepalived.is_2_3(binaries):
         pytest.skip(OTHER_FORM)
     theirs, ours = dumps_of(binaries["keepalived"], case), dumps_of(binaries["ours"], case)
     differences = [f"{path}\n{dumps.difference(theirs[path], ours[path])}" for path in theirs if theirs[path] != ours[path]]
@@ -108,7 +108,7 @@ def logged_dump(binary, case):
 
 
 def test_dump_conf_logs_what_keepalived_logs(binaries):
-    if incumbent.is_2_3(binaries):
+    if keepalived.is_2_3(binaries):
         pytest.skip(OTHER_FORM)
     theirs, ours = (logged_dump(binaries[kind], CASES["everything"]) for kind in ("keepalived", "ours"))
     assert theirs == ours, dumps.difference(theirs, ours)
@@ -116,17 +116,17 @@ def test_dump_conf_logs_what_keepalived_logs(binaries):
 
 def test_dump_conf_logs_again_at_a_reload(node):
     node.start(config.pair(config.V3, 1, 100), options=(*OPTIONS, "-d"))
-    node.daemon.wait_said("^   Priority = 100$")
+    node.daemon.wait_logged("^   Priority = 100$")
     node.reload(config.pair(config.V3, 1, 120))
-    node.daemon.wait_said("^   Priority = 120$")
+    node.daemon.wait_logged("^   Priority = 120$")
 
 
 def test_dump_conf_logs_the_virtual_servers(lab, binaries, tmp_path):
     balancer = Balancer(lab, binaries["ours"], tmp_path)
     try:
         daemon = balancer.start(service("192.0.2.1 80", tcp(), "127.0.1.1:8001"), (*CHECKERS, "-d"))
-        daemon.wait_said("^------< LVS Topology >------$")
-        daemon.wait_said("Keepalive method = TCP_CHECK")
+        daemon.wait_logged("^------< LVS Topology >------$")
+        daemon.wait_logged("Keepalive method = TCP_CHECK")
     finally:
         balancer.kernel.close()
 
@@ -149,7 +149,7 @@ def test_asking_for_the_status_adds_no_process_called_keepalived(node, binaries,
     node.wait_holds(ADDRESS)
     assert "VI_1" in Operator(binaries["ours"], tmp_path).ask(node)[1]
     # A side process, such as the one that compares the configuration with its files, may not have ended yet.
-    node.lab.watch.look(lambda: len(children(node.daemon.pid)) == 2, 5, "only the lasting processes are left")
+    node.lab.watch.poll(lambda: len(children(node.daemon.pid)) == 2, 5, "only the lasting processes are left")
     names = [pathlib.Path(f"/proc/{pid}/comm").read_text().strip() for pid in children(node.daemon.pid)]
     assert sorted(names) == ["keepalived", "vrrp_status"]
 

@@ -34,7 +34,7 @@ def reload_times(node, count):
         node.daemon.reload()
         node.lab.watch.until(lambda: node.daemon.log.count("Reload complete") > before, 10, "reload")
         node.daemon.log[:] = ["(VI_1) Entering MASTER STATE"]
-    node.lab.watch.look(lambda: children(node.daemon.pid) == lasting, 5, "the end of the last reader")
+    node.lab.watch.poll(lambda: children(node.daemon.pid) == lasting, 5, "the end of the last reader")
 
 
 @pytest.mark.alone

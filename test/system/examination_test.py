@@ -95,7 +95,7 @@ def findings(node):  # noqa: F811
 
 def wait_critical(lab, *nodes, within=15):
     for one in nodes:
-        lab.watch.look(lambda one=one: "has a second master" in ctl(one, "health")[1], within, f"{one.name} sees a second master")
+        lab.watch.poll(lambda one=one: "has a second master" in ctl(one, "health")[1], within, f"{one.name} sees a second master")
         assert ctl(one, "health")[0] == CRITICAL
 
 
@@ -112,7 +112,7 @@ ANSWERS = {
 def test_a_network_that_answers_for_the_vip_is_only_a_warning(lab, node, name):  # noqa: F811
     protocol, answer = ANSWERS[name]
     Port(lab, "a", [protocol.virtual_address], answer)
-    node.start(config.pair(protocol, 1, 200)).wait_said("02:00:00:00:00:fe answers for")
+    node.start(config.pair(protocol, 1, 200)).wait_logged("02:00:00:00:00:fe answers for")
     lab.watch.observe(EXAMINED)  # An answer that passed for an announcement would cause another examination.
     assert findings(node) == [("address-in-use", "warning")]
     assert (ctl(node, "health")[0], ctl(node, "health", "ready")[0]) == (1, 0)
@@ -121,14 +121,14 @@ def test_a_network_that_answers_for_the_vip_is_only_a_warning(lab, node, name): 
 def test_a_network_that_reflects_and_answers_with_the_vmac_is_only_a_warning(lab, node):  # noqa: F811
     reflect(lab, "a")
     Port(lab, "a", [V4.virtual_address], lambda request: arp_reply(request, bytes.fromhex("00005e000133")))
-    node.start(config.pair(V4, 1, 200, "use_vmac")).wait_said("00:00:5e:00:01:33 answers for")
+    node.start(config.pair(V4, 1, 200, "use_vmac")).wait_logged("00:00:5e:00:01:33 answers for")
     assert findings(node) == [("address-in-use", "warning")]
 
 
 def test_a_host_that_announces_the_vip_with_an_arp_reply_is_a_second_master(lab, node):  # noqa: F811
     """The finding is a warning at first, and its next examination would be 10 s later."""
     port = Port(lab, "a", [V4.virtual_address], arp_reply)
-    node.start(config.pair(V4, 1, 200, "garp_master_delay 0")).wait_said("answers for")
+    node.start(config.pair(V4, 1, 200, "garp_master_delay 0")).wait_logged("answers for")
     reply = arp_reply(port.requests[0], destination=BROADCAST)
     port.socket.send(reply[:32] + BROADCAST + reply[38:])
     wait_critical(lab, node, within=7)
@@ -146,7 +146,7 @@ def test_a_reflecting_port_makes_no_second_master(lab, binaries, mode):
     probes = len(port.probes())
     lab.watch.observe(EXAMINED)
     assert len(port.probes()) == probes, "its own announcements cause no further examination"
-    assert findings(site.a) == [] and not site.a.daemon.said("split brain|as well")
+    assert findings(site.a) == [] and not site.a.daemon.logged("split brain|as well")
     status, names, report = doctor(site.a)
     assert (status, names, report["routers"]) == (0, [], [])
 
@@ -223,7 +223,7 @@ def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):  #
     """The GARPs take 4 s, and so outlast the first examination."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     port = Port(lab, "a", ["10.9.0.100"])
-    node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 40")).wait_said("answers for 10.9.0.100 as well", 20)
+    node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 40")).wait_logged("answers for 10.9.0.100 as well", 20)
     assert [one.is_probe for one in port.requests[:41]] == [False] * 40 + [True]
 
 
@@ -231,7 +231,7 @@ def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):  #
 def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):  # noqa: F811
     """The first GARPs of the new instance take 25 s."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
-    node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1")).wait_said("answers for 10.9.0.100 as well")
+    node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1")).wait_logged("answers for 10.9.0.100 as well")
     addresses = config.block("virtual_ipaddress", *(f"10.9.1.{host}" for host in range(250)))
     busy = config.instance("advert_int 0.1", "garp_master_delay 0", addresses, name="VI_2", vrid=52)
     node.reload(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1") + busy)
@@ -243,7 +243,7 @@ def test_probes_are_sent_although_refreshes_take_every_turn(lab, node):  # noqa:
     addresses = [f"10.9.0.{100 + at}" for at in range(8)]
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     port = Port(lab, "a", addresses)
-    node.start(paced(addresses, 0.25, "garp_master_refresh 1")).wait_said("answers for 10.9.0.100 as well", 30)
+    node.start(paced(addresses, 0.25, "garp_master_refresh 1")).wait_logged("answers for 10.9.0.100 as well", 30)
     stamps = [one.stamp for one in port.requests]
     assert all(later - earlier > 0.95 for earlier, later in zip(stamps, stamps[5:])), stamps
 

@@ -88,14 +88,14 @@ def move_under_probes(lab, node, successor, *words):
     try:
         lab.watch.until(lambda: len(lab.capture.echoes()) > 100, 10, "answers before the move")
         begun = lab.capture.echoes()[-1].stamp
-        said = ctl(node, *words)
+        output = ctl(node, *words)
         successor.wait_holds(ADDRESS)
         node.wait_lacks(ADDRESS)
         lab.watch.observe(0.3)
     finally:
         prober.close()
     assert [advert.priority for advert in lab.capture.adverts(node=node.name, since=begun)].count(0) == 1
-    return outage(lab.capture.echoes(), begun), said
+    return outage(lab.capture.echoes(), begun), output
 
 
 def test_a_manual_failover_causes_no_outage_and_failback_works(lab, node, successor, slack):
@@ -138,12 +138,12 @@ def test_a_client_that_dies_and_a_reload_disturb_nothing(node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(ADDRESS)
     command = Command(node, "failover")
-    node.daemon.wait_said("keeps its addresses until another")
+    node.daemon.wait_logged("keeps its addresses until another")
     command.kill()
     other = Command(node, "failover")
     node.reload(config.pair(FAST, node.number, 210))
     assert other.result()[0] == 1
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     assert node.holds(ADDRESS) and node.daemon.states() == ["BACKUP", "MASTER"]
 
 
@@ -151,12 +151,12 @@ def test_a_hold_survives_a_crash_and_ends_when_a_reload_removes_the_instance(lab
     begin(lab, node, peer)
     assert ctl(node, "failover")[0] == 0
     os.kill(node.daemon.child(), signal.SIGKILL)
-    node.daemon.wait_said("Respawning")
+    node.daemon.wait_logged("Respawning")
     lab.watch.until(lambda: len(node.daemon.states()) == 4, 10, "it has begun again")
     lab.wait_adverts(10, peer.name)
     assert node.daemon.states()[2:] == ["BACKUP", "BACKUP"] and "held as backup" in ctl(node)[1]
     node.reload(config.pair(FAST, node.number, 200).replace("VI_1", "VI_2").replace("router_id 51", "router_id 52"))
-    node.daemon.wait_said(r"\(VI_2\) Entering MASTER")
+    node.daemon.wait_logged(r"\(VI_2\) Entering MASTER")
     assert not node.namespace.path(HELD).exists()
 
 
@@ -190,7 +190,7 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
     for _ in range(2):
         node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
         assert "VI_1: in maintenance for " in ctl(node, "maintenance")[1]
-        assert node.daemon.said(r"\(VI_1\) fault: maintenance, set by root")
+        assert node.daemon.logged(r"\(VI_1\) fault: maintenance, set by root")
         status, text = ctl(node, "health")
         assert status == 1 and re.match(r"WARNING, maintenance since \d{4}-\d\d-\d\d \d\d:\d\d, set by root\n", text)
         assert (ctl(node, "health", "live")[0], ctl(node, "health", "ready")[0]) == (0, 1)
@@ -199,7 +199,7 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
         node.daemon.stop()
     node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
     assert ctl(node, "maintenance", "off") == (0, "VI_1: back in service\n")
-    node.daemon.wait_said("Maintenance off asked for by user 0")
+    node.daemon.wait_logged("Maintenance off asked for by user 0")
     node.wait_holds(ADDRESS)
     assert not node.namespace.path(MAINTENANCE).exists()
 
@@ -231,9 +231,9 @@ def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor)
         return config.whole(script, config.pair_instance(FAST, one.number, priority, "down_timer_adverts 10", tracked))
     node.start(text(node, 150, "true"))
     node.wait_holds(ADDRESS)
-    successor.start(text(successor, 100, "false")).wait_said("priority from 100 to 40")
-    status, said = ctl(node, "maintenance", "on")
-    assert status == 1 and "the checks of 10.9.0.2 seem to fail (priority 40)" in said and "--force" in said
+    successor.start(text(successor, 100, "false")).wait_logged("priority from 100 to 40")
+    status, output = ctl(node, "maintenance", "on")
+    assert status == 1 and "the checks of 10.9.0.2 seem to fail (priority 40)" in output and "--force" in output
     successor.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
     lab.wait_adverts(5, node.name)
     assert lab.capture.announcements(ADDRESS)[-1].node == node.name
@@ -253,11 +253,11 @@ def test_a_refused_maintenance_of_a_dual_stack_group_is_no_split_brain(lab, node
         return config.whole(script, *members, group)
     node.start(text(150, "true"))
     node.wait_holds("10.9.0.100")
-    successor.start(text(100, "false")).wait_said("priority from 100 to 40")
+    successor.start(text(100, "false")).wait_logged("priority from 100 to 40")
     for _ in range(3):
         assert ctl(node, "maintenance", "on")[0] == 1
         lab.wait_adverts(10, node.name)
-    assert not node.daemon.said("split brain")
+    assert not node.daemon.logged("split brain")
 
 
 @pytest.mark.parametrize("exists", (False, True), ids=("created", "repaired"))
@@ -283,12 +283,12 @@ def test_maintenance_of_a_stopped_daemon_is_stored_without_cap_dac_override(node
 def test_a_damaged_file_and_a_full_disk_are_reported(node):
     node.namespace.write(MAINTENANCE, "{")
     node.start(config.pair(FAST, node.number, 200)).wait_state("MASTER")
-    assert node.daemon.said(f"{MAINTENANCE} is damaged")
+    assert node.daemon.logged(f"{MAINTENANCE} is damaged")
     node.run("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", "/var/lib/keepalived")
     node.run("sh", "-c", "head -c 8192 /dev/zero > /var/lib/keepalived/full || true")
     status, text = ctl(node, "maintenance", "on", "--force")
     assert status == 0 and "this will be forgotten at a restart" in text
-    assert node.daemon.said("will be forgotten at a restart: .*No space left")
+    assert node.daemon.logged("will be forgotten at a restart: .*No space left")
 
 
 def test_a_sync_group_moves_as_a_whole(lab, node, successor):
@@ -302,10 +302,10 @@ def test_a_sync_group_moves_as_a_whole(lab, node, successor):
     successor.start(text.replace("{0}", "100"))
     lab.watch.until(lambda: successor.daemon.states("VI_52") == ["BACKUP"], 10, "the other group is backup")
     lab.wait_adverts(6, node.name)
-    status, said = ctl(node, "failover", "VI_52")
-    assert status == 0 and [line[:32] for line in said.splitlines()] == [
+    status, output = ctl(node, "failover", "VI_52")
+    assert status == 0 and [line[:32] for line in output.splitlines()] == [
         f"VI_{vrid}: 10.9.0.2 is master now (1" for vrid in (51, 52)]
     for address in addresses:
         successor.wait_holds(address)
         node.wait_lacks(address)
-    node.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to BACKUP state")
+    node.daemon.wait_logged(r"VRRP_Group\(G\) Syncing instances to BACKUP state")

@@ -23,7 +23,7 @@ def node(lab, binaries):
 
 
 def wait_health(node, text, lacking=False):
-    node.lab.watch.look(lambda: (text in node.run(CTL, "health", check=False)) != lacking, 20, f"health: {text}", 0.2)
+    node.lab.watch.poll(lambda: (text in node.run(CTL, "health", check=False)) != lacking, 20, f"health: {text}", 0.2)
 
 
 def test_rules_that_another_program_has_flushed_are_a_warning_until_a_reload(node):
@@ -42,7 +42,7 @@ def test_a_delayed_reload_is_a_warning_until_it_is_complete(node):
     with node.namespace.lease(CONFIG):
         node.reload()
         wait_health(node, f"the reload is delayed: read {CONFIG}")
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     wait_health(node, "OK")
 
 
@@ -54,8 +54,8 @@ def test_a_vip_that_cannot_be_removed_is_critical_until_it_is_gone(lab, node, pe
     command = ["strace", "-o", "/dev/null", "-e", "trace=sendto", "-e", "inject=sendto:error=ENOBUFS", "-p", str(vrrp)]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
         try:
-            if "attached" not in (said := tracer.stderr.readline()):
-                pytest.skip(f"ptrace is impossible here: {said.strip()}")
+            if "attached" not in (first_line := tracer.stderr.readline()):
+                pytest.skip(f"ptrace is impossible here: {first_line.strip()}")
             peer.start(config.pair(config.V3, 2, 200))
             peer.wait_holds(ADDRESS)
             wait_health(node, f"CRITICAL, VI_1 cannot remove address {ADDRESS} on eth0")
@@ -76,12 +76,12 @@ def test_a_notify_script_that_fails_is_a_warning_until_a_reload_removes_it(node,
                             config.pair_instance(config.V3, 1, 150), other)
 
     node.start(text("notify /bin/true", "notify_master /bin/false"))
-    node.daemon.wait_said(rf"\({subject}\) notify script \S*/false failed: exit status 1")
+    node.daemon.wait_logged(rf"\({subject}\) notify script \S*/false failed: exit status 1")
     warning = f"/false of {subject} failed: exit status 1"
     wait_health(node, warning)
-    node.lab.watch.look(lambda: re.search(r"notify +\S*/false failed", node.run(CTL, "events")), 10, "the event", 0.1)
+    node.lab.watch.poll(lambda: re.search(r"notify +\S*/false failed", node.run(CTL, "events")), 10, "the event", 0.1)
     node.reload(text("notify_master /bin/false"))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     assert warning in node.run(CTL, "health", check=False)
     node.reload(text("notify /bin/true"))
     wait_health(node, "OK")
@@ -96,6 +96,6 @@ def test_a_failed_script_of_a_real_server_is_a_warning_until_the_next_one_succee
         balancer.wait({ONE: 1})
         node.namespace.write("/run/lab/number", "1\n")
         wait_health(node, "/false of [192.0.2.1]:tcp:80 [127.0.1.1]:tcp:8001 failed: exit status 1")
-        lab.watch.look(lambda: re.search(r"notify +\S*/false failed", node.run(CTL, "events")), 10, "the event", 0.1)
+        lab.watch.poll(lambda: re.search(r"notify +\S*/false failed", node.run(CTL, "events")), 10, "the event", 0.1)
         node.namespace.write("/run/lab/number", "0\n")
         wait_health(node, "OK")

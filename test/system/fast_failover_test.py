@@ -40,8 +40,8 @@ def backup(lab, node, binaries):
 def start(node, backup, weight):
     node.start(text(node, 150, weight), options=FAST)
     node.wait_holds(VIP)
-    backup.start(text(backup, 100, weight), options=FAST).wait_said("follows")
-    backup.daemon.wait_said(r"VRRP_Script\(chk\) succeeded")
+    backup.start(text(backup, 100, weight), options=FAST).wait_logged("follows")
+    backup.daemon.wait_logged(r"VRRP_Script\(chk\) succeeded")
 
 
 @pytest.mark.parametrize("weight, family, line", (
@@ -53,13 +53,13 @@ def test_a_closed_port_moves_the_vip_long_before_the_next_check(lab, node, backu
     v2 = config.PROTOCOLS[0]
     with listen(node, family=family):
         node.start(text(node, 150, weight, protocol=v2), options=FAST)
-        backup.start(text(backup, 100, weight, protocol=v2), options=FAST).wait_said("follows")
+        backup.start(text(backup, 100, weight, protocol=v2), options=FAST).wait_logged("follows")
         # The master lists the ports for the first time after its first advert.
         lab.wait_adverts(1, node.name)
         node.namespace.write(DEAD, "")
     backup.wait_holds(VIP)
-    node.daemon.wait_said(r"\(VI_1\) port 80 has been closed for 0.05 s: running chk now")
-    backup.daemon.wait_said(line)
+    node.daemon.wait_logged(r"\(VI_1\) port 80 has been closed for 0.05 s: running chk now")
+    backup.daemon.wait_logged(line)
     status = json.loads(Operator(binaries["ours"], tmp_path).ask(backup, "show", "--json")[1])
     assert status["instances"][0]["tracked"][0]["early_runs"] == 1
 
@@ -69,7 +69,7 @@ def test_a_service_that_is_dead_on_both_nodes_moves_nothing(lab, node, backup):
         start(node, backup, -60)
         for one in (node, backup):
             one.namespace.write(DEAD, "")
-    backup.daemon.wait_said("Changing effective priority from 100 to 40")
+    backup.daemon.wait_logged("Changing effective priority from 100 to 40")
     lab.wait_adverts(15, node.name)
     assert backup.daemon.states() == ["BACKUP"]
 
@@ -98,14 +98,14 @@ def test_a_lone_node_is_master_again_as_soon_as_its_service_is_back(lab, node, g
     node.wait_lacks(VIP)
     node.namespace.path(DEAD).unlink()
     with listen(node):
-        node.daemon.wait_said("chk succeeds again and no other node has taken over")
+        node.daemon.wait_logged("chk succeeds again and no other node has taken over")
         node.wait_holds(VIP)
 
 
 def test_a_reload_that_replaces_a_weighted_script_moves_nothing(lab, node, backup):
     start(node, backup, 60)
     node.reload(text(node, 150, 60, name="slow", command="/usr/bin/sleep 0.5"))
-    node.daemon.wait_said(r"VRRP_Script\(slow\) succeeded")
+    node.daemon.wait_logged(r"VRRP_Script\(slow\) succeeded")
     lab.wait_adverts(2, node.name)
     assert {advert.priority for advert in lab.capture.adverts(node=node.name)} == {210}
     assert backup.daemon.states() == ["BACKUP"]
@@ -116,10 +116,10 @@ def test_without_sock_diag_the_scripts_run_at_their_interval(node, backup):
     node.start(text(node, 150, -60, interval=1), options=FAST,
                prefix=(sys.executable, "/run/lab/old_kernel.py", "no-sock-diag"))
     node.wait_holds(VIP)
-    backup.start(text(backup, 100, -60), options=FAST).wait_said("follows")
-    backup.daemon.wait_said(r"VRRP_Script\(chk\) succeeded")
+    backup.start(text(backup, 100, -60), options=FAST).wait_logged("follows")
+    backup.daemon.wait_logged(r"VRRP_Script\(chk\) succeeded")
     node.namespace.write(DEAD, "")
-    backup.daemon.wait_said("preempts 10.9.0.1 at once")
+    backup.daemon.wait_logged("preempts 10.9.0.1 at once")
     (line,) = (line for line in node.daemon.log if "--fast-failover" in line and "Command line" not in line)
     assert "cannot watch the ports" in line and "Protocol not supported" in line
 
@@ -130,7 +130,7 @@ def test_thousands_of_listeners_are_polled_less_often(node):
     with node.namespace.network():
         listeners = [socket.create_server(("", port)) for port in range(10000, 14100)]
     try:
-        node.start(text(node, 150, 0), options=FAST).wait_said("4100 sockets are listening, .* every 250 ms")
+        node.start(text(node, 150, 0), options=FAST).wait_logged("4100 sockets are listening, .* every 250 ms")
         node.lab.wait_adverts(2, node.name)
         node.namespace.write(DEAD, "")
         listeners[0].close()

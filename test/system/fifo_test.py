@@ -44,7 +44,7 @@ def test_every_state_is_a_line(subject):
     readers[0].wait_lines(2)
     subject.cut()
     readers[0].wait_lines(3)
-    subject.mend()
+    subject.reconnect()
     readers[0].wait_lines(5)
     subject.daemon.stop()
     for reader in readers:
@@ -98,8 +98,8 @@ def test_a_file_that_is_not_a_fifo_is_not_written_to(node):
     node.run("ln", "-s", "/run/lab/file", "/run/lab/link")
     node.start(telling("notify_fifo /run/lab/file", "vrrp_notify_fifo /run/lab/link"))
     node.wait_holds(ADDRESS)
-    node.daemon.wait_said("Cannot use notify FIFO /run/lab/file")
-    node.daemon.wait_said("Cannot use notify FIFO /run/lab/link")
+    node.daemon.wait_logged("Cannot use notify FIFO /run/lab/file")
+    node.daemon.wait_logged("Cannot use notify FIFO /run/lab/link")
     node.daemon.stop()
     assert node.namespace.path("/run/lab/file").read_text() == "precious"
 

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from lab import config, incumbent
+from lab import config, keepalived
 from lab.daemon import OPTIONS
 
 
@@ -48,8 +48,8 @@ def ruleset(node):
 
 
 def masters(node, count):
-    said = lambda: sum("Entering MASTER STATE" in line for line in node.daemon.log)
-    node.lab.watch.until(lambda: said() == count, 10, "masters")
+    count_logged = lambda: sum("Entering MASTER STATE" in line for line in node.daemon.log)
+    node.lab.watch.until(lambda: count_logged() == count, 10, "masters")
 
 
 def without_additions_of_2_3(rules):
@@ -72,7 +72,7 @@ def test_the_rules_are_those_of_keepalived(lab, binaries, case):
         node.daemon.stop()
         assert ruleset(node) == set()
         lab.network.cut(node)
-    if incumbent.is_2_3(binaries):
+    if keepalived.is_2_3(binaries):
         found["keepalived"] = without_additions_of_2_3(found["keepalived"])
     assert found["ours"] == found["keepalived"] != set()
 
@@ -81,7 +81,8 @@ def answers(node, address):
     return "1 received" in node.run("ping", "-c", "1", "-W", "1", address, check=False)
 
 
-def test_pain_strict_a_master_without_accept_answers_for_its_own_address_only(lab, binaries):
+@pytest.mark.known_problem("strict")
+def test_a_master_without_accept_answers_for_its_own_address_only(lab, binaries):
     node, client = lab.node("a", binaries["ours"]), lab.node("b")
     node.start(config.whole(instance("no_accept")))
     node.wait_holds("10.9.0.100")
@@ -185,7 +186,7 @@ def test_the_filter_stays_through_a_handover(node):
     before = ruleset(node)
     old.signal(15)
     old.wait_parent_exit()
-    node.start(text, options=options).wait_said("goes on as MASTER")
+    node.start(text, options=options).wait_logged("goes on as MASTER")
     assert old.wait_exit() == 0
     assert ruleset(node) == before != set()
 
@@ -224,7 +225,7 @@ def test_a_kernel_without_oifkind_gets_equivalent_rules(lab, binaries, tmp_path)
     node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "oifkind")
     assert "ip protocol igmp dup to ip daddr device oif map @vmac_map drop" in str(ruleset(node))
     assert "ip daddr @vips drop" in str(ruleset(node))
-    assert not node.daemon.said("nf_tables")
+    assert not node.daemon.logged("nf_tables")
 
 
 def test_a_kernel_without_dup_still_filters_the_vips(lab, binaries, tmp_path):
@@ -237,4 +238,4 @@ def test_a_kernel_without_dup_still_filters_the_vips(lab, binaries, tmp_path):
 def test_a_kernel_without_sets_is_named_as_the_cause(lab, binaries, tmp_path):
     node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "lookup")
     assert tables(node) == []
-    assert node.daemon.said("Cannot set the nftables rules.*the kernel lacks nf_tables or a part of it")
+    assert node.daemon.logged("Cannot set the nftables rules.*the kernel lacks nf_tables or a part of it")

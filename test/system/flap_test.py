@@ -67,7 +67,8 @@ def is_part_of(some, every):
 
 
 @pytest.mark.alone
-def test_pain_order_a_thousand_flaps_are_notified_in_order_and_end_with_the_current_state(node):
+@pytest.mark.known_problem("order")
+def test_a_thousand_flaps_are_notified_in_order_and_end_with_the_current_state(node):
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
     set_turn(node, 0)
@@ -80,7 +81,7 @@ def test_pain_order_a_thousand_flaps_are_notified_in_order_and_end_with_the_curr
         node.cut()
         wait_all(node, reader, {"FAULT"}, {turn, turn - 1})
         set_turn(node, turn)
-        node.mend()
+        node.reconnect()
         cut_short = turn % 2 == 1
         wait_all(node, reader, {"BACKUP", "MASTER"} if cut_short else {"MASTER"}, {turn, turn - 1})
     wait_silence(node)

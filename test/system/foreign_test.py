@@ -51,10 +51,10 @@ def test_the_name_of_a_foreign_interface_is_not_used(node):
     node.start(config.whole(instance("use_vmac vrrp0")))
     node.wait_holds("10.9.0.100")
     assert mac_at(node, "10.9.0.100") == "00:00:5e:00:01:33"
-    node.daemon.wait_said("interface vrrp0 already exists: naming the virtual interface vrrp.51 instead")
+    node.daemon.wait_logged("interface vrrp0 already exists: naming the virtual interface vrrp.51 instead")
     during = virtual_links(node)
     node.daemon.reload()
-    node.daemon.wait_said("[Rr]eload")
+    node.daemon.wait_logged("[Rr]eload")
     node.lab.wait_adverts(5)
     assert virtual_links(node) == during
     node.daemon.stop()
@@ -68,7 +68,7 @@ def test_two_instances_that_ask_for_one_name_get_a_link_each(node):
     node.wait_holds("10.9.0.100")
     node.wait_holds("10.8.0.100")
     assert [mac_at(node, one) for one in ("10.9.0.100", "10.8.0.100")] == ["00:00:5e:00:01:33", "00:00:5e:00:01:34"]
-    node.daemon.wait_said(r"\(VI_2\) interface vrrp already exists: naming the virtual interface vrrp.52 instead")
+    node.daemon.wait_logged(r"\(VI_2\) interface vrrp already exists: naming the virtual interface vrrp.52 instead")
 
 
 def test_a_virtual_mac_over_a_macvlan_outlives_a_reload(node):
@@ -116,7 +116,7 @@ def test_a_start_that_is_refused_removes_what_a_killed_daemon_left(node, edit):
     text = config.whole(instance("use_vmac", config.block("virtual_routes", "blackhole 172.16.5.0/24"),
                                  config.block("virtual_rules", "from 172.16.0.0/16 table 77")))
     node.start(text)
-    node.lab.watch.look(lambda: "172.16" in node.run("ip", "rule"), 10, "the VIP, the route and the rule are set")
+    node.lab.watch.poll(lambda: "172.16" in node.run("ip", "rule"), 10, "the VIP, the route and the rule are set")
     node.daemon.kill()
     assert arp(node) == ["1", "1"] and "172.16.5.0" in node.run("ip", "route")
     node.start(text.replace(*edit))
@@ -176,7 +176,7 @@ def test_a_reload_without_the_owner_leaves_the_host_its_address(node, after):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255), instance(vrid=52, name="VI_2")))
     node.daemon.wait_states(["MASTER"])
     node.reload(config.whole(*after, instance(vrid=52, name="VI_2")))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     node.daemon.stop()
     assert own(node) == [False]
     assert not [change for change in node.addresses.changes if change.address == "10.9.0.1" and not change.added]
@@ -186,7 +186,7 @@ def test_an_owner_whose_address_was_removed_has_it_again_and_is_master(node):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255)))
     node.daemon.wait_state("MASTER")
     node.run("ip", "address", "del", "10.9.0.1/24", "dev", "eth0")
-    node.daemon.wait_said("removed by another process: restoring it")
+    node.daemon.wait_logged("removed by another process: restoring it")
     node.daemon.wait_states(["MASTER", "FAULT", "MASTER"])
     node.daemon.stop()
     assert own(node) == [False]
@@ -199,7 +199,7 @@ def test_the_acting_master_detects_that_the_owner_is_back(lab, node, binaries):
     node.daemon.wait_state("MASTER")
     owner.start(config.whole(instance(priority=255)))
     node.wait_lacks("10.9.0.100")
-    node.daemon.wait_said("lost to 10.9.0.100: priority 255 > 100")
+    node.daemon.wait_logged("lost to 10.9.0.100: priority 255 > 100")
     lab.wait_adverts(10)
     assert {advert.node for advert in lab.capture.adverts()[-8:]} == {"owner"}
     owner.daemon.stop()

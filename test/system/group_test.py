@@ -144,11 +144,11 @@ def test_notifications_come_in_keepaliveds_order(subject, slack):
 def test_the_log_names_the_members_that_follow(subject, slack):
     prepare(subject)
     subject.start(text(100))
-    subject.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to MASTER state", 10 * slack)
+    subject.daemon.wait_logged(r"VRRP_Group\(G\) Syncing instances to MASTER state", 10 * slack)
     subject.run("ip", "link", "set", "d1", "down")
-    subject.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to FAULT state", 10 * slack)
+    subject.daemon.wait_logged(r"VRRP_Group\(G\) Syncing instances to FAULT state", 10 * slack)
     subject.run("ip", "link", "set", "d1", "up")
-    subject.daemon.wait_said(r"VRRP_Group\(G\) Syncing instances to BACKUP state", 10 * slack)
+    subject.daemon.wait_logged(r"VRRP_Group\(G\) Syncing instances to BACKUP state", 10 * slack)
 
 
 def test_a_tracker_of_the_group_applies_to_every_member(pair):

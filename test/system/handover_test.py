@@ -52,8 +52,8 @@ def hand_over_many_times(lab, node, peer, count, slack):
     try:
         for _ in range(count):
             old, new = restart(node, whole(node, 200, protocol=FAST))
-            new.wait_said(r"\(VI_1\) goes on as MASTER")
-            old.wait_said("Handed over to process")
+            new.wait_logged(r"\(VI_1\) goes on as MASTER")
+            old.wait_logged("Handed over to process")
             assert old.wait_exit() == 0
             lab.wait_adverts(5, node.name)
     finally:
@@ -92,7 +92,7 @@ def test_a_backup_and_a_group_keep_their_states(lab, node, binaries):
     peer.daemon.wait_states(["BACKUP"])
     for one, state in ((node, "MASTER"), (peer, "BACKUP")):
         old, new = restart(one, whole(one, 200 if one is node else 100, OTHER, *((group,) if one is node else ())))
-        new.wait_said(rf"\(VI_1\) goes on as {state}")
+        new.wait_logged(rf"\(VI_1\) goes on as {state}")
         assert old.wait_exit() == 0
     lab.wait_adverts(10)
     assert node.daemon.states() == peer.daemon.states() == []
@@ -105,12 +105,12 @@ def test_a_changed_configuration_is_applied_as_a_reload(node):
     node.wait_holds("10.9.0.101")
     node.wait_holds(ADDRESS)
     old, new = restart(node, whole(node, 150).replace(ADDRESS, "10.9.0.77"))
-    new.wait_said(r"\(VI_1\) goes on as MASTER")
+    new.wait_logged(r"\(VI_1\) goes on as MASTER")
     old.wait_exit()
     node.wait_lacks("10.9.0.101")
     node.wait_lacks(ADDRESS)
     node.wait_holds("10.9.0.77")
-    assert new.stop_for_good() == 0
+    assert new.stop_without_successor() == 0
     node.wait_lacks("10.9.0.77")
 
 
@@ -120,7 +120,7 @@ def test_without_a_successor_the_daemon_stops_normally(lab, node, peer):
     peer.start(whole(peer, 100))
     peer.daemon.wait_state("BACKUP")
     node.daemon.signal(15)
-    node.daemon.wait_said("No new process took over")
+    node.daemon.wait_logged("No new process took over")
     node.wait_lacks(ADDRESS)
     lab.wait_master(peer.name)
     assert lab.capture.adverts(node=node.name)[-1].priority == 0
@@ -134,11 +134,11 @@ def test_a_successor_that_comes_too_late_waits_for_the_stop_of_the_old_process(n
     node.wait_holds(ADDRESS)
     stopping = old.child()
     old.signal(signal.SIGTERM)
-    old.wait_said("No new process took over")
+    old.wait_logged("No new process took over")
     os.kill(stopping, signal.SIGSTOP)
     try:
         new = node.start(text, options=options)
-        new.wait_said("Starting VRRP child process")
+        new.wait_logged("Starting VRRP child process")
         node.lab.watch.observe(1)
     finally:
         os.kill(stopping, signal.SIGCONT)
@@ -147,7 +147,7 @@ def test_a_successor_that_comes_too_late_waits_for_the_stop_of_the_old_process(n
     node.wait_holds(ADDRESS)
     assert "keepalived" in node.run("nft", "list", "tables")
     assert node.run("cat", "/proc/sys/net/ipv4/conf/eth0/arp_ignore").strip() == "1"
-    new.stop_for_good()
+    new.stop_without_successor()
 
 
 def test_a_slow_successor_is_waited_for(lab, node):
@@ -157,9 +157,9 @@ def test_a_slow_successor_is_waited_for(lab, node):
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
     node.run("sh", "-c", "cp /usr/bin/flock /tmp/keepalived && echo $$ > /run/vrrp.pid && exec /tmp/keepalived /run/vrrp.pid sleep 3")
-    node.start(whole(node, 200), options=HANDOVER).wait_said("goes on as MASTER")
-    assert not old.said("No new process took over")
-    node.daemon.stop_for_good()
+    node.start(whole(node, 200), options=HANDOVER).wait_logged("goes on as MASTER")
+    assert not old.logged("No new process took over")
+    node.daemon.stop_without_successor()
 
 
 @pytest.mark.alone
@@ -171,13 +171,13 @@ def test_a_handover_keeps_the_order_of_short_notify_scripts(lab, node):
     node.start(text, options=HANDOVER)
     node.wait_holds(ADDRESS)
     _, new = restart(node, text)
-    new.wait_said("Starting VRRP child process")
+    new.wait_logged("Starting VRRP child process")
     node.namespace.path("/run/go").touch()
-    new.wait_said("goes on as MASTER")
+    new.wait_logged("goes on as MASTER")
     told = node.namespace.path("/run/told")
-    lab.watch.look(lambda: told.exists() and len(told.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
+    lab.watch.poll(lambda: told.exists() and len(told.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
     assert told.read_text().split() == ["BACKUP", "MASTER"]
-    new.stop_for_good()
+    new.stop_without_successor()
 
 
 def test_the_end_of_the_service_ends_the_wait(lab, node):
@@ -192,7 +192,7 @@ def test_the_end_of_the_service_ends_the_wait(lab, node):
     node.daemon.wait_parent_exit()
     lab.wait_adverts(20, node.name)
     os.close(line)
-    node.daemon.wait_said("No new process took over")
+    node.daemon.wait_logged("No new process took over")
     node.wait_lacks(ADDRESS)
     assert node.daemon.wait_exit() == 0
     manager.close()
@@ -214,8 +214,8 @@ def test_kernel_settings_are_restored_by_the_last_daemon(node):
     node.wait_holds(ADDRESS)
     assert node.run("cat", setting).strip() == "1", before
     old, new = restart(node, text)
-    new.wait_said("goes on as MASTER")
+    new.wait_logged("goes on as MASTER")
     old.wait_exit()
     assert node.run("cat", setting).strip() == "1"
-    assert new.stop_for_good() == 0
+    assert new.stop_without_successor() == 0
     assert node.run("cat", setting).strip() == "0"

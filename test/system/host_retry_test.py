@@ -31,7 +31,7 @@ class Shortage:
         self.commands, self.refused = commands, 0
 
     def end_after(self, refusals):
-        self.watch.look(lambda: self.refused >= refusals, 10, "the request is repeated")
+        self.watch.poll(lambda: self.refused >= refusals, 10, "the request is repeated")
         self.commands = set()
 
 
@@ -51,8 +51,8 @@ def test_a_reload_takes_effect_after_a_shortage(balancer, commands):
     shortage.begin(commands)
     balancer.reload("global_defs {\n lvs_timeouts tcp 60\n lvs_sync_daemon eth0\n}\n" + service("192.0.2.2 80", tcp(), ONE))
     shortage.end_after(12)
-    balancer.watch.look(lambda: kernel.servers(OTHER) == {ONE: 1} and kernel.servers(VIP) is None, 10, "the new table")
-    balancer.watch.look(lambda: 60 in kernel.timeouts.values() and len(kernel.daemons) == 2, 10, "timeouts and sync daemons")
+    balancer.watch.poll(lambda: kernel.servers(OTHER) == {ONE: 1} and kernel.servers(VIP) is None, 10, "the new table")
+    balancer.watch.poll(lambda: 60 in kernel.timeouts.values() and len(kernel.daemons) == 2, 10, "timeouts and sync daemons")
     assert len([line for line in daemon.log if "IPVS: cannot" in line]) == 1
 
 
@@ -66,4 +66,4 @@ def test_a_stop_waits_until_the_services_are_gone(balancer, settings):
     shortage.end_after(3)
     daemon.wait_exit()
     assert balancer.kernel.servers(VIP) is None
-    assert not daemon.said("killed")
+    assert not daemon.logged("killed")

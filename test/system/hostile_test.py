@@ -29,67 +29,67 @@ def shows_no_effect(node, protocol):
 
 
 @pytest.mark.parametrize("protocol, good", ((V3, advert3()), (V2, advert2())), ids=("v3", "v2"))
-def test_the_unmodified_packet_is_accepted(node, mallory, protocol, good):
+def test_the_unmodified_packet_is_accepted(node, raw_sender, protocol, good):
     master_of(node, protocol)
-    mallory.send(frame(good))
+    raw_sender.send(frame(good))
     node.daemon.wait_state("BACKUP")
     node.wait_lacks(protocol.virtual_address)
 
 
-def test_bad_v3_packets_change_nothing(node, mallory):
+def test_bad_v3_packets_change_nothing(node, raw_sender):
     master_of(node, V3)
     for name, packet in hostile_v3():
-        mallory.send(packet)
+        raw_sender.send(packet)
         node.lab.wait_adverts(1, "a")
         assert node.daemon.states() == ["BACKUP", "MASTER"], name
     shows_no_effect(node, V3)
 
 
-def test_bad_v2_packets_change_nothing(node, mallory):
+def test_bad_v2_packets_change_nothing(node, raw_sender):
     master_of(node, V2)
     for name, packet in hostile_v2():
-        mallory.send(packet)
-        mallory.send(packet)
+        raw_sender.send(packet)
+        raw_sender.send(packet)
         node.lab.watch.observe(0.1)
         assert node.daemon.states() == ["BACKUP", "MASTER"], name
     shows_no_effect(node, V2)
 
 
-def test_a_flood_of_noise_changes_nothing(node, mallory):
+def test_a_flood_of_noise_changes_nothing(node, raw_sender):
     master_of(node, V3)
     for packet in noise(3000):
-        mallory.send(packet)
+        raw_sender.send(packet)
     shows_no_effect(node, V3)
 
 
-def test_a_flood_of_noise_over_ipv6_changes_nothing(node, mallory):
+def test_a_flood_of_noise_over_ipv6_changes_nothing(node, raw_sender):
     master_of(node, V3_IPV6)
     for packet in noise6(1500):
-        mallory.send(packet)
+        raw_sender.send(packet)
     shows_no_effect(node, V3_IPV6)
 
 
-def test_a_flood_is_logged_at_a_limited_rate(node, mallory):
+def test_a_flood_is_logged_at_a_limited_rate(node, raw_sender):
     master_of(node, V3)
     before = len(node.daemon.log)
     for packet in noise(3000):
-        mallory.send(packet)
+        raw_sender.send(packet)
     shows_no_effect(node, V3)
     assert len(node.daemon.log) - before < 300
 
 
-def test_a_different_address_list_causes_no_split_brain(node, mallory):
+def test_a_different_address_list_causes_no_split_brain(node, raw_sender):
     """Since 2.3.3 keepalived reports such an advert and yet uses it; 2.2.7 dropped it."""
     master_of(node, V3)
-    mallory.send(frame(advert3(addrlist=[f"10.9.7.{number}" for number in range(1, 200)])))
+    raw_sender.send(frame(advert3(addrlist=[f"10.9.7.{number}" for number in range(1, 200)])))
     node.lab.wait_adverts(3, "a")
     assert node.daemon.exit_code is None
     assert node.daemon.states()[:2] == ["BACKUP", "MASTER"]
 
 
-def test_a_spoofed_resignation_moves_nothing_from_a_master(node, mallory):
+def test_a_spoofed_resignation_moves_nothing_from_a_master(node, raw_sender):
     master_of(node, V3)
     for _ in range(20):
-        mallory.send(frame(advert3(priority=0)))
+        raw_sender.send(frame(advert3(priority=0)))
     node.lab.wait_adverts(5, "a")
     assert node.holds(V3.virtual_address) and node.daemon.states() == ["BACKUP", "MASTER"]

@@ -134,9 +134,9 @@ def test_systemd_219_and_this_machine_s_know_every_setting(machine, installed, u
     assert {name for section, name, _ in settings if name not in SYSTEMD_219[section]} <= {"OOMPolicy"}
     assert set(installed.values(unit, "ProtectSystem")) <= {"yes", "full"}
     machine.namespace.write(f"/tmp/{unit}.service", installed.unit_path(unit).read_text())
-    said = machine.run("systemd-analyze", "verify", "--man=no", f"/tmp/{unit}.service").splitlines()
+    output = machine.run("systemd-analyze", "verify", "--man=no", f"/tmp/{unit}.service").splitlines()
     # Newer versions would prefer DynamicUser, which systemd 219 lacks.
-    assert [line for line in said if unit in line and "Special user nobody" not in line] == []
+    assert [line for line in output if unit in line and "Special user nobody" not in line] == []
 
 
 def test_the_metrics_service_is_not_root_and_reads_the_status_socket(lab, machine, installed):
@@ -148,7 +148,7 @@ def test_the_metrics_service_is_not_root_and_reads_the_status_socket(lab, machin
     machine.wait_holds(address)
     machine.namespace.launch("setsid", "--fork", "setpriv", f"--reuid={uid}", f"--regid={gid}", "--clear-groups",
                              "--no-new-privs", "--bounding-set=-all", *shlex.split(command))
-    lab.watch.look(lambda: "\nkeepalived_up 1\n" in machine.run("curl", "-s", "http://127.0.0.1:9165/metrics", check=False),
+    lab.watch.poll(lambda: "\nkeepalived_up 1\n" in machine.run("curl", "-s", "http://127.0.0.1:9165/metrics", check=False),
                    10, "the metrics of a running daemon")
 
 

@@ -1,5 +1,5 @@
 """Beside keepalived in both roles, what pair_test.py does not try for every protocol:
-owners, weights, priorities changed by reload. look_test.py compares what the kernel has."""
+owners, weights, priorities changed by reload. kernel_state_test.py compares what the kernel has."""
 
 import pytest
 
@@ -59,7 +59,7 @@ def test_a_tracker_with_a_weight_moves_mastership_and_back(pair, defined, line, 
 @every_pair(V3)
 def test_an_owner_takes_over_at_once(pair):
     pair.start(pair.low)
-    pair.lab.wait_master("low", pair.patience())
+    pair.lab.wait_master("low", pair.timeout())
     pair.high.start(config.pair(pair.protocol, pair.high.number, config.OWNER)).wait_state("MASTER")
     pair.settle(pair.high, pair.low)
     assert pair.masters() == ["low", "high"]

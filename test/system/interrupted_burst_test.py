@@ -33,7 +33,7 @@ def hand_over(node, content):
     old = node.daemon
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
-    node.start(content, options=HANDOVER).wait_said(r"\(VI_1\) goes on as MASTER")
+    node.start(content, options=HANDOVER).wait_logged(r"\(VI_1\) goes on as MASTER")
     old.wait_exit()
 
 
@@ -80,8 +80,8 @@ def test_a_handover_and_a_reload_after_the_burst_announce_nothing(node, interval
     node.start(text(interval, rounds=2), options=HANDOVER)
     wait_announced(node, 2 * len(VIPS))
     hand_over(node, text(interval, rounds=2))
-    node.daemon.wait_said("Startup complete")
+    node.daemon.wait_logged("Startup complete")
     node.reload(text(0.02, rounds=2))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     node.lab.watch.observe(0.5)
     assert collections.Counter(announced(node)) == dict.fromkeys(VIPS, 2)

@@ -42,12 +42,12 @@ def begin(node, peer, content=KEY, mode=0o600, inline=KEY, **how):
     node.namespace.write(KEY_FILE, content, mode)
     node.start(text(1, 200), **how)
     node.wait_holds(ADDRESS)
-    peer.start(text(2, 100, inline)).wait_said("follows 10.9.0.1")
+    peer.start(text(2, 100, inline)).wait_logged("follows 10.9.0.1")
 
 
 def assert_peer_still_follows(node, peer):
     node.lab.wait_adverts(15, node.name)
-    assert peer.daemon.states() == ["BACKUP"] and not peer.daemon.said("dropped an advert")
+    assert peer.daemon.states() == ["BACKUP"] and not peer.daemon.logged("dropped an advert")
 
 
 @pytest.mark.parametrize("content, mode, inline", (
@@ -57,7 +57,7 @@ def assert_peer_still_follows(node, peer):
 ), ids=("hexadecimal", "CR LF", "readable by the group"))
 def test_a_key_file_is_read_as_keepalived_reads_it(node, peer, content, mode, inline):
     begin(node, peer, content, mode, inline)
-    assert bool(node.daemon.said("accessible to group or others")) == (mode != 0o600)
+    assert bool(node.daemon.logged("accessible to group or others")) == (mode != 0o600)
 
 
 @pytest.mark.parametrize("content, mode, of_test, of_check", (
@@ -76,14 +76,14 @@ def test_the_checks_read_the_key_file(node, content, mode, of_test, of_check):
 def test_a_check_without_root_does_not_fail_on_a_key_that_only_root_may_read(node):
     node.namespace.write(KEY_FILE, KEY, 0o600)
     node.namespace.write(CONFIG, text(1, 200))
-    status, said = outcome(node, "setpriv", "--reuid=nobody", BINARY, "--check", "-f", CONFIG)
-    assert status == 0 and "hmac-key-unread" in said
+    status, output = outcome(node, "setpriv", "--reuid=nobody", BINARY, "--check", "-f", CONFIG)
+    assert status == 0 and "hmac-key-unread" in output
 
 
 def test_an_instance_without_its_key_is_in_fault_until_a_reload_finds_it(lab, node):
     node.start(text(1, 255)).wait_state("FAULT")
-    status, said = outcome(node, CTL, "health")
-    assert status == 2 and f"VI_1 is in fault: no usable auth_hmac key (key 1 in {KEY_FILE} cannot be read" in said
+    status, output = outcome(node, CTL, "health")
+    assert status == 2 and f"VI_1 is in fault: no usable auth_hmac key (key 1 in {KEY_FILE} cannot be read" in output
     assert outcome(node, CTL, "reload")[0] == 0
     assert node.daemon.states() == ["FAULT"] and not lab.capture.adverts()
     node.namespace.write(KEY_FILE, KEY, 0o600)
@@ -95,8 +95,8 @@ def test_a_reload_that_would_lose_the_active_key_is_refused(node, peer):
     begin(node, peer)
     node.namespace.path(KEY_FILE).unlink()
     for words in (("reload", "--dry-run"), ("reload", "--force")):
-        status, said = outcome(node, CTL, *words)
-        assert status == 1 and "`vrrp_instance VI_1` would have no active key" in said
+        status, output = outcome(node, CTL, *words)
+        assert status == 1 and "`vrrp_instance VI_1` would have no active key" in output
     assert_peer_still_follows(node, peer)
 
 
@@ -108,7 +108,7 @@ def test_a_reload_accepts_the_loss_of_the_key_that_was_active_before(node):
     node.start(rotating(1)).wait_state("MASTER")
     node.namespace.path(KEY_FILE).unlink()
     node.reload(rotating(2))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
 
 
 def test_a_key_that_the_startup_script_fetches_is_used(node):
@@ -122,19 +122,19 @@ def test_a_reload_applies_a_changed_key_file(node, peer):
     begin(node, peer)
     node.namespace.write(KEY_FILE, KEY.upper(), 0o600)
     node.reload()
-    peer.daemon.wait_said("wrong HMAC")
+    peer.daemon.wait_logged("wrong HMAC")
 
 
 def test_a_respawned_process_has_the_key_of_the_last_reload(node, peer):
     node.start(text(1, 200)).wait_state("FAULT")
     node.namespace.write(KEY_FILE, KEY, 0o600)
     node.reload()
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     node.namespace.path(KEY_FILE).unlink()
     vrrp = node.daemon.child()
     os.kill(vrrp, signal.SIGKILL)
-    node.daemon.wait_said("Respawning")
-    peer.start(text(2, 1, KEY)).wait_said("follows 10.9.0.1")
+    node.daemon.wait_logged("Respawning")
+    peer.start(text(2, 1, KEY)).wait_logged("follows 10.9.0.1")
 
 
 def test_a_handover_keeps_the_key(node, peer):
@@ -142,7 +142,7 @@ def test_a_handover_keeps_the_key(node, peer):
     begin(node, peer, options=options)
     node.daemon.signal(signal.SIGTERM)
     node.daemon.wait_parent_exit()
-    node.start(text(1, 199), options=options).wait_said("Taking over from process")
+    node.start(text(1, 199), options=options).wait_logged("Taking over from process")
     assert_peer_still_follows(node, peer)
 
 
@@ -150,9 +150,9 @@ def test_a_key_file_that_is_busy_delays_only_the_reload(node, peer):
     begin(node, peer)
     with node.namespace.lease(KEY_FILE):
         node.reload()
-        node.daemon.wait_said(f"read {KEY_FILE}")
+        node.daemon.wait_logged(f"read {KEY_FILE}")
         assert_peer_still_follows(node, peer)
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
 
 
 def test_a_file_of_iproute2_that_hangs_delays_only_the_reload(lab, node):
@@ -165,7 +165,7 @@ def test_a_file_of_iproute2_that_hangs_delays_only_the_reload(lab, node):
     with open(node.namespace.path("/run/lab/names/rt_tables"), "w") as names:
         lab.wait_adverts(5, node.name)
         names.write("77 late\n")
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     assert "ipproto tcp lookup 77" in node.run("ip", "rule")
 
 

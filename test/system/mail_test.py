@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from lab import config, incumbent, oracle
+from lab import config, keepalived, oracle
 from lab.mail_server import MailServer
 
 ADDRESS = config.V3.virtual_address
@@ -38,7 +38,7 @@ def server(lab, request):
 
 def test_mails_are_what_keepalived_sends(request, subject, server, binaries):
     recipients = ["To: one@example.org, two@example.org"]
-    if request.node.callspec.params["subject"] == "keepalived" and incumbent.is_2_3(binaries):
+    if request.node.callspec.params["subject"] == "keepalived" and keepalived.is_2_3(binaries):
         # It folds the header after each address.
         recipients = ["To: one@example.org,", " two@example.org"]
     post = server(subject)
@@ -77,7 +77,7 @@ def test_faults_are_silent_under_no_email_faults(subject, server):
     post.wait_mails(2)
     subject.cut()
     subject.daemon.wait_state("FAULT")
-    subject.mend()
+    subject.reconnect()
     post.wait_mails(4)
     assert not any("FAULT" in subject_ for subject_ in post.subjects())
 
@@ -95,7 +95,7 @@ def test_mails_arrive_in_the_order_of_events(node, server):
     for _ in range(5):
         node.cut()
         node.daemon.wait_state("FAULT")
-        node.mend()
+        node.reconnect()
         node.daemon.wait_state("MASTER")
     post.wait_mails(11)
     states = [subject_.split()[-2] for subject_ in post.subjects()]
@@ -109,7 +109,7 @@ def test_a_server_that_hangs_delays_no_advert(node, server, slack):
     node.wait_holds(ADDRESS)
     node.lab.watch.until(lambda: post.connections >= 2, 10, "a second connection")
     assert oracle.worst_lateness(node.lab.capture.adverts(), 0.1) < 0.005 * slack
-    node.daemon.wait_said(r"Cannot send mail through \[127.0.0.1\]:2525: timeout \(smtp_connect_timeout\)")
+    node.daemon.wait_logged(r"Cannot send mail through \[127.0.0.1\]:2525: timeout \(smtp_connect_timeout\)")
 
 
 def test_a_stop_opens_no_connection(node, server):
@@ -124,5 +124,5 @@ def test_a_stop_opens_no_connection(node, server):
 def test_an_unreachable_server_is_reported(node):
     wire_up(node)
     node.start(writing("smtp_alert"))
-    node.daemon.wait_said(r"Cannot send mail through \[127.0.0.1\]:2525: Connection refused")
+    node.daemon.wait_logged(r"Cannot send mail through \[127.0.0.1\]:2525: Connection refused")
     node.wait_holds(ADDRESS)

@@ -47,7 +47,7 @@ def test_every_state_has_its_script_and_the_general_one_gets_four_arguments(subj
     wait_notified(subject, 4)
     subject.cut()
     wait_notified(subject, 6)
-    subject.mend()
+    subject.reconnect()
     wait_notified(subject, 10)
     subject.daemon.stop()
     wait_notified(subject, 12)
@@ -65,7 +65,8 @@ def test_scripts_receive_the_effective_priority(subject):
     subject.lab.watch.until(lambda: "INSTANCE VI_1 MASTER 120" in notified(subject), 5, "priority 120 told")
 
 
-def test_pain_order_a_later_script_waits_for_an_earlier_one(node):
+@pytest.mark.known_problem("order")
+def test_a_later_script_waits_for_an_earlier_one(node):
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
     node.start(notifying(*EACH_STATE, GENERAL))
@@ -92,7 +93,7 @@ def test_the_script_of_a_state_that_has_ended_while_it_waited_is_skipped(node):
     node.daemon.wait_state("FAULT")
     node.namespace.path("/run/lab/gate").write_text("\n")
     wait_for(node, "fault")
-    assert notified(node) == ["fault"] and node.daemon.said("is skipped: its state has ended")
+    assert notified(node) == ["fault"] and node.daemon.logged("is skipped: its state has ended")
 
 
 def test_a_script_with_several_names_sees_the_configured_one(node):
@@ -127,7 +128,7 @@ def start_lasting(node, *lines, options=OPTIONS):
 
 
 def wait_for(node, line):
-    node.lab.watch.look(lambda: line in notified(node), 10, f"the notification {line}")
+    node.lab.watch.poll(lambda: line in notified(node), 10, f"the notification {line}")
 
 
 def runs(node, command):
@@ -169,7 +170,7 @@ def test_a_stop_does_not_replay_a_flap_that_waits_behind_a_lasting_script(node):
     start_lasting(node, f'notify_fault "{SCRIPT} fault"', options=(*OPTIONS, "--dont-release-vrrp"))
     node.cut()
     node.daemon.wait_state("FAULT")
-    node.mend()
+    node.reconnect()
     node.wait_holds(ADDRESS)
     node.lab.wait_adverts(15, node.name)
     node.daemon.stop()
@@ -194,7 +195,7 @@ def test_a_lasting_script_survives_a_handover(node):
     old.signal(15)
     old.wait_parent_exit()
     node.start(notifying("notify_master /run/lab/lasting"), options=(*OPTIONS, "--handover=1"))
-    old.wait_said("Handed over to process")
+    old.wait_logged("Handed over to process")
     old.wait_exit()
     node.lab.wait_adverts(3, node.name)
     assert notified(node) == ["started"] and runs(node, "/run/lab/lasting")
@@ -202,5 +203,5 @@ def test_a_lasting_script_survives_a_handover(node):
 
 def test_a_lasting_script_is_signalled_if_no_successor_comes(node):
     start_lasting(node, options=(*OPTIONS, "--handover=1"))
-    node.daemon.stop_for_good()
+    node.daemon.stop_without_successor()
     wait_for(node, "terminated")

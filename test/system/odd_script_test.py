@@ -57,14 +57,14 @@ def start(node, script, *lines):
 def wait_runs(node, count):
     path = node.namespace.path(RUNS)
     wanted = (path.stat().st_size if path.exists() else 0) + count
-    node.lab.watch.look(lambda: path.exists() and path.stat().st_size >= wanted, 15, f"{count} more runs")
+    node.lab.watch.poll(lambda: path.exists() and path.stat().st_size >= wanted, 15, f"{count} more runs")
 
 
 def assert_result_counts(node):
     """The script has a weight of -20."""
     wait_runs(node, 2)
     wait_priority(node, 100)
-    assert not node.daemon.said(r"VRRP_Script\(chk\) (failed|timed_out)")
+    assert not node.daemon.logged(r"VRRP_Script\(chk\) (failed|timed_out)")
     # keepalived may log BACKUP again at a reload, and its log may lag behind its adverts.
     assert node.daemon.states().count("MASTER") <= 1
     set_health(node, False)
@@ -102,7 +102,7 @@ def test_a_script_without_a_shebang_is_run_by_the_shell(node, name):
     set_health(node, True)
     start(node, WITHOUT_SHEBANG[name] + VERDICT, "weight -20")
     assert_result_counts(node)
-    assert node.daemon.said(f"Please add a #! shebang to script {CHECK}")
+    assert node.daemon.logged(f"Please add a #! shebang to script {CHECK}")
     assert "script-without-shebang" in check(node, "--check")[1]
 
 
@@ -110,7 +110,7 @@ def test_a_notify_script_without_a_shebang_gets_its_name_and_arguments(node):
     node.namespace.write(CHECK, f'echo "$0|$1|$4" >> {RUNS}\n', mode=0o755)
     node.start(config.whole(config.pair_instance(config.V3, 1, 100, f"notify \"{CHECK} 'a b'\""), globals_=ROOT))
     path = node.namespace.path(RUNS)
-    node.lab.watch.look(lambda: path.exists() and f"{CHECK}|a b|MASTER" in path.read_text(), 10, "the notification")
+    node.lab.watch.poll(lambda: path.exists() and f"{CHECK}|a b|MASTER" in path.read_text(), 10, "the notification")
 
 
 @pytest.mark.parametrize("name", WITHOUT_INTERPRETER)
@@ -119,7 +119,7 @@ def test_a_script_without_its_interpreter_is_not_tracked(node, health, name):
     node.namespace.write(CHECK, script, mode=0o755)
     node.start(tracking(command=CHECK, globals_=(*ROOT, "enable_script_security")))
     node.wait_holds(ADDRESS)
-    assert node.daemon.said(f"Script {CHECK} is not used: {cause}")
+    assert node.daemon.logged(f"Script {CHECK} is not used: {cause}")
     assert f"chk is configured but not tracked: {CHECK}: {cause}" in health()
     assert f"script {CHECK} is not used: {cause}" in check(node, "--check")[1]
     assert check(node, "-t")[0] == 0
@@ -132,7 +132,7 @@ def test_health_warns_of_an_unusable_notify_script_until_a_reload_finds_it_repai
     assert f"script {CHECK} is not used: it has CR LF line ends" in health()
     node.namespace.write(CHECK, "#!/bin/sh\n", mode=0o755)
     node.reload()
-    node.lab.watch.look(lambda: "is not used" not in health(), 10, "the end of the warning")
+    node.lab.watch.poll(lambda: "is not used" not in health(), 10, "the end of the warning")
 
 
 def test_a_binary_of_another_format_causes_no_fault(subject):
@@ -171,12 +171,12 @@ def test_health_warns_of_a_broken_script_until_it_runs_again(node, health, binar
     start(node, "#!/bin/sh\n")
     node.wait_holds(ADDRESS)
     kept_open = breakage(node.namespace.path(CHECK))
-    node.daemon.wait_said(f"Script {CHECK} cannot be run: .*{cause}")
-    node.lab.watch.look(lambda: cause in health(), 10, "the warning")
+    node.daemon.wait_logged(f"Script {CHECK} cannot be run: .*{cause}")
+    node.lab.watch.poll(lambda: cause in health(), 10, "the warning")
     assert "chk cannot be run" in Operator(binaries["ours"], tmp_path).ask(node, "show", "VI_1")[1]
     del kept_open
     node.namespace.write(CHECK, "#!/bin/sh\n", mode=0o755)
-    node.lab.watch.look(lambda: "cannot be run" not in health(), 10, "the end of the warning")
+    node.lab.watch.poll(lambda: "cannot be run" not in health(), 10, "the end of the warning")
 
 
 def test_a_misc_check_runs_without_a_shebang_and_keeps_its_servers_when_it_breaks(lab, binaries, tmp_path):
@@ -190,5 +190,5 @@ def test_a_misc_check_runs_without_a_shebang_and_keeps_its_servers_when_it_break
     set_health(balancer.node, True)
     balancer.wait(BOTH)
     balancer.node.namespace.write(CHECK, "#!/bin/sh\r\n", mode=0o755)
-    balancer.node.daemon.wait_said(f"Script {CHECK} cannot be run")
+    balancer.node.daemon.wait_logged(f"Script {CHECK} cannot be run")
     balancer.stays(BOTH)

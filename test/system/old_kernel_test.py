@@ -25,14 +25,14 @@ def test_scripts_and_reloads_work(node, kind):
     node.run("rm", "/run/lab/good")
     node.daemon.wait_state("FAULT")
     node.reload(config.pair(config.V3, 1, 100))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     node.daemon.wait_state("MASTER")
     assert node.daemon.stop() == 0
 
 
 def test_the_log_names_the_cause_when_threads_cannot_start(node):
     start(node, "runtime", config.pair(config.V3, 1, 100))
-    node.daemon.wait_said("Cannot start a thread .*seccomp.*clone3.*Operation not permitted")
+    node.daemon.wait_logged("Cannot start a thread .*seccomp.*clone3.*Operation not permitted")
 
 
 def test_an_ipv6_instance_becomes_master(lab, node):
@@ -40,7 +40,7 @@ def test_an_ipv6_instance_becomes_master(lab, node):
     start(node, "3.10", config.pair(protocol, 1, 100))
     node.wait_holds(protocol.virtual_address)
     lab.wait_adverts(3)
-    assert not node.daemon.said("cannot")
+    assert not node.daemon.logged("cannot")
 
 
 def test_scripts_inherit_no_descriptors(node):

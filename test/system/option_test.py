@@ -54,16 +54,16 @@ def test_adverts_with_a_trailer_are_accepted_from_a_peer_with_the_key(pair):
 ), ids=("another key", "another number", "none"))
 def test_an_advert_without_the_right_trailer_is_dropped(pair, theirs, words):
     pair.start(pair.low, hmac(KEYS[0]))
-    pair.lab.wait_master("low", pair.patience())
+    pair.lab.wait_master("low", pair.timeout())
     pair.start(pair.high, *filter(None, (theirs,)))
-    pair.low.daemon.wait_said(words)
+    pair.low.daemon.wait_logged(words)
     pair.lab.wait_adverts(5, "low")
     assert pair.low.holds(V3.virtual_address)
 
 
 def test_a_permissive_router_accepts_adverts_without_trailer(pair):
     pair.start(pair.low, hmac(KEYS[0], "mode permissive"))
-    pair.lab.wait_master("low", pair.patience())
+    pair.lab.wait_master("low", pair.timeout())
     pair.start(pair.high)
     pair.settle(pair.high, pair.low)
 
@@ -73,7 +73,7 @@ def test_a_unicast_advert_beyond_its_peers_limits_is_dropped(unicast):
     unicast.low.start(limited)
     unicast.lab.watch.until(lambda: unicast.low.holds(V3.virtual_address), 10 * unicast.slack, "low is master")
     unicast.start(unicast.high, "unicast_ttl 64")
-    unicast.low.daemon.wait_said("invalid TTL or hop limit", 10 * unicast.slack)
+    unicast.low.daemon.wait_logged("invalid TTL or hop limit", 10 * unicast.slack)
     assert unicast.low.holds(V3.virtual_address)
 
 
@@ -146,7 +146,7 @@ def test_an_owner_too_waits_for_the_startup_delay(node, slack):
 
 def test_an_owner_that_ignores_adverts_stays_master(pair):
     pair.high.start(config.pair(V3, 1, config.OWNER, "owner_ignore_adverts"))
-    pair.lab.wait_master("high", pair.patience())
+    pair.lab.wait_master("high", pair.timeout())
     pair.low.start(config.pair(V3, 2, config.OWNER, "owner_ignore_adverts"))
     pair.lab.wait_adverts(10, "low")
     assert pair.high.daemon.states() == ["MASTER"] and pair.low.daemon.states() == ["MASTER"]
@@ -156,30 +156,31 @@ def test_an_unknown_vrid_is_logged_once(pair):
     pair.low.start(config.whole(config.pair_instance(V3, 2, LOW), globals_=("log_unknown_vrids",)))
     pair.high.start(config.whole(config.instance(
         "priority 100", "advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.177/24"), vrid=77)))
-    pair.low.daemon.wait_said(r"VRID\(77\)")
+    pair.low.daemon.wait_logged(r"VRID\(77\)")
     pair.lab.wait_adverts(10, "high")
     assert sum("VRID(77)" in line for line in pair.low.daemon.log) == 1
 
 
 def test_adverts_may_be_ten_milliseconds_apart(pair):
     pair.high.start(config.pair(V3, 1, HIGH).replace("advert_int 0.1", "advert_int 0.01"))
-    pair.lab.wait_master("high", pair.patience())
+    pair.lab.wait_master("high", pair.timeout())
     pair.low.start(config.pair(V3, 2, LOW).replace("advert_int 0.1", "advert_int 0.01"))
     pair.lab.wait_adverts(100, "high")
     assert {advert.interval for advert in pair.adverts()} == {0.01}
 
 
-def test_pain_stall_a_stalled_master_listens_before_it_advertises_again(stalled):
+@pytest.mark.known_problem("stall")
+def test_a_stalled_master_listens_before_it_advertises_again(stalled):
     """The peer took over during the stall; with nopreempt it must stay master."""
     stalled.converge("nopreempt")
     child = stalled.high.daemon.child()
     os.kill(child, signal.SIGSTOP)
     try:
-        stalled.lab.wait_master("low", stalled.patience())
+        stalled.lab.wait_master("low", stalled.timeout())
         stalled.lab.wait_adverts(5, "low")
     finally:
         os.kill(child, signal.SIGCONT)
     stalled.high.wait_lacks(V3.virtual_address)
-    stalled.high.daemon.wait_said("was not scheduled for so long that a peer may be master")
+    stalled.high.daemon.wait_logged("was not scheduled for so long that a peer may be master")
     stalled.settle(stalled.low, stalled.high)
     assert oracle.masters(stalled.adverts()) == ["high", "low"]

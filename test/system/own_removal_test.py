@@ -12,7 +12,7 @@ def master(addresses, *lines):
 
 def assert_undisturbed(node):
     node.lab.wait_adverts(3)
-    assert not node.daemon.said("removed by another process")
+    assert not node.daemon.logged("removed by another process")
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 

@@ -47,7 +47,7 @@ def test_a_stopped_master_hands_over_and_takes_back(pair):
 def test_a_crashed_master_is_replaced_and_cleans_up_on_return(pair):
     pair.converge()
     pair.high.daemon.kill()
-    pair.lab.wait_master("low", pair.patience())
+    pair.lab.wait_master("low", pair.timeout())
     pair.low.wait_holds(pair.protocol.virtual_address)
     assert pair.high.holds(pair.protocol.virtual_address), "nobody was left to remove it"
     pair.lab.wait_adverts(2)
@@ -66,7 +66,7 @@ def test_a_master_without_link_is_replaced_until_it_is_back(pair):
     pair.settle_addresses(pair.low, pair.high)
     pair.high.daemon.wait_state("FAULT")
     silence = oracle.longest_silence(pair.adverts())
-    pair.high.mend()
+    pair.high.reconnect()
     pair.settle(pair.high, pair.low)
     assert silence < pair.longest_silence_allowed()
     if pair.protocol.unicast and pair.kinds[0] == "keepalived":
@@ -79,13 +79,14 @@ def test_a_master_without_link_is_replaced_until_it_is_back(pair):
 def assert_nothing_stale(pair):
     """What was sent while the link was down must not leave when it returns, as keepalived's
     unicast adverts do, which have waited for ARP: the first advert is the new election's."""
-    low, back = oracle.reigns(pair.adverts())[1:]
+    low, back = oracle.master_terms(pair.adverts())[1:]
     assert back.first - low.last < pair.protocol.interval + 0.1 * pair.slack
     assert not [advert for advert in pair.adverts(pair.high) if advert.priority == 0 and advert.stamp > low.first]
 
 
 @every_pair()
-def test_pain_why_with_nopreempt_the_higher_priority_does_not_take_back(pair):
+@pytest.mark.known_problem("why")
+def test_with_nopreempt_the_higher_priority_does_not_take_back(pair):
     pair.converge("nopreempt")
     pair.high.daemon.stop()
     pair.settle(pair.low, pair.high)
@@ -104,7 +105,7 @@ def test_preempt_delay_defers_taking_back(pair):
     pair.start(pair.high, f"preempt_delay {delay}").wait_state("BACKUP")
     first_seen = pair.adverts()[-1].stamp
     pair.settle(pair.high, pair.low)
-    taken = oracle.reigns(pair.adverts())[-1]
+    taken = oracle.master_terms(pair.adverts())[-1]
     assert pair.masters() == ["high", "low", "high"]
     longest = delay + pair.protocol.interval + pair.protocol.master_down(HIGH) + ROOM * pair.slack
     assert delay <= taken.first - first_seen < longest

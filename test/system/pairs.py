@@ -34,21 +34,21 @@ class Pair:
     def converge(self, *lines):
         """Both started, `high` first; it is master and alone holds the address, and `low` is its backup."""
         self.start(self.high, *lines)
-        self.lab.wait_master("high", self.patience())
-        self.start(self.low, *lines).wait_state("BACKUP", self.patience())
+        self.lab.wait_master("high", self.timeout())
+        self.start(self.low, *lines).wait_state("BACKUP", self.timeout())
         self.settle(self.high, self.low)
 
     def settle(self, master, backup):
         """Waits until `master` leads, and shows that it alone holds the address and stays."""
-        self.lab.wait_master(master.name, self.patience())
+        self.lab.wait_master(master.name, self.timeout())
         self.settle_addresses(master, backup)
-        self.lab.wait_adverts(3, within=self.patience())
+        self.lab.wait_adverts(3, within=self.timeout())
         assert self.holder() == master
 
     def settle_addresses(self, master, backup):
         """The same where adverts cannot be seen: unicast ones to a lost peer wait for ARP."""
         address = self.protocol.virtual_address
-        master.wait_holds(address, self.patience())
+        master.wait_holds(address, self.timeout())
         backup.wait_lacks(address)
 
     def holder(self):
@@ -56,7 +56,7 @@ class Pair:
         holders = [node for node in (self.high, self.low) if node.holds(self.protocol.virtual_address)]
         return holders[0] if len(holders) == 1 else None
 
-    def patience(self):
+    def timeout(self):
         return (2 * self.protocol.master_down(LOW) + 4) * self.slack
 
     def masters(self):

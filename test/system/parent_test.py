@@ -49,7 +49,7 @@ def test_a_signal_right_after_the_start_does_not_end_the_daemon(node, number):
 def test_a_daemon_stopped_right_after_the_start_exits_cleanly(node):
     daemon = node.start(CONFIG, prefix=hasty(signal.SIGTERM))
     assert daemon.wait_exit() == 0
-    assert daemon.said("^Stopped Keepalived")
+    assert daemon.logged("^Stopped Keepalived")
     assert not node.holds(ADDRESS)
 
 
@@ -88,7 +88,7 @@ def test_a_child_that_is_needed_again_before_it_has_ended_comes_back(node):
     child = node.daemon.child()
     os.kill(child, signal.SIGSTOP)
     node.reload(config.whole())
-    daemon.wait_said("no configuration to run")
+    daemon.wait_logged("no configuration to run")
     node.reload(CONFIG)
     os.kill(child, signal.SIGCONT)
     node.lab.watch.until(lambda: daemon.processes()[1:] not in ([], [child]), 10, "another child")
@@ -102,7 +102,7 @@ def test_an_error_that_the_running_file_has_too_does_not_block_a_reload(node):
     node.reload(with_address(102, mistake))
     node.wait_holds("10.9.0.102")
     node.reload(with_address(103, mistake).replace("advert_int", "advert_itn"))
-    daemon.wait_said("Reload refused: the new configuration has 1 error;")
+    daemon.wait_logged("Reload refused: the new configuration has 1 error;")
     assert node.holds("10.9.0.102")
 
 
@@ -110,7 +110,7 @@ def test_the_namespace_of_ipvs_is_not_changed_by_a_reload(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
     node.reload("net_namespace_ipvs elsewhere\n" + CONFIG)
-    daemon.wait_said("Reload refused: net_namespace_ipvs can only be changed by a restart")
+    daemon.wait_logged("Reload refused: net_namespace_ipvs can only be changed by a restart")
 
 
 def test_a_process_that_hangs_when_its_parent_was_killed_is_replaced(node):
@@ -141,11 +141,11 @@ def test_a_daemon_starts_on_a_full_disk_and_writes_its_pid_later(node):
     start_after(node, FILL_DISK, *OPTIONS)
     node.wait_holds(ADDRESS)
     node.run("rm", "/run/full")
-    node.lab.watch.look(lambda: node.run("cat", "/run/keepalived.pid").strip().isdigit(), 10, "the pid is written", 0.1)
+    node.lab.watch.poll(lambda: node.run("cat", "/run/keepalived.pid").strip().isdigit(), 10, "the pid is written", 0.1)
 
 
 def test_a_start_waits_until_it_can_create_its_pid_file(node):
-    start_after(node, USE_UP_INODES, *OPTIONS).wait_said("The start is delayed.*No space left on device")
+    start_after(node, USE_UP_INODES, *OPTIONS).wait_logged("The start is delayed.*No space left on device")
     node.run("rm", "-r", "/run/full")
     node.wait_holds(ADDRESS)
 
@@ -153,7 +153,7 @@ def test_a_start_waits_until_it_can_create_its_pid_file(node):
 @pytest.mark.parametrize("number", (signal.SIGTERM, signal.SIGINT))
 def test_a_signal_ends_a_delayed_start(node, number):
     daemon = start_after(node, USE_UP_INODES, *OPTIONS)
-    daemon.wait_said("The start is delayed")
+    daemon.wait_logged("The start is delayed")
     daemon.signal(number)
     assert daemon.wait_exit() == 0
 
@@ -161,7 +161,7 @@ def test_a_signal_ends_a_delayed_start(node, number):
 def test_a_start_command_does_not_wait_for_ever(node):
     daemon = start_after(node, USE_UP_INODES, "--log-console")
     assert daemon.wait_exit(60) == 1
-    assert daemon.said("Cannot open /run/keepalived.pid pidfile.*No space left on device")
+    assert daemon.logged("Cannot open /run/keepalived.pid pidfile.*No space left on device")
 
 
 def test_a_temporarily_missing_interface_blocks_nothing_else(node):
@@ -172,7 +172,7 @@ def test_a_temporarily_missing_interface_blocks_nothing_else(node):
     node.run("ip", "link", "del", "eth1")
     node.reload(with_address(102) + second)
     node.wait_holds("10.9.0.102")
-    daemon.wait_said("Reload complete")
+    daemon.wait_logged("Reload complete")
     os.kill(node.daemon.child(), signal.SIGKILL)
     daemon.wait_states(["MASTER"] * 2)
     node.wait_holds("10.9.0.102")
@@ -184,7 +184,7 @@ def test_an_indirect_name_is_not_accepted_as_an_interface(node, name):
     node.run("ip", "link", "property", "add", "dev", "eth0", "altname", "uplink")
     daemon = node.start(CONFIG.replace("interface eth0", f"interface {name}"))
     assert daemon.wait_exit() == 2
-    assert daemon.said(f"interface {name} of vrrp_instance VI_1 does not exist")
+    assert daemon.logged(f"interface {name} of vrrp_instance VI_1 does not exist")
 
 
 @pytest.fixture
@@ -215,7 +215,7 @@ def test_a_mail_server_keeps_its_last_address_when_name_servers_stop_answering(o
         post.wait_mails(1)
         office.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
         office.reload(with_address(102, globals_=POST))
-        daemon.wait_said("Reload complete")
+        daemon.wait_logged("Reload complete")
         for _ in range(2):
             known = len(post.mails)
             os.kill(office.daemon.child(), signal.SIGKILL)
@@ -258,12 +258,12 @@ def test_mails_have_the_short_host_name_if_the_full_one_is_not_found(office, sou
 def test_router_id_defaults_to_the_full_host_name(office):
     give_full_name(office)
     daemon = office.start(CONFIG.replace("router_id lab", ""))
-    daemon.wait_said("Startup complete")
+    daemon.wait_logged("Startup complete")
 
     def dumps_full_name():
         daemon.signal(signal.SIGUSR1)
         return " Router ID = lb1.example.net\n" in office.run("cat", "/tmp/keepalived.data", check=False)
-    office.lab.watch.look(dumps_full_name, 10, "the full name in the dump")
+    office.lab.watch.poll(dumps_full_name, 10, "the full name in the dump")
 
 
 def test_clients_that_cache_properties_are_notified_of_changes(node):

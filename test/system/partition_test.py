@@ -26,7 +26,7 @@ def converge(node, peer, protocol):
     """As backup the peer uses the master's short interval."""
     node.start(config.pair(protocol, node.number, 200, ONE_BURST))
     node.wait_holds(protocol.virtual_address)
-    peer.start(config.pair(dataclasses.replace(protocol, interval=30), peer.number, 100, ONE_BURST)).wait_said("follows")
+    peer.start(config.pair(dataclasses.replace(protocol, interval=30), peer.number, 100, ONE_BURST)).wait_logged("follows")
 
 
 @FAMILIES
@@ -49,7 +49,7 @@ def test_a_master_that_is_preempted_sends_no_further_advert(lab, node, peer, pro
     node.start(config.pair(protocol, node.number, 200))
     peer.wait_lacks(protocol.virtual_address)
     lab.wait_adverts(8, node.name)
-    assert not peer.daemon.said(PROMPT)
+    assert not peer.daemon.logged(PROMPT)
 
 
 @FAMILIES
@@ -57,5 +57,5 @@ def test_a_stopped_master_releases_the_vip_when_its_successor_announces_it(lab, 
     converge(node, peer, protocol)
     drop_adverts(node, "input")
     assert node.daemon.stop() == 0
-    node.daemon.wait_said("another host has announced")
-    assert not node.daemon.said("nobody has taken over")
+    node.daemon.wait_logged("another host has announced")
+    assert not node.daemon.logged("nobody has taken over")

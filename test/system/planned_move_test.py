@@ -83,7 +83,7 @@ def test_the_daemon_stops_even_if_no_peer_takes_over(lab, node, slack):
     gone = [change.stamp for change in node.addresses.changes if change.address == FAST.virtual_address][-1]
     # The hold begins between the signal and the advert.
     assert asked + HOLD <= gone < resigned.stamp + HOLD + 0.3 * slack
-    node.daemon.wait_said("nobody has taken over")
+    node.daemon.wait_logged("nobody has taken over")
 
 
 def test_a_stopping_master_that_loses_its_link_does_not_wait(lab, node):
@@ -100,7 +100,7 @@ def test_a_failing_service_is_given_up_at_once(lab, node, peer):
     tracked = config.pair_instance(PLAIN, node.number, 200, config.block("track_script", "chk"))
     node.start(config.whole(script, tracked, version=2))
     node.wait_holds(PLAIN.virtual_address)
-    node.daemon.wait_said("failed")
+    node.daemon.wait_logged("failed")
     peer.start(config.pair(PLAIN, peer.number, 100))
     peer.daemon.wait_state("BACKUP")
     node.daemon.signal(15)

@@ -29,23 +29,23 @@ def preview(node, text, *words):
 def test_an_unchanged_configuration_shows_no_changes(node):
     started(node).wait_state("MASTER")
     assert ctl(node, "reload", "--dry-run")[:2] == (0, "nothing changes\n")
-    status, said, _ = preview(node, MASTER.replace("\n", "\n\n"), "--json")
-    assert status == 0 and json.loads(said)["changes"] == 0
+    status, output, _ = preview(node, MASTER.replace("\n", "\n\n"), "--json")
+    assert status == 0 and json.loads(output)["changes"] == 0
 
 
 def test_a_failover_is_predicted_but_not_performed(node):
     script = 'notify "/bin/true secret"\n interface'
     started(node, MASTER.replace("interface", script)).wait_state("MASTER")
-    status, said, _ = preview(node, MASTER.replace("priority 200", "priority 210\n debug 1").replace(
+    status, output, _ = preview(node, MASTER.replace("priority 200", "priority 210\n debug 1").replace(
         f"{ADDRESS}/24", f"{ADDRESS}/24\n10.9.0.77/24"))
     assert status == 0
-    assert "VI_1  priority 200 -> 210: stays master, nothing is sent\n" in said
-    assert "VI_1  10.9.0.77/24 is added and announced\n" in said
-    assert "debug 0 -> 1" in said and said.endswith("1 of 1 instances change\n")
-    status, said, _ = preview(node, "vrrp_script chk {\n script /bin/true\n}\n")
-    assert re.search(rf"VI_1  is removed: resigns and releases {ADDRESS}/24\nVI_1  runs \S*/true\n", said)
-    assert "vrrp_script chk is new" in said and "secret" not in said
-    assert node.daemon.states() == ["BACKUP", "MASTER"] and node.daemon.said("Reloading") is None
+    assert "VI_1  priority 200 -> 210: stays master, nothing is sent\n" in output
+    assert "VI_1  10.9.0.77/24 is added and announced\n" in output
+    assert "debug 0 -> 1" in output and output.endswith("1 of 1 instances change\n")
+    status, output, _ = preview(node, "vrrp_script chk {\n script /bin/true\n}\n")
+    assert re.search(rf"VI_1  is removed: resigns and releases {ADDRESS}/24\nVI_1  runs \S*/true\n", output)
+    assert "vrrp_script chk is new" in output and "secret" not in output
+    assert node.daemon.states() == ["BACKUP", "MASTER"] and node.daemon.logged("Reloading") is None
 
 
 def test_a_takeover_by_a_backup_is_predicted(lab, node, peer):
@@ -64,8 +64,8 @@ def test_a_takeover_by_a_backup_is_predicted(lab, node, peer):
     (("vrrp_instance", "net_namespace x\nvrrp_instance"), "net_namespace can only be changed by a restart")))
 def test_what_a_reload_would_refuse_is_refused(node, change, why):
     started(node)
-    status, said, error = preview(node, MASTER.replace(*change, 1))
-    assert (status, said) == (1, "") and why in error
+    status, output, error = preview(node, MASTER.replace(*change, 1))
+    assert (status, output) == (1, "") and why in error
 
 
 def test_each_known_cause_of_a_fault_is_predicted(node):
@@ -82,7 +82,7 @@ def test_each_known_cause_of_a_fault_is_predicted(node):
     node.namespace.write("/run/lab/one", "1\n")
     started(node, text())
     node.wait_holds(ADDRESS)
-    node.daemon.wait_said(r"VRRP_Script\(bad\) failed")
+    node.daemon.wait_logged(r"VRRP_Script\(bad\) failed")
     uplink = config.block("track_interface", "uplink")
     enters = "VI_1  enters FAULT and releases its VIPs: "
     for changed, expected in (
@@ -99,10 +99,10 @@ def test_each_known_cause_of_a_fault_is_predicted(node):
              "vrrp_script bad: script changes\nvrrp_script bad: its result is unknown until it has run\n1 setting changes\n")):
         assert expected in preview(node, changed)[1]
     for harmless in (text("use_vmac"), text(config.block("track_interface", "uplink weight -5"))):
-        status, said, _ = preview(node, harmless)
-        assert status == 0 and "FAULT" not in said
+        status, output, _ = preview(node, harmless)
+        assert status == 0 and "FAULT" not in output
     node.reload(text(uplink))
-    node.daemon.wait_said("VI_1.* FAULT")
+    node.daemon.wait_logged("VI_1.* FAULT")
     assert "VI_1  leaves FAULT" in preview(node, text())[1]
 
 
@@ -120,11 +120,11 @@ def test_removed_servers_are_listed_with_their_connections(lab, binaries, tmp_pa
     balancer.start(service("192.0.2.1 80", tcp(), ONE, TWO))
     balancer.wait(BOTH)
     balancer.kernel.active[ONE] = 799
-    status, said, _ = preview(balancer.node, service("192.0.2.1 80", tcp(), TWO, THREE))
+    status, output, _ = preview(balancer.node, service("192.0.2.1 80", tcp(), TWO, THREE))
     name = "[192.0.2.1]:tcp:80  "
     assert status == 0
-    assert f"{name}[127.0.1.1]:tcp:8001 is removed at once, with 799 connections (no drain_timeout)\n" in said
-    assert f"{name}[127.0.1.3]:tcp:8001 is added\n" in said and said.endswith("1 of 1 services change\n")
+    assert f"{name}[127.0.1.1]:tcp:8001 is removed at once, with 799 connections (no drain_timeout)\n" in output
+    assert f"{name}[127.0.1.3]:tcp:8001 is added\n" in output and output.endswith("1 of 1 services change\n")
     assert balancer.kernel.servers("tcp 192.0.2.1:80") == BOTH
     balancer.kernel.close()
 
@@ -135,9 +135,9 @@ def test_two_previews_and_a_reload_at_once(node):
     node.namespace.write("/run/lab/keepalived.conf", text)
     asked = [subprocess.Popen(node.namespace.command(CTL, "reload", *words), stdout=subprocess.PIPE, text=True)
              for words in (["--dry-run"], [], ["--dry-run"])]
-    said = [process.communicate(timeout=60)[0] for process in asked]
+    output = [process.communicate(timeout=60)[0] for process in asked]
     assert [process.returncode for process in asked] == [0, 0, 0]
-    assert said[1] == "reloaded\n" and all("priority 200 -> 210" in one or one == "nothing changes\n" for one in said[::2])
+    assert output[1] == "reloaded\n" and all("priority 200 -> 210" in one or one == "nothing changes\n" for one in output[::2])
 
 
 def test_a_dry_run_needs_a_running_parent_but_no_child(lab, node, binaries):

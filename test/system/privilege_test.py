@@ -73,10 +73,10 @@ def test_it_runs_as_the_first_process_of_a_container(node):
     seen_by_script(node, prefix=alone, options=("--dont-fork", "--log-console", "--log-detail", "--no-syslog"))
     node.wait_holds(ADDRESS)
     daemon = node.daemon
-    daemon.wait_said("Entering MASTER STATE")
+    daemon.wait_logged("Entering MASTER STATE")
     (first,) = children(daemon.pid)
     assert re.search(r"^NSpid:.*\t1$", status_of(first), re.M)
     os.kill(first, 15)
     node.wait_lacks(ADDRESS)
     daemon.wait_exit()
-    assert daemon.said("Stopped")
+    assert daemon.logged("Stopped")

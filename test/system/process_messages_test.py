@@ -22,7 +22,7 @@ def signal_child(node, kind, name):
     node.run("sh", "-c", f"kill -{name} $(cat /run/{kind}.pid)")
 
 
-def count_said(node, pattern):
+def count_logged(node, pattern):
     return sum(map(bool, map(re.compile(pattern).search, node.daemon.log)))
 
 
@@ -66,29 +66,29 @@ class ManySessions:
         return text.replace("interface eth0", f"interface lan{number // PER_LINK}")
 
     def wait_held(self, count, within):
-        self.lab.watch.look(lambda: self.a.run("ip", "-o", "-4", "address").count(" 10.8.") == count, within,
+        self.lab.watch.poll(lambda: self.a.run("ip", "-o", "-4", "address").count(" 10.8.") == count, within,
                             f"{count} VIPs", 0.5)
 
 
 @pytest.mark.parametrize("count", (500, pytest.param(2000, marks=pytest.mark.long)))
 def test_every_verdict_of_many_bfd_sessions_arrives(lab, binaries, slack, count):
     many = ManySessions(lab, binaries, count)
-    a, patience = many.a, 60 * slack
-    many.wait_held(count, patience)
-    a.daemon.wait_said("Startup complete")
+    a, timeout = many.a, 60 * slack
+    many.wait_held(count, timeout)
+    a.daemon.wait_logged("Startup complete")
     a.reload()
-    a.daemon.wait_said("Reload complete", 20 * slack)
-    many.wait_held(count, patience)
-    lost_before = count_said(a, "Entering Down state")
+    a.daemon.wait_logged("Reload complete", 20 * slack)
+    many.wait_held(count, timeout)
+    lost_before = count_logged(a, "Entering Down state")
     signal_child(a, "vrrp", "STOP")
     try:
         many.b.cut()
-        lab.watch.look(lambda: count_said(a, "Entering Down state") >= lost_before + count, patience, "all sessions down", 2)
+        lab.watch.poll(lambda: count_logged(a, "Entering Down state") >= lost_before + count, timeout, "all sessions down", 2)
     finally:
         signal_child(a, "vrrp", "CONT")
-    many.wait_held(0, patience)
-    many.b.mend()
-    many.wait_held(count, patience)
+    many.wait_held(0, timeout)
+    many.b.reconnect()
+    many.wait_held(count, timeout)
 
 
 def test_a_bfd_verdict_does_not_wait_for_the_parent(lab, node, peer):
@@ -137,10 +137,10 @@ def test_a_stalled_status_process_is_replaced(lab, binaries):
                               check=False).returncode == 0
     node.start(ALONE)
     node.wait_holds(ADDRESS)
-    lab.watch.look(is_live, 20, "an answer", 0.2)
+    lab.watch.poll(is_live, 20, "an answer", 0.2)
     node.run("pkill", "-STOP", "-x", "vrrp_status")
-    lab.watch.look(is_live, 20, "an answer of another status process", 0.2)
-    node.daemon.wait_said(r"The status process\(\d+\) does not answer")
+    lab.watch.poll(is_live, 20, "an answer of another status process", 0.2)
+    node.daemon.wait_logged(r"The status process\(\d+\) does not answer")
 
 
 def test_a_reload_is_complete_only_when_it_is_applied(node):
@@ -150,7 +150,7 @@ def test_a_reload_is_complete_only_when_it_is_applied(node):
     node.start(ALONE)
     node.wait_holds(ADDRESS)
     node.reload(ALONE + "".join(map(added, range(2, 82))))
-    node.daemon.wait_said("Reload complete", 30)
+    node.daemon.wait_logged("Reload complete", 30)
     assert node.run("ip", "-o", "link", "show", "up").count("vrrp.") == 80
     assert node.daemon.stop(30) == 0
     assert " 10.9.0.1" not in node.run("ip", "-o", "address").replace(" 10.9.0.1/24", "")
@@ -163,5 +163,5 @@ def test_a_signal_of_a_file_lease_ends_no_process(node):
     for process in processes:
         os.kill(process, signal.SIGIO)
     node.reload()
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     assert node.daemon.processes() == processes

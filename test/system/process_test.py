@@ -69,7 +69,7 @@ def test_a_process_that_is_scheduled_too_late_raises_its_priority(node):
     os.kill(pid, signal.SIGSTOP)
     node.lab.watch.observe(0.9)
     os.kill(pid, signal.SIGCONT)
-    node.daemon.wait_said("realtime priority is now 1")
+    node.daemon.wait_logged("realtime priority is now 1")
     assert os.sched_getscheduler(pid) & ~os.SCHED_RESET_ON_FORK == os.SCHED_RR
     assert os.sched_getparam(pid).sched_priority == 1
 
@@ -93,7 +93,7 @@ def test_the_shutdown_script_is_that_of_the_last_reload(node):
     node.start(text("first"))
     node.wait_holds(ADDRESS)
     node.reload(text("second"))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     node.daemon.stop()
     assert [mark for mark in ("first", "second") if node.namespace.path(f"/run/lab/{mark}").exists()] == ["second"]
 

@@ -66,7 +66,7 @@ def test_dashboards_and_alerts(lab, site):
     (one, other), prometheus = site
 
     def wait(look, what):
-        lab.watch.look(look, 30, what)
+        lab.watch.poll(look, 30, what)
 
     def wait_firing(*names):
         wait(lambda: prometheus.firing() == set(names), f"{names} fire, not {prometheus.firing()}")

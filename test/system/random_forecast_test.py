@@ -7,7 +7,7 @@ import random
 import subprocess
 
 import pytest
-from cluster_mishaps import PATIENCE, Cluster
+from cluster_failures import TIMEOUT, Cluster
 from cluster_setups import ADDRESS, TROUBLE, Setup
 
 from lab import config
@@ -59,7 +59,7 @@ class RandomCluster(Cluster):
         self.running.add(name)
         return super().start(name)
 
-    def order(self, name):
+    def manual_failover(self, name):
         self.nodes[name].run("sh", "-c", "/run/lab/keepalivedctl failover; true")
 
     def restart(self, first):
@@ -68,19 +68,19 @@ class RandomCluster(Cluster):
             if name in self.running and node.daemon.exit_code is None:
                 self.die(name)
             node.run("sh", "-c", f"rm -f /run/keepalived/held /run/lab/*.held; {'touch' if self.reverse else 'rm -f'} {TROUBLE}")
-            self.lab.network.mend(node)
-            self.note(name, False, "eth0")
-            self.note(name, False)
+            self.lab.network.reconnect(node)
+            self.record_absence(name, False, "eth0")
+            self.record_absence(name, False)
         self.start(first)
         self.wait({first})
         for name in self.nodes.keys() - {first}:
-            self.start(name).wait_said("Entering BACKUP STATE", PATIENCE)
+            self.start(name).wait_logged("Entering BACKUP STATE", TIMEOUT)
 
     def at_rest(self):
         """Returns the nodes that answer for each VIP once that has not changed for longer than an election takes."""
         def changes():
             return sum(len(node.addresses.changes) for node in self.nodes.values())
-        for _ in range(PATIENCE):
+        for _ in range(TIMEOUT):
             before = changes()
             self.lab.watch.observe(1.3 * ELECTION * self.slack)
             if changes() == before:
@@ -92,14 +92,14 @@ class RandomCluster(Cluster):
         self.restart(first)
         for step in event["before"]:
             self.at_rest()
-            self.strike(step)
+            self.inject(step)
         if self.at_rest()[0] != event["masters_before"]:
             return None
         for words in event["happens"]:
-            self.strike(words)
+            self.inject(words)
         result = self.at_rest()
         if event["lasts"]:
-            self.mend(event["happens"][0])
+            self.reconnect(event["happens"][0])
             if event["happens"][0].endswith("stands still"):
                 result = self.at_rest()
         return result
@@ -122,4 +122,4 @@ def test_the_master_after_each_event_is_one_that_was_forecast(lab, binaries, see
         if result is None:
             assert len(paths) == 3 and event["before"], event["event"]
         else:
-            assert all(names in [way[-1] for way in event["masters"]] for names in result), event["event"]
+            assert all(names in [sequence[-1] for sequence in event["masters"]] for names in result), event["event"]

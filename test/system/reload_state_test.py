@@ -43,13 +43,13 @@ def wait_settled(node, text):
         return all(entered.get(name) in SETTLED for name in kernel.instances(text))
     node.lab.watch.until(found, 10, "all instances master or faulty")
     next_adverts(node, all_heard(node, text))
-    pictures = [kernel.state(node)]
+    snapshots = [kernel.state(node)]
 
     def stays():
-        pictures.append(kernel.state(node))
-        return pictures[-1] == pictures[-2]
+        snapshots.append(kernel.state(node))
+        return snapshots[-1] == snapshots[-2]
     node.lab.watch.until(stays, 5, "the kernel at rest")
-    return pictures[-1]
+    return snapshots[-1]
 
 
 def next_adverts(node, enough):
@@ -75,29 +75,30 @@ def all_heard(node, text):
 def reference(node, text):
     """Returns the state after a start, and checks that a reload of the same file changes nothing and is silent."""
     node.start(text)
-    picture = wait_settled(node, text)
+    snapshot = wait_settled(node, text)
     heard = all_heard(node, text)
-    said = next_adverts(node, heard)
+    adverts = next_adverts(node, heard)
     events = kernel.Events(node, node.lab.watch)
     reload(node, text)
-    assert next_adverts(node, heard) == said
+    assert next_adverts(node, heard) == adverts
     assert events.count == 0 and node.lab.capture.announcements() == []
-    assert kernel.difference(kernel.state(node), picture) == {}
+    assert kernel.difference(kernel.state(node), snapshot) == {}
     events.close()
     node.daemon.stop()
-    return picture, said
+    return snapshot, adverts
 
 
 def arrive(node, text, wanted):
     """Reloads, and waits for what a start would have brought about."""
-    picture, said = wanted
+    snapshot, adverts = wanted
     reload(node, text)
-    kernel.wait_state(node, picture)
-    next_adverts(node, lambda found: found == said)
+    kernel.wait_state(node, snapshot)
+    next_adverts(node, lambda found: found == adverts)
 
 
 @pytest.mark.parametrize("subject", WALKS)
-def test_pain_reload_a_reload_ends_where_a_start_would(host, subject):
+@pytest.mark.known_problem("reload")
+def test_a_reload_ends_where_a_start_would(host, subject):
     """Reloads from the first configuration to each other one, on to the next, and back to the first."""
     texts = WALKS[subject]
     clean = kernel.state(host)
@@ -112,6 +113,6 @@ def test_pain_reload_a_reload_ends_where_a_start_would(host, subject):
         for step in (at, (at + 1) % len(texts), 0):
             arrive(host, texts[step], after_start[step])
     assert host.daemon.processes() == processes, "nothing had to be restarted"
-    assert not host.daemon.said("removed by another process|cannot (set|remove)")
+    assert not host.daemon.logged("removed by another process|cannot (set|remove)")
     assert host.daemon.stop() == 0
     assert kernel.difference(kernel.state(host), clean) == {}

@@ -28,9 +28,9 @@ def master(node):
 
 def reload(node, text=None, answer="Reload complete"):
     """Returns when the daemon has logged `answer`."""
-    said = sum(answer in line for line in node.daemon.log)
+    count_before = sum(answer in line for line in node.daemon.log)
     node.reload(text)
-    node.lab.watch.until(lambda: sum(answer in line for line in node.daemon.log) > said, 5, answer)
+    node.lab.watch.until(lambda: sum(answer in line for line in node.daemon.log) > count_before, 5, answer)
 
 
 def changes(node):
@@ -46,7 +46,8 @@ def advertised(node):
 
 
 @pytest.mark.alone
-def test_pain_reload_reload_of_an_unchanged_file_changes_and_sends_nothing(master, slack):
+@pytest.mark.known_problem("reload")
+def test_reload_of_an_unchanged_file_changes_and_sends_nothing(master, slack):
     master.lab.wait_adverts(5)
     reload(master)
     master.lab.wait_adverts(5)
@@ -134,7 +135,7 @@ def test_a_master_stays_when_unicast_src_ip_is_added_or_removed(node):
 ), ids=("no such keyword", "no end", "misspelt", "out of range", "no address", "no interface"))
 def test_a_file_with_errors_leaves_the_running_configuration(master, text):
     reload(master, text, answer="; the running ")
-    master.daemon.wait_said("Reload (refused|failed): .*; the running (one|configuration) stays")
+    master.daemon.wait_logged("Reload (refused|failed): .*; the running (one|configuration) stays")
     master.lab.wait_adverts(5)
     assert changes(master) == [] and announced(master) == set()
     assert {advert.priority for advert in master.lab.capture.adverts()} == {100}
@@ -160,7 +161,7 @@ def test_a_harmless_invalid_line_is_skipped(subject, line):
 def test_a_missing_file_leaves_the_running_configuration(master):
     master.run("rm", "/run/lab/keepalived.conf")
     master.daemon.reload()
-    master.daemon.wait_said("Reload (refused|failed)")
+    master.daemon.wait_logged("Reload (refused|failed)")
     master.lab.wait_adverts(5)
     assert changes(master) == [] and master.daemon.states() == ["BACKUP", "MASTER"]
 

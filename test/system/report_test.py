@@ -52,7 +52,7 @@ def test_a_report_after_a_handover_replays(lab, binaries, node):
     old.wait_state("MASTER")
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
-    node.start(text, options=HANDOVER).wait_said("goes on as MASTER")
+    node.start(text, options=HANDOVER).wait_logged("goes on as MASTER")
     lab.watch.until(lambda: "INIT -> MASTER" in ctl(node, "events")[1], 10, "the parent has the event")
     report(node)
     replayed = replay(binaries, node)
@@ -105,11 +105,11 @@ def test_a_secret_that_stands_in_place_of_a_program_is_shown_nowhere(node):
     commands = (f'"TOKEN={SECRET} true"', f'"TOKEN=a/{SECRET} true"', f"\"'/bin/true -p {SECRET}'\"", f'"TOKEN={SECRET} true" nemo')
     keywords = ("notify_master", "notify_backup", "notify_fault", "notify_stop")
     daemon = started(node, config.pair(config.V3, 1, 200, *map(" ".join, zip(keywords, commands))))
-    assert daemon.said(r"^Cannot find script TOKEN=\.\.\. in path") and daemon.said(r"^Script /bin/true \.\.\. cannot be accessed")
+    assert daemon.logged(r"^Cannot find script TOKEN=\.\.\. in path") and daemon.logged(r"^Script /bin/true \.\.\. cannot be accessed")
     for command in (("health",), ("show", "--json"), ("check", CONFIG), ("reload", "--dry-run"), ("reload",), ("report", "-")):
         _, output, error = ctl(node, *command)
         assert output + error and SECRET not in output + error, command
-    assert not daemon.said(SECRET)
+    assert not daemon.logged(SECRET)
 
 
 def test_a_full_disk_leaves_no_partial_report(node):

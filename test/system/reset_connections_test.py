@@ -129,12 +129,12 @@ def test_a_failover_resets_a_thousand_idle_connections_within_a_second(site, pro
     arp_senders = site.tap_arp()
     begun = time.monotonic()
     text = site.ctl("failover")
-    site.lab.watch.look(lambda: ended(idle) == 1000, 5, "all clients are reset", pause=0.01)
+    site.lab.watch.poll(lambda: ended(idle) == 1000, 5, "all clients are reset", pause=0.01)
     measured = time.monotonic() - begun
     assert re.fullmatch(r"VI_1: \S+ is master now \(100\), after \S+ s; 1000 connections were reset\n", text)
     assert idle[0].getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) == errno.ECONNRESET
     assert ended(others) == 0 and VIP not in arp_senders() and site.is_restored()
-    site.master.daemon.wait_said(rf"\(VI_1\) reset 1000 connections to {vip}, which is at {protocol.address(2)} now")
+    site.master.daemon.wait_logged(rf"\(VI_1\) reset 1000 connections to {vip}, which is at {protocol.address(2)} now")
     assert re.search(r'^keepalived_connections_reset_total\{iname="VI_1".*\} 1000$', site.ctl("metrics"), re.MULTILINE)
     assert measured < 1 * slack
 
@@ -156,7 +156,7 @@ def test_the_login_that_gives_the_command_is_not_reset(site, protocol, words):
     # Like sudo, `env -i` keeps the variable from the command.
     text = site.master.run("env", variable, "sh", "-c", f"env -i {CTL} {words} && echo next")
     assert text.splitlines()[0].endswith("; 1 connection was reset") and text.endswith("\nnext\n")
-    site.lab.watch.look(lambda: ended([other]), 5, "the other client is reset")
+    site.lab.watch.poll(lambda: ended([other]), 5, "the other client is reset")
     assert f":{login.getsockname()[1]}" in site.master.run("ss", "-Htn", "state", "established")
 
 
@@ -168,8 +168,8 @@ def test_a_client_without_a_route_is_not_reported_as_reset(site, protocol, vip, 
     stranded, reached = site.connect(vip, 2), site.connect(protocol.virtual_address)
     (outcome,) = json.loads(site.ctl("--json", "failover"))["outcomes"]
     assert (outcome["reset"], outcome["not_reset"]) == (1, 2)
-    site.master.daemon.wait_said(f"ended 2 connections to {vip} on this host only")
-    site.lab.watch.look(lambda: ended(reached), 5, "the client with a route is reset")
+    site.master.daemon.wait_logged(f"ended 2 connections to {vip} on this host only")
+    site.lab.watch.poll(lambda: ended(reached), 5, "the client with a route is reset")
     assert ended(stranded) == 0
     assert re.search(r"^keepalived_connections_reset_total.* 1$", site.ctl("metrics"), re.MULTILINE)
 
@@ -199,7 +199,7 @@ def test_with_read_only_sysctls_only_clients_on_the_host_are_reset(site):
     site.start()
     remote, local = site.connect(), site.connect(node=site.master)
     assert "; 1 connection was reset; 1 connection was ended on this host only" in site.ctl("failover")
-    site.master.daemon.wait_said("clients on other hosts get no reset: .*arp_announce: Read-only file system")
+    site.master.daemon.wait_logged("clients on other hosts get no reset: .*arp_announce: Read-only file system")
     assert (ended(remote), ended(local)) == (0, 1) and site.is_restored()
 
 
@@ -215,7 +215,7 @@ def test_a_process_killed_during_a_reset_attracts_no_client_and_its_successor_cl
     try:
         site.backup.reload(config.pair(IPV4, 2, 250))
         master.wait_lacks(VIP)
-        site.lab.watch.look(lambda: VIP in master.run("ip", "route", "show", "table", "local"), 10, "the local route")
+        site.lab.watch.poll(lambda: VIP in master.run("ip", "route", "show", "table", "local"), 10, "the local route")
         arp_senders = site.tap_arp()
         site.client.run("ip", "neigh", "flush", "all")
         with pytest.raises(ConnectionRefusedError):
@@ -223,6 +223,6 @@ def test_a_process_killed_during_a_reset_attracts_no_client_and_its_successor_cl
         assert VIP not in arp_senders() and not site.is_restored()
     finally:
         master.daemon.thaw()
-    master.daemon.wait_said(f"Removed the local route to {VIP}")
-    site.lab.watch.look(site.is_restored, 10, "the route is removed and the sysctls are restored")
+    master.daemon.wait_logged(f"Removed the local route to {VIP}")
+    site.lab.watch.poll(site.is_restored, 10, "the route is removed and the sysctls are restored")
     assert "10.9.0.200" in master.run("ip", "route", "show", "table", "local")

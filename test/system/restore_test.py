@@ -27,7 +27,8 @@ def wait_restored(node, times):
     node.lab.watch.until(added, 2, f"restored {times} times")
 
 
-def test_pain_removal_a_removed_address_comes_back_at_once_without_an_election(master):
+@pytest.mark.known_problem("removal")
+def test_a_removed_address_comes_back_at_once_without_an_election(master):
     remove(master)
     wait_restored(master, 1)
     lost, back = master.addresses.changes[-2:]
@@ -46,7 +47,7 @@ def test_an_address_removed_three_times_in_ten_seconds_makes_us_step_down(master
     remove(master)
     master.lab.watch.until(lambda: 0 in {advert.priority for advert in master.lab.capture.adverts()}, 2,
                            "the resignation")
-    master.daemon.wait_said("Entering BACKUP STATE.*", 2)
+    master.daemon.wait_logged("Entering BACKUP STATE.*", 2)
     master.lab.watch.until(lambda: master.daemon.states()[2:] == ["BACKUP", "MASTER"], 5, "another election")
 
 
@@ -66,17 +67,18 @@ def test_link_down_is_a_fault_at_once_and_link_up_recovers(subject):
     subject.cut()
     subject.daemon.wait_state("FAULT", 1)
     subject.wait_lacks(ADDRESS, 1)
-    subject.mend()
+    subject.reconnect()
     subject.wait_holds(ADDRESS)
     subject.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"])
 
 
-def test_pain_fault_a_flapping_link_ends_in_the_right_state(node):
+@pytest.mark.known_problem("fault")
+def test_a_flapping_link_ends_in_the_right_state(node):
     node.start(config.pair(config.V3, 1, 100))
     node.wait_holds(ADDRESS)
     for _ in range(10):
         node.cut()
-        node.mend()
+        node.reconnect()
     node.lab.watch.until(lambda: node.daemon.states()[-1] == "MASTER" and node.holds(ADDRESS), 5, "master again")
     states = node.daemon.states()
     assert all(earlier != later for earlier, later in itertools.pairwise(states))
@@ -85,6 +87,6 @@ def test_pain_fault_a_flapping_link_ends_in_the_right_state(node):
 def test_an_interface_without_address_is_a_fault_until_it_has_one(subject):
     subject.run("ip", "address", "flush", *DEVICE)
     subject.start(config.pair(config.V3, 1, 100))
-    subject.daemon.wait_said(r"\(VI_1\) [Ee]ntering FAULT")
+    subject.daemon.wait_logged(r"\(VI_1\) [Ee]ntering FAULT")
     subject.run("ip", "address", "add", "10.9.0.1/24", *DEVICE)
     subject.wait_holds(ADDRESS)

@@ -87,8 +87,8 @@ def test_names_are_looked_up_in_the_configuration_of_a_stopped_daemon(node):
     text = "instance blue\n" + MASTER + config.block("vrrp_sync_group G", config.block("group", "VI_1"))
     node.namespace.write(CONF, text)
     for words in (("G",), ("H", "--config", CONF)):
-        status, said = ctl(node, "maintenance", "on", *words)
-        assert status == 2 and "--config" in said
+        status, output = ctl(node, "maintenance", "on", *words)
+        assert status == 2 and "--config" in output
     assert ctl(node, "maintenance", "on", "G", "--config", CONF) == (
         0, "keepalived is not running: VI_1 will be in maintenance when it starts\n")
     node.start(text).wait_state("FAULT")

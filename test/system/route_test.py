@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from lab import config, incumbent
+from lab import config, keepalived
 
 ADDRESS = "10.9.0.100/24"
 ROUTES = {
@@ -93,7 +93,7 @@ def compare(lab, binaries, block, lines, untidy=()):
 @pytest.mark.parametrize("lines", ROUTES.values(), ids=ROUTES)
 def test_routes_are_those_of_keepalived(lab, binaries, lines):
     # keepalived 2.3.3 does not remove all of these routes when it stops.
-    stay = lines in (ROUTES["untracked"], ROUTES["IPv6"]) and incumbent.is_2_3(binaries)
+    stay = lines in (ROUTES["untracked"], ROUTES["IPv6"]) and keepalived.is_2_3(binaries)
     compare(lab, binaries, "virtual_routes", lines, untidy=("keepalived",) if stay else ())
 
 
@@ -109,20 +109,22 @@ def master(node, *blocks):
     node.lab.wait_adverts(2)
 
 
-def test_pain_removal_a_removed_route_comes_back_without_an_election(node):
+@pytest.mark.known_problem("removal")
+def test_a_removed_route_comes_back_without_an_election(node):
     master(node, config.block("virtual_routes", "10.20.0.0/16 via 10.9.0.3 dev eth0"))
     before = present(node)
     node.run("ip", "route", "delete", "10.20.0.0/16")
-    node.daemon.wait_said("route 10.20.0.0/16 .* restoring it", 2)
+    node.daemon.wait_logged("route 10.20.0.0/16 .* restoring it", 2)
     assert present(node) == before
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_pain_removal_a_removed_rule_comes_back_without_an_election(node):
+@pytest.mark.known_problem("removal")
+def test_a_removed_rule_comes_back_without_an_election(node):
     master(node, config.block("virtual_rules", "from 10.4.0.0/16 table 9 preference 514"))
     before = present(node)
     node.run("ip", "rule", "delete", "preference", "514")
-    node.daemon.wait_said("rule 514 .* restoring it", 2)
+    node.daemon.wait_logged("rule 514 .* restoring it", 2)
     assert present(node) == before
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
@@ -169,4 +171,4 @@ def test_promote_secondaries_holds_while_the_daemon_runs(subject):
 
 def test_a_line_with_an_unknown_name_is_reported_and_skipped(node):
     master(node, config.block("virtual_routes", "10.24.0.0/16 dev eth0 table nonsense"))
-    node.daemon.wait_said(r"\(VI_1\) route 10.24.0.0/16 dev eth0: there is no routing table nonsense; left out")
+    node.daemon.wait_logged(r"\(VI_1\) route 10.24.0.0/16 dev eth0: there is no routing table nonsense; left out")

@@ -36,7 +36,7 @@ def words(node, path):
 
 
 def wait_notified(node, *states):
-    node.lab.watch.look(lambda: words(node, NOTIFIED) == list(states), 10, f"the notifications {states}")
+    node.lab.watch.poll(lambda: words(node, NOTIFIED) == list(states), 10, f"the notifications {states}")
 
 
 @contextlib.contextmanager
@@ -54,13 +54,13 @@ def test_a_shortage_is_no_verdict_and_the_notify_script_runs_after_it(ours):
     ours.start(tracking("local"))
     wait_notified(ours, "BACKUP", "MASTER")
     with no_descriptors(ours):
-        ours.daemon.wait_said("Track script local cannot be started for now")
+        ours.daemon.wait_logged("Track script local cannot be started for now")
         ours.lab.watch.observe(2)
         assert ours.daemon.states() == ["BACKUP", "MASTER"]
         ours.cut()
-        ours.daemon.wait_said("cannot run notify script .* for now")
+        ours.daemon.wait_logged("cannot run notify script .* for now")
     wait_notified(ours, "BACKUP", "MASTER", "FAULT")
-    ours.daemon.wait_said("Track script local runs again")
+    ours.daemon.wait_logged("Track script local runs again")
     assert sum("Track script local cannot" in line for line in ours.daemon.log) == 1
 
 
@@ -68,9 +68,9 @@ def test_a_script_that_hangs_in_its_exec_delays_neither_other_scripts_nor_the_st
     with ours.namespace.lease(HANGING):
         ours.start(tracking("hanging weight -1", "local"))
         ours.wait_holds(ADDRESS)
-        ours.daemon.wait_said(r"VRRP_Script\(hanging\) timed_out")
+        ours.daemon.wait_logged(r"VRRP_Script\(hanging\) timed_out")
         before = len(words(ours, RUNS))
-        ours.lab.watch.look(lambda: len(words(ours, RUNS)) >= before + 3, 6, "three more runs")
+        ours.lab.watch.poll(lambda: len(words(ours, RUNS)) >= before + 3, 6, "three more runs")
         assert ours.daemon.states() == ["BACKUP", "MASTER"]
         began = time.monotonic()
         assert ours.daemon.stop() == 0
@@ -94,9 +94,9 @@ def test_a_process_that_has_never_run_does_not_block_the_next_run_of_its_script(
                "-p", str(ours.daemon.child())]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
         try:
-            if "attached" not in (said := tracer.stderr.readline()):
-                pytest.skip(f"ptrace is impossible here: {said.strip()}")
-            ours.lab.watch.look(lambda: trace.read_text().count("setpgid(") > 1, 15, "the next run", 0.1)
+            if "attached" not in (first_line := tracer.stderr.readline()):
+                pytest.skip(f"ptrace is impossible here: {first_line.strip()}")
+            ours.lab.watch.poll(lambda: trace.read_text().count("setpgid(") > 1, 15, "the next run", 0.1)
         finally:
             tracer.kill()
     ours.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"], 15)

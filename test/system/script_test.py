@@ -151,7 +151,7 @@ def test_a_script_that_cannot_run_is_reported_and_disabled(subject, command, mes
     set_health(subject, True)
     subject.start(tracking(command=f'"{command}"'))
     subject.wait_holds(ADDRESS)
-    assert subject.daemon.said(message), subject.daemon.log
+    assert subject.daemon.logged(message), subject.daemon.log
 
 
 @pytest.mark.parametrize("secured", (True, False))
@@ -160,8 +160,8 @@ def test_an_unsafe_script_is_run_only_without_script_security(subject, secured):
     security = ("script_user root", *(("enable_script_security",) if secured else ()))
     subject.start(tracking("weight -20", command='"/run/lab/unsafe"', globals_=security))
     wait_priority(subject, 100 if secured else 80)
-    assert subject.daemon.said("Unsafe permissions found for script '/run/lab/unsafe'" +
-                               (" - disabling" if secured else r"\."))
+    assert subject.daemon.logged("Unsafe permissions found for script '/run/lab/unsafe'" +
+                                 (" - disabling" if secured else r"\."))
 
 
 def test_a_script_below_bin_is_safe_on_a_merged_usr_system(node):
@@ -183,4 +183,4 @@ def test_a_script_runs_as_its_user(subject):
 
 def test_the_log_explains_exit_status_127(node):
     node.start(tracking(command="\"/bin/sh -c no-such-command\""))
-    node.daemon.wait_said("Track script chk: exit status 127 .a command in the script was not found")
+    node.daemon.wait_logged("Track script chk: exit status 127 .a command in the script was not found")

@@ -55,8 +55,8 @@ def test_a_drained_server_stays_so_until_it_is_ready(balancing):
     assert say(balancing, "drain", SERVICE, ONE) == (0, f"[127.0.1.1]:tcp:8001 of {NAME}: drain\n", "")
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == DRAINED
     assert re.search(r" drain +0 .*keepalivedctl, root", shown(balancing))
-    status, said, _ = ctl(balancing.node, "health")
-    assert status == 1 and "1 server is draining" in said
+    status, output, _ = ctl(balancing.node, "health")
+    assert status == 1 and "1 server is draining" in output
     balancing.reload(TEXT.replace("retry 0", "retry 1"))
     balancing.stays(DRAINED, 1)
     os.kill(balancing.node.daemon.child("Healthcheck"), signal.SIGKILL)
@@ -89,9 +89,9 @@ def test_a_reload_that_removes_a_server_drops_its_override(balancing):
 def test_two_people_cannot_take_both_servers_away(balancing):
     orders = [subprocess.Popen(balancing.node.namespace.command(CTL, "server", "drain", SERVICE, one),
                                stderr=subprocess.PIPE, text=True) for one in (ONE, TWO)]
-    said = [order.communicate(timeout=30)[1] for order in orders]
+    output = [order.communicate(timeout=30)[1] for order in orders]
     assert sorted(order.returncode for order in orders) == [0, 1]
-    assert f"{NAME} would lose its quorum without" in "".join(said)
+    assert f"{NAME} would lose its quorum without" in "".join(output)
     assert sorted(balancing.kernel.servers("tcp 192.0.2.1:80").values()) == [0, 1]
     for one in (ONE, TWO):
         assert say(balancing, "drain", SERVICE, one, "--force")[0] == 0
@@ -120,7 +120,7 @@ def test_missing_permission_and_a_missing_daemon_are_reported(balancing):
 
 def test_debians_keepalived_accepts_no_commands(lab, binaries):
     node = lab.node("a", binaries["keepalived"], binds={CTL: ctl_beside(binaries["ours"])})
-    node.start("").wait_said("Starting Keepalived")
+    node.start("").wait_logged("Starting Keepalived")
     status, _, error = ctl(node, "server", "drain", SERVICE, ONE)
     assert status == 3 and "it is an older one or Debian's" in error
 
@@ -172,8 +172,8 @@ def test_a_client_that_dies_while_it_waits_changes_nothing(balancing):
 
 
 def test_json_output_has_the_same_result(balancing):
-    status, said, _ = say(balancing, "drain", SERVICE, ONE, "--json")
-    told = json.loads(said)
+    status, output, _ = say(balancing, "drain", SERVICE, ONE, "--json")
+    told = json.loads(output)
     assert status == 0 and (told["service"], told["state"], told["by"], told["changed"]) == (NAME, "drain", "root", True)
     (listed,) = json.loads(ctl(balancing.node, "servers", "--json")[1])
     assert [server.get("order", {}).get("state") for server in listed["servers"]] == ["drain", None]

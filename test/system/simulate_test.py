@@ -9,7 +9,7 @@ import tempfile
 import time
 
 import pytest
-from cluster_mishaps import Cluster
+from cluster_failures import Cluster
 from cluster_setups import SETUPS
 from conftest import ROOT
 
@@ -24,15 +24,15 @@ def program(daemon):
 
 
 @functools.cache
-def foreseen(daemon, name):
+def forecasts_by_event(daemon, name):
     """Returns the forecast by event."""
     setup = SETUPS[name]
     with tempfile.TemporaryDirectory() as folder:
         files = [pathlib.Path(folder) / f"{node}.conf" for node in setup.nodes]
         for number, file in enumerate(files, 1):
             file.write_text(setup.file(number))
-        told = json.loads(subprocess.run([program(daemon), "simulate", "--json", *files], check=True, capture_output=True).stdout)
-    (cluster,) = told["clusters"]
+        forecast = json.loads(subprocess.run([program(daemon), "simulate", "--json", *files], check=True, capture_output=True).stdout)
+    (cluster,) = forecast["clusters"]
     assert cluster["succession"] == list(setup.nodes)
     return {event["event"]: event for event in cluster["events"]}
 
@@ -55,44 +55,44 @@ def cases():
                                    id=f"{name}-{event.replace(' ', '_')}-{kind}")
 
 
-def foreseen_of(kind, name, event, told):
+def adjusted_forecast(kind, name, event, forecast):
     """Adjusts the forecast where keepalived behaves differently (contrib/docs/differences.md)."""
     if kind == "ours":
-        return told
+        return forecast
     if "is stopped" in event:  # Its addresses go at once.
-        return {**told, "nobody": told["after"]}
+        return {**forecast, "nobody": forecast["after"]}
     if (name, event) == ("nopreempt", "a stands still for 10 s"):  # The former master continues as master.
-        return {**told, "masters": [[["b"], ["a"]]]}
+        return {**forecast, "masters": [[["b"], ["a"]]]}
     if (name, event) == ("watchful", "a stands still for 10 s"):  # A session that was not read in time ends: one more election.
-        return {**told, "nobody": [2 * limit for limit in told["nobody"]]}
-    return told
+        return {**forecast, "nobody": [2 * limit for limit in forecast["nobody"]]}
+    return forecast
 
 
-def compare(seen, told, slack):
+def compare(seen, forecast, slack):
     """Compares each column of the forecast with the measurement."""
-    assert seen.masters in told["masters"]
+    assert seen.masters in forecast["masters"]
     for column in ("after", "nobody", "two"):
-        took, span = getattr(seen, column), told[column]
+        took, span = getattr(seen, column), forecast[column]
         if span is None:
             assert took is None, column
-        elif column != "nobody" or not told["nobody_until_mended"]:
+        elif column != "nobody" or not forecast["nobody_until_mended"]:
             assert span[0] - ROOM * slack <= took <= span[1] + seen.leeway + ROOM * slack, column
 
 
 @pytest.mark.parametrize("name", SETUPS)
 def test_the_forecast_has_every_expected_event(binaries, name):
-    assert list(foreseen(binaries["ours"], name)) == list(SETUPS[name].events)
+    assert list(forecasts_by_event(binaries["ours"], name)) == list(SETUPS[name].events)
 
 
 @pytest.mark.parametrize("name, event, kind, part", cases())
 def test_real_nodes_behave_as_forecast(lab, binaries, name, event, kind, part, slack):
-    all_told = foreseen(binaries["ours"], name)
-    told = foreseen_of(kind, name, event, all_told[event])
+    forecasts = forecasts_by_event(binaries["ours"], name)
+    forecast = adjusted_forecast(kind, name, event, forecasts[event])
     cluster = Cluster(lab, kind, binaries[kind], program(binaries["ours"]), SETUPS[name], slack)
     cluster.begin()
-    for seen in cluster.live_through(event, {**all_told, event: told}, part):
-        print(name, kind, event, "foreseen", *(told[key] for key in ("masters", "after", "nobody", "two")), seen, sep="; ")
-        compare(seen, told, slack)
+    for seen in cluster.run_and_measure(event, {**forecasts, event: forecast}, part):
+        print(name, kind, event, "foreseen", *(forecast[key] for key in ("masters", "after", "nobody", "two")), seen, sep="; ")
+        compare(seen, forecast, slack)
 
 
 @pytest.mark.alone
@@ -107,9 +107,9 @@ def test_forty_routers_on_three_nodes_are_simulated_quickly(binaries, slack, tmp
         file.write_text(config.whole(check, *routers, version=2, globals_=("script_user root", "enable_script_security")))
     for limit, command in ((0.3, (binaries["ours"], "--check")), (3, (program(binaries["ours"]), "simulate"))):
         begun = time.monotonic()
-        told = subprocess.run([*command, *files], check=True, capture_output=True, text=True).stdout
+        forecast = subprocess.run([*command, *files], check=True, capture_output=True, text=True).stdout
         assert time.monotonic() - begun < limit * slack
-    assert told.count("NEW MASTER") == 40
+    assert forecast.count("NEW MASTER") == 40
 
 
 def test_the_picture_in_the_documents_is_up_to_date(binaries, tmp_path):

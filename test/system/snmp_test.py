@@ -6,8 +6,8 @@ import socket
 
 import pytest
 
-from snmp_site import EVERYTHING
-from lab import config, incumbent, oracle
+from snmp_config import EVERYTHING
+from lab import config, keepalived, oracle
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp
 
@@ -74,7 +74,7 @@ def test_values_and_traps_match_keepalived(binaries, text, addresses):
     for kind in ("keepalived", "ours"):
         with Laboratory() as lab:
             seen[kind] = live(lab, binaries[kind], text, addresses)
-    if incumbent.is_2_3(binaries):
+    if keepalived.is_2_3(binaries):
         walks = seen["keepalived"][0]
         walks[KEEPALIVED] = {name: value for name, value in walks[KEEPALIVED].items() if not re.match(ADDED_BY_2_3, name)}
         walks[KEEPALIVED] |= RECIPIENTS if text == WHOLE else ROUTE_IS_SET
@@ -97,7 +97,7 @@ def test_a_master_agent_that_comes_late_is_found(node):
 
 def test_a_missing_master_agent_is_logged_without_mib_messages(node):
     node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=ENABLE))
-    node.daemon.wait_said("Failed to connect to the agentx master agent")
+    node.daemon.wait_logged("Failed to connect to the agentx master agent")
     assert not [line for line in node.daemon.log if "MIB" in line]
 
 
@@ -121,7 +121,7 @@ def test_a_reload_can_disable_snmp_but_not_change_it(node):
         snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
         assert snmp.walk(RFC6527) == {}
         node.reload(text.replace("enable_snmp_vrrp", "enable_snmp_rfc").replace("priority 100", "priority 101"))
-        node.daemon.wait_said("SNMP: the enabled MIBs and the socket can only be changed by a restart")
+        node.daemon.wait_logged("SNMP: the enabled MIBs and the socket can only be changed by a restart")
         snmp.wait_for("2.3.1.7.1", "INTEGER: 101")
         node.reload(text.replace("enable_snmp_vrrp", ""))
         node.lab.watch.until(lambda: snmp.walk(KEEPALIVED) == {}, 20, "SNMP is silent")

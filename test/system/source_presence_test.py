@@ -99,8 +99,8 @@ def test_check_accepts_a_static_address_as_the_source(node):
 
 
 def test_check_predicts_no_fault_without_unicast_peers(node):
-    said = check(node, config.pair(config.V3, 1, 100, "unicast_src_ip 10.8.1.2"))
-    assert "unicast-without-peers" in said and "foreign-source" not in said
+    output = check(node, config.pair(config.V3, 1, 100, "unicast_src_ip 10.8.1.2"))
+    assert "unicast-without-peers" in output and "foreign-source" not in output
 
 
 @pytest.mark.parametrize("static", (False, True), ids=("added again", "static"))

@@ -22,7 +22,7 @@ def hand_over(node, text):
     old = node.daemon
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
-    node.start(text, options=HANDOVER).wait_said("Startup complete")
+    node.start(text, options=HANDOVER).wait_logged("Startup complete")
     old.wait_exit()
 
 
@@ -46,10 +46,10 @@ def test_a_unicast_node_with_a_new_mac_address_stays_backup(lab, binaries, proto
 def test_neither_a_reload_nor_a_handover_announces_the_source(lab, node, peer, protocol):
     peer.start(config.pair(protocol, 2, 200))
     peer.wait_holds(protocol.virtual_address)
-    node.start(config.pair(protocol, 1, 100), options=HANDOVER).wait_said("Startup complete")
+    node.start(config.pair(protocol, 1, 100), options=HANDOVER).wait_logged("Startup complete")
     lab.watch.until(lambda: announced(node, protocol), 10, "the announcement of the start")
     node.reload(config.pair(protocol, 1, 90))
-    node.daemon.wait_said("Reload complete")
+    node.daemon.wait_logged("Reload complete")
     hand_over(node, config.pair(protocol, 1, 90))
     lab.wait_adverts(5, "b")
     assert len(announced(node, protocol)) == 1

@@ -50,7 +50,7 @@ def page(node):
 
 def started(node, text=MASTER, **how):
     daemon = node.start(text, **how)
-    daemon.wait_said("Startup complete")
+    daemon.wait_logged("Startup complete")
     return daemon
 
 
@@ -177,7 +177,7 @@ def test_debians_keepalived_is_recognized(lab, binaries):
     assert status == 3 and "an older one or Debian's" in output
     status, output, _ = ctl(node, "reload")
     assert status == 0 and "sent SIGHUP to keepalived" in output
-    node.daemon.wait_said("Reloading")
+    node.daemon.wait_logged("Reloading")
 
 
 def test_a_thousand_clients_that_never_read_delay_nothing(node):
@@ -224,8 +224,8 @@ def test_a_reload_refuses_any_new_error_unless_it_is_forced(lab, node):
         status, _, error = ctl(node, *words)
         assert status == 1 and "--force" in error
     assert ctl(node, "reload", "--dry-run", "--force")[0] == 0
-    status, said, error = ctl(node, "reload", "--force")
-    assert (status, said) == (0, "reloaded\n") and "garp_interval" in error
+    status, output, error = ctl(node, "reload", "--force")
+    assert (status, output) == (0, "reloaded\n") and "garp_interval" in error
     lab.watch.until(lambda: page(node)["instances"][0]["priority"]["base"] == 210, 5, "the new priority")
     assert ctl(node, "health")[0] == 1 and "the running configuration has 1 error" in ctl(node, "health")[1]
     node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210))
@@ -256,7 +256,7 @@ def test_a_reload_never_reaches_another_daemon(node):
     started(node)
     done = subprocess.run(node.namespace.command("env", "MAINPID=1", CTL, "reload"), capture_output=True, text=True, timeout=60)
     assert (done.returncode, done.stderr) == (3, "keepalivedctl: keepalived is not running\n")
-    assert node.daemon.said("Reloading") is None
+    assert node.daemon.logged("Reloading") is None
 
 
 @pytest.mark.parametrize("who, answered", (("root", False), ("off", False), ("daemon", False), ("all", True)))
@@ -276,7 +276,7 @@ def test_daemons_with_a_pid_file_of_their_own_have_sockets_beside_it(node):
 def test_a_path_too_long_for_a_socket_is_logged_and_the_daemon_runs(node):
     long = "/run/lab/" + "x" * 100 + ".pid"
     daemon = started(node, options=(*OPTIONS, "-p", long))
-    daemon.wait_said("keepalivedctl cannot query this daemon: .*File name too long")
+    daemon.wait_logged("keepalivedctl cannot query this daemon: .*File name too long")
     daemon.wait_state("MASTER")
 
 

@@ -70,7 +70,7 @@ def test_a_child_that_keeps_dying_is_restarted_with_backoff(subject):
     for delay in (0, 1, 2):
         daemon.wait_states(["BACKUP", "MASTER"] * (delay + 1), within=10)
         os.kill(daemon.child(), signal.SIGKILL)
-        daemon.wait_said(f"Restart of VRRP process delayed {delay} seconds")
+        daemon.wait_logged(f"Restart of VRRP process delayed {delay} seconds")
 
 
 def test_without_respawning_the_death_of_a_child_stops_the_daemon(subject):
@@ -78,7 +78,7 @@ def test_without_respawning_the_death_of_a_child_stops_the_daemon(subject):
     daemon.wait_state("MASTER")
     os.kill(daemon.child(), signal.SIGKILL)
     assert daemon.wait_exit() == 0
-    assert not daemon.said("Respawning")
+    assert not daemon.logged("Respawning")
 
 
 def test_a_child_that_does_not_stop_is_killed_after_the_timeout(node):
@@ -86,7 +86,7 @@ def test_a_child_that_does_not_stop_is_killed_after_the_timeout(node):
     daemon.wait_state("MASTER")
     os.kill(daemon.child(), signal.SIGSTOP)
     assert daemon.stop() == 0
-    assert daemon.said(r"VRRP child process\(\d+\) did not stop within 1 s: killed")
+    assert daemon.logged(r"VRRP child process\(\d+\) did not stop within 1 s: killed")
 
 
 def test_sigint_stops_unless_it_is_to_be_ignored(node):
@@ -95,7 +95,7 @@ def test_sigint_stops_unless_it_is_to_be_ignored(node):
     for process in (patient.pid, patient.child()):
         os.kill(process, signal.SIGINT)
     node.reload()
-    patient.wait_said("Reload complete")
+    patient.wait_logged("Reload complete")
     assert patient.stop() == 0
     ready = node.start(CONFIG)
     ready.wait_state("MASTER")
@@ -135,7 +135,7 @@ def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     manager.wait_heard("WATCHDOG=1", 3)
     hung = daemon.child()
     os.kill(hung, signal.SIGSTOP)
-    daemon.wait_said(r"VRRP child process\(\d+\) has not answered for 0.9 s: killed")
+    daemon.wait_logged(r"VRRP child process\(\d+\) has not answered for 0.9 s: killed")
     daemon.wait_states(["BACKUP", "MASTER"] * 2, within=10)
     assert daemon.child() != hung
     assert daemon.stop() == 0

@@ -5,9 +5,9 @@ from lab.laboratory import Laboratory
 
 
 def test_a_laboratory_changes_nothing_outside(binaries):
-    before = traces.picture()
+    before = traces.snapshot()
     with Laboratory() as lab:
         node = lab.node("a", binaries["ours"])
         assert "disable_ipv6 = 1" in lab.network.namespace.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
         assert "disable_ipv6 = 0" in node.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
-    assert not traces.difference(before, traces.picture())
+    assert not traces.difference(before, traces.snapshot())

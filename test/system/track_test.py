@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab import config, incumbent
+from lab import config, keepalived
 
 NUMBER = "/run/lab/number"
 ADDRESS = config.V3.virtual_address
@@ -64,7 +64,7 @@ def test_an_out_of_range_number_changes_nothing(subject):
     write(subject, "4")
     wait_priority(subject, 104)
     write(subject, "99999999999")
-    subject.daemon.wait_said(f"Invalid number 99999999999 read from {NUMBER} - ignoring")
+    subject.daemon.wait_logged(f"Invalid number 99999999999 read from {NUMBER} - ignoring")
     subject.lab.wait_adverts(2)
     wait_priority(subject, 104)
 
@@ -103,17 +103,17 @@ def test_without_its_directory_a_file_is_not_tracked(request, subject, binaries)
     own = config.pair_instance(config.V3, 1, 100, config.block("track_file", "tf"))
     subject.start(config.whole(config.block("track_file tf", "file /run/nowhere/number", "weight 0"), own))
     subject.wait_holds(ADDRESS)
-    if request.node.callspec.params["subject"] == "keepalived" and incumbent.is_2_3(binaries):
-        assert subject.daemon.said(r"realpath\(\) error 2 .* for tf") and subject.daemon.said("track file tf not found, ignoring")
+    if request.node.callspec.params["subject"] == "keepalived" and keepalived.is_2_3(binaries):
+        assert subject.daemon.logged(r"realpath\(\) error 2 .* for tf") and subject.daemon.logged("track file tf not found, ignoring")
     else:
-        assert subject.daemon.said("Track file directory for tf does not exist - removing")
+        assert subject.daemon.logged("Track file directory for tf does not exist - removing")
 
 
 def test_a_file_system_without_inotify_is_refused(node):
     own = config.pair_instance(config.V3, 1, 100, config.block("track_file", "tf"))
     node.start(config.whole(config.block("track_file tf", "file /proc/loadavg", "weight 0"), own))
     node.wait_holds(ADDRESS)
-    assert node.daemon.said("Track file tf is not tracked: its file system does not support inotify")
+    assert node.daemon.logged("Track file tf is not tracked: its file system does not support inotify")
 
 
 def test_a_reload_changes_what_is_tracked(node):
@@ -144,7 +144,7 @@ def test_processes_are_counted_without_process_events(node):
     """A node is a container and receives no process events, so the daemon polls /proc."""
     node.start(tracking_process("process sleep 4711", "weight 10", "quorum 2"))
     wait_priority(node, 100)
-    assert node.daemon.said("looking at all processes every 1 s")
+    assert node.daemon.logged("looking at all processes every 1 s")
     pids = [sleeper(node, 4711) for _ in range(2)]
     sleeper(node, 4712)
     wait_priority(node, 110)
@@ -158,7 +158,7 @@ def test_a_process_that_must_run_is_a_fault_when_it_does_not(node):
     node.wait_holds(ADDRESS)
     node.run("kill", pid)
     node.daemon.wait_state("FAULT")
-    assert node.daemon.said(r"fault: tracked process \(tp\)")
+    assert node.daemon.logged(r"fault: tracked process \(tp\)")
 
 
 def test_too_few_processes_count_after_their_delay(node):
@@ -195,7 +195,7 @@ def test_a_virtual_mac_has_the_delays_of_its_base(subject):
     states = subject.daemon.states()
     subject.cut()
     subject.lab.watch.until(lambda: "NO-CARRIER" in subject.run("ip", "link", "show", "vrrp.51"), 5, "the carrier is lost")
-    subject.mend()
+    subject.reconnect()
     subject.lab.wait_adverts(2)
     assert subject.daemon.states() == states
     subject.cut()
@@ -209,7 +209,7 @@ def test_a_unicast_node_that_leaves_fault_announces_its_own_address(subject):
     subject.cut()
     subject.daemon.wait_state("FAULT")
     subject.lab.capture.clear()
-    subject.mend()
+    subject.reconnect()
     subject.lab.watch.until(lambda: subject.lab.capture.announcements("10.9.0.1"), 5, "the own address is announced")
 
 

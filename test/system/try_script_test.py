@@ -27,7 +27,7 @@ def start(node, body, *lines, others=()):
 
 
 def wait_for_file(node, name):
-    node.lab.watch.look(node.namespace.path(name).exists, 5, name)
+    node.lab.watch.poll(node.namespace.path(name).exists, 5, name)
 
 
 def test_a_try_runs_like_an_ordinary_run_and_does_not_count(node):
@@ -89,7 +89,7 @@ def test_a_try_never_overlaps_an_ordinary_run(node):
     assert [ctl(node, "try", "chk")[0] for _ in range(4)] == [0] * 4
     runs = node.namespace.path("/tmp/runs")
     before = len(runs.read_text())
-    node.lab.watch.look(lambda: len(runs.read_text()) > before + 1, 5, "the ordinary runs go on")
+    node.lab.watch.poll(lambda: len(runs.read_text()) > before + 1, 5, "the ordinary runs go on")
     assert "FAULT" not in node.daemon.states()
 
 
@@ -114,7 +114,7 @@ def test_try_says_why_a_script_does_not_run(node):
 
 def test_show_and_the_log_point_to_try(node):
     start(node, "no-such-command", "weight -10")
-    node.daemon.wait_said("exit status 127 .*'keepalivedctl try chk'")
+    node.daemon.wait_logged("exit status 127 .*'keepalivedctl try chk'")
     assert "'keepalivedctl try chk'" in ctl(node, "show")[1]
     assert "2: no-such-command: " in ctl(node, "try", "chk")[1]
     node.namespace.write(SCRIPT, "#!/bin/sh\n", mode=0o755)

@@ -34,27 +34,27 @@ def mail_server(connection):
 
 def test_a_page_is_shown_with_its_request_and_without_secrets(balancer):
     balancer.serve("127.0.1.1", PAGE)
-    status, said, _ = attempt(balancer, "HTTP_GET {\n url {\n path /health?token=sesame\n status_code 200\n }\n retry 2\n }")
+    status, output, _ = attempt(balancer, "HTTP_GET {\n url {\n path /health?token=sesame\n status_code 200\n }\n retry 2\n }")
     assert status == 1
-    assert "  > GET /health?... HTTP/1.0\n" in said and "  < HTTP/1.0 503 Sorry\n" in said and "  < later\n" in said
-    assert "fails after 0." in said and "503" in said and "3 in a row take the server down" in said
-    assert said.endswith("[127.0.1.1]:tcp:8001 of [192.0.2.1]:tcp:80: down\n") and "sesame" not in said
+    assert "  > GET /health?... HTTP/1.0\n" in output and "  < HTTP/1.0 503 Sorry\n" in output and "  < later\n" in output
+    assert "fails after 0." in output and "503" in output and "3 in a row take the server down" in output
+    assert output.endswith("[127.0.1.1]:tcp:8001 of [192.0.2.1]:tcp:80: down\n") and "sesame" not in output
 
 
 def test_a_mail_server_s_dialogue_is_shown(balancer):
     balancer.serve("127.0.1.1", mail_server)
-    status, said, _ = attempt(balancer, "SMTP_CHECK {\n helo_name me.example\n }")
+    status, output, _ = attempt(balancer, "SMTP_CHECK {\n helo_name me.example\n }")
     assert status == 0
-    assert said.index("  < 220 mail.example\n") < said.index("  > HELO me.example\n") < said.index("  < 250 well\n")
-    assert "succeeds after" in said
+    assert output.index("  < 220 mail.example\n") < output.index("  > HELO me.example\n") < output.index("  < 250 well\n")
+    assert "succeeds after" in output
 
 
 def test_a_connection_is_tried(balancer):
-    status, said, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }")
-    assert status == 1 and "connects to 127.0.1.1:8001, 2 s for each step\n" in said and "Connection refused" in said
+    status, output, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }")
+    assert status == 1 and "connects to 127.0.1.1:8001, 2 s for each step\n" in output and "Connection refused" in output
     balancer.serve("127.0.1.1")
-    status, said, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }", "--json")
-    told = json.loads(said)
+    status, output, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }", "--json")
+    told = json.loads(output)
     assert status == 0 and told["up"] and [check["ok"] for check in told["checks"]] == [True]
 
 
@@ -63,10 +63,10 @@ def test_datagrams_are_counted_and_not_shown(balancer):
         server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     server.bind(("127.0.1.1", 8001))
     with server:
-        status, said, _ = attempt(balancer, "UDP_CHECK {\n payload 736573616d65\n connect_timeout 1\n }")
-    assert status == 0 and "  > 6 bytes\n" in said and "sesame" not in said
-    status, said, _ = attempt(balancer, "DNS_CHECK {\n type SOA\n name example.org\n connect_timeout 1\n }")
-    assert status == 1 and "asks for example.org at 127.0.1.1:8001" in said and "fails after" in said
+        status, output, _ = attempt(balancer, "UDP_CHECK {\n payload 736573616d65\n connect_timeout 1\n }")
+    assert status == 0 and "  > 6 bytes\n" in output and "sesame" not in output
+    status, output, _ = attempt(balancer, "DNS_CHECK {\n type SOA\n name example.org\n connect_timeout 1\n }")
+    assert status == 1 and "asks for example.org at 127.0.1.1:8001" in output and "fails after" in output
 
 
 @pytest.mark.parametrize("check, before, status, words", (
@@ -93,8 +93,8 @@ def test_a_file_without_a_number_counts_as_0(balancer, path, weight, status):
 
 def test_a_servers_control_characters_do_not_reach_the_terminal(balancer):
     balancer.serve("127.0.1.1", "HTTP/1.0 200 OK\r\n\r\nred\x9b31m\n".encode())
-    said = attempt(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
-    assert "  < red" in said and "31m\n" in said and "\x9b" not in said
+    output = attempt(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
+    assert "  < red" in output and "31m\n" in output and "\x9b" not in output
 
 
 def test_a_server_without_a_check_is_always_up(balancer):

@@ -34,7 +34,7 @@ def wait_shown(lab, look, text):
         seen[0] = masked(look()[1])
         return seen[0] == text
     try:
-        lab.watch.look(shown, 15, "the expected text")
+        lab.watch.poll(shown, 15, "the expected text")
     except AssertionError:
         raise AssertionError(f"shown:\n{seen[0]}\nexpected:\n{text}") from None
 
@@ -133,7 +133,7 @@ def test_the_keepalived_json_format_matches_the_signal_dump(lab, binaries, opera
             return json.loads(path.read_text())
         except (FileNotFoundError, json.JSONDecodeError):
             return None
-    lab.watch.look(written, 10, "the dump")
+    lab.watch.poll(written, 10, "the dump")
     status, output = operator.ask(node, "show", "--json=keepalived")
     assert (status, json.loads(output)) == (0, written())
 

@@ -27,7 +27,7 @@ def kill_until_delayed(node, seconds):
         node.lab.watch.until(lambda: node.daemon.states().count("MASTER") == count, 20, f"master number {count}")
         node.wait_holds(ADDRESS)
         os.kill(node.daemon.child(), signal.SIGKILL)
-        node.daemon.wait_said(f"delayed {delay} seconds")
+        node.daemon.wait_logged(f"delayed {delay} seconds")
 
 
 @pytest.mark.parametrize("protocol, lines", [*((one, ()) for one in config.PROTOCOLS), (config.V3, ("use_vmac",))],
@@ -40,7 +40,7 @@ def test_a_stalled_master_loses_its_vip_to_the_backup_and_gets_it_back(lab, bina
         pair.settle_addresses(pair.low, pair.high)
     finally:
         os.kill(stalled, signal.SIGCONT)
-    pair.high.daemon.wait_said(REMOVING + ".*is stalled and another node has taken over")
+    pair.high.daemon.wait_logged(REMOVING + ".*is stalled and another node has taken over")
     pair.settle_addresses(pair.high, pair.low)
 
 
@@ -67,14 +67,14 @@ def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(la
                                             config.block("virtual_ipaddress", f"{ADDRESS}/24", *more),
                                             config.block("virtual_routes", "10.60.0.0/24 dev eth0")))
     node.start(text(200, "10.9.0.101/24"))
-    lab.watch.look(lambda: "10.60.0.0/24" in node.run("ip", "route"), 10, "the route, which is set last", 0.05)
+    lab.watch.poll(lambda: "10.60.0.0/24" in node.run("ip", "route"), 10, "the route, which is set last", 0.05)
     node.wait_holds(ADDRESS)
     os.kill(node.daemon.child(), signal.SIGSTOP)
     peer.start(text(100))
     node.wait_lacks(ADDRESS)
     assert " 10.9.0.101/" in node.run("ip", "-o", "address")
     assert "10.60.0.0/24" in node.run("ip", "route")
-    node.daemon.wait_said("has not answered for 30 s: killed", 60)
+    node.daemon.wait_logged("has not answered for 30 s: killed", 60)
     node.wait_holds(ADDRESS)
 
 
@@ -84,7 +84,7 @@ def test_a_stalled_master_is_replaced_when_the_node_that_took_over_ends(lab, bin
     os.kill(pair.high.daemon.child(), signal.SIGSTOP)
     pair.settle_addresses(pair.low, pair.high)
     getattr(pair.low.daemon, end)()
-    pair.high.daemon.wait_said("the node that took its VIPs has stopped advertising: killed")
+    pair.high.daemon.wait_logged("the node that took its VIPs has stopped advertising: killed")
     pair.high.wait_holds(ADDRESS)
 
 
@@ -113,7 +113,7 @@ def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab
         assert node.holds(ADDRESS)
     finally:
         os.kill(stalled, signal.SIGCONT)
-    assert not node.daemon.said(REMOVING)
+    assert not node.daemon.logged(REMOVING)
 
 
 def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(lab, binaries):
@@ -124,7 +124,7 @@ def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(lab, bin
     node.wait_lacks(ADDRESS)
     assert node.daemon.processes() == [node.daemon.pid]
     assert "CRITICAL, the vrrp process has died" in node.run("/run/lab/keepalivedctl", "health", check=False)
-    node.daemon.wait_said(REMOVING + ".*has died")
+    node.daemon.wait_logged(REMOVING + ".*has died")
     node.wait_holds(ADDRESS, 20)
 
 

@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from lab import config, incumbent, oracle
+from lab import config, keepalived, oracle
 from lab.echo_client import EchoClient
 
 SETTINGS = ("net.ipv4.conf.{}.arp_ignore", "net.ipv4.conf.{}.arp_filter", "net.ipv4.conf.{}.rp_filter",
@@ -56,7 +56,7 @@ def addresses(node):
     return sorted(json.dumps(entry) for entry in found if ":ff:fe" not in entry["local"] and "ff:fe" not in entry["local"])
 
 
-def picture(node):
+def snapshot(node):
     """What the kernel has, the node's own number taken out of its addresses."""
     own = f"10.9.0.{node.number}", f"fe80::{node.number}", f"fd00:9::{node.number}"
     found = [entry for entry in addresses(node) if not any(f'"{one}"' in entry for one in own[:1] + own[2:])]
@@ -84,18 +84,18 @@ def test_links_and_addresses_are_those_of_keepalived(lab, binaries, blocks):
         node = lab.node(kind, binaries[kind])
         before = links(node), settings(node), addresses(node)
         node.start(config.whole(*blocks))
-        node.daemon.wait_said("Entering BACKUP STATE")
+        node.daemon.wait_logged("Entering BACKUP STATE")
         node.lab.watch.until(lambda: sum("Entering MASTER STATE" in line for line in node.daemon.log) == len(blocks), 10,
                              "masters")
         if "unicast" not in "".join(blocks):
             lab.wait_adverts(2, node.name)
         node.lab.watch.until(lambda: any('10.9.0.100' in one or 'fe80::100' in one for one in addresses(node)), 5, "set")
-        found[kind] = picture(node)
+        found[kind] = snapshot(node)
         node.daemon.stop()
         if kind == "ours":
             assert (links(node), settings(node), addresses(node)) == before, "nothing stays behind"
         lab.network.cut(node)
-    if incumbent.is_2_3(binaries):
+    if keepalived.is_2_3(binaries):
         found["keepalived"] = (*found["keepalived"][:2], as_2_2_sets(found["keepalived"][2]))
     for ours, theirs in zip(found["ours"], found["keepalived"]):
         assert ours == theirs
@@ -110,13 +110,13 @@ def test_one_master_beside_keepalived(lab, binaries, protocol, high, low, slack)
     nodes = [lab.node(name, binaries[kind]) for name, kind in (("high", high), ("low", low))]
     for node, priority in zip(nodes, (200, 100)):
         node.start(config.pair(protocol, node.number, priority, "use_vmac"))
-    patience = (2 * protocol.master_down(100) + 4) * slack
-    lab.wait_master("high", patience)
-    nodes[0].wait_holds(protocol.virtual_address, patience)
+    timeout = (2 * protocol.master_down(100) + 4) * slack
+    lab.wait_master("high", timeout)
+    nodes[0].wait_holds(protocol.virtual_address, timeout)
     nodes[1].wait_lacks(protocol.virtual_address)
     nodes[0].daemon.stop()
-    nodes[1].wait_holds(protocol.virtual_address, patience)
-    lab.wait_master("low", patience)
+    nodes[1].wait_holds(protocol.virtual_address, timeout)
+    lab.wait_master("low", timeout)
     assert oracle.masters(lab.capture.adverts())[-1] == "low"
 
 
@@ -169,7 +169,7 @@ def test_adverts_and_announcements_carry_the_virtual_mac(running):
 
 def test_a_deleted_vmac_comes_back_with_its_addresses(running):
     running.run("ip", "link", "delete", "vrrp.51")
-    running.daemon.wait_said("VMAC interface vrrp.51 was removed by another process")
+    running.daemon.wait_logged("VMAC interface vrrp.51 was removed by another process")
     running.wait_lacks("10.9.0.100")
     running.wait_holds("10.9.0.100")
     assert has_vmac(running)
@@ -222,7 +222,7 @@ def test_a_backup_sends_nothing_from_its_vmac(lab, binaries):
 def test_a_foreign_interface_is_left_alone(node):
     node.run("ip", "link", "add", "vrrp.51", "type", "veth", "peer", "name", "other")
     node.start(config.whole(instance("use_vmac")))
-    node.daemon.wait_said(r"interface vrrp.51 already exists: naming the virtual interface vrrp1.51 instead")
+    node.daemon.wait_logged(r"interface vrrp.51 already exists: naming the virtual interface vrrp1.51 instead")
     node.wait_holds("10.9.0.100")
 
 
@@ -230,7 +230,7 @@ def test_a_reload_creates_and_removes_vmacs(running):
     both = config.whole(instance("use_vmac"), instance("use_vmac virtual0", name="VI_2", vrid=52, addresses=("10.9.0.101/24",)))
     running.reload(both)
     running.wait_holds("10.9.0.101")
-    running.daemon.wait_said(r"\(VI_2\) Entering MASTER STATE")
+    running.daemon.wait_logged(r"\(VI_2\) Entering MASTER STATE")
     assert running.daemon.states() == ["BACKUP", "MASTER"]
     running.addresses.changes.clear()
     running.reload(config.whole(instance("use_vmac")))
@@ -243,7 +243,7 @@ def test_a_base_without_ipv6_leaves_an_ipv6_vmac_its_source(node):
     node.start(config.whole(instance("use_vmac", addresses=("fe80::100/64",))))
     node.wait_holds("fe80::100")
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.eth0.disable_ipv6=1")
-    node.daemon.wait_said("Deassigned address fe80::.* from interface eth0")
+    node.daemon.wait_logged("Deassigned address fe80::.* from interface eth0")
     node.lab.wait_adverts(5)
     assert node.daemon.states() == ["BACKUP", "MASTER"] and node.holds("fe80::100")
 
@@ -264,7 +264,7 @@ def test_a_reload_does_not_wait_for_a_vmac_that_was_set_down(running):
     running.run("ip", "link", "set", "vrrp.51", "down")
     running.daemon.wait_state("FAULT")
     running.reload(config.whole(instance("use_vmac"), instance(name="VI_2", vrid=52, addresses=("10.9.0.120/24",))))
-    running.daemon.wait_said(r"\(VI_2\) Entering BACKUP STATE", within=0.7)
+    running.daemon.wait_logged(r"\(VI_2\) Entering BACKUP STATE", within=0.7)
 
 
 def test_link_down_and_up_of_the_base_is_followed(subject):
@@ -272,7 +272,7 @@ def test_link_down_and_up_of_the_base_is_followed(subject):
     subject.wait_holds("10.9.0.100")
     subject.cut()
     subject.daemon.wait_state("FAULT", 3)
-    subject.mend()
+    subject.reconnect()
     subject.daemon.wait_state("MASTER", 5)
     subject.wait_holds("10.9.0.100")
 

@@ -78,8 +78,8 @@ class Checkpoint:
 
 
 class Host:
-    def __init__(self, binary: str | None, patience: float, own_options: tuple[str, ...] = ()) -> None:
-        self.binary, self.patience = binary, patience
+    def __init__(self, binary: str | None, timeout: float, own_options: tuple[str, ...] = ()) -> None:
+        self.binary, self.timeout = binary, timeout
         self._is_ours = binary is not None and (pathlib.Path(binary).parent / "ctl/keepalivedctl").exists()
         self._options = [*OPTIONS, *(own_options if self._is_ours else ())]
         self.neighbour: BfdNeighbour | None = None
@@ -97,7 +97,7 @@ class Host:
         self._seen_calls = 0
         self._exit_codes: dict[int, int] = {}
         self._touched = self._rested_at = time.monotonic()
-        self._picture: dict[str, list[str]] = {}
+        self._snapshot: dict[str, list[str]] = {}
         self._ports: dict[str, socket.socket] = {}
         self._netlink, self._monitor = rtnetlink.open_socket(), rtnetlink.open_monitor()
         self._poll = select.epoll()
@@ -216,7 +216,7 @@ class Host:
             pathlib.Path(path).unlink(missing_ok=True)
         for number in dumps.SIGNALS:
             self.signal(number)
-        self.until(lambda: all(dumps.is_whole(path, read(path)) for path in paths), 3 * self.patience)
+        self.until(lambda: all(dumps.is_whole(path, read(path)) for path in paths), 3 * self.timeout)
         return {path: dumps.masked(read(path)) for path in paths}
 
     def test(self) -> None:
@@ -239,7 +239,7 @@ class Host:
     def until_told(self, within: float) -> None:
         """Whether a new process has reported all instances."""
         heard = len(self.told[FIFO])
-        self.until(lambda: self.pid is None or len(self.told[FIFO]) >= heard + len(self.instances), within * self.patience)
+        self.until(lambda: self.pid is None or len(self.told[FIFO]) >= heard + len(self.instances), within * self.timeout)
 
     def signal(self, number: int, to: str = PARENT_PID) -> None:
         """Signals the process of that pid file."""
@@ -281,7 +281,7 @@ class Host:
         paths = {number: f"{PLACE}/output{number}" for number in (1, 2)}
         output = [(os.POSIX_SPAWN_OPEN, number, path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644) for number, path in paths.items()]
         pid = os.posix_spawn(command[0], command, os.environ, file_actions=output)
-        self.until(lambda: pid in self._exit_codes, CUT_OFF * self.patience)
+        self.until(lambda: pid in self._exit_codes, CUT_OFF * self.timeout)
         if pid not in self._exit_codes:
             return subprocess.CompletedProcess(command, 1, "", f"{command[0]} does not end")
         return subprocess.CompletedProcess(command, self._exit_codes.pop(pid), read(paths[1]), read(paths[2]))
@@ -292,9 +292,9 @@ class Host:
         On a busy machine the daemon may still be waiting for the CPU, and this process may have kept the other routers
         from sending. The wait begins anew after such a delay."""
         never = any(not (one.hears and one.is_heard) for one in self.rivals)
-        limit = (max(CUT_OFF_OF_TWO_MASTERS, 2 * quiet) if never else CUT_OFF) * self.patience
+        limit = (max(CUT_OFF_OF_TWO_MASTERS, 2 * quiet) if never else CUT_OFF) * self.timeout
         begin = delayed = now = self._touched = time.monotonic()
-        rests_at = lambda: min(delayed + limit, max(self._touched, delayed) + quiet * self.patience)
+        rests_at = lambda: min(delayed + limit, max(self._touched, delayed) + quiet * self.timeout)
         while True:
             before, now = now, time.monotonic()
             silent_since = self._master_silent_since(now)
@@ -302,7 +302,7 @@ class Host:
             if now < begin + CUT_OFF and (now - before > HELD_UP or ((silent_since or now >= rests_at()) and has_work())):
                 delayed = now
             if now >= rests_at():
-                self._rested_at, self._picture = now, rtnetlink.picture(self._netlink)
+                self._rested_at, self._snapshot = now, rtnetlink.snapshot(self._netlink)
                 self._read(0)
                 if now >= rests_at():
                     return
@@ -315,7 +315,7 @@ class Host:
 
     def _master_silent_since(self, now: float) -> float:
         """Returns when a master last stopped counting as sending, or 0. After a stall ours listens before it sends again."""
-        ends = {key: stamp + CURRENT * advert.interval * self.patience for key, (stamp, advert, _) in self.last.items()}
+        ends = {key: stamp + CURRENT * advert.interval * self.timeout for key, (stamp, advert, _) in self.last.items()}
         return max((end for key, end in ends.items() if end <= now and self._told_state(key) == "MASTER"), default=0.0)
 
     def horizon(self) -> float:
@@ -417,13 +417,13 @@ class Host:
     def speaking(self) -> dict[tuple[int, int], tuple[Advert, str]]:
         """Returns the senders of adverts at the end of the last rest()."""
         return {key: (advert, sender) for key, (stamp, advert, sender) in self.last.items()
-                if advert.priority and self._rested_at - stamp < CURRENT * advert.interval * self.patience}
+                if advert.priority and self._rested_at - stamp < CURRENT * advert.interval * self.timeout}
 
     def checkpoint(self, event: str) -> Checkpoint:
         """Must follow a rest()."""
         refusal = self._note_refusal()
         speaking = self.speaking()
-        lines = dict(self._picture)
+        lines = dict(self._snapshot)
         lines["table"] = self.table.lines() if self.table else []
         lines["adverts"] = sorted(advert_line(advert, sender) for advert, sender in speaking.values())
         lines["told"] = last_words(self.told[FIFO])

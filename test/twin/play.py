@@ -9,7 +9,7 @@ from compare import Explanation, Finding, judge
 from events import Event
 from generate import Case
 from host import LOG, Checkpoint, Host, balances, read
-from relived import difference
+from replayed import difference
 
 END = Event("stop")
 # Dumps are compared until the first event that is not one of these. keepalived's dump keeps traces of what else
@@ -17,10 +17,10 @@ END = Event("stop")
 UNEVENTFUL = ("start", "stop", "restart", "reload", "checks", "tracked file says", "bfd")
 
 
-def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoint], str]:
+def play(case: Case, binary: str | None, timeout: float) -> tuple[list[Checkpoint], str]:
     """Returns the checkpoint after each event, and the log. Without a daemon there is nothing to wait for."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    host = Host(binary, patience, case.options)
+    host = Host(binary, timeout, case.options)
     host.configure(case.configuration)
     host.test()
     found = []
@@ -35,9 +35,9 @@ def play(case: Case, binary: str | None, patience: float) -> tuple[list[Checkpoi
     return found, read(LOG)
 
 
-def run(case: Case, binaries: tuple[str, str], known: list[Explanation], patience: float = 1.0) -> tuple[list[Finding], list[str]]:
+def run(case: Case, binaries: tuple[str, str], known: list[Explanation], timeout: float = 1.0) -> tuple[list[Finding], list[str]]:
     """Runs all three hosts at once; returns the differences and the logs."""
-    capsules = [Capsule(lambda binary=binary: play(case, binary, patience), pathlib.Path(binary).parent if binary else None)
+    capsules = [Capsule(lambda binary=binary: play(case, binary, timeout), pathlib.Path(binary).parent if binary else None)
                 for binary in (*binaries, None)]
     (ours, log), (theirs, their_log), (bare, _) = (capsule.result() for capsule in capsules)
     return judge(case, ours, theirs, bare, known), [log, their_log]

@@ -20,7 +20,7 @@ FOREVER = 0xFFFFFFFF
 UP, LOWER_UP = 1, 1 << 16
 
 Attributes = dict[int, bytes]
-Picture = dict[str, list[str]]
+Snapshot = dict[str, list[str]]
 
 # The kernel's numbers of what is worth a name; all others are shown by number.
 SETTINGS4 = {8: "rp_filter", 13: "arp_filter", 19: "arp_ignore", 20: "promote_secondaries", 23: "accept_local"}
@@ -86,7 +86,7 @@ def address(value: bytes) -> str:
     return str(ipaddress.ip_address(value)) if len(value) in (4, 16) else value.hex()
 
 
-def picture(source: socket.socket) -> Picture:
+def snapshot(source: socket.socket) -> Snapshot:
     links = [(struct.unpack_from("BxHiII", data), attributes(data[16:])) for data in dump(source, GETLINK)]
     names = {head[2]: text(found[3]) for head, found in links}
     addresses = [line for data in dump(source, GETADDR) if (line := address_line(data, names))]

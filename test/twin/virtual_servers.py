@@ -44,8 +44,8 @@ class BalancerGenerator(Generator):
             return "back to the first file", first
         root = parse(text)
         one = source.choice(list(root.all("virtual_server")))
-        said = change(source, one, service(source, one.value))
-        return f"{one.value}: {said}", render(root)
+        output = change(source, one, service(source, one.value))
+        return f"{one.value}: {output}", render(root)
 
 
 def service(source: random.Random, key: str) -> Line:

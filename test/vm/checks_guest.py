@@ -2,7 +2,7 @@
 (real_servers.py), each in a network namespace of its own, through start, failure, return and
 flapping. Writes down each one's log, scripts' arguments, FIFO lines and verdicts.
 
-    checks_guest.py DAEMON INCUMBENT OUTPUT
+    checks_guest.py DAEMON KEEPALIVED OUTPUT
 """
 
 import json
@@ -84,11 +84,11 @@ def record(output, sides, verdicts):
 
 
 def main():
-    daemon, incumbent, output = sys.argv[1:]
+    daemon, keepalived, output = sys.argv[1:]
     subprocess.run(["modprobe", "-a", *MODULES], check=False)
     everything = {kind.name for kind in KINDS}
     with tempfile.TemporaryDirectory() as folder:
-        sides = [Side(pathlib.Path(folder) / name, binary) for name, binary in (("theirs", incumbent), ("ours", daemon))]
+        sides = [Side(pathlib.Path(folder) / name, binary) for name, binary in (("theirs", keepalived), ("ours", daemon))]
         verdicts = {}
         for event, expected in (("start", everything), *(("fail", set()), ("recover", everything)) * 2):
             for side in sides:

@@ -60,9 +60,9 @@ def obtaining(what):
     try:
         yield
     except (subprocess.CalledProcessError, OSError, StopIteration) as error:
-        said = getattr(error, "stderr", None) or str(error)
-        said = said.decode(errors="replace") if isinstance(said, bytes) else said
-        raise Unavailable(f"no {what}: {' '.join(said.split()[-30:])}") from error
+        details = getattr(error, "stderr", None) or str(error)
+        details = details.decode(errors="replace") if isinstance(details, bytes) else details
+        raise Unavailable(f"no {what}: {' '.join(details.split()[-30:])}") from error
 
 
 def fetch(folder, *packages):
@@ -227,8 +227,8 @@ def boots_under_kvm():
     command = [QEMU, *ACCELERATORS["kvm"], *MACHINE, "-m", "512", "-serial", "stdio", "-kernel", kernel() / "vmlinux",
                "-initrd", initramfs(), "-append", "console=ttyS0 panic=-1 vm.probe"]
     with contextlib.suppress(subprocess.TimeoutExpired):
-        said = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=PROBE_LIMIT, check=False)
-        return b"vm-probe-ok" in said.stdout
+        details = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=PROBE_LIMIT, check=False)
+        return b"vm-probe-ok" in details.stdout
     return False
 
 

@@ -16,7 +16,7 @@ from aiosmtpd.controller import Controller
 from aiosmtpd.handlers import Sink
 from space import Space
 
-PATIENCE = 180
+TIMEOUT = 180
 WEB, TLS, MAIL, NAMES, PLAIN, DATAGRAMS = 8080, 8443, 2525, 5353, 8001, 8002
 PAGE = "all is well\n"
 
@@ -180,7 +180,7 @@ class Site:
         self.web("nginx2", SERVER.format(self.folder, WEB + 1, "_", "www"))
         with self.space.network():
             # Its thread begins where this one is.
-            self.mail = Controller(Sink(), hostname=number["SMTP"], port=MAIL, ready_timeout=PATIENCE)
+            self.mail = Controller(Sink(), hostname=number["SMTP"], port=MAIL, ready_timeout=TIMEOUT)
             self.mail.start()
         self.run("dns", "dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--user=root",
                  f"--pid-file={self.folder}/dns.pid", f"--port={NAMES}", "--bind-interfaces",
@@ -200,7 +200,7 @@ class Site:
 
     def wait_for(self, name, address, port):
         """Waits until the server accepts connections, so that no further check fails."""
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + TIMEOUT
         while time.monotonic() < end:
             with self.space.network(), socket.socket() as client:
                 if client.connect_ex((address, port)) == 0:

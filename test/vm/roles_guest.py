@@ -17,7 +17,7 @@ import time
 from space import Space
 
 MODULES = ("ip_vs", "ip_vs_rr", "dummy")
-PATIENCE = 60
+TIMEOUT = 60
 OUTSIDE = ("ip link add d0 type dummy", "ip link set d0 multicast on up", "ip addr add 10.0.5.10/24 dev d0")
 INSTANCE = """
 vrrp_instance VI {
@@ -91,10 +91,10 @@ class Scene:
     def daemons(self):
         return self.show("ipvsadm", "-L", "--daemon")
 
-    def until(self, look, good):
-        """Returns the result of `look` once it is `good`, or after a timeout."""
-        end = time.monotonic() + PATIENCE
-        while not good(found := look()) and time.monotonic() < end:
+    def until(self, read, good):
+        """Returns the result of `read` once it is `good`, or after a timeout."""
+        end = time.monotonic() + TIMEOUT
+        while not good(found := read()) and time.monotonic() < end:
             time.sleep(0.3)
         return found
 

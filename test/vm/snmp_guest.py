@@ -22,7 +22,7 @@ from lab.snmp import KEEPALIVED, SOCKET, Snmp  # noqa: E402
 from lab.watch import Watch  # noqa: E402
 
 MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_wrr", "ip_vs_wlc", "ip_vs_mh", "ip_vs_sh", "dummy")
-PATIENCE = 90
+TIMEOUT = 90
 REQUESTS = 5
 PORT = 8001
 SERVERS = ("10.0.5.1", "10.0.5.2", "10.0.5.3")
@@ -218,7 +218,7 @@ class Ticking(Watch):
     """There is no source of events here but the clock."""
 
     def until(self, predicate, within, what):
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + TIMEOUT
         while not predicate():
             if time.monotonic() > end:
                 raise RuntimeError(f"not in time: {what}")
@@ -265,7 +265,7 @@ class Life:
                 seen.update({f"{column}.{index}": value for index, value in found.items()})
             return predicate(seen)
         try:
-            self.here.lab.watch.until(good, PATIENCE, what)
+            self.here.lab.watch.until(good, TIMEOUT, what)
         except RuntimeError as error:
             # What differs is then shown by the comparison.
             print(error, flush=True)
@@ -285,7 +285,7 @@ class Life:
         try:
             self.events()
             process.send_signal(signal.SIGTERM)
-            process.wait(PATIENCE)
+            process.wait(TIMEOUT)
             self.calm()
         finally:
             process.kill()
@@ -323,7 +323,7 @@ class Life:
         self.begun = len(self.snmp.traps)
         self.until("start", lambda seen: all_are("1", seen) and seen.get(f"{QUORUM}.1") == "INTEGER: 1")
         for _ in range(REQUESTS):
-            with socket.create_connection((SERVICE, PORT), PATIENCE):
+            with socket.create_connection((SERVICE, PORT), TIMEOUT):
                 pass
         self.until("requests", lambda seen: seen.get(CONNECTIONS) == f"Gauge32: {REQUESTS}")
         self.one_by_one(self.servers.stop, "2")

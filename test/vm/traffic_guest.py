@@ -25,7 +25,7 @@ METHODS = {"NAT": ("10.2.0.100", "10.2.0.2"), "DR": ("10.1.0.100", "10.1.0.2"), 
 # The address that a pair of directors shares, and the client's.
 PAIR = {"DR": ("10.1.0.102", "10.1.0.2")}
 BODY = "x" * 20000
-PATIENCE = 120
+TIMEOUT = 120
 REQUEST = b"GET /%s HTTP/1.0\r\n\r\n"
 DRAIN = 40
 # So many bytes a second of a slow page, which then takes some eight seconds.
@@ -160,7 +160,7 @@ class Talkers(threading.Thread):
         super().__init__(daemon=True)
         self.ending = threading.Event()
         with space.network():
-            self.connections = [socket.create_connection((address, 80), PATIENCE) for _ in range(count)]
+            self.connections = [socket.create_connection((address, 80), TIMEOUT) for _ in range(count)]
         self.send(b"GET /page HTTP/1.0\r\n")
 
     def send(self, data):
@@ -224,10 +224,10 @@ class Director:
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
     def reload(self, text):
-        said = self.log.read_text().count("Reload complete")
+        count_before = self.log.read_text().count("Reload complete")
         self.config.write_text(text)
         self.process.send_signal(signal.SIGHUP)
-        wait(lambda: self.log.read_text().count("Reload complete") > said, "the reload")
+        wait(lambda: self.log.read_text().count("Reload complete") > count_before, "the reload")
 
     def order(self, state, server):
         """`keepalivedctl server` for that server of every service: the exit statuses."""
@@ -235,18 +235,18 @@ class Director:
         return [subprocess.run([*command, f"{address}:80", f"{server}:80"], stdout=subprocess.DEVNULL, check=False).returncode
                 for address, _ in METHODS.values()]
 
-    def said(self, words):
+    def logged(self, words):
         return self.log.read_text().count(words)
 
     def activations(self):
-        return self.said("Activating healthchecker")
+        return self.logged("Activating healthchecker")
 
     def restart(self):
         """With --handover: returns when both processes have handed over."""
-        before = self.said("Handed over to process")
+        before = self.logged("Handed over to process")
         self.stop()
         self.start(self.config.read_text())
-        wait(lambda: self.said("Handed over to process") == before + 2 and self.said("Startup complete") == before // 2 + 2,
+        wait(lambda: self.logged("Handed over to process") == before + 2 and self.logged("Startup complete") == before // 2 + 2,
              "handover")
 
     def weights(self):
@@ -270,7 +270,7 @@ class Director:
 
 
 def wait(condition, what):
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT
     while not condition():
         if time.monotonic() > end:
             raise RuntimeError(f"no {what}")
@@ -320,7 +320,7 @@ def orders(show, client, director):
     drained = director.order("drain", SERVERS[0])
     drained_at = time.monotonic()
     show("an order drains a server", drained == [0, 0, 0] and {weight for weight, _ in director.weights()[SERVERS[0]]} == {0})
-    ended = [one.result(PATIENCE) for one in slow]
+    ended = [one.result(TIMEOUT) for one in slow]
     show("downloads from it are finished", None not in ended and SERVERS[0] in ended,
          f"{ended.count(SERVERS[0])} of {len(ended)} from it")
     show_left_alone(show, client, drained_at)
@@ -359,7 +359,7 @@ def scenes(show, client, director, servers):
     director.reload(configuration(SERVERS))
     director.reload(configuration(SERVERS, {SERVERS[1]: 2}))
     show("a reload activates new checks only", director.activations() == before > 0)
-    ended = [one.result(PATIENCE) for one in slow]
+    ended = [one.result(TIMEOUT) for one in slow]
     show("downloads survive reloads", None not in ended, f"{len(ended)} downloads")
     through_all(show, client, reloaded_at, SERVERS, "nothing fails through reloads")
 
@@ -368,7 +368,7 @@ def scenes(show, client, director, servers):
     director.reload(configuration(SERVERS[1:]))
     wait(lambda: {weight for weight, _ in director.weights()[SERVERS[0]]} == {0}, "weight 0")
     gone_at = time.monotonic()
-    ended = [one.result(PATIENCE) for one in slow]
+    ended = [one.result(TIMEOUT) for one in slow]
     show("downloads from a server that a reload removed are finished", None not in ended and SERVERS[0] in ended,
          f"{ended.count(SERVERS[0])} of {len(ended)} from it")
     through_all(show, client, drained_at, SERVERS[1:], "nothing fails while it drains")
@@ -393,7 +393,7 @@ def handovers(show, client, directors):
     begin = time.monotonic()
     through_all(show, client, begin, SERVERS, "all servers answer through a pair of directors")
     threads = sync_threads()
-    counts = [(one.said("Gained quorum"), one.said("Entering")) for one in directors]
+    counts = [(one.logged("Gained quorum"), one.logged("Entering")) for one in directors]
     talkers = Talkers(client.space, PAIR["DR"][0], 6)
     talkers.start()
     for director in (*directors, directors[0]):
@@ -405,7 +405,7 @@ def handovers(show, client, directors):
     show("the sync daemons are the same", sync_threads() == threads and sorted(threads.values()) == ["ipvs-b", "ipvs-m"],
          str(threads))
     show("no quorum is gained again, and the master stays",
-         [(one.said("Gained quorum"), one.said("Entering")) for one in directors] == counts)
+         [(one.logged("Gained quorum"), one.logged("Entering")) for one in directors] == counts)
 
 
 @contextlib.contextmanager
@@ -438,7 +438,7 @@ def two_directors(show, wires, space, folder):
     directors = []
     for name, address in (("master", "10.1.0.3"), ("backup", "10.1.0.4")):
         (folder / name).mkdir()
-        directors.append(Director(Space(), sys.argv[1], folder / name, (f"--handover={PATIENCE}",)))
+        directors.append(Director(Space(), sys.argv[1], folder / name, (f"--handover={TIMEOUT}",)))
         directors[-1].space.ready()
         wires.to_bridge(directors[-1].space, address)
     for director, priority in zip(directors, (200, 50)):
@@ -447,7 +447,7 @@ def two_directors(show, wires, space, folder):
     with running(show, client, directors):
         for director in directors:
             director.wait_servers(*SERVERS)
-        wait(lambda: directors[0].said("setting VIPs") and "ipvs-m" in sync_threads().values(), "master")
+        wait(lambda: directors[0].logged("setting VIPs") and "ipvs-m" in sync_threads().values(), "master")
         client.start()
         handovers(show, client, directors)
 

@@ -7,8 +7,8 @@ import subprocess
 
 @functools.cache
 def version(binary):
-    said = subprocess.run([binary, "--version"], check=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
-    return tuple(map(int, re.search(r"v(\d+)\.(\d+)\.(\d+)", said).groups()))
+    output = subprocess.run([binary, "--version"], check=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+    return tuple(map(int, re.search(r"v(\d+)\.(\d+)\.(\d+)", output).groups()))
 
 
 def is_2_3(binaries):

@@ -4,7 +4,7 @@ import pathlib
 
 import pytest
 
-from lab import config, incumbent
+from lab import config, keepalived
 from lab.bus import Bus
 from lab.laboratory import Laboratory, project_root
 
@@ -86,7 +86,7 @@ def test_clients_see_the_same_as_with_keepalived(binaries):
     name = (INSTANCE, "property", "Name")
     for path in (FIRST, SIXTH):
         # 2.2.7 declares the property as "s" and sends "(s)"; later versions and ours declare what they send.
-        assert seen["keepalived"]["members"][path].pop(name) == ("(s)" if incumbent.is_2_3(binaries) else "s", "read")
+        assert seen["keepalived"]["members"][path].pop(name) == ("(s)" if keepalived.is_2_3(binaries) else "s", "read")
         assert seen["ours"]["members"][path].pop(name) == ("(s)", "read")
     assert seen["ours"] == seen["keepalived"]
 
@@ -136,7 +136,7 @@ def test_a_late_or_lost_bus_does_not_disturb_the_daemon(stand):
     stand.node.namespace.path("/run/dbus/system_bus_socket").unlink(missing_ok=True)
     stand.node.start(text())
     stand.node.wait_holds("10.9.0.100")
-    stand.node.daemon.wait_said("DBus: cannot offer org.keepalived.Vrrp1")
+    stand.node.daemon.wait_logged("DBus: cannot offer org.keepalived.Vrrp1")
     stand.bus = Bus(stand.node, POLICY)
     stand.node.lab.watch.until(lambda: FIRST in stand.bus.tree(), 15, "the service is on the bus")
     assert stand.bus.properties(FIRST)["State"]["data"] == [2, "Master"]

@@ -69,9 +69,9 @@ def test_externally_removed_entries_are_restored(running):
     running.run("ip", "route", "delete", "10.21.0.0/16")
     running.run("ip", "rule", "delete", "preference", "16384")
     running.run("ip", "address", "delete", "10.30.0.2/24", "dev", "eth0")
-    running.daemon.wait_said("Restoring deleted static address 10.30.0.2 on eth0")
-    running.daemon.wait_said("Restoring deleted static route 10.21.0.0/16 dev eth0")
-    running.daemon.wait_said("Restoring deleted static rule 16384 from 10.1.0.0/16")
+    running.daemon.wait_logged("Restoring deleted static address 10.30.0.2 on eth0")
+    running.daemon.wait_logged("Restoring deleted static route 10.21.0.0/16 dev eth0")
+    running.daemon.wait_logged("Restoring deleted static rule 16384 from 10.1.0.0/16")
     wait_present(running, before)
     assert running.daemon.states() == ["BACKUP", "MASTER"]
 
@@ -100,7 +100,7 @@ def test_a_track_group_in_fault_is_left_alone_until_it_recovers(node):
     node.daemon.wait_state("FAULT")
     node.run("ip", "address", "delete", "10.33.0.1/24", "dev", "eth0")
     node.run("ip", "address", "delete", "10.30.0.2/24", "dev", "eth0")
-    node.daemon.wait_said("Restoring deleted static address 10.30.0.2 on eth0")
+    node.daemon.wait_logged("Restoring deleted static address 10.30.0.2 on eth0")
     assert not node.holds("10.33.0.1")
     node.namespace.path("/run/lab/bad").unlink()
     node.wait_holds("10.33.0.1")

@@ -1,6 +1,6 @@
-"""What users of keepalived suffer from, where no other test file is about it.
+"""Known problems of keepalived that no other test file covers.
 
-The words behind `pain` are those of the table in test/README.md.
+test/README.md explains the tags of the known_problem marker.
 """
 
 import random
@@ -21,13 +21,14 @@ def master(node, *lines):
     node.lab.capture.clear()
 
 
-def test_pain_announce_garps_are_repeated_after_those_of_a_second_master(node, mallory):
+@pytest.mark.known_problem("announce")
+def test_garps_are_repeated_after_those_of_a_second_master(node, raw_sender):
     """A second master's GARPs may have followed ours; ours must be the last."""
     master(node, "garp_master_delay 0", "garp_lower_prio_delay 1", "garp_lower_prio_repeat 2")
     for _ in range(3):
-        mallory.send(frame(advert3(priority=50)))
+        raw_sender.send(frame(advert3(priority=50)))
         node.lab.wait_adverts(1, "a")
-    heard = node.lab.capture.adverts(node="mallory")[-1].stamp
+    heard = node.lab.capture.adverts(node="sender")[-1].stamp
     after = lambda: [one.stamp - heard for one in node.lab.capture.announcements(ADDRESS) if one.stamp > heard]
     again = lambda: [time for time in after() if time > 0.8]
     node.lab.watch.until(lambda: len(again()) == 2, 5, "two bursts after the last advert")
@@ -35,12 +36,13 @@ def test_pain_announce_garps_are_repeated_after_those_of_a_second_master(node, m
 
 
 @pytest.mark.parametrize("tracked", (True, False))
-def test_pain_rival_a_source_address_that_comes_after_the_start(node, tracked):
+@pytest.mark.known_problem("rival")
+def test_a_source_address_that_comes_after_the_start(node, tracked):
     """Without track_src_ip adverts are sent from the missing address; with it the instance cannot be master."""
     lines = ("mcast_src_ip 10.9.0.77", *(("track_src_ip",) if tracked else ()))
     node.start(config.pair(config.V3, 1, 100, *lines))
     if tracked:
-        node.daemon.wait_said(r"\(VI_1\) Entering FAULT STATE")
+        node.daemon.wait_logged(r"\(VI_1\) Entering FAULT STATE")
         assert not node.lab.capture.adverts()
         node.run("ip", "address", "add", "10.9.0.77/24", "dev", "eth0")
     node.lab.wait_master("a")
@@ -55,10 +57,11 @@ CAUSES = {
 }
 
 
-def test_pain_fault_a_fault_lasts_as_long_as_any_of_its_reasons(node):
+@pytest.mark.known_problem("fault")
+def test_a_fault_lasts_as_long_as_any_of_its_reasons(node):
     """Fault reasons are set and cleared in every order, and the state always follows."""
     node.run("sh", "-ec", "ip link add d0 type veth peer name d1; ip link set d0 up; " +
-             "; ".join(mend for _, mend in CAUSES.values() if "address" not in mend))
+             "; ".join(reconnect for _, reconnect in CAUSES.values() if "address" not in reconnect))
     node.start(config.whole(
         config.block("vrrp_script chk", 'script "/usr/bin/test -e /run/lab/good"', "interval 0.05"),
         config.block("track_file tf", "file /run/lab/number", "weight 0"),
@@ -90,29 +93,32 @@ def wait_reasons(node, present):
     (100, "lost to 10.9.0.3: equal priority 100, higher address"),
     (101, "lost to 10.9.0.3: priority 101 > 100"),
 ))
-def test_pain_why_the_log_explains_why_another_node_is_master(node, mallory, priority, words):
+@pytest.mark.known_problem("why")
+def test_the_log_explains_why_another_node_is_master(node, raw_sender, priority, words):
     master(node)
-    mallory.send(frame(advert3(priority=priority)))
-    node.daemon.wait_said(words)
+    raw_sender.send(frame(advert3(priority=priority)))
+    node.daemon.wait_logged(words)
     assert node.daemon.states()[:3] == ["BACKUP", "MASTER", "BACKUP"]
 
 
 @pytest.mark.parametrize("lines", (("use_vmac",), ("use_vmac", "vmac_xmit_base")), ids=" ".join)
-def test_pain_ipv6_nothing_leaves_a_backup_s_ipv6_vmac(lab, binaries, lines):
+@pytest.mark.known_problem("ipv6")
+def test_nothing_leaves_a_backup_s_ipv6_vmac(lab, binaries, lines):
     """A switch that saw its virtual MAC at a backup's port would send the traffic there."""
     v6 = config.PROTOCOLS[2]
     high, low = (lab.node(name, binaries["ours"]) for name in ("high", "low"))
     high.start(config.pair(v6, 1, 200, *lines))
     high.wait_holds(v6.virtual_address)
     low.start(config.pair(v6, 2, 100, *lines)).wait_state("BACKUP")
-    low.daemon.wait_said("Netlink reports vrrp.51 up")
+    low.daemon.wait_logged("Netlink reports vrrp.51 up")
     lab.wait_adverts(30, "high")
     learned = lab.network.namespace.run("bridge", "fdb", "show", "br", "br0")
     assert not [line for line in learned.splitlines() if VIRTUAL_MAC in line and "p-low" in line]
     assert VIRTUAL_MAC in learned
 
 
-def test_pain_ipv6_one_link_local_address_may_be_on_two_interfaces(node):
+@pytest.mark.known_problem("ipv6")
+def test_one_link_local_address_may_be_on_two_interfaces(node):
     node.run("sh", "-ec", "ip link add lan1 type veth peer name lan2; ip link set lan1 up; ip link set lan2 up")
     text = config.pair_instance(config.PROTOCOLS[2], 1, 100)
     other = text.replace("VI_1", "VI_2").replace("eth0", "lan1").replace("fd00:9::100", "fd00:8::100")
@@ -123,9 +129,10 @@ def test_pain_ipv6_one_link_local_address_may_be_on_two_interfaces(node):
     assert sorted(held) == ["eth0", "lan1"]
 
 
-def test_pain_flood_a_flood_of_bad_adverts_is_one_line_and_a_count(node, mallory):
+@pytest.mark.known_problem("flood")
+def test_a_flood_of_bad_adverts_is_one_line_and_a_count(node, raw_sender):
     master(node)
     for _ in range(500):
-        mallory.send(frame(advert3(), ttl=7))
+        raw_sender.send(frame(advert3(), ttl=7))
     node.lab.wait_adverts(3, "a")
     assert sum("dropped an advert from 10.9.0.3" in line for line in node.daemon.log) == 1

@@ -5,7 +5,7 @@ import json
 import subprocess
 
 import pytest
-from bad_night import CTL, SECOND_VIP, VERSION_2, VIP, WAYS, Pair, password
+from outages import CTL, SECOND_VIP, VERSION_2, VIP, WAYS, Pair, password
 
 from lab.daemon import CONFIG
 
@@ -43,9 +43,9 @@ def doctors(pair):
 def test_health_and_doctor_explain_the_outage(pair, name):
     way, watch = WAYS[name], pair.lab.watch
     way.arrange(pair)
-    watch.look(pair.is_split if way.splits else lambda: not pair.answers(), 15, "the harm")
+    watch.poll(pair.is_split if way.splits else lambda: not pair.answers(), 15, "the harm")
     if way.is_known:
-        watch.look(lambda: any(ctl(node, "health")[0] != 0 for node in pair.nodes), 15, "health is not OK on a node")
+        watch.poll(lambda: any(ctl(node, "health")[0] != 0 for node in pair.nodes), 15, "health is not OK on a node")
     results = doctors(pair)
     reports = [report for _, report in results]
     shown = json.dumps(reports, indent=1)
@@ -63,7 +63,7 @@ def test_the_table_has_thirty_ways_that_health_knows():
 
 def test_the_same_pair_without_a_fault_is_well(pair):
     pair.start()
-    pair.lab.watch.look(lambda: pair.answers() and ctl(pair.b, "health", "ready")[0] == 0, 15, "the pair serves")
+    pair.lab.watch.poll(lambda: pair.answers() and ctl(pair.b, "health", "ready")[0] == 0, 15, "the pair serves")
     assert [ctl(node, "health")[0] for node in pair.nodes] == [0, 0]
     assert [(status, report["findings"], report["file"]) for status, report in doctors(pair)] == [(0, [], CONFIG)] * 2
     text = ctl(pair.a, "doctor")[1]
@@ -82,6 +82,6 @@ def test_another_cluster_with_our_vrid_and_its_own_password_is_no_second_master(
     pair.start(None, None)
     for node in pair.nodes:
         node.daemon.wait_state("MASTER")
-    pair.a.daemon.wait_said("dropped an advert from 10.9.0.2: wrong password")
+    pair.a.daemon.wait_logged("dropped an advert from 10.9.0.2: wrong password")
     pair.lab.wait_adverts(2, "b")
-    assert ctl(pair.a, "health")[0] == 0 and not pair.a.daemon.said("split brain")
+    assert ctl(pair.a, "health")[0] == 0 and not pair.a.daemon.logged("split brain")

@@ -313,7 +313,7 @@ def new_vip_in_a_refused_reload(pair):
     pair.edit(pair.a, VIP, SECOND_VIP, "virtual_router_id 51", "")
     pair.address = SECOND_VIP
     pair.a.reload(pair.files[pair.a])
-    pair.a.daemon.wait_said("Reload refused")
+    pair.a.daemon.wait_logged("Reload refused")
 
 
 # The scripts.

@@ -44,8 +44,8 @@ def test_every_output_is_valid_for_its_destination(lab, binaries, tmp_path, seed
         file = tmp_path / "lb1.conf"
         file.write_bytes(text)
         balancer.start(text.decode(errors="surrogateescape"), OPTIONS)
-        node.daemon.wait_said(r"z\) Entering MASTER STATE")
-        node.daemon.wait_said("Removing service")
+        node.daemon.wait_logged(r"z\) Entering MASTER STATE")
+        node.daemon.wait_logged("Removing service")
         ask = (program, "-s", node.namespace.path(SOCKET))
         for words in (("show", "-a"), ("show", "--csv"), ("health",), ("servers",), ("events",), ("reload", "--dry-run")):
             assert "".join(output(*ask, *words))

@@ -30,12 +30,12 @@ def check_alert(metrics, alert, folder):
     assert done.returncode == 0, f"{alert}: {done.stdout}{done.stderr}"
 
 
-def check_verdict(operator, node, kind, folder):
+def assert_health_agrees(operator, node, kind, folder):
     """Waits until the node has a problem of this kind, asserts that all outputs agree, and returns the problem."""
     def problems():
         return [one for one in json.loads(operator.ask(node, "health", "--json")[1])["problems"] if one["kind"] == kind]
 
-    node.lab.watch.look(problems, 20, f"a problem of the kind {kind}")
+    node.lab.watch.poll(problems, 20, f"a problem of the kind {kind}")
     level, text = operator.ask(node, "health")
     problem = problems()[0]
     assert level >= LEVELS.index(problem["level"].upper()) > 0 and text.startswith(LEVELS[level])

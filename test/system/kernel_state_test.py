@@ -54,7 +54,7 @@ class Look:
         self.rival.start(self.text(2, HIGH))
         self.rival.wait_holds(self.address, 10 * self.slack)
 
-    def picture(self):
+    def snapshot(self):
         """Once nothing changes any more."""
         last = [None, kernel.state(self.node)]
 
@@ -75,17 +75,17 @@ class Look:
 
     def live(self, binary):
         """Returns the kernel snapshots of one run, by the name of the step."""
-        before = self.picture()
+        before = self.snapshot()
         self.rule()
         self.node.start(self.text(1, LOW), binary=binary).wait_state("BACKUP", 10 * self.slack)
-        found = {"backup": self.picture()}
+        found = {"backup": self.snapshot()}
         self.become_master()
-        found["master"] = self.picture()
+        found["master"] = self.snapshot()
         self.become_backup()
-        found["backup again"] = self.picture()
+        found["backup again"] = self.snapshot()
         self.node.daemon.stop()
         self.rival.daemon.stop()
-        found["stopped"] = self.picture()
+        found["stopped"] = self.snapshot()
         assert found["stopped"] == before, difference(found["stopped"], before)
         assert found["master"] != found["backup"] == found["backup again"]
         return found
@@ -96,12 +96,12 @@ def difference(one, other):
                       indent=1)
 
 
-def without_mark_of_2_3(picture):
+def without_mark_of_2_3(snapshot):
     """keepalived 2.3.3 marks the link-local address that it copies to a VMAC as it marks virtual addresses. Ours
     leaves it unmarked, as 2.2.7 does, because adverts are sent only from unmarked addresses."""
     vmac = '"dev": "vrrp.51", "family": "inet6", "local": "fe80::1"'
-    addresses = [text.replace('"protocol": "keepalived", ', "") if vmac in text else text for text in picture["addresses"]]
-    return {**picture, "addresses": sorted(addresses)}
+    addresses = [text.replace('"protocol": "keepalived", ', "") if vmac in text else text for text in snapshot["addresses"]]
+    return {**snapshot, "addresses": sorted(addresses)}
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
@@ -109,6 +109,6 @@ def test_the_kernel_state_matches_keepalived_in_every_state(lab, binaries, slack
     look = Look(lab, lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"]), case, slack)
     lab.watch.until(lambda: "tentative" not in look.node.run("ip", "address"), 5, "usable addresses")
     theirs, ours = look.live(binaries["keepalived"]), look.live(BINARY)
-    for moment, picture in theirs.items():
-        expected = without_mark_of_2_3(picture)
+    for moment, snapshot in theirs.items():
+        expected = without_mark_of_2_3(snapshot)
         assert ours[moment] == expected, f"{moment}: {difference(ours[moment], expected)}"

@@ -35,7 +35,7 @@ def test_a_second_daemon_finds_the_pid_file_busy_and_exits_with_0(subject):
     subject.wait_holds(ADDRESS)
     second = subject.start(CONFIG)
     assert second.wait_exit() == 0
-    assert second.said("daemon is already running")
+    assert second.logged("daemon is already running")
     assert first.exit_code is None and subject.holds(ADDRESS)
 
 
@@ -48,13 +48,13 @@ def test_a_stale_pid_file_does_not_prevent_the_start(subject):
 def test_a_missing_interface_is_named_and_ends_with_2(subject):
     daemon = subject.start(CONFIG.replace("eth0", "eth9"))
     assert daemon.wait_exit() == 2
-    assert daemon.said("interface eth9 (for|of) vrrp_instance VI_1 does(n't| not) exist")
+    assert daemon.logged("interface eth9 (for|of) vrrp_instance VI_1 does(n't| not) exist")
 
 
 def test_a_configuration_with_errors_is_refused_with_2(node):
     daemon = node.start(CONFIG.replace("virtual_router_id 51", "virtual_router_idd 51"))
     assert daemon.wait_exit() == 2
-    assert daemon.said("virtual_router_idd")
+    assert daemon.logged("virtual_router_idd")
 
 
 def test_a_refused_start_runs_no_notify_script(node):
@@ -78,7 +78,7 @@ def test_an_owner_whose_fault_ends_is_master_at_once(node):
 def test_a_missing_configuration_is_reported(node):
     daemon = node.start(CONFIG, options=("-f", "/run/lab/none.conf", "-n", "-l"))
     assert daemon.wait_exit() == 6
-    assert daemon.said("/run/lab/none.conf")
+    assert daemon.logged("/run/lab/none.conf")
 
 
 def test_lacking_capabilities_are_named_and_end_with_4(node):
@@ -97,7 +97,7 @@ def test_a_killed_child_is_replaced_and_cleans_up_after_its_predecessor(subject)
     subject.addresses.changes.clear()
     child = subject.daemon.child()
     os.kill(child, signal.SIGKILL)
-    subject.daemon.wait_said(r"VRRP child process\(\d+\) died: Respawning")
+    subject.daemon.wait_logged(r"VRRP child process\(\d+\) died: Respawning")
     subject.lab.watch.until(lambda: len(subject.addresses.changes) >= 2, 5, "removed and set again")
     assert [change.added for change in subject.addresses.changes if change.address == ADDRESS] == [False, True]
     subject.daemon.wait_states(["BACKUP", "MASTER"] * 2)
@@ -127,5 +127,5 @@ def test_without_ipvs_there_is_no_synchronisation_and_vrrp_runs(node):
     node.start(text)
     node.wait_holds(ADDRESS)
     if not node.namespace.path("/proc/net/ip_vs").exists():
-        node.daemon.wait_said("IPVS: lvs_sync_daemon: ")
+        node.daemon.wait_logged("IPVS: lvs_sync_daemon: ")
     node.daemon.wait_state("MASTER")

@@ -105,8 +105,8 @@ def packages(tmp_path_factory):
 def after(packages, tmp_path, steps):
     """Returns the result of each inspection."""
     put(packages / "steps", BEGIN + steps)
-    said = run(*APART, "sh", "-c", STAGE, "stage", tmp_path, packages)
-    return [line.split(" ", 1)[1] for line in said.splitlines() if line.startswith("LOOK ")]
+    output = run(*APART, "sh", "-c", STAGE, "stage", tmp_path, packages)
+    return [line.split(" ", 1)[1] for line in output.splitlines() if line.startswith("LOOK ")]
 
 
 BOTH = "systemd=yes sysv=yes"

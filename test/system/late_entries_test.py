@@ -50,7 +50,7 @@ def test_a_route_is_added_when_its_interface_comes_up(node):
 @pytest.mark.parametrize("options", ("", "no_track"), ids=("tracked", "no_track"))
 def test_a_route_is_added_when_its_gateway_becomes_reachable(node, options):
     started(node, config.block("virtual_routes", f"10.20.0.0/16 via 10.8.0.1 {options}"))
-    node.daemon.wait_said("cannot set route 10.20.0.0/16")
+    node.daemon.wait_logged("cannot set route 10.20.0.0/16")
     node.run("ip", "address", "add", "10.8.0.2/24", "dev", "eth0")
     wait_route(node, "10.20.0.0/16")
     assert sum("cannot set route" in line for line in node.daemon.log) == 1, "said once"
@@ -58,14 +58,14 @@ def test_a_route_is_added_when_its_gateway_becomes_reachable(node, options):
 
 def test_a_route_is_added_when_a_foreign_route_reaches_its_gateway(node):
     started(node, config.block("virtual_routes", "10.20.0.0/16 via 10.8.0.1"))
-    node.daemon.wait_said("cannot set route 10.20.0.0/16")
+    node.daemon.wait_logged("cannot set route 10.20.0.0/16")
     node.run("ip", "route", "add", "10.8.0.0/24", "dev", "eth0")
     wait_route(node, "10.20.0.0/16")
 
 
 def test_static_routes_are_added_late_too(node):
     node.start(text() + config.block("static_routes", "10.20.0.0/16 via 10.8.0.1"))
-    node.daemon.wait_said("cannot set route 10.20.0.0/16")
+    node.daemon.wait_logged("cannot set route 10.20.0.0/16")
     node.run("ip", "address", "add", "10.8.0.2/24", "dev", "eth0")
     wait_route(node, "10.20.0.0/16")
 
@@ -73,7 +73,7 @@ def test_static_routes_are_added_late_too(node):
 def test_an_ipv6_address_is_added_when_ipv6_is_enabled(node):
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.eth0.disable_ipv6=1")
     started(node, config.block("virtual_ipaddress_excluded", "fd00:9::7/64"))
-    node.daemon.wait_said("cannot set address fd00:9::7")
+    node.daemon.wait_logged("cannot set address fd00:9::7")
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.eth0.disable_ipv6=0")
     node.wait_holds("fd00:9::7", 5)
 
@@ -108,10 +108,10 @@ def test_a_reload_of_the_same_file_asks_the_kernel_for_nothing(node):
     node.lab.wait_adverts(2)
     before = len(node.addresses.changes), node.run("ip", "route")
     reload(node)
-    node.daemon.wait_said("[Rr]eload.*(complete|finished)|Reload")
+    node.daemon.wait_logged("[Rr]eload.*(complete|finished)|Reload")
     node.lab.wait_adverts(5)
     assert (len(node.addresses.changes), node.run("ip", "route")) == before
-    assert not node.daemon.said("restoring it|delaying its restore|is set now")
+    assert not node.daemon.logged("restoring it|delaying its restore|is set now")
 
 
 def test_an_instance_without_an_interface_waits_for_its_vrf(lab, node):

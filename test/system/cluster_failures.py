@@ -11,7 +11,7 @@ from cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, gate
 CTL = "/run/lab/keepalivedctl"
 SERVICE_PID = "/run/lab/service.pid"
 # The upper limit for a failover in any of the clusters.
-PATIENCE = 20
+TIMEOUT = 20
 
 
 class Cable:
@@ -58,9 +58,9 @@ class Cluster:
         self.gates = {name: lab.node(f"g{name}", daemon) for name in self.nodes} if "bfd_instance b1" in setup.file(1) else {}
         self.absences = []
         for name in self.nodes:
-            self.furnish(name)
+            self.prepare(name)
 
-    def furnish(self, name):
+    def prepare(self, name):
         node = self.nodes[name]
         if name in self.cables:
             port = self.lab.network.attach(self.cables[name], "eth1", (f"10.9.1.{node.number}/24",))
@@ -78,10 +78,10 @@ class Cluster:
         self.wait({first})
         for name in others:
             self.start(name)
-            self.nodes[name].daemon.wait_state("BACKUP", PATIENCE * self.slack)
+            self.nodes[name].daemon.wait_state("BACKUP", TIMEOUT * self.slack)
         for node in self.nodes.values() if "bfd_instance" in self.setup.file(1) else ():
-            node.daemon.wait_said("Entering Up state", PATIENCE * self.slack)
-        self.lab.watch.until(lambda: self.lab.capture.adverts()[-1].priority == PRIORITIES[0], PATIENCE * self.slack,
+            node.daemon.wait_logged("Entering Up state", TIMEOUT * self.slack)
+        self.lab.watch.until(lambda: self.lab.capture.adverts()[-1].priority == PRIORITIES[0], TIMEOUT * self.slack,
                              "the priority while all is well")
         self.lab.wait_adverts(4)
 
@@ -91,11 +91,11 @@ class Cluster:
 
     # Events.
 
-    def strike(self, words):
+    def inject(self, words):
         """Injects the event that `words` describes."""
         acts = ((r"(?P<name>\w) dies", self.die),
                 (r"(?P<name>\w) is stopped", lambda name: self.nodes[name].daemon.signal(signal.SIGTERM)),
-                (r"(?P<name>\w) gives way by order", self.order),
+                (r"(?P<name>\w) gives way by order", self.manual_failover),
                 (r"(?P<name>\w) comes back", self.come_back),
                 (r"(?P<name>\w) stands still", self.freeze),
                 (r"(?P<name>\w)'s (?P<link>\w+) fails", self.fail_link),
@@ -104,14 +104,14 @@ class Cluster:
                 (r"service ends on (?P<name>\w)", self.end_service),
                 (r"number says 1 on (?P<name>\w)", lambda name: self.nodes[name].namespace.path(NUMBER).write_text("1")),
                 (r"b1 is down on (?P<name>\w)", self.end_session),
-                (r"nothing passes between them", lambda: self.part("a")),
-                (r"(?P<name>\w) is cut off", self.part))
+                (r"nothing passes between them", lambda: self.partition("a")),
+                (r"(?P<name>\w) is cut off", self.partition))
         for pattern, act in acts:
             if match := re.fullmatch(pattern, words):
                 return act(**match.groupdict())
         raise LookupError(words)
 
-    def mend(self, words):
+    def recover(self, words):
         """Ends a temporary failure."""
         if words.endswith("stands still"):
             self.wake(words[0])
@@ -119,62 +119,62 @@ class Cluster:
             for end in self.ends(words[0] if words.endswith("is cut off") else "a"):
                 self.lab.network.join(end)
 
-    def note(self, name, away, link=None):
+    def record_absence(self, name, away, link=None):
         self.absences.append(Absence(time.time(), name, away, link))
 
     def die(self, name):
-        self.note(name, True)
+        self.record_absence(name, True)
         self.nodes[name].daemon.kill()
         for address, _ in self.setup.addresses:
             self.nodes[name].run("ip", "address", "flush", "to", address)
 
     def come_back(self, name):
-        self.note(name, False)
-        self.start(name).wait_said("Entering BACKUP STATE")
+        self.record_absence(name, False)
+        self.start(name).wait_logged("Entering BACKUP STATE")
 
-    def order(self, name):
+    def manual_failover(self, name):
         """The command blocks until the failover is complete, so it runs in the background."""
-        with self.telling(name, "resigned: keeps its addresses"):
+        with self.expect_log(name, "resigned: keeps its addresses"):
             self.nodes[name].namespace.launch("sh", "-c", f"{CTL} failover >/run/lab/said 2>&1 &")
 
     def end_service(self, name):
-        with self.telling(name, "quorum lost"):
+        with self.expect_log(name, "quorum lost"):
             self.nodes[name].run("sh", "-c", f"kill -KILL $(cat {SERVICE_PID})")
 
     def end_session(self, name):
-        with self.telling(name, "Tracked BFD instance b1 is DOWN"):
+        with self.expect_log(name, "Tracked BFD instance b1 is DOWN"):
             self.gates[name].daemon.kill()
 
     @contextlib.contextmanager
-    def telling(self, name, words):
+    def expect_log(self, name, words):
         """Waits until the node has detected it."""
         log = self.nodes[name].daemon.log
         known = len(log)
         yield
-        self.lab.watch.until(lambda: any(re.search(words, line) for line in log[known:]), PATIENCE * self.slack, words)
+        self.lab.watch.until(lambda: any(re.search(words, line) for line in log[known:]), TIMEOUT * self.slack, words)
 
     def freeze(self, name):
-        self.note(name, True)
+        self.record_absence(name, True)
         self.nodes[name].daemon.freeze()
 
     def wake(self, name):
-        self.note(name, False)
+        self.record_absence(name, False)
         self.nodes[name].daemon.thaw()
 
     def fail_link(self, name, link):
         if link == "d0":
             self.nodes[name].run("ip", "link", "set", "d1", "down")
             return
-        self.note(name, True, "eth1" if link == "eth1" else "eth0")
+        self.record_absence(name, True, "eth1" if link == "eth1" else "eth0")
         self.lab.network.cut(self.cables[name] if link == "eth1" else self.nodes[name])
 
     def ends(self, name):
         """Returns the node's links by their names in the lab network."""
         return [links[name] for links in (self.nodes, self.cables) if name in links]
 
-    def part(self, name):
+    def partition(self, name):
         for end in self.ends(name):
-            self.lab.network.part(end)
+            self.lab.network.partition(end)
 
     # Which nodes answer.
 
@@ -199,35 +199,35 @@ class Cluster:
         def come():
             now = self.answering()
             return now[0] in choices and all(names == now[0] for names in now)
-        self.lab.watch.until(come, PATIENCE * self.slack, f"{choices} answer")
+        self.lab.watch.until(come, TIMEOUT * self.slack, f"{choices} answer")
 
-    def settle(self, told):
+    def settle(self, forecast):
         """Waits until the forecast state is reached and has lasted for a master down interval."""
-        ends = [set(way[-1]) for way in told["masters"]]
+        ends = [set(sequence[-1]) for sequence in forecast["masters"]]
         self.wait(*ends)
         self.lab.watch.observe(self.setup.protocol.master_down(1))
         self.wait(*ends)
 
-    def live_through(self, event, all_told, part):
+    def run_and_measure(self, event, forecasts, part):
         """Returns the timeline of each VIP for an event at this fraction of the advert interval."""
-        told = all_told[event]
-        for step in told["before"]:
-            self.strike(step)
-            self.settle(all_told[step])
+        forecast = forecasts[event]
+        for step in forecast["before"]:
+            self.inject(step)
+            self.settle(forecasts[step])
         self.lab.wait_adverts(1)
         self.lab.watch.observe(part * self.setup.protocol.interval)
         begun, over = time.time(), None
-        for words in told["happens"]:
-            self.strike(words)
+        for words in forecast["happens"]:
+            self.inject(words)
         leeway = time.time() - begun
-        if told["lasts"]:
-            self.lab.watch.observe(begun + told["lasts"] - time.time())
+        if forecast["lasts"]:
+            self.lab.watch.observe(begun + forecast["lasts"] - time.time())
             over = time.time()
-            self.mend(told["happens"][0])
-        if told["two_until_mended"]:
-            self.lab.watch.until(lambda: all(len(names) == 1 for names in self.answering()), PATIENCE, "one gives way")
+            self.recover(forecast["happens"][0])
+        if forecast["two_until_mended"]:
+            self.lab.watch.until(lambda: all(len(names) == 1 for names in self.answering()), TIMEOUT, "one gives way")
         else:
-            self.settle(told)
+            self.settle(forecast)
             over = None
         outcomes = [outcome(self.spans(*place), begun, over) for place in self.setup.addresses]
         return [dataclasses.replace(one, leeway=leeway) for one in outcomes]
@@ -250,11 +250,11 @@ def outcome(spans, begun, parted_until=None):
             seen.two += max(0, until - max(since, parted_until or since))
         if parted_until is None or since < parted_until:
             seen.masters.append(sorted(names))
-    seen.masters = lasting(seen.masters, sorted(before))
+    seen.masters = stable_masters(seen.masters, sorted(before))
     return seen
 
 
-def lasting(masters, before):
+def stable_masters(masters, before):
     """Omits outages and split brains, which are transient unless they are the final state."""
     kept = [names for names in masters[:-1] if len(names) == 1] + masters[-1:]
     kept = [names for at, names in enumerate(kept) if at == 0 or names != kept[at - 1]]

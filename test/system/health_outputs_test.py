@@ -8,7 +8,7 @@ import pytest
 
 from lab import config
 from lab.operator_view import Operator
-from lab.verdict import check_alert, check_verdict
+from lab.health import assert_health_agrees, check_alert
 
 CTL, TROUBLE, INCLUDED = "/run/lab/bin/keepalivedctl", "/run/lab/trouble", "/run/lab/instance.conf"
 SLOW = 0.5
@@ -43,7 +43,7 @@ def split(master, backup):
 def past_split(master, backup):
     split(master, backup)
     backup.daemon.wait_state("MASTER")
-    master.lab.watch.look(lambda: "hears another master" in master.run(CTL, "health", check=False), 20, "a split brain")
+    master.lab.watch.poll(lambda: "hears another master" in master.run(CTL, "health", check=False), 20, "a split brain")
     backup.run("nft", "delete table ip t")
     return master
 
@@ -95,14 +95,14 @@ def pair(lab, binaries, operator):
     for node, priority, state in zip(nodes, (200, 100), ("MASTER", "BACKUP")):
         node.namespace.write(INCLUDED, instance(priority))
         node.start(main_file()).wait_state(state)
-    lab.watch.look(lambda: operator.ask(nodes[1], "health", "ready")[0] == 0, 20, "the backup has heard the master")
+    lab.watch.poll(lambda: operator.ask(nodes[1], "health", "ready")[0] == 0, 20, "the backup has heard the master")
     return nodes
 
 
 @pytest.mark.parametrize("kind", FAULTS)
 def test_every_output_reports_the_fault(pair, operator, kind, tmp_path):
     node = FAULTS[kind](*pair) or pair[1]
-    problem = check_verdict(operator, node, kind, tmp_path)
+    problem = assert_health_agrees(operator, node, kind, tmp_path)
     level, text = operator.ask_all(pair, "health")
     assert level >= ("ok", "warning", "critical").index(problem["level"])
     assert f"{node.name}: {problem['text'].split(' for ')[0]}" in text
