@@ -113,7 +113,8 @@ void describe_service(const Evidence &evidence, DoctorReport &report) {
   const auto &vip = plan.addresses.back().address.address;
   const auto ports = vrrp::open_ports(vip, evidence.seen);
   // The plan was made without running any script, so it counts them as dropped.
-  const bool is_tracked = !plan.dropped_trackers.empty() || !plan.processes.empty() || !plan.files.empty();
+  const bool is_tracked = !plan.dropped_trackers.empty() || !plan.trackers_of(vrrp::TrackKind::process).empty() ||
+                          !plan.trackers_of(vrrp::TrackKind::file).empty();
   report.not_examined.push_back(fmt::format("whether the service answers{}; TCP ports open at {}: {}",
                                             is_tracked ? "" : ", which no check tracks", vip.to_string(),
                                             port_list(ports)));

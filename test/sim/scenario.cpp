@@ -134,7 +134,8 @@ vrrp::Plan Author::choose_node() {
   node.instances[0].router = choose_config();
   if (!random_.chance(600)) return node;
   constexpr std::array<int, 6> weights{0, 0, 2, 50, -2, -50};
-  node.instances[0].scripts = {{.name = "script", .weight = random_.pick<int>(weights)}};
+  node.instances[0].trackers = {
+      {.kind = vrrp::TrackKind::script, .name = "script", .weight = random_.pick<int>(weights)}};
   // Seen when it says something else.
   node.scripts = {{.name = "script", .command = {}, .interval = 24h}};
   return node;

@@ -72,9 +72,9 @@ bool EarlyChecks::find_masters() {
   scripts_.clear();
   tracks_scripts_ = false;
   for (const auto *instance : site_.instances()) {
-    tracks_scripts_ = tracks_scripts_ || !instance->plan().scripts.empty();
+    tracks_scripts_ = tracks_scripts_ || !instance->plan().trackers_of(TrackKind::script).empty();
     if (instance->router().state() != State::master) continue;
-    for (const auto &script : instance->plan().scripts) {
+    for (const auto &script : instance->plan().trackers_of(TrackKind::script)) {
       masters_.insert(instance->plan().name);
       scripts_.try_emplace(script.name, instance->plan().name);
     }
@@ -147,7 +147,7 @@ bool EarlyChecks::serve(const Request &request, base::Instant now) const {
   const bool may_run = !restart_end_ && site_.notified_until(now) != now;
   bool all_pass = true;
   bool all_fresh = true;
-  for (const auto &tracked : backup.plan().scripts) {
+  for (const auto &tracked : backup.plan().trackers_of(TrackKind::script)) {
     const auto state = site_.script(tracked.name);
     if (state.verdict != (tracked.reverse ? Verdict::bad : Verdict::good)) {
       all_pass = false;

@@ -22,15 +22,14 @@ RouterConfig router_config(const InstancePlan &plan) {
   auto config = plan.router;
   config.unicast_peers = static_cast<std::uint8_t>(std::min<std::size_t>(plan.peers.size(), 255));
   config.revision = current_revision;
-  config.tracks_scripts = config.fast_failover && !plan.scripts.empty();
+  config.tracks_scripts = config.fast_failover && !plan.trackers_of(TrackKind::script).empty();
   return config;
 }
 
 std::vector<int> weights_of(const InstancePlan &plan) {
   std::vector<int> weights;
-  for (const auto *tracked : {&plan.scripts, &plan.interfaces, &plan.files, &plan.processes, &plan.bfds})
-    for (const auto &one : *tracked)
-      if (one.weight != 0) weights.push_back(one.weight);
+  for (const auto &tracker : plan.trackers)
+    if (tracker.weight != 0) weights.push_back(tracker.weight);
   return weights;
 }
 

@@ -71,11 +71,12 @@ class InstancePage {
   }
 
   void write_timers() {
-    const auto is_pending = [this](const TrackedScript &script) {
+    const auto is_pending = [this](const TrackRule &script) {
       return script.weight == 0 && view_.scripts.verdict(script.name) == Verdict::unknown;
     };
     page_.line("   Number of interface and track script faults = {}", instance_.health().faults.size());
-    page_.line("   Number of track scripts init = {}", std::ranges::count_if(plan_.scripts, is_pending));
+    page_.line("   Number of track scripts init = {}",
+               std::ranges::count_if(plan_.trackers_of(TrackKind::script), is_pending));
     page_.line("   Last transition = {}", stamp(instance_.last_transition()));
     const bool waits = router_.state() != State::fault;
     page_.line("   Read timeout = {}", waits ? stamp(base::wall_time(next_deadline(router_))) : "DISABLED");
@@ -254,10 +255,12 @@ class InstancePage {
 
   void write_trackers() {
     write_tracks(page_, "Tracked interfaces", tracked_interfaces(view_, instance_), "");
-    write_tracks(page_, "Tracked scripts", own_tracks(plan_.scripts, settings_.track_script), "");
-    write_tracks(page_, "Tracked files", own_tracks(plan_.files, settings_.track_file), ",");
-    write_tracks(page_, "Tracked processes", own_tracks(plan_.processes, settings_.track_process), ",");
-    write_tracks(page_, "Tracked BFDs", own_tracks(plan_.bfds, settings_.track_bfd), ":");
+    write_tracks(page_, "Tracked scripts", own_tracks(plan_.trackers_of(TrackKind::script), settings_.track_script),
+                 "");
+    write_tracks(page_, "Tracked files", own_tracks(plan_.trackers_of(TrackKind::file), settings_.track_file), ",");
+    write_tracks(page_, "Tracked processes", own_tracks(plan_.trackers_of(TrackKind::process), settings_.track_process),
+                 ",");
+    write_tracks(page_, "Tracked BFDs", own_tracks(plan_.trackers_of(TrackKind::bfd), settings_.track_bfd), ":");
   }
 
   void write_notification() {

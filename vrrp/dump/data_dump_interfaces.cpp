@@ -106,8 +106,14 @@ std::string_view ipvlan_mode_word(std::uint32_t mode) {
 
 /// How the instances use an interface.
 struct InterfaceUse {
-  /// The instances that track the interface; `name` is the instance's name.
-  std::vector<TrackedScript> users;
+  struct User {
+    std::string instance;
+    int weight = 0;
+    bool reverse = false;
+  };
+
+  /// The instances that track the interface.
+  std::vector<User> users;
   const VirtualLinkPlan *ours = nullptr;
   /// The interface is the base of one of our virtual links.
   bool is_base = false;
@@ -129,7 +135,7 @@ class InterfacePages {
     }
     for (const auto &instance : view.instances) note_instance(*instance);
     for (const auto &instance : view.instances)
-      for (const auto &track : instance->plan().interfaces) note_user(*instance, track);
+      for (const auto &track : instance->plan().trackers_of(TrackKind::interface)) note_user(*instance, track);
     for (const auto &plan : view.plan.static_resources)
       for (const auto &planned : plan.resources.addresses) virtual_addresses_.insert(planned.address.address);
   }
@@ -165,7 +171,7 @@ class InterfacePages {
   }
 
  private:
-  void note_user(const Instance &instance, const TrackedInterface &track) {
+  void note_user(const Instance &instance, const TrackRule &track) {
     if (!noted_.emplace(&instance, track.name).second) return;
     uses_[track.name].users.push_back({instance.plan().name, track.weight, track.reverse});
   }
@@ -176,7 +182,7 @@ class InterfacePages {
     if (!parser::is_owner(settings)) return;
     for (const auto &line : settings.track_interface)
       if (line.weight && line.weight->value != 0)
-        note_user(instance, {line.name, line.weight->value, line.weight->reverse});
+        note_user(instance, {TrackKind::interface, line.name, line.weight->value, line.weight->reverse});
   }
 
   /// Interfaces that only the sync group tracks are added later, because keepalived lists them last.
@@ -185,10 +191,10 @@ class InterfacePages {
     const auto *group = group_settings(view_, instance.group());
     for (const auto &name : {plan.base_interface.text(), shown_interface(view_, instance)}) {
       const bool is_tracked = plan.track_primary || plan.tracks(TrackKind::interface, name);
-      note_user(instance, {name, is_tracked ? 0 : untracked_weight, false});
+      note_user(instance, {TrackKind::interface, name, is_tracked ? 0 : untracked_weight, false});
     }
-    for (const auto &track : plan.interfaces)
-      if (group == nullptr || own_tracks({track}, group->track_interface).empty()) note_user(instance, track);
+    for (const auto &track : plan.trackers_of(TrackKind::interface))
+      if (group == nullptr || own_tracks({&track, 1}, group->track_interface).empty()) note_user(instance, track);
     note_ignored_tracks(instance);
     if (plan.promote_secondaries && own_link(view_, instance) == nullptr) ++uses_[plan.interface.text()].promoters;
     for (const auto &planned : plan.resources().addresses) {

@@ -30,12 +30,11 @@ std::string weight_words(const parser::Weight &weight) {
 /// track it through their sync group.
 class TrackUsers {
  public:
-  TrackUsers(const DumpView &view, std::vector<TrackedScript> InstancePlan::*planned,
-             std::vector<parser::Track> parser::VrrpInstance::*given) {
+  TrackUsers(const DumpView &view, TrackKind kind, std::vector<parser::Track> parser::VrrpInstance::*given) {
     for (const bool own : {true, false})
       for (const auto &instance : view.instances) {
         const auto &lines = settings_of(view, *instance).*given;
-        for (const auto &track : instance->plan().*planned)
+        for (const auto &track : instance->plan().trackers_of(kind))
           if (own == (std::ranges::find(lines, track.name, &parser::Track::name) != lines.end()))
             users_[track.name].push_back(
                 fmt::format("{}, weight {}", instance->plan().name, weight_words({track.weight, track.reverse})));
@@ -56,11 +55,12 @@ class TrackUsers {
 };
 
 void write_group_tracks(DumpPage &page, const parser::SyncGroup &given, const InstancePlan &member) {
-  write_tracks(page, "Tracked interfaces", own_tracks(member.interfaces, given.track_interface), "");
-  write_tracks(page, "Tracked scripts", own_tracks(member.scripts, given.track_script), "");
-  write_tracks(page, "Tracked files", own_tracks(member.files, given.track_file), ",");
-  write_tracks(page, "Tracked process", own_tracks(member.processes, given.track_process), ",");
-  write_tracks(page, "Tracked BFDs", own_tracks(member.bfds, given.track_bfd), ":");
+  write_tracks(page, "Tracked interfaces", own_tracks(member.trackers_of(TrackKind::interface), given.track_interface),
+               "");
+  write_tracks(page, "Tracked scripts", own_tracks(member.trackers_of(TrackKind::script), given.track_script), "");
+  write_tracks(page, "Tracked files", own_tracks(member.trackers_of(TrackKind::file), given.track_file), ",");
+  write_tracks(page, "Tracked process", own_tracks(member.trackers_of(TrackKind::process), given.track_process), ",");
+  write_tracks(page, "Tracked BFDs", own_tracks(member.trackers_of(TrackKind::bfd), given.track_bfd), ":");
 }
 
 void write_group(DumpPage &page, const Group &group, const parser::SyncGroup &given) {
@@ -91,7 +91,7 @@ constexpr std::array init_state_words{"INIT", "INIT/FAILED", "unknown", "unknown
 void write_track_scripts(DumpPage &page, const DumpView &view) {
   if (view.plan.scripts.empty()) return;
   page.section("VRRP Scripts");
-  const TrackUsers users{view, &InstancePlan::scripts, &parser::VrrpInstance::track_script};
+  const TrackUsers users{view, TrackKind::script, &parser::VrrpInstance::track_script};
   for (const auto &script : view.plan.scripts) {
     const auto *given = parser::find_script(view.config, script.name);
     page.line(" VRRP Script = {}", script.name);
@@ -116,7 +116,7 @@ void write_track_scripts(DumpPage &page, const DumpView &view) {
 }
 
 void write_track_files(DumpPage &page, const DumpView &view) {
-  const TrackUsers users{view, &InstancePlan::files, &parser::VrrpInstance::track_file};
+  const TrackUsers users{view, TrackKind::file, &parser::VrrpInstance::track_file};
   if (users.empty()) return;
   page.section("VRRP Track files");
   for (const auto &file : view.config.track_files) {
@@ -150,7 +150,7 @@ void write_track_process(DumpPage &page, const ProcessPlan &plan, const Quorum &
 }
 
 void write_track_processes(DumpPage &page, const DumpView &view) {
-  const TrackUsers users{view, &InstancePlan::processes, &parser::VrrpInstance::track_process};
+  const TrackUsers users{view, TrackKind::process, &parser::VrrpInstance::track_process};
   if (users.empty()) return;
   page.section("VRRP Track processes");
   for (const auto &plan : view.plan.trackers.processes) {
@@ -167,7 +167,7 @@ void write_track_processes(DumpPage &page, const DumpView &view) {
 void write_track_sessions(DumpPage &page, const DumpView &view) {
   if (view.plan.trackers.sessions.empty()) return;
   page.section("VRRP Track BFDs");
-  const TrackUsers users{view, &InstancePlan::bfds, &parser::VrrpInstance::track_bfd};
+  const TrackUsers users{view, TrackKind::bfd, &parser::VrrpInstance::track_bfd};
   for (const auto &session : view.plan.trackers.sessions) {
     page.line(" VRRP Track BFD = {}", session.name);
     const auto &all = view.config.bfd_instances;
@@ -248,7 +248,7 @@ void write_scripts(DumpPage &page, const NotifyPlan &notify) {
   script("Master rx lower pri", notify.of(Event::master_rx_lower_priority));
 }
 
-void write_tracks(DumpPage &page, std::string_view title, const std::vector<TrackedScript> &tracks,
+void write_tracks(DumpPage &page, std::string_view title, const std::vector<TrackRule> &tracks,
                   std::string_view comma) {
   if (!tracks.empty()) page.line("   {} :", title);
   for (const auto &track : tracks)

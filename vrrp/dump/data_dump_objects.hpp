@@ -20,8 +20,7 @@ void write_garp_delays(DumpPage &page, const DumpView &view);
 void write_interfaces(DumpPage &page, const DumpView &view);
 
 /// Writes a list of trackers, with `comma` between each name and its weight.
-void write_tracks(DumpPage &page, std::string_view title, const std::vector<TrackedScript> &tracks,
-                  std::string_view comma);
+void write_tracks(DumpPage &page, std::string_view title, const std::vector<TrackRule> &tracks, std::string_view comma);
 
 /// Writes a line for each configured notify script.
 void write_scripts(DumpPage &page, const NotifyPlan &notify);

@@ -98,7 +98,7 @@ void write_list(JsonWriter &json, std::string_view key, const Items &items, Word
   json.end_array();
 }
 
-std::string script_words(const Plan &plan, const TrackedScript &tracked, Commands commands) {
+std::string script_words(const Plan &plan, const TrackRule &tracked, Commands commands) {
   for (const auto &script : plan.scripts)
     if (script.name == tracked.name) return command_words(script.command, commands);
   return tracked.name;
@@ -107,15 +107,16 @@ std::string script_words(const Plan &plan, const TrackedScript &tracked, Command
 void write_resources(JsonWriter &json, const Instance &instance, const DumpView &view, Commands commands) {
   const auto &plan = instance.plan();
   const auto &settings = settings_of(view, instance);
-  const auto name = [](const TrackedScript &one) { return one.name; };
+  const auto name = [](const TrackRule &one) { return one.name; };
   write_list(json, "vips", address_words(view, instance, plan.addresses, true));
   write_list(json, "evips", address_words(view, instance, plan.excluded, true));
   write_list(json, "vroutes", virtual_route_words(view, instance, true));
   write_list(json, "vrules", dump_words(plan.rules, settings.virtual_rules));
   write_list(json, "track_ifp", tracked_interfaces(view, instance), name);
-  write_list(json, "track_script", own_tracks(plan.scripts, settings.track_script),
+  write_list(json, "track_script", own_tracks(plan.trackers_of(TrackKind::script), settings.track_script),
              [&](const auto &one) { return script_words(view.plan, one, commands); });
-  if (view.config.global.files.json_version == 2) write_list(json, "track_process", plan.processes, name);
+  if (view.config.global.files.json_version == 2)
+    write_list(json, "track_process", plan.trackers_of(TrackKind::process), name);
 }
 
 void write_instance(JsonWriter &json, const Instance &instance, const DumpView &view, Commands commands) {

@@ -99,23 +99,22 @@ std::vector<std::string> virtual_route_words(const DumpView &view, const Instanc
   return texts;
 }
 
-std::vector<TrackedInterface> tracked_interfaces(const DumpView &view, const Instance &instance) {
+std::vector<TrackRule> tracked_interfaces(const DumpView &view, const Instance &instance) {
   const auto &settings = settings_of(view, instance);
   const auto *group = group_settings(view, instance.group());
   const bool weighs = group == nullptr || group->sync_group_tracking_weight;
-  std::vector<TrackedInterface> tracked;
+  std::vector<TrackRule> tracked;
   for (const auto &line : settings.track_interface) {
     const auto weight = line.weight.value_or(parser::Weight{});
     if (line.name == settings.interface || (weighs && weight.value != 0 && parser::is_owner(settings))) continue;
-    tracked.push_back({line.name, weighs ? weight.value : 0, weight.reverse});
+    tracked.push_back({TrackKind::interface, line.name, weighs ? weight.value : 0, weight.reverse});
   }
   return tracked;
 }
 
-std::vector<TrackedScript> own_tracks(const std::vector<TrackedScript> &planned,
-                                      const std::vector<parser::Track> &lines) {
-  auto own = planned;
-  std::erase_if(own, [&](const TrackedScript &track) {
+std::vector<TrackRule> own_tracks(std::span<const TrackRule> planned, const std::vector<parser::Track> &lines) {
+  std::vector<TrackRule> own(planned.begin(), planned.end());
+  std::erase_if(own, [&](const TrackRule &track) {
     return std::ranges::find(lines, track.name, &parser::Track::name) == lines.end();
   });
   return own;

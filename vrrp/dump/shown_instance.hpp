@@ -1,6 +1,7 @@
 /// Derives the properties of an instance that several dumps show and that the instance does not store.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,10 +30,9 @@ std::vector<std::string> address_words(const DumpView &view, const Instance &ins
 /// Formats the virtual routes of the instance in the same way.
 std::vector<std::string> virtual_route_words(const DumpView &view, const Instance &instance, bool with_state);
 /// Returns the lines of the instance's own track_interface block that have an effect.
-std::vector<TrackedInterface> tracked_interfaces(const DumpView &view, const Instance &instance);
+std::vector<TrackRule> tracked_interfaces(const DumpView &view, const Instance &instance);
 /// Returns the trackers of `planned` that `lines` name, such as an instance's own without those of its sync group.
-std::vector<TrackedScript> own_tracks(const std::vector<TrackedScript> &planned,
-                                      const std::vector<parser::Track> &lines);
+std::vector<TrackRule> own_tracks(std::span<const TrackRule> planned, const std::vector<parser::Track> &lines);
 /// Returns null for an instance that is in no sync group.
 const parser::SyncGroup *group_settings(const DumpView &view, const GroupDriver *group);
 

@@ -80,8 +80,9 @@ class FaultPredictor {
   InstancePlan on_existing_links(InstancePlan instance) const {
     if (const auto link = future_links_.find(instance.interface.text()); link != future_links_.end())
       instance.interface = base::InterfaceName{link->second->base};
-    for (auto &tracked : instance.interfaces)
-      if (const auto link = future_links_.find(tracked.name); link != future_links_.end())
+    for (auto &tracked : instance.trackers)
+      if (const auto link = future_links_.find(tracked.name);
+          tracked.kind == TrackKind::interface && link != future_links_.end())
         tracked.name = link->second->base;
     return instance;
   }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
 #include <set>
@@ -17,11 +16,6 @@
 
 namespace sempervivum::vrrp {
 namespace {
-
-/// The list of trackers for each TrackKind.
-constexpr std::array<std::vector<TrackedScript> InstancePlan::*, track_kind_count> tracked_lists{
-    &InstancePlan::interfaces, &InstancePlan::scripts, &InstancePlan::files, &InstancePlan::processes,
-    &InstancePlan::bfds};
 
 AnnouncePolicy announce_policy(const parser::VrrpInstance &instance) {
   return {
@@ -252,7 +246,8 @@ class Planner {
   void plan_track(const TrackRule &rule, InstancePlan &plan) {
     if (!is_known(rule)) return plan.dropped_trackers.push_back(rule.name);
     if (rule.kind == TrackKind::script) tracked_.insert(rule.name);
-    (plan.*tracked_lists[static_cast<std::size_t>(rule.kind)]).push_back({rule.name, rule.weight, rule.reverse});
+    // default_weight is left out, so that spelling out the default is no change for a reload.
+    plan.add_tracker({rule.kind, rule.name, rule.weight, rule.reverse});
   }
 
   bool is_known(const TrackRule &rule) const {
@@ -309,9 +304,19 @@ bool InstancePlan::awaits_link() const {
   return await_link == AwaitLink::always || router.nopreempt || router.preempt_delay.count() > 0;
 }
 
+void InstancePlan::add_tracker(TrackRule rule) {
+  const auto position = std::ranges::upper_bound(trackers, rule.kind, {}, &TrackRule::kind);
+  trackers.insert(position, std::move(rule));
+}
+
+std::span<const TrackRule> InstancePlan::trackers_of(TrackKind kind) const {
+  return {std::ranges::lower_bound(trackers, kind, {}, &TrackRule::kind),
+          std::ranges::upper_bound(trackers, kind, {}, &TrackRule::kind)};
+}
+
 bool InstancePlan::tracks(TrackKind kind, std::string_view object) const {
-  const auto &all = this->*tracked_lists[static_cast<std::size_t>(kind)];
-  return std::ranges::find(all, object, &TrackedScript::name) != all.end();
+  const auto all = trackers_of(kind);
+  return std::ranges::find(all, object, &TrackRule::name) != all.end();
 }
 
 Resources InstancePlan::resources() const {
@@ -321,17 +326,16 @@ Resources InstancePlan::resources() const {
 }
 
 void track_resources(InstancePlan &instance, std::string_view own_link) {
-  auto interfaces = instance.interfaces;
   // As in keepalived, dont_track_primary covers the VIPs on the instance's interface, but not its routes and rules.
   const auto routed = tracked_interfaces(Resources{{}, instance.routes, instance.rules});
   for (auto &name : tracked_interfaces(instance.resources())) {
     const bool is_primary = name == instance.interface || name == own_link || name == instance.base_interface;
     const bool is_exempt = is_primary && std::ranges::find(routed, name) == routed.end();
     if (instance.track_primary ? name == instance.interface : is_exempt) continue;
-    std::erase_if(interfaces, [&](const TrackedInterface &tracked) { return tracked.name == name; });
-    interfaces.push_back({std::move(name), 0, false});
+    std::erase_if(instance.trackers,
+                  [&](const TrackRule &rule) { return rule.kind == TrackKind::interface && rule.name == name; });
+    instance.add_tracker({TrackKind::interface, std::move(name)});
   }
-  instance.interfaces = std::move(interfaces);
 }
 
 Plan make_plan(const parser::Config &config, const CommandResolver &resolve, const netlink::IprouteNames &names,

@@ -7,6 +7,7 @@
 
 #include <compare>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,17 +34,6 @@
 #include "vrrp/protocol/router.hpp"
 
 namespace sempervivum::vrrp {
-
-struct TrackedScript {
-  std::string name;
-  /// With weight 0 a failure is a fault.
-  int weight = 0;
-  bool reverse = false;
-
-  bool operator==(const TrackedScript &) const = default;
-};
-
-using TrackedInterface = TrackedScript;
 
 /// Identifies an instance across a reload. The name is not part of it.
 struct InstanceKey {
@@ -126,11 +116,8 @@ struct InstancePlan {
   ExtraGarpPlan extra;
   std::vector<PlannedRoute> routes;
   std::vector<PlannedRule> rules;
-  std::vector<TrackedScript> scripts;
-  std::vector<TrackedInterface> interfaces;
-  std::vector<TrackedScript> files;
-  std::vector<TrackedScript> processes;
-  std::vector<TrackedScript> bfds;
+  /// Sorted by kind, which add_tracker() ensures.
+  std::vector<TrackRule> trackers;
   /// The trackers that the configuration names and that have no effect, such as a script that must not run.
   std::vector<std::string> dropped_trackers;
   /// The option --reset-connections.
@@ -148,6 +135,9 @@ struct InstancePlan {
   /// unless track_src_ip is set.
   bool needs_source() const { return source && (track_source || unicast()); }
   bool unicast() const { return !peers.empty(); }
+  /// Inserts the rule after the others of its kind.
+  void add_tracker(TrackRule rule);
+  std::span<const TrackRule> trackers_of(TrackKind kind) const;
   bool tracks(TrackKind kind, std::string_view object) const;
   /// Returns the advertised and excluded VIPs, the routes and the rules.
   Resources resources() const;

@@ -14,7 +14,7 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-constexpr std::array<std::string_view, track_kind_count> track_words{"interface", "script", "file", "process", "bfd"};
+constexpr std::array<std::string_view, track_kind_count> track_words{"script", "interface", "file", "process", "bfd"};
 
 std::string_view to_words(TrackKind kind) { return track_words[static_cast<std::size_t>(kind)]; }
 

@@ -18,7 +18,8 @@
 
 namespace sempervivum::vrrp {
 
-enum class TrackKind : std::uint8_t { interface, script, file, process, bfd };
+/// The order is that of an instance's trackers in its status.
+enum class TrackKind : std::uint8_t { script, interface, file, process, bfd };
 inline constexpr std::size_t track_kind_count = 5;
 
 /// One line of a track_ block.
@@ -28,7 +29,7 @@ struct TrackRule {
   /// The range is -253..253 (bfd, script, interface, process) or -254..254 (file). With 0 a failure is a fault.
   int weight = 0;
   bool reverse = false;
-  /// No weight is configured, so a file has the default of 1.
+  /// No weight is configured, so a file has the default of 1. Only effective_tracks() uses it.
   bool default_weight = false;
 
   bool operator==(const TrackRule &) const = default;

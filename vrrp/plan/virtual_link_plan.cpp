@@ -60,11 +60,13 @@ class Renaming {
   }
 
   void operator()(PlannedAddress &planned) const { (*this)(planned.interface); }
-  void operator()(TrackedInterface &tracked) const { (*this)(tracked.name); }
+  void operator()(TrackRule &tracker) const {
+    if (tracker.kind == TrackKind::interface) (*this)(tracker.name);
+  }
 
   void operator()(InstancePlan &instance) const {
     // Unless it carries the adverts, the link is tracked only because VIPs are on it, so its tracker is renamed too.
-    if (instance.interface != before_) each(instance.interfaces);
+    if (instance.interface != before_) each(instance.trackers);
     (*this)(instance.interface);
     each(instance.addresses);
     each(instance.excluded);

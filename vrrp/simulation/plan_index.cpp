@@ -14,14 +14,14 @@ std::map<std::string_view, std::size_t> index_by_name(const std::vector<Tracker>
   return indexes;
 }
 
-/// Returns the trackers that the list `tracks` of some instance of `part` names, in their order.
-template <class Tracker, class Tracks>
+/// Returns the trackers of that kind that some instance of `part` uses, in their order.
+template <class Tracker>
 std::vector<Tracker> used_trackers(const std::vector<Tracker> &trackers,
                                    const std::map<std::string_view, std::size_t> &indexes, const vrrp::Plan &part,
-                                   Tracks vrrp::InstancePlan::*tracks) {
+                                   vrrp::TrackKind kind) {
   std::set<std::size_t> used;
   for (const auto &instance : part.instances)
-    for (const auto &track : instance.*tracks)
+    for (const auto &track : instance.trackers_of(kind))
       if (const auto found = indexes.find(track.name); found != indexes.end()) used.insert(found->second);
   std::vector<Tracker> kept;
   kept.reserve(used.size());
@@ -51,6 +51,7 @@ PlanIndex::PlanIndex(const vrrp::Plan &plan)
 
 vrrp::Plan PlanIndex::excerpt(std::span<const std::size_t> instances) const {
   using vrrp::InstancePlan;
+  using vrrp::TrackKind;
   const auto &trackers = plan_->trackers;
   vrrp::Plan part;
   part.has_notify_fifo = plan_->has_notify_fifo;
@@ -64,12 +65,12 @@ vrrp::Plan PlanIndex::excerpt(std::span<const std::size_t> instances) const {
     if (const auto group = groups_.find(index); group != groups_.end()) groups.insert(group->second);
   }
   for (const auto group : groups) part.groups.push_back(group_excerpt(plan_->groups[group], instances));
-  part.scripts = used_trackers(plan_->scripts, scripts_, part, &InstancePlan::scripts);
-  part.trackers.processes = used_trackers(trackers.processes, processes_, part, &InstancePlan::processes);
+  part.scripts = used_trackers(plan_->scripts, scripts_, part, TrackKind::script);
+  part.trackers.processes = used_trackers(trackers.processes, processes_, part, TrackKind::process);
   if (std::ranges::any_of(part.instances, [](const InstancePlan &instance) { return instance.fast_takeover; }))
     part.trackers.sessions = trackers.sessions;
   else
-    part.trackers.sessions = used_trackers(trackers.sessions, sessions_, part, &InstancePlan::bfds);
+    part.trackers.sessions = used_trackers(trackers.sessions, sessions_, part, TrackKind::bfd);
   return part;
 }
 

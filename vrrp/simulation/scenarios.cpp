@@ -45,14 +45,16 @@ std::vector<Tracked> tracked_objects(const ClusterPlan &plan, std::size_t node) 
     tracked.is_reversed = tracked.is_reversed && reverse;
   };
   for (const auto &instance : plan.nodes[node].plan.instances) {
-    for (const auto &one : instance.scripts) add(Kind::script_fails, Kind::script_recovers, one.name, one.reverse);
-    for (const auto &one : instance.interfaces)
+    for (const auto &one : instance.trackers_of(vrrp::TrackKind::script))
+      add(Kind::script_fails, Kind::script_recovers, one.name, one.reverse);
+    for (const auto &one : instance.trackers_of(vrrp::TrackKind::interface))
       if (!own_links.contains(one.name)) add(Kind::link_fails, Kind::link_returns, one.name, one.reverse);
-    for (const auto &one : instance.processes) add(Kind::process_ends, Kind::process_returns, one.name, one.reverse);
+    for (const auto &one : instance.trackers_of(vrrp::TrackKind::process))
+      add(Kind::process_ends, Kind::process_returns, one.name, one.reverse);
     // With a weight, `reverse` only changes the sign of a file's number, and 0 remains neutral.
-    for (const auto &one : instance.files)
+    for (const auto &one : instance.trackers_of(vrrp::TrackKind::file))
       add(Kind::file_says_one, Kind::file_says_nothing, one.name, one.reverse && one.weight == 0);
-    for (const auto &one : instance.bfds)
+    for (const auto &one : instance.trackers_of(vrrp::TrackKind::bfd))
       if (is_external_session(plan.nodes[node], one.name))
         add(Kind::session_ends, Kind::session_returns, one.name, one.reverse);
   }
@@ -228,8 +230,9 @@ bool fails_check(const ClusterPlan &plan, const NodeEvent &node_event) {
   if (node_event.kind != Kind::file_says_one) return true;
   // With a positive weight the number raises the priority.
   for (const auto &instance : plan.nodes[node_event.node].plan.instances)
-    for (const auto &[name, weight, reverse] : instance.files)
-      if (name == node_event.object && vrrp::file_track(name, weight, reverse, 1).verdict == vrrp::Verdict::bad)
+    for (const auto &file : instance.trackers_of(vrrp::TrackKind::file))
+      if (file.name == node_event.object &&
+          vrrp::file_track(file.name, file.weight, file.reverse, 1).verdict == vrrp::Verdict::bad)
         return true;
   return false;
 }

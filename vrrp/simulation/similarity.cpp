@@ -30,11 +30,7 @@ Behaviour behaviour_of(const vrrp::Plan &plan, const vrrp::InstancePlan &instanc
   kept.fault_without_peer = instance.fault_without_peer && !instance.unicast();
   kept.key_problem = instance.key_problem;
   kept.track_primary = instance.track_primary;
-  kept.scripts = instance.scripts;
-  kept.interfaces = instance.interfaces;
-  kept.files = instance.files;
-  kept.processes = instance.processes;
-  kept.bfds = instance.bfds;
+  kept.trackers = instance.trackers;
   kept.fast_takeover = instance.fast_takeover;
   kept.await_link = instance.await_link;
   behaviour.fast_failover = plan.fast_failover;

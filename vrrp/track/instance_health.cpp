@@ -51,18 +51,24 @@ std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &pict
 std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(const std::string &)> &is_link_up,
                           const TrackerResults &results) {
   std::vector<Track> tracks;
-  for (const auto &[name, weight, reverse] : plan.scripts)
-    tracks.push_back({FaultReason::tracked_script_failed, name, weight, reverse, results.script(name)});
-  for (const auto &[name, weight, reverse] : plan.interfaces) {
-    const auto verdict = is_link_up(name) ? Verdict::good : Verdict::bad;
-    tracks.push_back({FaultReason::tracked_interface_down, name, weight, reverse, verdict});
+  for (const auto &rule : plan.trackers) {
+    const auto &name = rule.name;
+    const auto add = [&](FaultReason reason, Verdict verdict) {
+      tracks.push_back({reason, name, rule.weight, rule.reverse, verdict});
+    };
+    switch (rule.kind) {
+      case TrackKind::script: add(FaultReason::tracked_script_failed, results.script(name)); break;
+      case TrackKind::interface:
+        add(FaultReason::tracked_interface_down, is_link_up(name) ? Verdict::good : Verdict::bad);
+        break;
+      case TrackKind::file:
+        if (const auto number = results.file(name))
+          tracks.push_back(file_track(name, rule.weight, rule.reverse, *number));
+        break;
+      case TrackKind::process: add(FaultReason::tracked_process, results.process(name)); break;
+      case TrackKind::bfd: add(FaultReason::tracked_bfd_down, results.bfd(name)); break;
+    }
   }
-  for (const auto &[name, weight, reverse] : plan.files)
-    if (const auto number = results.file(name)) tracks.push_back(file_track(name, weight, reverse, *number));
-  for (const auto &[name, weight, reverse] : plan.processes)
-    tracks.push_back({FaultReason::tracked_process, name, weight, reverse, results.process(name)});
-  for (const auto &[name, weight, reverse] : plan.bfds)
-    tracks.push_back({FaultReason::tracked_bfd_down, name, weight, reverse, results.bfd(name)});
   return tracks;
 }
 

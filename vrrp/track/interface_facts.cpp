@@ -107,9 +107,9 @@ void InterfaceChanges::note(const netlink::Change &change, const netlink::Pictur
 }
 
 bool InterfaceChanges::has_changed(const InstancePlan &plan) const {
-  const auto tracks = [this](const TrackedInterface &tracked) { return changed_.contains(tracked.name); };
+  const auto tracks = [this](const TrackRule &tracked) { return changed_.contains(tracked.name); };
   return plan.interface.empty() || changed_.contains(plan.interface) || changed_.contains(plan.base_interface) ||
-         std::ranges::any_of(plan.interfaces, tracks);
+         std::ranges::any_of(plan.trackers_of(TrackKind::interface), tracks);
 }
 
 bool InterfaceChanges::concern(const InstancePlan &plan) const {

@@ -190,7 +190,7 @@ TEST_CASE("a reload of the base priority meets the weights' limit as a start wou
   Site site;
   auto plan = owner_plan();
   plan.scripts = {{.name = "chk", .command = sempervivum::test::command("/chk"), .interval = std::chrono::hours{1}}};
-  plan.instances[0].scripts = {{"chk", 20, false}};
+  plan.instances[0].add_tracker({vrrp::TrackKind::script, "chk", 20});
   plan.instances[0].router.priority = base::Priority{252};
   site.engine->start(plan);
   site.runner.end();

@@ -100,16 +100,16 @@ TEST_CASE("a virtual link gets another name in the plan of its instance alone") 
   plan.instances = {sempervivum::test::instance("VI_1", 51, "vrrp0"), sempervivum::test::instance("VI_2", 52)};
   plan.instances[0].addresses = {sempervivum::test::planned("192.0.2.100", 24, "vrrp0"),
                                  sempervivum::test::planned("192.0.2.101", 24, "eth1")};
-  plan.instances[1].interfaces.push_back({"vrrp0", 0, false});
+  plan.instances[1].add_tracker({TrackKind::interface, "vrrp0", 0, false});
   plan.firewall.vmacs4 = {{"vrrp0", "eth0"}};
   rename_link(plan, "VI_1", "vrrp0", "vrrp.51");
   CHECK(plan.links[0].name == "vrrp.51");
   CHECK(plan.instances[0].interface == "vrrp.51");
   CHECK(plan.instances[0].addresses[0].interface == "vrrp.51");
   CHECK(plan.instances[0].addresses[1].interface == "eth1");
-  CHECK(plan.instances[1].interfaces[0].name == "vrrp0");
+  CHECK(plan.instances[1].trackers[0].name == "vrrp0");
   CHECK(plan.firewall.vmacs4 == std::map<std::string, std::string>{{"vrrp.51", "eth0"}});
-  CHECK(plan.instances[0].interfaces == std::vector<TrackedInterface>{{"eth1", 0, false}});
+  CHECK(plan.instances[0].trackers == std::vector<TrackRule>{{TrackKind::interface, "eth1", 0, false}});
 }
 
 TEST_CASE("the interface whose name a virtual link wanted is tracked where routes are on it") {
@@ -121,7 +121,7 @@ TEST_CASE("the interface whose name a virtual link wanted is tracked where route
   route.interfaces = {"eth1"};
   plan.instances[0].routes.push_back(route);
   rename_link(plan, "VI_1", "eth1", "vrrp.51");
-  CHECK(plan.instances[0].interfaces == std::vector<TrackedInterface>{{"eth1", 0, false}});
+  CHECK(plan.instances[0].trackers == std::vector<TrackRule>{{TrackKind::interface, "eth1", 0, false}});
 }
 
 }  // namespace primary_address_test

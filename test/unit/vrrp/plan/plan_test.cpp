@@ -68,7 +68,7 @@ TEST_CASE("configured values reach the plan") {
   CHECK(plan.router.announce.refresh == 60s);
   CHECK(plan.source == ip_address("192.0.2.7"));
   CHECK_FALSE(plan.track_primary);
-  CHECK(plan.interfaces == std::vector<TrackedInterface>{{"eth1", -20, false}});
+  CHECK(plan.trackers == std::vector<TrackRule>{{TrackKind::interface, "eth1", -20, false}});
 }
 
 TEST_CASE("an interface that addresses or routes are on is needed, whatever weight it has") {
@@ -81,21 +81,22 @@ TEST_CASE("an interface that addresses or routes are on is needed, whatever weig
       eth1 weight -20
       eth2 weight 10 reverse
     })");
-  CHECK(plan.interfaces == std::vector<TrackedInterface>{{"eth2", 10, true}, {"eth1", 0, false}});
+  CHECK(plan.trackers ==
+        std::vector<TrackRule>{{TrackKind::interface, "eth2", 10, true}, {TrackKind::interface, "eth1", 0, false}});
 }
 
 TEST_CASE("VIPs on a VMAC's base interface do not override dont_track_primary") {
   const auto conf = one_address + "use_vmac\nvirtual_ipaddress_excluded {\n 2001:db8::1/64\n}\n";
-  CHECK(instance_of(conf).interfaces == std::vector<TrackedInterface>{{"eth0", 0, false}});
-  CHECK(instance_of(conf + "dont_track_primary").interfaces.empty());
+  CHECK(instance_of(conf).trackers == std::vector<TrackRule>{{TrackKind::interface, "eth0", 0, false}});
+  CHECK(instance_of(conf + "dont_track_primary").trackers.empty());
 }
 
 TEST_CASE("a tracked route or rule on the instance's interface overrides dont_track_primary") {
   const auto conf = one_address + "dont_track_primary\n";
-  const std::vector<TrackedInterface> own{{"eth0", 0, false}};
-  CHECK(instance_of(conf + "virtual_routes {\n 10.1.0.0/16 dev eth0\n}\n").interfaces == own);
-  CHECK(instance_of(conf + "virtual_rules {\n iif eth0 table 7\n}\n").interfaces == own);
-  CHECK(instance_of(conf + "virtual_routes {\n 10.1.0.0/16 dev eth0 no_track\n}\n").interfaces.empty());
+  const std::vector<TrackRule> own{{TrackKind::interface, "eth0", 0, false}};
+  CHECK(instance_of(conf + "virtual_routes {\n 10.1.0.0/16 dev eth0\n}\n").trackers == own);
+  CHECK(instance_of(conf + "virtual_rules {\n iif eth0 table 7\n}\n").trackers == own);
+  CHECK(instance_of(conf + "virtual_routes {\n 10.1.0.0/16 dev eth0 no_track\n}\n").trackers.empty());
 }
 
 TEST_CASE("unicast uses its own source, peers and TTL") {
@@ -217,7 +218,32 @@ TEST_CASE("scripts are planned where they are tracked, with the tracker's own we
   CHECK(script.timeout == 500ms);
   CHECK(script.rise == 2);
   CHECK(script.init_fail);
-  CHECK(plan.instances.at(0).scripts == std::vector<TrackedScript>{{"used", -5, false}});
+  CHECK(plan.instances.at(0).trackers == std::vector<TrackRule>{{TrackKind::script, "used", -5, false}});
+}
+
+TEST_CASE("the trackers are sorted by kind, and keep their order within a kind") {
+  InstancePlan plan;
+  const TrackRule file{TrackKind::file, "load"};
+  const TrackRule first_link{TrackKind::interface, "eth2"};
+  const TrackRule second_link{TrackKind::interface, "eth1"};
+  const TrackRule script{TrackKind::script, "chk"};
+  for (const auto &rule : {file, first_link, script, second_link}) plan.add_tracker(rule);
+  CHECK(plan.trackers == std::vector{script, first_link, second_link, file});
+  CHECK(plan.trackers_of(TrackKind::interface).size() == 2);
+  CHECK(plan.trackers_of(TrackKind::bfd).empty());
+  CHECK(plan.tracks(TrackKind::file, "load"));
+  CHECK_FALSE(plan.tracks(TrackKind::script, "load"));
+}
+
+TEST_CASE("spelling out the default weight of a tracked file does not change the plan") {
+  const auto tracking = [](const std::string &line) {
+    return plan_of(
+        "vrrp_track_file load {\n file /run/load\n}\n"
+        "vrrp_instance VI_1 {\n interface eth0\n virtual_router_id 51\n" +
+        one_address + "track_file {\n" + line + "\n}\n}\n");
+  };
+  REQUIRE(tracking("load").instances.at(0).tracks(TrackKind::file, "load"));
+  CHECK(tracking("load").instances == tracking("load weight 1").instances);
 }
 
 TEST_CASE("notify scripts go to their events") {

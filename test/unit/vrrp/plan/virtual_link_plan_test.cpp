@@ -76,8 +76,8 @@ TEST_CASE("a virtual link cannot take the name of a real interface, which keeps 
       loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, {}, host);
   CHECK(names(plan) == Words{"vrrp.51@eth0"});
   CHECK(plan.links[0].configured_name == "eth1");
-  CHECK(std::ranges::find(plan.instances[0].interfaces, TrackedInterface{"eth1", -60, false}) !=
-        plan.instances[0].interfaces.end());
+  CHECK(std::ranges::find(plan.instances[0].trackers, TrackRule{TrackKind::interface, "eth1", -60, false}) !=
+        plan.instances[0].trackers.end());
 }
 
 TEST_CASE("unicast adverts over IPv6 leave from the interface below, in strict mode as well") {
@@ -133,14 +133,14 @@ TEST_CASE("adverts leave the base with vmac_xmit_base or to unicast peers, the a
     const auto plan = plan_of(instance("VI_1", 51, "use_vmac\n " + line));
     CHECK(plan.instances[0].interface == "eth0");
     CHECK(places(plan) == Words{"vrrp.51"});
-    REQUIRE(plan.instances[0].interfaces.size() == 1);
-    CHECK(plan.instances[0].interfaces[0].name == "vrrp.51");
+    REQUIRE(plan.instances[0].trackers.size() == 1);
+    CHECK(plan.instances[0].trackers[0].name == "vrrp.51");
   }
 }
 
 TEST_CASE("with dont_track_primary an instance does not follow its own virtual link either") {
   const auto plan = plan_of(instance("VI_1", 51, "use_vmac\n vmac_xmit_base\n dont_track_primary"));
-  CHECK(plan.instances[0].interfaces.empty());
+  CHECK(plan.instances[0].trackers.empty());
 }
 
 TEST_CASE("strict mode sends adverts from the VMAC, also to unicast peers") {

@@ -60,7 +60,7 @@ TEST_CASE("each missing prerequisite is a fault with its own name") {
   }
   SECTION("tracked interface") {
     painter = healthy();
-    plan.interfaces = {{"eth9", 0, false}};
+    plan.add_tracker({TrackKind::interface, "eth9", 0, false});
     expected = FaultReason::tracked_interface_down;
   }
   SECTION("unicast peer") {
@@ -83,7 +83,8 @@ TEST_CASE("an untracked primary interface may be down") {
 
 TEST_CASE("scripts move the priority or are a fault") {
   auto plan = test::instance("A", 1);
-  plan.scripts = {{"weighted", -30, false}, {"vital", 0, false}};
+  plan.add_tracker({TrackKind::script, "weighted", -30, false});
+  plan.add_tracker({TrackKind::script, "vital", 0, false});
   const auto verdicts = [](const std::string &name) { return name == "vital" ? Verdict::good : Verdict::bad; };
   const auto health = judge(plan, healthy().picture(), {.script = verdicts});
   CHECK(health.priority == base::Priority{70});
@@ -134,9 +135,9 @@ TEST_CASE("a rename concerns both names") {
 
 TEST_CASE("tracked files, processes and sessions each have their fault") {
   auto plan = test::instance("A", 1);
-  plan.files = {{"f", 0, false}};
-  plan.processes = {{"p", 0, false}};
-  plan.bfds = {{"b", 0, false}};
+  plan.add_tracker({TrackKind::file, "f", 0, false});
+  plan.add_tracker({TrackKind::process, "p", 0, false});
+  plan.add_tracker({TrackKind::bfd, "b", 0, false});
   const TrackerResults all_bad{.script = {},
                                .file = [](const std::string &) { return std::optional{1}; },
                                .process = [](const std::string &) { return Verdict::bad; },
@@ -148,7 +149,7 @@ TEST_CASE("tracked files, processes and sessions each have their fault") {
 
 TEST_CASE("a file that cannot be watched is not tracked") {
   auto plan = test::instance("A", 1);
-  plan.files = {{"f", 0, true}};
+  plan.trackers = {{TrackKind::file, "f", 0, true}};
   auto results = all_good;
   CHECK_FALSE(judge(plan, healthy().picture(), results).faults.empty());
   results.file = [](const std::string &) { return std::optional<int>{}; };

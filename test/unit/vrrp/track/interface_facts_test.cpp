@@ -71,7 +71,7 @@ TEST_CASE("a changed link or address affects all instances that name the interfa
   plan.interface = "eth1";
   CHECK_FALSE(concerns(netlink::LinkChanged{eth0, eth0}, plan));
   CHECK_FALSE(concerns(other_flags, plan));
-  plan.interfaces = {{"eth0", 0, false}};
+  plan.add_tracker({TrackKind::interface, "eth0", 0, false});
   CHECK(concerns(netlink::LinkChanged{eth0, eth0}, plan));
 }
 
