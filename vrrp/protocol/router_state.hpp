@@ -31,7 +31,7 @@ struct OwnerConflict {
   base::Instant last_heard;
 };
 
-/// A member that affects decisions also needs a key in daemon/api/life_json.cpp.
+/// A new member needs a key in daemon/api/life_json.cpp, which a unit test checks.
 struct RouterState {
   RouterConfig config{};
   base::IpAddress own_address{};

@@ -1,17 +1,60 @@
 #include "vrrp/simulation/similarity.hpp"
 
 #include <algorithm>
+#include <boost/mp11/tuple.hpp>
+#include <boost/pfr/tuple_size.hpp>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 namespace sempervivum::simulation {
 namespace {
 
+using vrrp::InstancePlan;
+
+/// Instances that differ in one of these members are simulated separately.
+constexpr std::tuple compared_members{&InstancePlan::router,      &InstancePlan::fault_without_peer,
+                                      &InstancePlan::key_problem, &InstancePlan::track_primary,
+                                      &InstancePlan::trackers,    &InstancePlan::fast_takeover,
+                                      &InstancePlan::await_link};
+/// These members do not decide who is master when, or are compared through the cluster's plan or by behaviour_of().
+using OtherMembers = decltype(std::tuple{&InstancePlan::name,
+                                         &InstancePlan::interface,
+                                         &InstancePlan::base_interface,
+                                         &InstancePlan::vrf,
+                                         &InstancePlan::family,
+                                         &InstancePlan::source,
+                                         &InstancePlan::track_source,
+                                         &InstancePlan::multicast_group,
+                                         &InstancePlan::peers,
+                                         &InstancePlan::ttl,
+                                         &InstancePlan::receive_buffer,
+                                         &InstancePlan::check_unicast_source,
+                                         &InstancePlan::checksum,
+                                         &InstancePlan::old_checksum,
+                                         &InstancePlan::auth,
+                                         &InstancePlan::auth_data,
+                                         &InstancePlan::hmac,
+                                         &InstancePlan::skip_check_addresses,
+                                         &InstancePlan::addresses,
+                                         &InstancePlan::excluded,
+                                         &InstancePlan::vip_use,
+                                         &InstancePlan::promote_secondaries,
+                                         &InstancePlan::extra,
+                                         &InstancePlan::routes,
+                                         &InstancePlan::rules,
+                                         &InstancePlan::dropped_trackers,
+                                         &InstancePlan::reset_connections,
+                                         &InstancePlan::notify});
+static_assert(std::tuple_size_v<decltype(compared_members)> + std::tuple_size_v<OtherMembers> ==
+                  boost::pfr::tuple_size_v<InstancePlan>,
+              "add the new member of InstancePlan to compared_members or to OtherMembers");
+
 /// The settings of an instance that decide who is master when.
 struct Behaviour {
-  vrrp::InstancePlan settings;
+  InstancePlan settings;
   bool notifies_stop = false;
   /// The value of --fast-failover, and whether the instance then knows of more than one peer.
   std::optional<base::Duration> fast_failover{};
@@ -22,17 +65,13 @@ struct Behaviour {
   bool operator==(const Behaviour &) const = default;
 };
 
-Behaviour behaviour_of(const vrrp::Plan &plan, const vrrp::InstancePlan &instance) {
+Behaviour behaviour_of(const vrrp::Plan &plan, const InstancePlan &instance) {
   Behaviour behaviour{.settings = {}, .notifies_stop = instance.notify.has_stop_script()};
   auto &kept = behaviour.settings;
-  kept.router = instance.router;
+  const auto keep = [&](auto member) { kept.*member = instance.*member; };
+  boost::mp11::tuple_for_each(compared_members, keep);
   kept.router.vrid = {};
-  kept.fault_without_peer = instance.fault_without_peer && !instance.unicast();
-  kept.key_problem = instance.key_problem;
-  kept.track_primary = instance.track_primary;
-  kept.trackers = instance.trackers;
-  kept.fast_takeover = instance.fast_takeover;
-  kept.await_link = instance.await_link;
+  if (instance.unicast()) kept.fault_without_peer = false;
   behaviour.fast_failover = plan.fast_failover;
   behaviour.has_several_peers = plan.fast_failover && instance.peers.size() > 1;
   for (const auto &delay : plan.trackers.delays)
@@ -48,7 +87,7 @@ bool have_same_link_events(const vrrp::Plan &left, const vrrp::Plan &right) {
 }
 
 bool are_alike(const NodePlan &left, const NodePlan &right) {
-  const auto same_instance = [&](const vrrp::InstancePlan &one, const vrrp::InstancePlan &other) {
+  const auto same_instance = [&](const InstancePlan &one, const InstancePlan &other) {
     return behaviour_of(left.plan, one) == behaviour_of(right.plan, other);
   };
   const auto same_group = [](const vrrp::GroupPlan &one, const vrrp::GroupPlan &other) {

@@ -13,6 +13,7 @@ unit_tests += {'status': {
     'pinned_test.cpp',
     'preview_test.cpp',
     'record_test.cpp',
+    'recording_fields_test.cpp',
     'report_test.cpp',
     'routes_test.cpp',
     'server_test.cpp',
